@@ -80,7 +80,7 @@ class SimCheckCommandTest {
     String history = put(0, "a", written(1)) + put(20, "b", written(2)) + stale;
     assertThat(run("sim", "check", file(history))).isEqualTo(Exit.FAILED);
     assertThat(out.toString())
-        .contains("not linearizable: 'k', where 3 operations have an order for only 2")
+        .contains("not linearizable: 'k', which has 3 operations, of which only 2 can be ordered")
         .contains(stale.strip());
     out.getBuffer().setLength(0);
 

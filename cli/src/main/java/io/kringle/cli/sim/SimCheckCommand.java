@@ -109,7 +109,7 @@ final class SimCheckCommand implements Callable<Integer> {
       return HistoryReader.read(in);
     } catch (MalformedHistoryException malformed) {
       throw CommandFailure.usage(
-          "'" + file + "' is not a valid history:  " + malformed.getMessage());
+          "'" + file + "' is not a valid history: " + malformed.getMessage());
     } catch (IOException unreadable) {
       throw CommandFailure.usage("cannot read the file '" + file + "': " + unreadable);
     }

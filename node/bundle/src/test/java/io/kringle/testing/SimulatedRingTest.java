@@ -304,7 +304,7 @@ final class SimulatedRingTest {
   @Test
   void noThreadWaitsInASimulation() {
     try (SimulatedRing<Kringle> ring = ring(1)) {
-      assertThatThrownBy(() -> ring.node(0).close()).hasMessageContaining("cannot wait");
+      assertThatThrownBy(() -> ring.node(0).close()).hasMessageContaining("cannot block");
     }
   }
 }

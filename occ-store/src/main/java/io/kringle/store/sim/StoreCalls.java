@@ -75,7 +75,7 @@ final class StoreCalls {
   }
 
   private static KeyValues store(SimulatedProcess<StackNode> at) {
-    return at.node().orElseThrow().layer(StoreLayer.class).store();
+    return at.runningNode().layer(StoreLayer.class).store();
   }
 
   Request get(SimulatedProcess<StackNode> at, String key) {

@@ -48,7 +48,7 @@ final class StoreClient {
   }
 
   void begin() {
-    context.simulation().at(context.random().between(MIN_REST, longestRest), this::turn);
+    context.after(context.random().between(MIN_REST, longestRest), this::turn);
   }
 
   /** Stops issuing operations. An open operation may still complete. */

@@ -145,13 +145,13 @@ final class StoreHistory {
     }
 
     private boolean isOrphaned() {
-      return at.node().filter(node::equals).isEmpty();
+      return !at.runs(node);
     }
   }
 
   /** Opens a request. {@code ifUnanswered} is recorded if its node dies. */
   Request begin(int client, SimulatedProcess<StackNode> at, List<Observation> ifUnanswered) {
-    Request request = new Request(client, at, at.node().orElseThrow(), ifUnanswered);
+    Request request = new Request(client, at, at.runningNode(), ifUnanswered);
     open.add(request);
     return request;
   }

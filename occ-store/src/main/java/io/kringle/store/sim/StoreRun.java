@@ -96,7 +96,7 @@ final class StoreRun {
   }
 
   private Optional<String> execute() {
-    context.log().add(settings.toString());
+    context.log(settings.toString());
     Optional<String> unhealed =
         harness
             .grow(config.nodes())

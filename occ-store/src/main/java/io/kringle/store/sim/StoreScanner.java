@@ -42,8 +42,7 @@ final class StoreScanner {
   Request step(SimulatedProcess<StackNode> at, int limit) {
     Scan scan = new Scan(from, "", limit);
     Request request = history.begin(client, at, List.of());
-    at.node()
-        .orElseThrow()
+    at.runningNode()
         .records()
         .scan(
             scan,
@@ -73,13 +72,13 @@ final class StoreScanner {
       history.violation("%s is answered by %s".formatted(scan, page));
     }
     from = page.next().orElse(Scan.START);
-    List<Observation> told = new ArrayList<>();
+    List<Observation> observed = new ArrayList<>();
     for (String key : keys) {
       if (isWithin(key, scan, page)) {
-        told.add(new Observation(key, new Get(), listed.getOrDefault(key, new Nothing())));
+        observed.add(new Observation(key, new Get(), listed.getOrDefault(key, new Nothing())));
       }
     }
-    return told;
+    return observed;
   }
 
   private static boolean isWithin(String key, Scan scan, Scan.Page page) {

@@ -39,26 +39,27 @@ final class StoreWatcher {
     if (instance.filter(Session::duration).isEmpty() && !awake.isEmpty()) {
       instance = Optional.of(new Session(context.random().pick(awake)));
     }
-    context.simulation().at(POLL_INTERVAL, this::begin);
+    context.after(POLL_INTERVAL, this::begin);
   }
 
   /** Describes how the watched state of a key differs from its final read, if it does. */
   Optional<String> violationOf(String key, Read read) {
-    Optional<WatchEvent.Changed> told =
+    Optional<WatchEvent.Changed> observed =
         instance
             .flatMap(watched -> Optional.ofNullable(watched.latest.get(key)))
             .filter(WatchEvent.Changed::isPresent);
     boolean isRight =
-        told.map(each -> each.version() == read.version() && read.value().equals(text(each)))
+        observed
+            .map(each -> each.version() == read.version() && read.value().equals(text(each)))
             .orElse(read.value().isEmpty());
     return isRight
         ? Optional.empty()
         : Optional.of(
-            "the watch of %s saw %s, but the final read is %s".formatted(key, told, read));
+            "the watch of %s saw %s, but the final read is %s".formatted(key, observed, read));
   }
 
-  private static Optional<String> text(WatchEvent.Changed told) {
-    return told.value().map(StoreCalls::text);
+  private static Optional<String> text(WatchEvent.Changed observed) {
+    return observed.value().map(StoreCalls::text);
   }
 
   /** The watch at one node instance. */
@@ -69,7 +70,7 @@ final class StoreWatcher {
 
     Session(SimulatedProcess<StackNode> process) {
       this.process = process;
-      this.node = process.node().orElseThrow();
+      this.node = process.runningNode();
       Result<Watch> opened = node.records().watch(WatchTarget.prefix(""), this);
       if (!opened.isOk()) {
         throw new IllegalStateException("no watch at " + process + ": " + opened);
@@ -77,7 +78,7 @@ final class StoreWatcher {
     }
 
     boolean duration() {
-      return process.node().filter(node::equals).isPresent();
+      return process.runs(node);
     }
 
     @Override

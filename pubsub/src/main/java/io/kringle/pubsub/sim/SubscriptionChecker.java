@@ -82,13 +82,13 @@ final class SubscriptionChecker implements Subscriber {
     this.name = name;
     this.place = place;
     this.process = process;
-    this.node = process.node().orElseThrow();
+    this.node = process.runningNode();
     this.slow = slow;
   }
 
   /** Returns whether the subscription has not ended, and its node has not restarted. */
   boolean isAlive() {
-    return !over && process.node().filter(node::equals).isPresent();
+    return !over && process.runs(node);
   }
 
   boolean isConfirmed() {
@@ -134,15 +134,13 @@ final class SubscriptionChecker implements Subscriber {
   }
 
   private void later(Duration delay, Runnable task) {
-    context
-        .simulation()
-        .at(
-            delay,
-            () -> {
-              if (isAlive()) {
-                task.run();
-              }
-            });
+    context.after(
+        delay,
+        () -> {
+          if (isAlive()) {
+            task.run();
+          }
+        });
   }
 
   @Override

@@ -57,7 +57,7 @@ final class TopicConsumers {
     for (int i = 0; i < count; i++) {
       TopicsSubscriber subscriber = subscriber(i);
       subscribers.add(subscriber);
-      context.log().add(subscriber.toString());
+      context.log(subscriber.toString());
       subscriber.begin();
     }
     for (int topic = 0; topic < topics.size(); topic++) {
@@ -74,10 +74,10 @@ final class TopicConsumers {
   private void readLetters() {
     List<SimulatedProcess<StackNode>> awake = ring.awake();
     if (!awake.isEmpty()) {
-      StackNode reader = awake.get(0).node().orElseThrow();
+      StackNode reader = awake.get(0).runningNode();
       groups.forEach(group -> group.readLetters(reader.layer(TopicsLayer.class).topics()));
     }
-    context.simulation().at(POLL_INTERVAL, this::readLetters);
+    context.after(POLL_INTERVAL, this::readLetters);
   }
 
   private TopicsSubscriber subscriber(int number) {

@@ -66,16 +66,14 @@ final class TopicsBroadcasts {
   }
 
   void begin(SimulatedCluster<StackNode> ring) {
-    context
-        .simulation()
-        .at(
-            context.random().about(MEAN),
-            () -> {
-              if (!stopped) {
-                turn(ring.awake());
-                begin(ring);
-              }
-            });
+    context.after(
+        context.random().about(MEAN),
+        () -> {
+          if (!stopped) {
+            turn(ring.awake());
+            begin(ring);
+          }
+        });
   }
 
   void stop() {
@@ -86,7 +84,7 @@ final class TopicsBroadcasts {
     if (awake.isEmpty()) {
       return;
     }
-    StackNode from = context.random().pick(awake).node().orElseThrow();
+    StackNode from = context.random().pick(awake).runningNode();
     if (context.random().chance(IS_FLOOD)) {
       Bytes payload = Bytes.utf8("flood " + ++floods);
       from.layer(TopicsLayer.class)
@@ -127,7 +125,7 @@ final class TopicsBroadcasts {
    * dead node; their counts are then correct, but not marked as exact.
    */
   Optional<String> reachAll(SimulatedCluster<StackNode> ring) {
-    StackNode from = context.random().pick(ring.active()).node().orElseThrow();
+    StackNode from = context.random().pick(ring.active()).runningNode();
     int nodes = ring.active().size();
     Sent last = reachAll(from);
     for (int sent = 1; sent < MAX_TO_ALL && !isExact(last) && isCounted(last, nodes); sent++) {
@@ -156,10 +154,11 @@ final class TopicsBroadcasts {
 
   void check() {
     for (Sent one : sent) {
-      int told = reach(one).map(BroadcastReach::nodes).orElse(0);
-      if (told > hearers(one)) {
+      int reported = reach(one).map(BroadcastReach::nodes).orElse(0);
+      if (reported > hearers(one)) {
         checker.violation(
-            "'%s' reached %d nodes, but %d were reported".formatted(one.text, hearers(one), told));
+            "'%s' reached %d nodes, but %d were reported"
+                .formatted(one.text, hearers(one), reported));
       }
     }
   }

@@ -70,9 +70,7 @@ final class TopicsMember {
 
   void begin() {
     poll();
-    context
-        .simulation()
-        .at(context.random().between(MIN_POLL_INTERVAL, MAX_POLL_INTERVAL), this::begin);
+    context.after(context.random().between(MIN_POLL_INTERVAL, MAX_POLL_INTERVAL), this::begin);
   }
 
   /** Stops leaving the group and dropping acknowledgements. */
@@ -102,20 +100,20 @@ final class TopicsMember {
 
     Session(SimulatedProcess<StackNode> process) {
       this.process = process;
-      this.node = process.node().orElseThrow();
+      this.node = process.runningNode();
     }
 
     boolean isAlive() {
-      return !over && process.node().filter(node::equals).isPresent();
+      return !over && process.runs(node);
     }
 
     void begin() {
       node.layer(TopicsLayer.class)
           .topics()
-          .join(group.topic(), group.name(), this, options, this::told);
+          .join(group.topic(), group.name(), this, options, this::joined);
     }
 
-    private void told(Result<Membership> done) {
+    private void joined(Result<Membership> done) {
       if (done instanceof Result.Ok<Membership> ok) {
         membership = Optional.of(ok.value());
         group.confirmed();
@@ -143,9 +141,7 @@ final class TopicsMember {
       } else if (random.chance(GIVES_BACK)) {
         handled.accept(false);
       } else if (random.chance(WORKS)) {
-        context
-            .simulation()
-            .at(random.between(MIN_WORK, MAX_WORK), () -> acknowledge(event, handled));
+        context.after(random.between(MIN_WORK, MAX_WORK), () -> acknowledge(event, handled));
       } else if (settled || !random.chance(FORGETS)) {
         acknowledge(event, handled);
       }

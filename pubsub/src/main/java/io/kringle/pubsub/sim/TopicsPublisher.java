@@ -1,9 +1,8 @@
 package io.kringle.pubsub.sim;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import io.kringle.AnycastOptions;
 import io.kringle.PublishResult;
+import io.kringle.pubsub.TopicOperations;
 import io.kringle.pubsub.runtime.TopicsLayer;
 import io.kringle.pubsub.sim.TopicsChecker.Offered;
 import io.kringle.pubsub.sim.TopicsChecker.Publication;
@@ -57,16 +56,14 @@ final class TopicsPublisher {
 
   /** Starts sending, with the given mean interval. */
   void begin(Duration mean) {
-    context
-        .simulation()
-        .at(
-            context.random().about(mean),
-            () -> {
-              if (!stopped) {
-                turn();
-                begin(mean);
-              }
-            });
+    context.after(
+        context.random().about(mean),
+        () -> {
+          if (!stopped) {
+            turn();
+            begin(mean);
+          }
+        });
   }
 
   void stop() {
@@ -101,9 +98,8 @@ final class TopicsPublisher {
     publish(at, publication);
     boolean isKept = !TopicConsumers.isLimited(topics.indexOf(topic));
     if (isKept && context.random().chance(AGAIN)) {
-      context
-          .simulation()
-          .at(context.random().between(MIN_AGAIN_DELAY, MAX_AGAIN_DELAY), () -> again(publication));
+      context.after(
+          context.random().between(MIN_AGAIN_DELAY, MAX_AGAIN_DELAY), () -> again(publication));
     }
   }
 
@@ -117,14 +113,13 @@ final class TopicsPublisher {
   private void publish(SimulatedProcess<StackNode> at, Publication publication) {
     Answer answer = new Answer(at, publication.text());
     checker.tried(publication);
-    at.node()
-        .orElseThrow()
+    at.runningNode()
         .layer(TopicsLayer.class)
         .topics()
         .publish(
             publication.topic(),
             Optional.of(publication.text()),
-            bytes(publication.text()),
+            Bytes.utf8(publication.text()),
             result -> {
               answer.come();
               if (result instanceof Result.Ok<PublishResult> ok) {
@@ -142,26 +137,14 @@ final class TopicsPublisher {
     int acceptors =
         context.random().chance(TO_SEVERAL) ? context.random().between(2, MAX_ACCEPTORS) : 1;
     Offered offered = checker.offer(acceptors, idempotent);
+    Answer answer = new Answer(at, offered.text());
+    TopicOperations operations = at.runningNode().layer(TopicsLayer.class).topics();
+    Bytes payload = Bytes.utf8(offered.text());
     if (acceptors == 1) {
-      Answer answer = new Answer(at, offered.text());
-      at.node()
-          .orElseThrow()
-          .layer(TopicsLayer.class)
-          .topics()
-          .anycast(
-              topic, bytes(offered.text()), options, result -> completed(offered, answer, result));
+      operations.anycast(topic, payload, options, result -> completed(offered, answer, result));
     } else {
-      Answer answer = new Answer(at, offered.text());
-      at.node()
-          .orElseThrow()
-          .layer(TopicsLayer.class)
-          .topics()
-          .manycast(
-              topic,
-              bytes(offered.text()),
-              acceptors,
-              options,
-              result -> completed(offered, answer, result));
+      operations.manycast(
+          topic, payload, acceptors, options, result -> completed(offered, answer, result));
     }
   }
 
@@ -176,10 +159,6 @@ final class TopicsPublisher {
     return result.fold(any -> false, failure -> failure.kind() != Failure.Kind.OUTCOME_UNKNOWN);
   }
 
-  private static Bytes bytes(String text) {
-    return Bytes.of(text.getBytes(UTF_8));
-  }
-
   /** Checks that a request gets one response while its node runs. */
   private final class Answer {
     private final String what;
@@ -187,8 +166,8 @@ final class TopicsPublisher {
 
     Answer(SimulatedProcess<StackNode> at, String what) {
       this.what = what;
-      StackNode node = at.node().orElseThrow();
-      open.add(() -> !here && at.node().filter(node::equals).isPresent());
+      StackNode node = at.runningNode();
+      open.add(() -> !here && at.runs(node));
     }
 
     void come() {

@@ -104,7 +104,7 @@ final class TopicsRun {
   }
 
   private Optional<String> execute() {
-    context.log().add(settings.toString());
+    context.log(settings.toString());
     Optional<String> unhealed =
         harness
             .grow(config.nodes())
@@ -123,7 +123,7 @@ final class TopicsRun {
     for (int topic = 0; topic < topics.size(); topic++) {
       int number = topic;
       if (TopicConsumers.isLimited(topic)) {
-        pick()
+        ring.anyAwakeNode()
             .layer(TopicsLayer.class)
             .topics()
             .setRetention(
@@ -139,10 +139,6 @@ final class TopicsRun {
     return isSoon(() -> limited.size() == topics.size() / 2)
         ? Optional.empty()
         : Optional.of("a topic's retention could not be set");
-  }
-
-  private StackNode pick() {
-    return random.pick(ring.awake()).node().orElseThrow();
   }
 
   private boolean isSoon(BooleanSupplier what) {
@@ -170,7 +166,7 @@ final class TopicsRun {
 
   private void poll() {
     for (SimulatedProcess<StackNode> process : ring.up()) {
-      TopicsStats stats = process.node().orElseThrow().layer(TopicsLayer.class).topics().stats();
+      TopicsStats stats = process.runningNode().layer(TopicsLayer.class).topics().stats();
       measured.max(TopicsChecker.MAX_DEPTH, stats.depth());
       measured.max(TopicsChecker.MAX_FAN_OUT, stats.maxChildren());
     }

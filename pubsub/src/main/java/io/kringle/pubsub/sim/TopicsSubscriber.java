@@ -52,9 +52,7 @@ final class TopicsSubscriber {
 
   void begin() {
     poll();
-    context
-        .simulation()
-        .at(context.random().between(MIN_POLL_INTERVAL, MAX_POLL_INTERVAL), this::begin);
+    context.after(context.random().between(MIN_POLL_INTERVAL, MAX_POLL_INTERVAL), this::begin);
   }
 
   /** Stops unsubscribing and moving voluntarily. */
@@ -95,8 +93,7 @@ final class TopicsSubscriber {
         new SubscriptionChecker(context, checker, "subscriber " + number, place, at, slow);
     spans.add(span);
     present = Optional.of(span);
-    at.node()
-        .orElseThrow()
+    at.runningNode()
         .layer(TopicsLayer.class)
         .topics()
         .subscribe(place.topic(), span, options, done -> subscribed(span, done));

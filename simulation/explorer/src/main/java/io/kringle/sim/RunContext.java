@@ -3,6 +3,7 @@ package io.kringle.sim;
 import io.kringle.ring.Codec;
 import io.kringle.ring.Message;
 import io.kringle.testkit.Simulation;
+import java.time.Duration;
 import java.util.Optional;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
@@ -33,6 +34,16 @@ public record RunContext(
     return seed % FAST_NETWORK_INTERVAL == 0
         ? new Simulation(seed, (from, to) -> FAST_LATENCY_NANOS, wire)
         : new Simulation(seed, wire);
+  }
+
+  /** Schedules a task that belongs to no node. */
+  public void after(Duration delay, Runnable task) {
+    simulation.at(delay, task);
+  }
+
+  /** Adds a line to the event log. */
+  public void log(String line) {
+    log.add(line);
   }
 
   /**

@@ -44,7 +44,7 @@ public final class SimulatedCluster<N extends NodeUnderTest> {
 
   /** Starts the first process, which creates the ring. */
   public void createRing() {
-    context.log().add(founders + " of the first nodes are the seeds of all");
+    context.log(founders + " of the first nodes are the seeds of all");
     newProcess().create(context.random().id());
   }
 
@@ -87,6 +87,11 @@ public final class SimulatedCluster<N extends NodeUnderTest> {
   /** Returns the active processes that are not paused. */
   public List<SimulatedProcess<N>> awake() {
     return active().stream().filter(SimulatedProcess::isAwake).toList();
+  }
+
+  /** Returns the node of a random awake process. There must be one. */
+  public N anyAwakeNode() {
+    return context.random().pick(awake()).runningNode();
   }
 
   /** Returns the number of failed join attempts. */
@@ -133,7 +138,7 @@ public final class SimulatedCluster<N extends NodeUnderTest> {
 
   private void startAll() {
     processes.forEach(SimulatedProcess::startIfDown);
-    context.simulation().at(START_INTERVAL, this::startAll);
+    context.after(START_INTERVAL, this::startAll);
   }
 
   /** Checks that, without faults, a newly active node is the only owner of its arc. */
@@ -150,7 +155,7 @@ public final class SimulatedCluster<N extends NodeUnderTest> {
   }
 
   private static Arc arc(SimulatedProcess<?> process) {
-    return process.node().orElseThrow().ring().leafSet().arc();
+    return process.runningNode().ring().leafSet().arc();
   }
 
   /** Describes why the running processes are not one ring, or returns empty if they are. */

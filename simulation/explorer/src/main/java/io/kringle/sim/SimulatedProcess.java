@@ -94,17 +94,17 @@ public final class SimulatedProcess<N extends NodeUnderTest> {
       self = new Peer(self.id(), endpoint, context.random().word());
     }
     remembered = new RememberedPeers(remembered.snapshot());
-    context.log().add(this + (ringOnDisk.isPresent() ? " returns" : " starts"));
+    context.log(this + (ringOnDisk.isPresent() ? " returns" : " starts"));
     begin(node -> enter(node, result -> entered(node, result)));
   }
 
   /** Decides as a real node does, by {@link io.kringle.replication.protocol.Redundancy}. */
   private void damagedLogFound() {
     if (factory.isReplaceable(self, disk)) {
-      context.log().add(this + " has a damaged log, and starts as a new member");
+      context.log(this + " has a damaged log, and starts as a new member");
       beNewMember();
     } else {
-      context.log().add(this + " has a damaged log, and drops the batches after the damage");
+      context.log(this + " has a damaged log, and drops the batches after the damage");
       disk.dropDamaged();
     }
   }
@@ -136,20 +136,20 @@ public final class SimulatedProcess<N extends NodeUnderTest> {
   }
 
   private void entered(N node, Result<Id> result) {
-    if (node().filter(node::equals).isEmpty()) {
+    if (!runs(node)) {
       return;
     }
     if (result instanceof Result.Ok<Id> ok) {
       ringOnDisk = Optional.of(ok.value());
       isTrying = false;
-      context.log().add(this + " is active");
+      context.log(this + " is active");
       joined.accept(this);
     } else if (isTrying && result instanceof Result.Failed<Id> failed) {
       failedJoins++;
-      context.log().add(this + " failed to join: " + failed.failure());
+      context.log(this + " failed to join: " + failed.failure());
       later(Duration.ZERO, node, this::end);
       Duration pause = context.random().between(MIN_RESTART_DELAY, MAX_RESTART_DELAY);
-      context.simulation().at(pause, this::startIfWanted);
+      context.after(pause, this::startIfWanted);
     }
   }
 
@@ -168,19 +168,17 @@ public final class SimulatedProcess<N extends NodeUnderTest> {
   }
 
   private void later(Duration delay, N owner, Runnable task) {
-    context
-        .simulation()
-        .at(
-            delay,
-            () -> {
-              if (node().filter(owner::equals).isPresent()) {
-                task.run();
-              }
-            });
+    context.after(
+        delay,
+        () -> {
+          if (runs(owner)) {
+            task.run();
+          }
+        });
   }
 
   private void becomeNewMember(String reason) {
-    context.log().add(this + " restarts as a new member: " + reason);
+    context.log(this + " restarts as a new member: " + reason);
     end();
     beNewMember();
     start();
@@ -267,7 +265,7 @@ public final class SimulatedProcess<N extends NodeUnderTest> {
   }
 
   private void drained(Result<Integer> result) {
-    context.log().add(this + " finished draining: " + result);
+    context.log(this + " finished draining: " + result);
     isLeaving = false;
     if (result instanceof Result.Ok<Integer> left) {
       end();
@@ -290,6 +288,16 @@ public final class SimulatedProcess<N extends NodeUnderTest> {
   /** Returns the node, or empty while the process is down. */
   public Optional<N> node() {
     return instance.map(present -> present.node);
+  }
+
+  /** Returns the node of a process that must be running. */
+  public N runningNode() {
+    return node().orElseThrow();
+  }
+
+  /** Returns whether this node is still running, that is, the process has not stopped since. */
+  public boolean runs(N node) {
+    return node().filter(node::equals).isPresent();
   }
 
   /** Returns the disk. */

@@ -30,10 +30,10 @@ public final class GeneratedTable {
     if (!"write".equals(System.getProperty("kringle.golden"))) {
       return lines.subList(start, end);
     }
-    List<String> anew = new ArrayList<>(lines.subList(0, start));
-    anew.addAll(expected);
-    anew.addAll(lines.subList(end, lines.size()));
-    Files.write(document, anew);
+    List<String> updated = new ArrayList<>(lines.subList(0, start));
+    updated.addAll(expected);
+    updated.addAll(lines.subList(end, lines.size()));
+    Files.write(document, updated);
     return expected;
   }
 }

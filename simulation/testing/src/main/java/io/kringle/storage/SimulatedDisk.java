@@ -37,7 +37,7 @@ public final class SimulatedDisk {
 
   private Duration delay = QUICK;
   private boolean full;
-  private SpaceLevel room = SpaceLevel.OK;
+  private SpaceLevel spaceLevel = SpaceLevel.OK;
 
   /** Whether a commit has failed since the disk was opened. All later commits then fail too. */
   private boolean faulty;
@@ -82,12 +82,12 @@ public final class SimulatedDisk {
 
   /** Returns whether the disk has space for new values, and commits succeed. */
   public boolean takesValues() {
-    return room == SpaceLevel.OK && !full && !faulty;
+    return spaceLevel == SpaceLevel.OK && !full && !faulty;
   }
 
   /** Sets the reported level of free space. This does not make commits fail. */
-  public void room(SpaceLevel left) {
-    room = left;
+  public void spaceLevel(SpaceLevel left) {
+    spaceLevel = left;
   }
 
   /** Flips one bit of a random record, and returns its key, or empty if there are no records. */
@@ -224,11 +224,11 @@ public final class SimulatedDisk {
     }
 
     @Override
-    public void commit(Batch batch, Consumer<Result<Void>> told) {
+    public void commit(Batch batch, Consumer<Result<Void>> callback) {
       List<Change> changes = ((ChangeBatch) batch).take();
       faulty |= full;
       if (faulty) {
-        told.accept(Result.failed(Failure.Kind.UNAVAILABLE, "no space left on disk"));
+        callback.accept(Result.failed(Failure.Kind.UNAVAILABLE, "no space left on disk"));
         return;
       }
       tables.commit(changes);
@@ -238,7 +238,7 @@ public final class SimulatedDisk {
           Duration.ofNanos(lastDue - world.now()),
           () -> {
             durable.commit(inFlight.removeFirst());
-            told.accept(Done.RESULT);
+            callback.accept(Done.RESULT);
           });
     }
 
@@ -249,7 +249,7 @@ public final class SimulatedDisk {
 
     @Override
     public StorageSpace space() {
-      return StorageSpace.Disk.of(room);
+      return StorageSpace.Disk.of(spaceLevel);
     }
 
     @Override

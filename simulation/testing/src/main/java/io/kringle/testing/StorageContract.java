@@ -110,15 +110,15 @@ public abstract class StorageContract {
   @Test
   void aBatchIsReadableWhenCommitReturnsAndTheCallbackComesInALaterStep()
       throws InterruptedException {
-    List<Result<Void>> told = new ArrayList<>();
+    List<Result<Void>> results = new ArrayList<>();
     Batch batch = storage.batch();
     batch.putRecord(LOW, "low", bytes("1"));
-    storage.commit(batch, told::add);
+    storage.commit(batch, results::add);
 
     assertThat(storage.record(LOW, "low")).contains(bytes("1"));
-    assertThat(told).isEmpty();
+    assertThat(results).isEmpty();
     steps.runOne();
-    assertThat(told).hasSize(1).allMatch(Result::isOk);
+    assertThat(results).hasSize(1).allMatch(Result::isOk);
   }
 
   @Test
@@ -127,12 +127,12 @@ public abstract class StorageContract {
     Batch batch = storage.batch();
     batch.putRecord(LOW, "low", bytes("new"));
     batch.removeRecord(HIGH, "high");
-    List<Boolean> told = new ArrayList<>();
-    storage.commitReplayable(batch, result -> told.add(result.isOk()));
+    List<Boolean> results = new ArrayList<>();
+    storage.commitReplayable(batch, result -> results.add(result.isOk()));
     assertThat(storage.record(LOW, "low")).contains(bytes("new"));
     assertThat(storage.record(HIGH, "high")).isEmpty();
     steps.runOne();
-    while (told.isEmpty()) {
+    while (results.isEmpty()) {
       steps.runOne();
     }
     assertThat(keys(Arc.CIRCLE, Optional.empty(), PLENTY))
@@ -143,15 +143,15 @@ public abstract class StorageContract {
 
   @Test
   void callbacksComeInTheOrderOfTheCommits() throws InterruptedException {
-    List<Integer> told = new ArrayList<>();
+    List<Integer> results = new ArrayList<>();
     for (int i = 0; i < 5; i++) {
       int number = i;
-      storage.commit(storage.batch(), result -> told.add(number));
+      storage.commit(storage.batch(), result -> results.add(number));
     }
-    while (told.size() < 5) {
+    while (results.size() < 5) {
       steps.runOne();
     }
-    assertThat(told).containsExactly(0, 1, 2, 3, 4);
+    assertThat(results).containsExactly(0, 1, 2, 3, 4);
   }
 
   @Test

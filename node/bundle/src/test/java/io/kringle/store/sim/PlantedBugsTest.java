@@ -63,12 +63,12 @@ class PlantedBugsTest {
     return switch (bug) {
       case "a quorum one short" -> PlantedBugs.quorumOneShort();
       case "a term not compared" -> PlantedBugs.termNotCompared();
-      case "a lease kept after a pause" -> PlantedBugs.leaseKeptAfterAPause();
-      case "a lease too long" -> PlantedBugs.leaseTooLong();
-      case LEADERS_STAY -> PlantedBugs.leadersThatStay();
-      case LONG_LEASES -> PlantedBugs.longLeases();
-      case FORGOTTEN_LEASE -> PlantedBugs.leaseForgottenInARestart();
-      case WRONG_CLOCK -> PlantedBugs.clockOutsideTheBound();
+      case "a lease kept after a pause" -> PlantedLeaseBugs.leaseKeptAfterAPause();
+      case "a lease too long" -> PlantedLeaseBugs.leaseTooLong();
+      case LEADERS_STAY -> PlantedLeaseBugs.leadersThatStay();
+      case LONG_LEASES -> PlantedLeaseBugs.longLeases();
+      case FORGOTTEN_LEASE -> PlantedLeaseBugs.leaseForgottenInARestart();
+      case WRONG_CLOCK -> PlantedLeaseBugs.clockOutsideTheBound();
       case "a takeover that skips the read of a majority" -> PlantedBugs.takeoverWithoutALook();
       case "a tombstone collected too early" -> PlantedBugs.tombstoneForgotten(codec);
       case "an operation id forgotten" -> PlantedBugs.operationIdForgotten(codec);

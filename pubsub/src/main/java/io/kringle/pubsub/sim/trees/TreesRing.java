@@ -5,11 +5,11 @@ import io.kringle.node.config.StackConfig;
 import io.kringle.ring.Codec;
 import io.kringle.ring.Endpoint;
 import io.kringle.ring.Id;
-import io.kringle.ring.Message;
 import io.kringle.ring.Peer;
 import io.kringle.ring.Result;
 import io.kringle.ring.membership.RememberedPeers;
 import io.kringle.ring.wire.KryoCodec;
+import io.kringle.sim.LargeRings;
 import io.kringle.sim.WorldFilter;
 import io.kringle.sim.stack.StackNode;
 import io.kringle.storage.SimulatedDisk;
@@ -26,15 +26,8 @@ import java.util.function.LongConsumer;
 
 /** A fault-free ring of complete nodes, for a {@link TreesSimulation}. */
 final class TreesRing {
-  private static final Duration JOIN_INTERVAL = Duration.ofMillis(20);
-  private static final Duration MAX_FORMING = Duration.ofMinutes(3);
   private static final Duration POLL_INTERVAL = Duration.ofSeconds(5);
   private static final int CONTACT_POINTS = 3;
-
-  /** Larger rings serialize only a sample of the messages. */
-  private static final int SMALL = 200;
-
-  private static final int SAMPLED = 64;
 
   private final int size;
   private final SplittableRandom random;
@@ -43,22 +36,12 @@ final class TreesRing {
   private final List<StackNode> joined = new ArrayList<>();
   private final TreeMap<Id, StackNode> byId = new TreeMap<>();
   private Optional<String> refused = Optional.empty();
-  private long sent;
 
   TreesRing(TreesPlan plan) throws IOException {
     size = plan.nodes();
     random = new SplittableRandom(plan.seed());
-    Latencies latencies =
-        plan.latencies().isPresent()
-            ? Latencies.matrix(plan.latencies().get())
-            : Latencies.euclid(plan.seed());
-    simulation = new Simulation(plan.seed(), latencies, this::inTransit);
-  }
-
-  private Message inTransit(Message message) {
-    sent++;
-    boolean throughBytes = size <= SMALL || sent % SAMPLED == 0;
-    return throughBytes ? codec.decode(codec.encode(message)) : message;
+    Latencies latencies = LargeRings.latencies(plan.latencies(), plan.seed());
+    simulation = new Simulation(plan.seed(), latencies, LargeRings.wire(codec, plan::nodes));
   }
 
   Simulation simulation() {
@@ -77,10 +60,10 @@ final class TreesRing {
   void form(LongConsumer progress) {
     for (int i = 0; i < size; i++) {
       start(new Peer(Id.random(random), new Endpoint("node-" + i, 7400), 1));
-      simulation.run(JOIN_INTERVAL);
+      simulation.run(LargeRings.JOIN_INTERVAL);
       progress.accept(joined.size());
     }
-    long end = simulation.now() + MAX_FORMING.toNanos();
+    long end = simulation.now() + LargeRings.MAX_FORMING.toNanos();
     Optional<String> violation = unformed();
     while (violation.isPresent() && simulation.now() < end) {
       simulation.run(POLL_INTERVAL);
@@ -94,7 +77,7 @@ final class TreesRing {
   }
 
   private void start(Peer peer) {
-    List<Endpoint> doors = contactPoints();
+    List<Endpoint> seeds = contactPoints();
     SimulatedDisk disk = new SimulatedDisk();
     simulation.start(
         peer,
@@ -108,22 +91,22 @@ final class TreesRing {
                   new RememberedPeers(),
                   disk.open(world),
                   WorldFilter.NONE);
-          if (doors.isEmpty()) {
+          if (seeds.isEmpty()) {
             node.create(Id.random(random));
             entered(node, Result.ok(peer.id()));
           } else {
-            node.join(doors, result -> entered(node, result));
+            node.join(seeds, result -> entered(node, result));
           }
           return node;
         });
   }
 
   private List<Endpoint> contactPoints() {
-    List<Endpoint> doors = new ArrayList<>();
+    List<Endpoint> seeds = new ArrayList<>();
     for (int i = 0; i < Math.min(CONTACT_POINTS, joined.size()); i++) {
-      doors.add(joined.get(random.nextInt(joined.size())).ring().self().endpoint());
+      seeds.add(joined.get(random.nextInt(joined.size())).ring().self().endpoint());
     }
-    return doors;
+    return seeds;
   }
 
   private void entered(StackNode node, Result<Id> result) {

@@ -56,6 +56,10 @@ final class BacklogCheck {
     return order().or(this::fairness).or(this::rate).filter(found -> !isInconclusive);
   }
 
+  private TaskQueues anyQueues() {
+    return ring.anyAwakeNode().layer(TasksLayer.class).tasks();
+  }
+
   private Optional<String> order() {
     List<String> added = new ArrayList<>();
     SlowWorker worker = new SlowWorker();
@@ -90,8 +94,7 @@ final class BacklogCheck {
   private Optional<String> rate() {
     int rate = random.between(2, BACKLOG);
     QueueLimits limits = QueueLimits.NONE.withRate(rate, RATE_PERIOD);
-    this.<Boolean>call(
-        done -> anyNode().layer(TasksLayer.class).tasks().limit("rate", limits, done));
+    this.<Boolean>call(done -> anyQueues().limit("rate", limits, done));
     add("rate", "task", TaskOptions.DEFAULT, 2 * rate + 1);
     SlowWorker worker = new SlowWorker();
     worker.start("rate");
@@ -111,24 +114,15 @@ final class BacklogCheck {
   /** Returns the terms of all replicas, which change with any leader. */
   static List<Long> terms(SimulatedCluster<StackNode> ring) {
     return ring.up().stream()
-        .flatMap(process -> process.node().orElseThrow().arcs().stream())
+        .flatMap(process -> process.runningNode().arcs().stream())
         .map(ArcStatus::term)
         .toList();
-  }
-
-  private StackNode anyNode() {
-    return random.pick(ring.awake()).node().orElseThrow();
   }
 
   /** Adds tasks one after the other, each at a random node. */
   private void add(String queue, String body, TaskOptions options, int count) {
     for (int i = 0; i < count; i++) {
-      this.<EnqueuedTask>call(
-          done ->
-              anyNode()
-                  .layer(TasksLayer.class)
-                  .tasks()
-                  .enqueue(queue, Bytes.utf8(body), options, done));
+      this.<EnqueuedTask>call(done -> anyQueues().enqueue(queue, Bytes.utf8(body), options, done));
     }
   }
 
@@ -143,7 +137,7 @@ final class BacklogCheck {
   private final class SlowWorker implements TaskQueues.Performer {
     final List<String> started = new ArrayList<>();
     private final Set<String> ids = new LinkedHashSet<>();
-    private final StackNode node = anyNode();
+    private final StackNode node = ring.anyAwakeNode();
 
     void start(String queue) {
       node.layer(TasksLayer.class).tasks().work(queue, 1, this);

@@ -157,6 +157,10 @@ final class TasksRun {
     return checker.violation().or(() -> unhealed);
   }
 
+  private TaskQueues anyQueues() {
+    return ring.anyAwakeNode().layer(TasksLayer.class).tasks();
+  }
+
   private Optional<String> createQueue() {
     if (!random.chance(IS_PARTITIONED)) {
       return Optional.empty();
@@ -169,13 +173,7 @@ final class TasksRun {
           if (results.contains(Result.ok(true))) {
             return Optional.empty();
           }
-          random
-              .pick(ring.awake())
-              .node()
-              .orElseThrow()
-              .layer(TasksLayer.class)
-              .tasks()
-              .create(QUEUE, partitions, results::add);
+          anyQueues().create(QUEUE, partitions, results::add);
           return Optional.of("the queue was not created: " + results);
         });
   }
@@ -205,7 +203,7 @@ final class TasksRun {
   /** Periodically starts a worker on each new or restarted node. */
   private void startWorkers() {
     for (SimulatedProcess<StackNode> process : ring.active()) {
-      StackNode node = process.node().orElseThrow();
+      StackNode node = process.runningNode();
       if (working.add(node)) {
         node.layer(TasksLayer.class)
             .tasks()
@@ -214,8 +212,8 @@ final class TasksRun {
     }
     List<SimulatedProcess<StackNode>> awake = ring.awake();
     if (!awake.isEmpty()) {
-      schedules.define(random.pick(awake).node().orElseThrow());
-      limit(random.pick(awake).node().orElseThrow());
+      schedules.define(ring.anyAwakeNode());
+      limit(ring.anyAwakeNode());
     }
     simulation.at(POLL_INTERVAL, this::startWorkers);
   }
@@ -258,8 +256,8 @@ final class TasksRun {
           if (!isQuiet) {
             List<SimulatedProcess<StackNode>> awake = ring.awake();
             if (!awake.isEmpty()) {
-              addAt(random.pick(awake).node().orElseThrow());
-              calls.call(random.pick(awake).node().orElseThrow());
+              addAt(ring.anyAwakeNode());
+              calls.call(ring.anyAwakeNode());
             }
             add(mean);
           }
@@ -293,12 +291,7 @@ final class TasksRun {
     List<SimulatedProcess<StackNode>> awake = ring.awake();
     if (!awake.isEmpty() && task.options.lane().isEmpty() && limits.equals(QueueLimits.NONE)) {
       task.mayBeCancelled = true;
-      random
-          .pick(awake)
-          .node()
-          .orElseThrow()
-          .layer(TasksLayer.class)
-          .tasks()
+      anyQueues()
           .cancel(
               QUEUE,
               task.id.orElseThrow(),
@@ -333,12 +326,7 @@ final class TasksRun {
     List<SimulatedProcess<StackNode>> awake = ring.awake();
     for (TaskChecker.Added task : checker.open()) {
       if (!awake.isEmpty()) {
-        random
-            .pick(awake)
-            .node()
-            .orElseThrow()
-            .layer(TasksLayer.class)
-            .tasks()
+        anyQueues()
             .find(
                 QUEUE,
                 task.id.orElseThrow(),
@@ -352,9 +340,7 @@ final class TasksRun {
     }
     List<TaskChecker.Added> open = checker.open();
     return open.isEmpty()
-        ? awake.stream()
-            .findFirst()
-            .flatMap(process -> schedules.stopped(process.node().orElseThrow()))
+        ? awake.stream().findFirst().flatMap(process -> schedules.stopped(process.runningNode()))
         : Optional.of(
             open.size()
                 + " tasks have no outcome, such as "
@@ -374,7 +360,7 @@ final class TasksRun {
     }
 
     private boolean isAlive() {
-      return process.node().filter(instance::equals).isPresent();
+      return process.runs(instance);
     }
 
     @Override

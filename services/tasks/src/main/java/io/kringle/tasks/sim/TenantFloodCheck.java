@@ -61,8 +61,8 @@ final class TenantFloodCheck implements TaskQueues.Performer {
     this.simulation = context.simulation();
     this.random = context.random();
     this.ring = ring;
-    this.origin = random.pick(ring.awake()).node().orElseThrow();
-    this.worker = random.pick(ring.awake()).node().orElseThrow();
+    this.origin = ring.anyAwakeNode();
+    this.worker = ring.anyAwakeNode();
   }
 
   /** Runs the check, and returns the first violation. */

@@ -4,7 +4,6 @@ import io.kringle.ring.Codec;
 import io.kringle.ring.Endpoint;
 import io.kringle.ring.Id;
 import io.kringle.ring.Inbound;
-import io.kringle.ring.Message;
 import io.kringle.ring.Peer;
 import io.kringle.ring.PeerSignatures;
 import io.kringle.ring.Result;
@@ -12,6 +11,7 @@ import io.kringle.ring.World;
 import io.kringle.ring.membership.RememberedPeers;
 import io.kringle.ring.wire.KryoCodec;
 import io.kringle.routing.secure.SecureRoutingConfig;
+import io.kringle.sim.LargeRings;
 import io.kringle.sim.overlay.Lookup;
 import io.kringle.sim.overlay.OverlayNode;
 import io.kringle.sim.overlay.Population;
@@ -33,8 +33,6 @@ import java.util.function.Supplier;
  * <p>Call {@link #form}, {@link #lookUp} and {@link #outcome} in this order.
  */
 public final class EclipseSimulation {
-  private static final Duration JOIN_INTERVAL = Duration.ofMillis(20);
-  private static final Duration MAX_FORMING = Duration.ofMinutes(3);
   private static final Duration SETTLING = Duration.ofMinutes(4);
   private static final Duration LOOKUP_INTERVAL = Duration.ofMillis(5);
 
@@ -45,9 +43,6 @@ public final class EclipseSimulation {
 
   /** One in this many lookups targets a crowded key, and one a newcomer's key, if there are any. */
   private static final int ONE_IN = 10;
-
-  /** One in this many messages is serialized. */
-  private static final int SAMPLED = 64;
 
   private final EclipsePlan plan;
   private final boolean isDefended;
@@ -75,11 +70,8 @@ public final class EclipseSimulation {
   public EclipseSimulation(EclipsePlan plan, boolean isDefended) throws IOException {
     this.plan = plan;
     this.isDefended = isDefended;
-    Latencies latencies =
-        plan.latencies().isPresent()
-            ? Latencies.matrix(plan.latencies().get())
-            : Latencies.euclid(plan.seed());
-    simulation = new Simulation(plan.seed(), latencies, this::inTransit);
+    Latencies latencies = LargeRings.latencies(plan.latencies(), plan.seed());
+    simulation = new Simulation(plan.seed(), latencies, LargeRings.wire(codec, plan::nodes));
     random = new SplittableRandom(plan.seed());
     population = new Population(random);
     places = new NodePlacement(plan, random, Id.random(random));
@@ -96,35 +88,22 @@ public final class EclipseSimulation {
         : SecureRoutingConfig.AMONG_ADMITTED;
   }
 
-  private Message inTransit(Message message) {
-    boolean throughBytes = simulation.messages() % SAMPLED == 0;
-    return throughBytes ? codec.decode(codec.encode(message)) : message;
-  }
-
   /**
    * Forms the ring, and reports the number of active nodes to {@code progress}.
    *
    * @throws IllegalStateException if a node fails to join
    */
   public void form(LongConsumer progress) {
-    for (int i = 0; i < plan.nodes(); i++) {
-      start(i);
-      simulation.run(JOIN_INTERVAL);
-      progress.accept(population.size());
-    }
-    if (!simulation.runUntil(() -> population.size() == plan.nodes(), MAX_FORMING)) {
-      throw new IllegalStateException(plan.nodes() - population.size() + " nodes failed to join");
-    }
+    LargeRings.form(simulation, plan.nodes(), this::start, population::size, progress);
     simulation.run(SETTLING);
-    progress.accept(population.size());
   }
 
   private void start(int number) {
     boolean isHostile = (int) ((number + 1) * plan.hostile()) > (int) (number * plan.hostile());
     Peer peer = isHostile ? places.hostile(number) : places.honest(number);
     colluders.add(peer, isHostile);
-    List<Endpoint> doors = population.contactPoints();
-    simulation.start(peer, world -> enter(world, peer, isHostile, doors));
+    List<Endpoint> seeds = population.contactPoints();
+    simulation.start(peer, world -> enter(world, peer, isHostile, seeds));
   }
 
   private OverlayNode node(World world, Peer peer) {
@@ -137,14 +116,14 @@ public final class EclipseSimulation {
         (delivery, lookup, responder) -> arrived(peer, lookup));
   }
 
-  private Inbound enter(World world, Peer peer, boolean isHostile, List<Endpoint> doors) {
+  private Inbound enter(World world, Peer peer, boolean isHostile, List<Endpoint> seeds) {
     OverlayNode node = node(world, peer);
-    if (doors.isEmpty()) {
+    if (seeds.isEmpty()) {
       ringId = Id.random(random);
       node.create(ringId);
       population.add(node);
     } else {
-      node.join(doors, result -> entered(node, result));
+      node.join(seeds, result -> entered(node, result));
     }
     if (!isHostile) {
       newcomers.knowHonest(node);
@@ -169,9 +148,9 @@ public final class EclipseSimulation {
     for (int i = 0; i < plan.newcomers(); i++) {
       Peer peer = places.honest(plan.nodes() + i);
       colluders.addNewcomer(peer);
-      List<Endpoint> doors = new ArrayList<>(population.contactPoints());
-      doors.set(0, anyHonest().ring().self().endpoint());
-      simulation.start(peer, world -> enterAmongHostile(world, peer, doors));
+      List<Endpoint> seeds = new ArrayList<>(population.contactPoints());
+      seeds.set(0, anyHonest().ring().self().endpoint());
+      simulation.start(peer, world -> enterAmongHostile(world, peer, seeds));
       simulation.run(NEWCOMER_INTERVAL);
     }
     if (plan.newcomers() > 0) {
@@ -179,21 +158,21 @@ public final class EclipseSimulation {
     }
   }
 
-  private Inbound enterAmongHostile(World world, Peer peer, List<Endpoint> doors) {
+  private Inbound enterAmongHostile(World world, Peer peer, List<Endpoint> seeds) {
     OverlayNode node = node(world, peer);
     newcomers.knowHonest(node);
-    joinAmongHostile(node, doors);
+    joinAmongHostile(node, seeds);
     return node;
   }
 
-  private void joinAmongHostile(OverlayNode node, List<Endpoint> doors) {
+  private void joinAmongHostile(OverlayNode node, List<Endpoint> seeds) {
     node.join(
-        doors,
+        seeds,
         result -> {
           if (result.isOk()) {
             newcomers.joined(node);
           } else {
-            joinAmongHostile(node, doors);
+            joinAmongHostile(node, seeds);
           }
         });
   }

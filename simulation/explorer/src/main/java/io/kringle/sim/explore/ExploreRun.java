@@ -98,7 +98,7 @@ final class ExploreRun {
   }
 
   RunResult run() {
-    context.log().add("the ring starts with " + nodes + " nodes");
+    context.log("the ring starts with " + nodes + " nodes");
     Optional<String> violation =
         context.check(() -> grow().or(this::injectFaults).or(this::agree).or(this::lookUp));
     Measurements measured = new Measurements();
@@ -149,7 +149,7 @@ final class ExploreRun {
         agreement = waited;
       }
     }
-    context.log().add("the nodes agree: " + (disagreement.isPresent() ? "no" : "yes"));
+    context.log("the nodes agree: " + (disagreement.isPresent() ? "no" : "yes"));
     return disagreement.map(
         reason ->
             "no agreement %d s after the faults: %s".formatted(agreement.toSeconds(), reason));

@@ -58,6 +58,6 @@ final class OverlayNodeFactory implements NodeFactory<OverlayNode> {
 
   /** Starts a lookup at an active node. */
   void startLookup(SimulatedProcess<OverlayNode> from, Id key) {
-    lookups.startLookup(from.node().orElseThrow(), key);
+    lookups.startLookup(from.runningNode(), key);
   }
 }

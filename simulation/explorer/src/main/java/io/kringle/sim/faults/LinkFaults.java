@@ -67,13 +67,10 @@ final class LinkFaults {
   private void disturb(String how, double max, DoubleConsumer degree) {
     double share = random.upTo(max);
     Duration duration = duration();
-    context
-        .log()
-        .add(
-            "%.1f %% of messages are %s for %d ms"
-                .formatted(100 * share, how, duration.toMillis()));
+    context.log(
+        "%.1f %% of messages are %s for %d ms".formatted(100 * share, how, duration.toMillis()));
     degree.accept(share);
-    context.simulation().at(duration, () -> degree.accept(0));
+    context.after(duration, () -> degree.accept(0));
   }
 
   private List<Id> ids() {
@@ -147,10 +144,8 @@ final class LinkFaults {
 
   private void cut(String what, List<Link> ways) {
     Duration duration = duration();
-    context.log().add("cut for " + duration.toMillis() + " ms: " + what);
+    context.log("cut for " + duration.toMillis() + " ms: " + what);
     ways.forEach(way -> network.cut(way.from(), way.to()));
-    context
-        .simulation()
-        .at(duration, () -> ways.forEach(way -> network.join(way.from(), way.to())));
+    context.after(duration, () -> ways.forEach(way -> network.join(way.from(), way.to())));
   }
 }

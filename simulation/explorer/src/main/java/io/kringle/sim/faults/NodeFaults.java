@@ -91,13 +91,13 @@ final class NodeFaults<N extends NodeUnderTest> {
     for (SimulatedProcess<N> victim : some(random.between(2, MAX_VICTIMS))) {
       after = after.plus(random.between(Duration.ofMillis(10), Duration.ofSeconds(10)));
       if (after.compareTo(left.get()) < 0) {
-        context.simulation().at(after, () -> crash(victim, random.chance(0.5)));
+        context.after(after, () -> crash(victim, random.chance(0.5)));
       }
     }
   }
 
   private void crash(SimulatedProcess<N> victim, boolean noticed) {
-    context.log().add(victim + (noticed ? " is killed" : " vanishes"));
+    context.log(victim + (noticed ? " is killed" : " vanishes"));
     if (noticed) {
       victim.kill();
     } else {
@@ -105,7 +105,7 @@ final class NodeFaults<N extends NodeUnderTest> {
     }
     if (disksAreLost && random.chance(0.3) && ring.mayLoseDisk(victim)) {
       boolean keepsId = random.chance(0.5);
-      context.log().add(victim + " has lost its disk" + (keepsId ? "" : " and its id"));
+      context.log(victim + " has lost its disk" + (keepsId ? "" : " and its id"));
       victim.loseDisk(keepsId);
     }
     mayReturn(victim);
@@ -115,7 +115,7 @@ final class NodeFaults<N extends NodeUnderTest> {
     if (random.chance(0.8)) {
       Duration after = random.between(MIN_RETURN_DELAY, MAX_RETURN_DELAY);
       if (after.compareTo(left.get()) < 0) {
-        context.simulation().at(after, gone::startIfDown);
+        context.after(after, gone::startIfDown);
       }
     }
   }
@@ -123,7 +123,7 @@ final class NodeFaults<N extends NodeUnderTest> {
   private void drain(List<SimulatedProcess<N>> leavers) {
     for (SimulatedProcess<N> leaver : leavers) {
       if (leaver.isAwake() && leaver.isActive() && !ring.isFounder(leaver)) {
-        context.log().add(leaver + " leaves permanently");
+        context.log(leaver + " leaves permanently");
         leaver.drain();
         mayReturn(leaver);
       }
@@ -140,7 +140,7 @@ final class NodeFaults<N extends NodeUnderTest> {
   private void leave(List<SimulatedProcess<N>> leavers) {
     for (SimulatedProcess<N> leaver : leavers) {
       if (leaver.isAwake()) {
-        context.log().add(leaver + " leaves");
+        context.log(leaver + " leaves");
         leaver.leave();
         mayReturn(leaver);
       }
@@ -150,7 +150,7 @@ final class NodeFaults<N extends NodeUnderTest> {
   private void pause(List<SimulatedProcess<N>> sleepers) {
     for (SimulatedProcess<N> sleeper : sleepers) {
       Duration duration = atMostWhatIsLeft(random.between(MIN_PAUSE, MAX_PAUSE));
-      context.log().add(sleeper + " pauses for " + duration.toMillis() + " ms");
+      context.log(sleeper + " pauses for " + duration.toMillis() + " ms");
       sleeper.pause(duration);
     }
   }
@@ -162,7 +162,7 @@ final class NodeFaults<N extends NodeUnderTest> {
   private void drift(List<SimulatedProcess<N>> some) {
     for (SimulatedProcess<N> one : some) {
       double rate = random.upTo(2 * MAX_DRIFT) - MAX_DRIFT;
-      context.log().add("%s has a clock that is off by %.1f %%".formatted(one, 100 * rate));
+      context.log("%s has a clock that is off by %.1f %%".formatted(one, 100 * rate));
       context.simulation().drift(one.self().id(), rate);
     }
   }

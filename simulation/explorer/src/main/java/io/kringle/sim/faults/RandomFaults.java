@@ -61,13 +61,13 @@ public final class RandomFaults<N extends NodeUnderTest> {
   public void run(Duration duration, Consumer<SimulatedProcess<N>> use) {
     end = context.simulation().now() + duration.toNanos();
     ring.faultsBegin();
-    context.log().add("faults begin, one every " + mean.toMillis() + " ms on average");
+    context.log("faults begin, one every " + mean.toMillis() + " ms on average");
     next();
     use(use);
     context.simulation().run(duration);
     links.restore();
     ring.processes().forEach(process -> context.simulation().drift(process.self().id(), 0));
-    context.log().add("faults end");
+    context.log("faults end");
     ring.faultsEnd();
   }
 
@@ -78,30 +78,26 @@ public final class RandomFaults<N extends NodeUnderTest> {
   private void next() {
     Duration gap = random.chance(SIMULTANEOUS_PROBABILITY) ? Duration.ZERO : random.about(mean);
     if (!kinds.isEmpty() && gap.compareTo(left()) < 0) {
-      context
-          .simulation()
-          .at(
-              gap,
-              () -> {
-                random.pick(kinds).act().run();
-                next();
-              });
+      context.after(
+          gap,
+          () -> {
+            random.pick(kinds).act().run();
+            next();
+          });
     }
   }
 
   private void use(Consumer<SimulatedProcess<N>> use) {
     if (USE_INTERVAL.compareTo(left()) < 0) {
-      context
-          .simulation()
-          .at(
-              USE_INTERVAL,
-              () -> {
-                List<SimulatedProcess<N>> awake = ring.awake();
-                if (!awake.isEmpty()) {
-                  use.accept(random.pick(awake));
-                }
-                use(use);
-              });
+      context.after(
+          USE_INTERVAL,
+          () -> {
+            List<SimulatedProcess<N>> awake = ring.awake();
+            if (!awake.isEmpty()) {
+              use.accept(random.pick(awake));
+            }
+            use(use);
+          });
     }
   }
 }

@@ -10,6 +10,7 @@ import io.kringle.ring.wire.KryoCodec;
 import io.kringle.routing.Delivery;
 import io.kringle.routing.messages.RoutingMessage;
 import io.kringle.sim.Distribution;
+import io.kringle.sim.LargeRings;
 import io.kringle.testkit.Latencies;
 import io.kringle.testkit.Simulation;
 import java.io.IOException;
@@ -24,6 +25,7 @@ import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
+import java.util.function.UnaryOperator;
 
 /**
  * Simulates the ring and routing layers of many nodes. The nodes join one by one, settle, and then
@@ -35,17 +37,11 @@ import java.util.function.LongConsumer;
  * <p>Call {@link #form}, {@link #lookUp} and {@link #report} in this order.
  */
 public final class OverlaySimulation {
-  private static final Duration JOIN_INTERVAL = Duration.ofMillis(20);
-  private static final Duration MAX_FORMING = Duration.ofMinutes(3);
   private static final Duration SETTLING = Duration.ofMinutes(3);
-
-  /** Larger rings serialize only a sample of the messages. */
-  private static final int SMALL = 200;
-
-  private static final int SAMPLED = 64;
 
   private final OverlayPlan plan;
   private final Codec codec = new KryoCodec(OverlayNode.schema());
+  private final UnaryOperator<Message> wire;
   private final Simulation simulation;
   private final SplittableRandom random;
   private final Population population;
@@ -56,7 +52,6 @@ public final class OverlaySimulation {
   private List<Double> joinMillis = new ArrayList<>();
   private int started;
   private int joinsFailed;
-  private long sent;
   private boolean looking;
 
   /** The number of running nodes. {@code nodeSeconds} is its integral up to {@code countedAt}. */
@@ -73,26 +68,23 @@ public final class OverlaySimulation {
    */
   public OverlaySimulation(OverlayPlan plan) throws IOException {
     this.plan = plan;
+    wire = LargeRings.wire(codec, plan::nodes);
     this.churn =
         plan.churn().isPresent()
             ? ChurnFile.read(plan.churn().get(), plan.nodes(), plan.duration())
             : List.of();
-    Latencies latencies =
-        plan.latencies().isPresent()
-            ? Latencies.matrix(plan.latencies().get())
-            : Latencies.euclid(plan.seed());
+    Latencies latencies = LargeRings.latencies(plan.latencies(), plan.seed());
     simulation = new Simulation(plan.seed(), latencies, this::inTransit);
     random = new SplittableRandom(plan.seed());
     population = new Population(random);
   }
 
   private Message inTransit(Message message) {
-    sent++;
+
     if (looking) {
       byType.merge(message.getClass().getSimpleName(), 1L, Long::sum);
     }
-    boolean throughBytes = plan.nodes() <= SMALL || sent % SAMPLED == 0;
-    return throughBytes ? codec.decode(codec.encode(message)) : message;
+    return wire.apply(message);
   }
 
   /**
@@ -101,16 +93,9 @@ public final class OverlaySimulation {
    * @throws IllegalStateException if a node fails to join
    */
   public void form(LongConsumer progress) {
-    for (int i = 0; i < plan.nodes(); i++) {
-      start(String.valueOf(i));
-      simulation.run(JOIN_INTERVAL);
-      progress.accept(population.size());
-    }
-    if (!simulation.runUntil(() -> population.size() == plan.nodes(), MAX_FORMING)) {
-      throw new IllegalStateException(plan.nodes() - population.size() + " nodes failed to join");
-    }
+    LargeRings.form(
+        simulation, plan.nodes(), i -> start(String.valueOf(i)), population::size, progress);
     simulation.run(SETTLING);
-    progress.accept(population.size());
   }
 
   private void start(String name) {
@@ -121,7 +106,7 @@ public final class OverlaySimulation {
   }
 
   private void enter(Peer peer, String name, long begun) {
-    List<Endpoint> doors = population.contactPoints();
+    List<Endpoint> seeds = population.contactPoints();
     simulation.start(
         peer,
         world -> {
@@ -132,11 +117,11 @@ public final class OverlaySimulation {
                   peer,
                   (delivery, lookup, responder) -> arrived(peer, delivery, lookup));
           byName.put(name, node);
-          if (doors.isEmpty()) {
+          if (seeds.isEmpty()) {
             node.create(Id.random(random));
             joined(node, begun);
           } else {
-            node.join(doors, result -> entered(node, begun, result));
+            node.join(seeds, result -> entered(node, begun, result));
           }
           return node;
         });
@@ -235,11 +220,6 @@ public final class OverlaySimulation {
       log.misdelivered(lookup.number());
     }
     log.arrived(lookup.number(), at.id(), delivery.hops(), simulation.now(), simulation::direct);
-  }
-
-  /** Returns the parameters. */
-  public OverlayPlan plan() {
-    return plan;
   }
 
   /** Prints every later message that carries the lookup with this number. */

@@ -59,11 +59,11 @@ public final class Population {
 
   /** Returns a few random seeds for a join; none if the ring is empty. */
   public List<Endpoint> contactPoints() {
-    List<Endpoint> doors = new ArrayList<>();
+    List<Endpoint> seeds = new ArrayList<>();
     for (int i = 0; i < Math.min(CONTACT_POINTS, members.size()); i++) {
-      doors.add(any().endpoint());
+      seeds.add(any().endpoint());
     }
-    return doors;
+    return seeds;
   }
 
   /** Returns the node that is closest to a key. */

@@ -4,12 +4,12 @@ import io.kringle.ring.Codec;
 import io.kringle.ring.Endpoint;
 import io.kringle.ring.Id;
 import io.kringle.ring.Inbound;
-import io.kringle.ring.Message;
 import io.kringle.ring.Peer;
 import io.kringle.ring.Result;
 import io.kringle.ring.World;
 import io.kringle.ring.wire.KryoCodec;
 import io.kringle.sim.Distribution;
+import io.kringle.sim.LargeRings;
 import io.kringle.sim.RingAgreement;
 import io.kringle.sim.WorldFilter;
 import io.kringle.sim.overlay.OverlayNode;
@@ -28,10 +28,6 @@ import java.util.SplittableRandom;
  * later to find lost parts of the ring.
  */
 final class RepairRing {
-  /** Larger rings serialize only a sample of the messages. */
-  private static final int SMALL = 200;
-
-  private static final int SAMPLED = 64;
 
   private final Codec codec = new KryoCodec(OverlayNode.schema());
   private final WorldFilter filter;
@@ -43,22 +39,15 @@ final class RepairRing {
   private final List<String> refusals = new ArrayList<>();
   private int started;
   private int gone;
-  private long sent;
 
   /** The start of the measurement. */
   private long begun;
 
   RepairRing(long seed, Latencies latencies, WorldFilter filter) {
     this.filter = filter;
-    simulation = new Simulation(seed, latencies, this::inTransit);
+    simulation = new Simulation(seed, latencies, LargeRings.wire(codec, () -> started));
     random = new SplittableRandom(seed);
     population = new Population(random);
-  }
-
-  private Message inTransit(Message message) {
-    sent++;
-    boolean throughBytes = started <= SMALL || sent % SAMPLED == 0;
-    return throughBytes ? codec.decode(codec.encode(message)) : message;
   }
 
   Simulation simulation() {
@@ -68,17 +57,17 @@ final class RepairRing {
   void start() {
     Id id = Id.random(random);
     Peer peer = new Peer(id, new Endpoint("node-" + started++, 7400), 1);
-    List<Endpoint> doors = population.contactPoints();
+    List<Endpoint> seeds = population.contactPoints();
     long now = simulation.now();
-    simulation.start(peer, world -> enter(new Assembly(peer, world).node, doors, now));
+    simulation.start(peer, world -> enter(new Assembly(peer, world).node, seeds, now));
   }
 
-  private OverlayNode enter(OverlayNode node, List<Endpoint> doors, long start) {
-    if (doors.isEmpty()) {
+  private OverlayNode enter(OverlayNode node, List<Endpoint> seeds, long start) {
+    if (seeds.isEmpty()) {
       node.create(Id.random(random));
       population.add(node);
     } else {
-      node.join(doors, result -> entered(node, start, result));
+      node.join(seeds, result -> entered(node, start, result));
     }
     return node;
   }

@@ -1,5 +1,6 @@
 package io.kringle.sim.repair;
 
+import io.kringle.sim.LargeRings;
 import io.kringle.sim.WorldFilter;
 import io.kringle.sim.overlay.Lookup;
 import io.kringle.sim.overlay.OverlayNode;
@@ -25,8 +26,6 @@ public final class RepairSimulation {
 
   static final Duration MAX_DURATION = Duration.ofMinutes(10);
 
-  private static final Duration JOIN_INTERVAL = Duration.ofMillis(20);
-  private static final Duration MAX_FORMING = Duration.ofMinutes(3);
   private static final Duration SETTLING = Duration.ofMinutes(3);
   private static final Duration CUT = Duration.ofMinutes(10);
   private static final Duration LOOKUP_INTERVAL = Duration.ofMillis(10);
@@ -47,10 +46,7 @@ public final class RepairSimulation {
 
   RepairSimulation(RepairPlan plan, WorldFilter filter) throws IOException {
     this.plan = plan;
-    Latencies latencies =
-        plan.latencies().isPresent()
-            ? Latencies.matrix(plan.latencies().get())
-            : Latencies.euclid(plan.seed());
+    Latencies latencies = LargeRings.latencies(plan.latencies(), plan.seed());
     ring = new RepairRing(plan.seed(), latencies, filter);
     simulation = ring.simulation();
   }
@@ -61,16 +57,8 @@ public final class RepairSimulation {
    * @throws IllegalStateException if a node fails to join
    */
   public void form(LongConsumer progress) {
-    for (int i = 0; i < plan.nodes(); i++) {
-      ring.start();
-      simulation.run(JOIN_INTERVAL);
-      progress.accept(ring.size());
-    }
-    if (!simulation.runUntil(() -> ring.size() == plan.nodes(), MAX_FORMING)) {
-      throw new IllegalStateException(plan.nodes() - ring.size() + " nodes failed to join");
-    }
+    LargeRings.form(simulation, plan.nodes(), i -> ring.start(), ring::size, progress);
     simulation.run(SETTLING);
-    progress.accept(ring.size());
   }
 
   /**

@@ -57,7 +57,7 @@ final class DiskFaults {
       Duration duration = duration();
       log(victim, "takes " + time.toMillis() + " ms", duration);
       victim.disk().delay(time);
-      context.simulation().at(duration, () -> victim.disk().delay(SimulatedDisk.QUICK));
+      context.after(duration, () -> victim.disk().delay(SimulatedDisk.QUICK));
     }
   }
 
@@ -67,8 +67,8 @@ final class DiskFaults {
       SpaceLevel level = context.random().chance(0.5) ? SpaceLevel.LOW : SpaceLevel.FULL;
       Duration duration = duration();
       log(victim, "is " + level.name().toLowerCase(Locale.ROOT), duration);
-      victim.disk().room(level);
-      context.simulation().at(duration, () -> victim.disk().room(SpaceLevel.OK));
+      victim.disk().spaceLevel(level);
+      context.after(duration, () -> victim.disk().spaceLevel(SpaceLevel.OK));
     }
   }
 
@@ -78,7 +78,7 @@ final class DiskFaults {
       Duration duration = duration();
       log(victim, "fails all writes", duration);
       victim.disk().full(true);
-      context.simulation().at(duration, () -> relieve(victim));
+      context.after(duration, () -> relieve(victim));
     }
   }
 
@@ -86,7 +86,7 @@ final class DiskFaults {
   private void relieve(SimulatedProcess<StackNode> victim) {
     victim.disk().full(false);
     if (victim.isUp() && victim.disk().isFaulty()) {
-      context.log().add(victim + " has free space again, and is restarted");
+      context.log(victim + " has free space again, and is restarted");
       victim.kill();
       victim.startIfDown();
     }
@@ -103,22 +103,20 @@ final class DiskFaults {
             .disk()
             .rot(new SplittableRandom(context.random().word()))
             .ifPresent(
-                place -> context.log().add(victim + " has a flipped bit in '" + place.key() + "'"));
+                place -> context.log(victim + " has a flipped bit in '" + place.key() + "'"));
       }
     }
   }
 
   private void log(SimulatedProcess<StackNode> victim, String what, Duration duration) {
-    context
-        .log()
-        .add("%s has a disk that %s, for %d ms".formatted(victim, what, duration.toMillis()));
+    context.log("%s has a disk that %s, for %d ms".formatted(victim, what, duration.toMillis()));
   }
 
   /** Makes all disks fast and empty again. The nodes must repair flipped bits themselves. */
   void restore() {
     for (SimulatedProcess<StackNode> process : ring.processes()) {
       process.disk().delay(SimulatedDisk.QUICK);
-      process.disk().room(SpaceLevel.OK);
+      process.disk().spaceLevel(SpaceLevel.OK);
       relieve(process);
     }
   }

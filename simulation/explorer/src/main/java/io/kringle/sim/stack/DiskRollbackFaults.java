@@ -60,13 +60,13 @@ final class DiskRollbackFaults {
     for (SimulatedProcess<StackNode> victim : one()) {
       DirectoryCopy copy = copyWithout(0, victim);
       Duration age = context.random().between(YOUNGEST_COPY, OLDEST_COPY);
-      context.simulation().at(age, () -> putBackWhenSafe(victim, copy));
+      context.after(age, () -> putBackWhenSafe(victim, copy));
     }
   }
 
   private void putBackWhenSafe(SimulatedProcess<StackNode> victim, DirectoryCopy copy) {
     if (!putBack(victim, copy) && !over && copy.self().equals(victim.self())) {
-      context.simulation().at(TRIE_INTERVAL, () -> putBackWhenSafe(victim, copy));
+      context.after(TRIE_INTERVAL, () -> putBackWhenSafe(victim, copy));
     }
   }
 
@@ -80,14 +80,14 @@ final class DiskRollbackFaults {
       List<SimulatedProcess<StackNode>> fellows = fellows(victim);
       if (!fellows.isEmpty()) {
         Duration age = context.random().between(YOUNGEST_COPY, OLDEST_COPY);
-        context.simulation().at(age, () -> leaveBehind(fellows, victim, copy));
+        context.after(age, () -> leaveBehind(fellows, victim, copy));
       }
     }
   }
 
   /** Returns the other members of an arc that has records. */
   private List<SimulatedProcess<StackNode>> fellows(SimulatedProcess<StackNode> victim) {
-    return victim.node().orElseThrow().arcs().stream()
+    return victim.runningNode().arcs().stream()
         .filter(arc -> arc.records() > 0)
         .findFirst()
         .map(
@@ -106,23 +106,21 @@ final class DiskRollbackFaults {
       return;
     }
     SimulatedProcess<StackNode> laggard = fellows.get(0);
-    context.log().add(laggard + " is killed so that it lags behind");
+    context.log(laggard + " is killed so that it lags behind");
     laggard.kill();
     Duration lag = context.random().between(MIN_LAG, MAX_LAG);
-    context
-        .simulation()
-        .at(
-            lag,
-            () -> {
-              if (putBack(victim, copy)) {
-                for (SimulatedProcess<StackNode> other : fellows.subList(1, fellows.size())) {
-                  context.log().add(other + " is killed with it");
-                  other.kill();
-                  startSoon(other);
-                }
-              }
-              laggard.startIfDown();
-            });
+    context.after(
+        lag,
+        () -> {
+          if (putBack(victim, copy)) {
+            for (SimulatedProcess<StackNode> other : fellows.subList(1, fellows.size())) {
+              context.log(other + " is killed with it");
+              other.kill();
+              startSoon(other);
+            }
+          }
+          laggard.startIfDown();
+        });
   }
 
   private void loseTail() {
@@ -132,7 +130,7 @@ final class DiskRollbackFaults {
   }
 
   private static DirectoryCopy copyWithout(int batches, SimulatedProcess<StackNode> process) {
-    return process.copyWithout(batches, process.node().orElseThrow().arcs());
+    return process.copyWithout(batches, process.runningNode().arcs());
   }
 
   /** Restores the copy if that is safe, and returns whether it did. */
@@ -140,11 +138,9 @@ final class DiskRollbackFaults {
     if (over || !mayForget(victim) || !stack.mayPutBack(victim, copy, ring.processes())) {
       return false;
     }
-    context
-        .log()
-        .add(
-            "%s is stopped, and its disk is rolled back to change %d"
-                .formatted(victim, copy.records().sequence()));
+    context.log(
+        "%s is stopped, and its disk is rolled back to change %d"
+            .formatted(victim, copy.records().sequence()));
     victim.kill();
     victim.putBack(copy);
     startSoon(victim);
@@ -162,7 +158,7 @@ final class DiskRollbackFaults {
       boolean isRotten =
           mayForget(victim) && victim.disk().rotLog(new SplittableRandom(context.random().word()));
       if (isRotten) {
-        context.log().add(victim + " has a flipped bit in its log, and is killed");
+        context.log(victim + " has a flipped bit in its log, and is killed");
         victim.kill();
         startSoon(victim);
       }
@@ -171,6 +167,6 @@ final class DiskRollbackFaults {
 
   private void startSoon(SimulatedProcess<StackNode> victim) {
     Duration pause = context.random().between(MIN_START_DELAY, MAX_START_DELAY);
-    context.simulation().at(pause, victim::startIfDown);
+    context.after(pause, victim::startIfDown);
   }
 }

@@ -32,14 +32,14 @@ final class SimulatedOperator {
   }
 
   void begin() {
-    context.simulation().at(INTERVAL, this::poll);
+    context.after(INTERVAL, this::poll);
   }
 
   /** Visits the nodes that report a blocked arc in turn; all but the best replica refuse. */
   private void poll() {
     List<Runnable> commands = new ArrayList<>();
     for (SimulatedProcess<StackNode> process : ring.awake()) {
-      StackNode node = process.node().orElseThrow();
+      StackNode node = process.runningNode();
       for (UnavailableArc arc : node.unserved()) {
         if (arc.isBlocked() && arc.duration().compareTo(INTERVAL) >= 0) {
           commands.add(() -> node.recover(arc.number(), result -> report(process, arc, result)));
@@ -49,12 +49,12 @@ final class SimulatedOperator {
     if (!commands.isEmpty()) {
       commands.get(issued++ % commands.size()).run();
     }
-    context.simulation().at(COMMAND_INTERVAL, this::poll);
+    context.after(COMMAND_INTERVAL, this::poll);
   }
 
   private void report(SimulatedProcess<StackNode> at, UnavailableArc arc, Result<Recovery> result) {
     if (result.fold(Recovery::recovered, failure -> false)) {
-      context.log().add("the operator recovers %s at %s".formatted(arc.arc(), at));
+      context.log("the operator recovers %s at %s".formatted(arc.arc(), at));
     }
   }
 }

@@ -54,11 +54,9 @@ final class SuspensionFaults {
   private void suspend(SimulatedProcess<StackNode> process) {
     Duration duration = context.random().between(MIN_DURATION, MAX_DURATION);
     Duration network = context.random().between(MIN_NETWORK_DELAY, MAX_NETWORK_DELAY);
-    context
-        .log()
-        .add(
-            "%s is suspended for %d ms, and its network for %d ms longer"
-                .formatted(process, duration.toMillis(), network.toMillis()));
+    context.log(
+        "%s is suspended for %d ms, and its network for %d ms longer"
+            .formatted(process, duration.toMillis(), network.toMillis()));
     Id self = process.self().id();
     List<Id> others =
         ring.processes().stream()
@@ -68,11 +66,9 @@ final class SuspensionFaults {
     SimulatedNetwork links = context.simulation().network();
     both(others, other -> links.cut(self, other), other -> links.cut(other, self));
     process.pause(duration);
-    context
-        .simulation()
-        .at(
-            duration.plus(network),
-            () -> both(others, other -> links.join(self, other), other -> links.join(other, self)));
+    context.after(
+        duration.plus(network),
+        () -> both(others, other -> links.join(self, other), other -> links.join(other, self)));
   }
 
   private static void both(List<Id> others, Consumer<Id> there, Consumer<Id> back) {

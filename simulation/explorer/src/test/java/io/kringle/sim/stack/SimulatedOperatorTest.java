@@ -36,7 +36,7 @@ final class SimulatedOperatorTest {
     assertThat(exploration.grow(3)).isEmpty();
     List<SimulatedProcess<StackNode>> nodes = exploration.ring().processes();
     SimulatedProcess<StackNode> restored = nodes.get(1);
-    DirectoryCopy copy = restored.copyWithout(10, restored.node().orElseThrow().arcs());
+    DirectoryCopy copy = restored.copyWithout(10, restored.runningNode().arcs());
     simulation.run(Duration.ofSeconds(15));
     nodes.get(2).kill();
     restored.kill();

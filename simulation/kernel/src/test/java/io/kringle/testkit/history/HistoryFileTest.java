@@ -224,7 +224,7 @@ class HistoryFileTest {
             + " nothing",
         "{\"value\":\"v\"}|{\"value\":\"v\",\"if_absent\":false}|'if_absent' of arguments is not"
             + " true",
-        "{\"value\":\"v\"}|{\"value\":\"v\",\"if_absent\":true,\"if_version\":1}|means nothing"
+        "{\"value\":\"v\"}|{\"value\":\"v\",\"if_absent\":true,\"if_version\":1}|is not allowed"
             + " here",
         "\"version\":1|\"version\":\"1\"|'version' of result is not a 64-bit integer",
         "\"version\":1|\"version\":1,\"value\":null|'value' of result is not allowed here",
@@ -254,7 +254,7 @@ class HistoryFileTest {
     byte[] file = (GET + "\n\u00ff" + GET).getBytes(ISO_8859_1);
     assertThatThrownBy(() -> HistoryReader.read(new ByteArrayInputStream(file)))
         .isInstanceOf(MalformedHistoryException.class)
-        .hasMessageContaining("not UTF-8");
+        .hasMessageContaining("invalid UTF-8");
   }
 
   @Test
