@@ -56,12 +56,12 @@ public final class HealthCheck implements RingListener {
     return new Health(health.isLive(), health.isReady(), health.problems(), more);
   }
 
-  Health look() {
+  Health check() {
     List<String> problems = new ArrayList<>();
     if (!ring.isActive()) {
       problems.add("the node is not part of a ring");
     }
-    lookAtArcs(problems);
+    checkArcs(problems);
     boolean isReady = problems.isEmpty();
     hasSettled |= isReady;
     // Not a reason to be unready: after a recovery, a node may serve all arcs alone.
@@ -114,7 +114,7 @@ public final class HealthCheck implements RingListener {
     return remembered.size() > NAMED ? first + ", ..." : first;
   }
 
-  private void lookAtArcs(List<String> problems) {
+  private void checkArcs(List<String> problems) {
     replication.diskProblem().ifPresent(problems::add);
     if (!replication.hasReplicas()) {
       problems.add("the node has no replica: no replica group has added it yet");

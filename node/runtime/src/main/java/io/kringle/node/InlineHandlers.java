@@ -29,7 +29,7 @@ public final class InlineHandlers implements Handlers {
   }
 
   @Override
-  public Executor concurrency(String handler) {
+  public Executor concurrent(String handler) {
     return inOrder(handler);
   }
 

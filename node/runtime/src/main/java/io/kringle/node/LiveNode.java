@@ -12,13 +12,13 @@ import io.kringle.RecoveryConsent;
 import io.kringle.RingNodes;
 import io.kringle.node.config.NodeConfig;
 import io.kringle.node.spi.ApiFailures;
+import io.kringle.node.spi.Arguments;
 import io.kringle.node.spi.CallQueue;
-import io.kringle.node.spi.Checks;
 import io.kringle.node.spi.FeatureRuntime;
 import io.kringle.node.spi.Features;
 import io.kringle.node.spi.MetricsSnapshot;
 import io.kringle.node.spi.NodeContext;
-import io.kringle.node.spi.OperationTimes;
+import io.kringle.node.spi.OperationTimers;
 import io.kringle.node.spi.ProtocolStack;
 import io.kringle.node.spi.admission.AdmissionController;
 import io.kringle.node.spi.admission.Capacity;
@@ -83,7 +83,7 @@ public final class LiveNode implements Kringle {
             platform.callbacks(),
             platform::checkMayBlock,
             time::nanos,
-            new OperationTimes(meters.registry()));
+            new OperationTimers(meters.registry()));
     AdmissionController admission =
         new AdmissionController(
             Capacity.of(config.capacity()), platform.loopClock(), meters.registry());
@@ -221,7 +221,7 @@ public final class LiveNode implements Kringle {
   @Override
   public CompletionStage<RingNodes> nodes(Duration timeout) {
     KringleClock clock = clock();
-    long end = clock.nanos() + Checks.timeout(timeout).toNanos();
+    long end = clock.nanos() + Arguments.timeout(timeout).toNanos();
     return calls.ask(
         (stack, done) ->
             RingWalk.from(
@@ -233,7 +233,7 @@ public final class LiveNode implements Kringle {
 
   @Override
   public CompletionStage<KeyLocation> locate(String key) {
-    Id id = Id.ofKey(Checks.key(key));
+    Id id = Id.ofKey(Arguments.key(key));
     return calls.ask(
         (stack, done) ->
             stack
@@ -321,14 +321,14 @@ public final class LiveNode implements Kringle {
   public CompletionStage<Void> leave(boolean forced, Duration within) {
     CompletableFuture<Void> drained = new CompletableFuture<>();
     return leaving
-        .begin(forced, Checks.timeout(within), drained)
+        .begin(forced, Arguments.timeout(within), drained)
         .thenCompose(begun -> drained)
         .thenCompose(left -> ended());
   }
 
   @Override
   public CompletionStage<LeaveProgress> startLeave(boolean forced, Duration within) {
-    return leaving.begin(forced, Checks.timeout(within), new CompletableFuture<>());
+    return leaving.begin(forced, Arguments.timeout(within), new CompletableFuture<>());
   }
 
   @Override
@@ -355,9 +355,9 @@ public final class LiveNode implements Kringle {
 
   /** Front ends stop after the handlers, since clients that run tasks reply through them. */
   private CompletionStage<Void> finishWork() {
-    return regardless("waiting for handlers", this::quiesce)
+    return runIgnoringFailure("waiting for handlers", this::quiesce)
         .thenCompose(quiet -> stopFrontends())
-        .thenCompose(closed -> regardless("closing the features", this::closeFeatures));
+        .thenCompose(closed -> runIgnoringFailure("closing the features", this::closeFeatures));
   }
 
   private CompletionStage<Void> quiesce() {
@@ -375,12 +375,14 @@ public final class LiveNode implements Kringle {
   private CompletionStage<Void> stopFrontends() {
     return CompletableFuture.allOf(
         frontends.values().stream()
-            .map(server -> regardless("stopping a front end", server::stop).toCompletableFuture())
+            .map(
+                server ->
+                    runIgnoringFailure("stopping a front end", server::stop).toCompletableFuture())
             .toArray(CompletableFuture<?>[]::new));
   }
 
   /** Runs a step of the shutdown. The stage never fails: {@link #close} waits for the last step. */
-  private static CompletionStage<Void> regardless(
+  private static CompletionStage<Void> runIgnoringFailure(
       String what, Supplier<CompletionStage<Void>> step) {
     return CompletableFuture.completedFuture(step)
         .thenCompose(Supplier::get)

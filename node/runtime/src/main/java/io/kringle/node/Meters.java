@@ -19,7 +19,7 @@ final class Meters {
   private final Map<String, Double> latest = new ConcurrentHashMap<>();
 
   Meters() {
-    registry.config().meterFilter(new MeterRules());
+    registry.config().meterFilter(new MeterConventions());
   }
 
   MeterRegistry registry() {

@@ -58,7 +58,7 @@ public final class NodeStack implements ProtocolStack {
   private final Replication replication;
   private final List<Layer> layers;
   private final HealthCheck health;
-  private final List<Consumer<MetricsSnapshot>> alsoMeasured = new ArrayList<>();
+  private final List<Consumer<MetricsSnapshot>> metricsSources = new ArrayList<>();
   private boolean recovered;
 
   /**
@@ -185,7 +185,7 @@ public final class NodeStack implements ProtocolStack {
   }
 
   /** Returns whether this node has neither records nor ledgers, and has voted for none. */
-  public boolean keepsNothing() {
+  public boolean holdsNoData() {
     return replication.isEmpty();
   }
 
@@ -195,7 +195,7 @@ public final class NodeStack implements ProtocolStack {
    * @param done runs in the step in which the node has left
    * @param kept runs if the node holds data, and stays
    */
-  public void giveWay(Runnable done, Runnable kept) {
+  public void abandonRing(Runnable done, Runnable kept) {
     replication.handOver(
         () -> {
           if (replication.isEmpty()) {
@@ -330,21 +330,21 @@ public final class NodeStack implements ProtocolStack {
   /**
    * Returns the peers whose connections are pinned: the leaves and fellow replica group members.
    */
-  public Collection<Peer> companions() {
-    Map<Id, Peer> companions = new LinkedHashMap<>();
+  public Collection<Peer> pinnedPeers() {
+    Map<Id, Peer> pinnedPeers = new LinkedHashMap<>();
     for (ArcStatus arc : replication.records().arcs()) {
-      arc.members().forEach(member -> companions.put(member.id(), member));
-      arc.learners().forEach(learner -> companions.put(learner.id(), learner));
+      arc.members().forEach(member -> pinnedPeers.put(member.id(), member));
+      arc.learners().forEach(learner -> pinnedPeers.put(learner.id(), learner));
     }
-    ring.leafSet().peers().forEach(leaf -> companions.put(leaf.id(), leaf));
-    companions.remove(ring.self().id());
-    return companions.values();
+    ring.leafSet().peers().forEach(leaf -> pinnedPeers.put(leaf.id(), leaf));
+    pinnedPeers.remove(ring.self().id());
+    return pinnedPeers.values();
   }
 
   @Override
   public Health health() {
     return HealthCheck.warned(
-        health.look(), layers.stream().flatMap(layer -> layer.health().stream()).toList());
+        health.check(), layers.stream().flatMap(layer -> layer.health().stream()).toList());
   }
 
   /** Registers a listener as {@link Replication#onOutdated} does. */
@@ -363,8 +363,8 @@ public final class NodeStack implements ProtocolStack {
   }
 
   /** Adds a source of metrics, which {@link #metrics} includes. */
-  public void alsoMeasure(Consumer<MetricsSnapshot> source) {
-    alsoMeasured.add(source);
+  public void addMetricsSource(Consumer<MetricsSnapshot> source) {
+    metricsSources.add(source);
   }
 
   @Override
@@ -379,7 +379,7 @@ public final class NodeStack implements ProtocolStack {
     add(replication.stats(), metrics);
     ArcMetrics.add(replication, metrics);
     layers.forEach(layer -> layer.metrics(metrics));
-    alsoMeasured.forEach(source -> source.accept(metrics));
+    metricsSources.forEach(source -> source.accept(metrics));
     return metrics;
   }
 

@@ -2,8 +2,8 @@ package io.kringle.store.runtime;
 
 import io.kringle.KringleObjects;
 import io.kringle.WriteResult;
+import io.kringle.node.spi.Arguments;
 import io.kringle.node.spi.CallQueue;
-import io.kringle.node.spi.Checks;
 import io.kringle.node.spi.FailureDetails;
 import io.kringle.node.spi.ProtocolStack;
 import io.kringle.node.spi.json.JsonCodec;
@@ -34,7 +34,7 @@ final class LiveObjects<T> implements KringleObjects<T> {
 
   @Override
   public CompletionStage<Optional<T>> get(String key) {
-    Checks.key(key);
+    Arguments.key(key);
     return calls
         .<Entities.Entity<T>>ask(
             (stack, done) -> new Entities<>(values.apply(stack), codec).get(key, done))
@@ -69,7 +69,7 @@ final class LiveObjects<T> implements KringleObjects<T> {
   @Override
   public CompletionStage<Optional<T>> update(
       String key, Function<Optional<T>, Optional<T>> change) {
-    Checks.key(key);
+    Arguments.key(key);
     Objects.requireNonNull(change, "the change is null");
     FailureDetails details = new FailureDetails();
     return calls

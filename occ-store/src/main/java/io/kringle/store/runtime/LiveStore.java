@@ -12,8 +12,8 @@ import io.kringle.StoreWrite;
 import io.kringle.WriteCondition;
 import io.kringle.WriteResult;
 import io.kringle.node.spi.ApiFailures;
+import io.kringle.node.spi.Arguments;
 import io.kringle.node.spi.CallQueue;
-import io.kringle.node.spi.Checks;
 import io.kringle.node.spi.FailureDetails;
 import io.kringle.node.spi.Handlers;
 import io.kringle.node.spi.ProtocolStack;
@@ -72,7 +72,7 @@ final class LiveStore implements KringleStore {
 
   @Override
   public CompletionStage<StoreEntry> get(String key) {
-    Checks.key(key);
+    Arguments.key(key);
     return calls
         .<KeyValues.Entry>ask("get", (stack, done) -> values.apply(stack).get(key, done))
         .thenApply(LiveStore::entry);
@@ -80,7 +80,7 @@ final class LiveStore implements KringleStore {
 
   @Override
   public CompletionStage<StoreEntry> getStale(String key) {
-    Checks.key(key);
+    Arguments.key(key);
     return calls
         .<KeyValues.Entry>ask("get_stale", (stack, done) -> values.apply(stack).getStale(key, done))
         .thenApply(LiveStore::entry);
@@ -88,7 +88,7 @@ final class LiveStore implements KringleStore {
 
   @Override
   public CompletionStage<StorePage> scan(Optional<String> after, String prefix, int limit) {
-    Checks.key(prefix);
+    Arguments.key(prefix);
     return calls
         .<KeyValues.Page>ask(
             "scan", (stack, done) -> values.apply(stack).scan(after, prefix, limit, done))
@@ -148,9 +148,9 @@ final class LiveStore implements KringleStore {
 
   private static Write write(StoreWrite write) {
     return new Write(
-        Checks.key(write.key()),
+        Arguments.key(write.key()),
         write.condition(),
-        write.value().map(value -> Bytes.of(Checks.bytes(value))),
+        write.value().map(value -> Bytes.of(Arguments.bytes(value))),
         write.timeToLive(),
         write.contentType());
   }
@@ -168,7 +168,7 @@ final class LiveStore implements KringleStore {
   @Override
   public CompletionStage<StoreEntry> update(
       String key, Function<Optional<byte[]>, Optional<byte[]>> change) {
-    Checks.key(key);
+    Arguments.key(key);
     Objects.requireNonNull(change, "the change is null");
     KeyValues.Resolver resolver =
         entry -> change.apply(entry.value().map(Bytes::array)).map(Bytes::of);
@@ -219,20 +219,20 @@ final class LiveStore implements KringleStore {
 
   @Override
   public CompletionStage<StoreWatch> watch(String key, Consumer<StoreChange> listener) {
-    Checks.key(key);
+    Arguments.key(key);
     return watchEach(WatchTarget.key(key), listener);
   }
 
   @Override
   public CompletionStage<StoreWatch> watchPrefix(String prefix, Consumer<StoreChange> listener) {
-    Checks.key(prefix);
+    Arguments.key(prefix);
     return watchEach(WatchTarget.prefix(prefix), listener);
   }
 
   @Override
   public CompletionStage<StoreWatch> watch(
       String what, boolean isPrefix, Function<List<StoreChange>, CompletionStage<?>> listener) {
-    Checks.key(what);
+    Arguments.key(what);
     Objects.requireNonNull(listener, "the listener is null");
     return watches.open(
         isPrefix ? WatchTarget.prefix(what) : WatchTarget.key(what), listener, watchers);
@@ -271,9 +271,9 @@ final class LiveStore implements KringleStore {
       Optional<String> contentType) {
     Write write =
         new Write(
-            Checks.key(key),
+            Arguments.key(key),
             condition,
-            Optional.of(Bytes.of(Checks.bytes(value))),
+            Optional.of(Bytes.of(Arguments.bytes(value))),
             timeToLive,
             contentType);
     return calls
@@ -282,7 +282,7 @@ final class LiveStore implements KringleStore {
   }
 
   private CompletionStage<WriteResult> delete(String key, WriteCondition condition) {
-    Checks.key(key);
+    Arguments.key(key);
     return calls
         .<WriteOutcome>ask(
             "delete", (stack, done) -> values.apply(stack).delete(key, condition, done))

@@ -100,7 +100,7 @@ final class LiveWatch implements StoreWatch {
   /** Runs after all earlier calls, including those of a previous stack. */
   private void deliver(ProtocolStack stack, List<StoreChange> changes, Runnable taken) {
     delivered = delivered.thenComposeAsync(before -> take(changes), lane);
-    var unused = delivered.whenComplete((done, mistake) -> calls.enter(stack, taken));
+    var unused = delivered.whenComplete((done, thrown) -> calls.enter(stack, taken));
   }
 
   // Justification for the broad catch: a failure of the application must not end the node.
@@ -110,13 +110,13 @@ final class LiveWatch implements StoreWatch {
     try {
       taking =
           closed ? taking : Objects.requireNonNull(listener.apply(changes), "it returned null");
-    } catch (Throwable mistake) {
-      taking = CompletableFuture.failedFuture(mistake);
+    } catch (Throwable thrown) {
+      taking = CompletableFuture.failedFuture(thrown);
     }
     return taking.handle(
-        (done, mistake) -> {
-          if (mistake != null) {
-            handlers.failed(name(what), mistake);
+        (done, thrown) -> {
+          if (thrown != null) {
+            handlers.failed(name(what), thrown);
           }
           return null;
         });

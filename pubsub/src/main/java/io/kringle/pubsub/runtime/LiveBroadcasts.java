@@ -4,8 +4,8 @@ import io.kringle.BroadcastMessage;
 import io.kringle.BroadcastReach;
 import io.kringle.KringleBroadcasts;
 import io.kringle.Registration;
+import io.kringle.node.spi.Arguments;
 import io.kringle.node.spi.CallQueue;
-import io.kringle.node.spi.Checks;
 import io.kringle.node.spi.Handlers;
 import io.kringle.node.spi.ProtocolStack;
 import io.kringle.pubsub.BroadcastOperations;
@@ -75,8 +75,8 @@ final class LiveBroadcasts implements KringleBroadcasts {
 
   @Override
   public CompletionStage<BroadcastReach> broadcast(byte[] payload, Duration timeout) {
-    Bytes bytes = Bytes.of(Checks.bytes(payload));
-    Checks.timeout(timeout);
+    Bytes bytes = Bytes.of(Arguments.bytes(payload));
+    Arguments.timeout(timeout);
     return calls.ask(
         "broadcast",
         (stack, done) -> TopicsLayer.broadcasts(stack).broadcast(bytes, timeout, done));
@@ -84,7 +84,7 @@ final class LiveBroadcasts implements KringleBroadcasts {
 
   @Override
   public CompletionStage<Integer> flood(byte[] payload, int hops) {
-    Bytes bytes = Bytes.of(Checks.bytes(payload));
+    Bytes bytes = Bytes.of(Arguments.bytes(payload));
     return calls.ask((stack, done) -> TopicsLayer.broadcasts(stack).flood(bytes, hops, done));
   }
 
@@ -159,8 +159,8 @@ final class LiveBroadcasts implements KringleBroadcasts {
     private void tell(BroadcastMessage message) {
       try {
         handler.accept(message);
-      } catch (RuntimeException mistake) {
-        where.failed(NAME, mistake);
+      } catch (RuntimeException thrown) {
+        where.failed(NAME, thrown);
       }
     }
   }

@@ -162,8 +162,8 @@ final class LiveMembership implements GroupMembership {
       return closed
           ? CompletableFuture.failedFuture(UnfinishedException.notStarted("it has left"))
           : Objects.requireNonNull(handler.accept(message), "it returned null");
-    } catch (RuntimeException mistake) {
-      return CompletableFuture.failedFuture(mistake);
+    } catch (RuntimeException failure) {
+      return CompletableFuture.failedFuture(failure);
     }
   }
 }

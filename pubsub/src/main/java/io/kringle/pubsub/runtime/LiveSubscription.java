@@ -77,11 +77,16 @@ final class LiveSubscription implements TopicSubscription {
     SubscribeOptions now =
         tracker.hasBegun() ? options.from(new Start.Resume(tracker.settled())) : options;
     TopicsLayer.topics(stack)
-        .subscribe(topic, subscriber(stack), now, result -> done.accept(result.map(this::placed)));
+        .subscribe(
+            topic,
+            subscriber(stack),
+            now,
+            result -> done.accept(result.map(this::recordStartOffset)));
   }
 
   /** Records the start offset. The subscriber is still notified of messages missed before it. */
-  private TopicOperations.Subscription placed(TopicOperations.Subscription subscription) {
+  private TopicOperations.Subscription recordStartOffset(
+      TopicOperations.Subscription subscription) {
     tracker.begin(subscription.settled() + 1);
     first = first == 0 ? subscription.next() : first;
     return subscription;
@@ -224,8 +229,8 @@ final class LiveSubscription implements TopicSubscription {
   private void guarded(Runnable call) {
     try {
       call.run();
-    } catch (RuntimeException mistake) {
-      logFailure.accept(mistake);
+    } catch (RuntimeException failure) {
+      logFailure.accept(failure);
     }
   }
 
@@ -233,8 +238,8 @@ final class LiveSubscription implements TopicSubscription {
   private CompletionStage<?> take(TopicMessage message) {
     try {
       return closed ? CompletableFuture.completedFuture(null) : taken(message);
-    } catch (RuntimeException mistake) {
-      return CompletableFuture.failedFuture(mistake);
+    } catch (RuntimeException failure) {
+      return CompletableFuture.failedFuture(failure);
     }
   }
 
@@ -261,8 +266,8 @@ final class LiveSubscription implements TopicSubscription {
   private CompletionStage<Optional<byte[]>> offered(TopicMessage message) {
     try {
       return Objects.requireNonNull(handler.offered(message), "it returned null");
-    } catch (RuntimeException mistake) {
-      return CompletableFuture.failedFuture(mistake);
+    } catch (RuntimeException failure) {
+      return CompletableFuture.failedFuture(failure);
     }
   }
 

@@ -9,7 +9,7 @@ import io.kringle.SubscribeOptions;
 import io.kringle.TopicHandler;
 import io.kringle.TopicMessage;
 import io.kringle.TopicSubscription;
-import io.kringle.node.spi.Checks;
+import io.kringle.node.spi.Arguments;
 import io.kringle.node.spi.json.PayloadType;
 import java.util.Objects;
 import java.util.concurrent.CompletionStage;
@@ -23,7 +23,7 @@ final class LiveTopic<M> implements KringleTopic<M> {
 
   LiveTopic(KringleTopics topics, String name, Class<M> type) {
     this.topics = topics;
-    this.name = Checks.topic(name);
+    this.name = Arguments.topic(name);
     this.messages = PayloadType.of(type);
   }
 

@@ -13,8 +13,8 @@ import io.kringle.TopicEvent;
 import io.kringle.TopicHandler;
 import io.kringle.TopicMessage;
 import io.kringle.TopicSubscription;
+import io.kringle.node.spi.Arguments;
 import io.kringle.node.spi.CallQueue;
-import io.kringle.node.spi.Checks;
 import io.kringle.node.spi.Handlers;
 import io.kringle.pubsub.GroupName;
 import io.kringle.pubsub.ManycastResult;
@@ -66,7 +66,7 @@ final class LiveTopics implements KringleTopics {
   @Override
   public CompletionStage<TopicSubscription> subscribe(
       String topic, TopicHandler handler, SubscribeOptions options) {
-    Checks.topic(topic);
+    Arguments.topic(topic);
     Objects.requireNonNull(handler, "the handler is null");
     Objects.requireNonNull(options, "the options are null");
     LiveSubscription subscription =
@@ -83,7 +83,7 @@ final class LiveTopics implements KringleTopics {
   @Override
   public CompletionStage<GroupMembership> join(
       String topic, String group, TopicHandler handler, GroupOptions options) {
-    Checks.topic(topic);
+    Arguments.topic(topic);
     Objects.requireNonNull(group, "the group is null");
     Objects.requireNonNull(handler, "the handler is null");
     Objects.requireNonNull(options, "the options are null");
@@ -105,20 +105,20 @@ final class LiveTopics implements KringleTopics {
 
   @Override
   public CompletionStage<PublishResult> publishOnce(String topic, String key, byte[] payload) {
-    return publish(topic, Optional.of(Checks.key(key)), payload);
+    return publish(topic, Optional.of(Arguments.key(key)), payload);
   }
 
   private CompletionStage<PublishResult> publish(
       String topic, Optional<String> once, byte[] payload) {
-    Checks.topic(topic);
-    Bytes bytes = Bytes.of(Checks.bytes(payload));
+    Arguments.topic(topic);
+    Bytes bytes = Bytes.of(Arguments.bytes(payload));
     return calls.ask(
         "publish", (stack, done) -> TopicsLayer.topics(stack).publish(topic, once, bytes, done));
   }
 
   @Override
   public String deadLetterTopic(String topic, String group) {
-    return new GroupName(Checks.topic(topic), Objects.requireNonNull(group)).deadLetters();
+    return new GroupName(Arguments.topic(topic), Objects.requireNonNull(group)).deadLetters();
   }
 
   @Override
@@ -159,9 +159,9 @@ final class LiveTopics implements KringleTopics {
 
   @Override
   public CompletionStage<byte[]> anycast(String topic, byte[] payload, AnycastOptions options) {
-    Checks.topic(topic);
+    Arguments.topic(topic);
     Objects.requireNonNull(options, "the options are null");
-    Bytes bytes = Bytes.of(Checks.bytes(payload));
+    Bytes bytes = Bytes.of(Arguments.bytes(payload));
     return calls
         .<Bytes>ask(
             "anycast",
@@ -172,9 +172,9 @@ final class LiveTopics implements KringleTopics {
   @Override
   public CompletionStage<ManycastReplies> manycast(
       String topic, byte[] payload, int acceptors, AnycastOptions options) {
-    Checks.topic(topic);
+    Arguments.topic(topic);
     Objects.requireNonNull(options, "the options are null");
-    Bytes bytes = Bytes.of(Checks.bytes(payload));
+    Bytes bytes = Bytes.of(Arguments.bytes(payload));
     return calls
         .<ManycastResult>ask(
             "manycast",
@@ -185,13 +185,13 @@ final class LiveTopics implements KringleTopics {
 
   @Override
   public Flow.Publisher<TopicEvent> publisher(String topic, SubscribeOptions options) {
-    Checks.topic(topic);
+    Arguments.topic(topic);
     return new TopicPublisher(this, topic, Objects.requireNonNull(options, "the options are null"));
   }
 
   @Override
   public CompletionStage<Retention> setRetention(String topic, Retention retention) {
-    Checks.topic(topic);
+    Arguments.topic(topic);
     Objects.requireNonNull(retention, "the retention is null");
     return calls.ask(
         (stack, done) -> TopicsLayer.topics(stack).setRetention(topic, retention, done));
@@ -199,7 +199,7 @@ final class LiveTopics implements KringleTopics {
 
   @Override
   public CompletionStage<Boolean> deleteSubscription(String topic, String name) {
-    Checks.topic(topic);
+    Arguments.topic(topic);
     Objects.requireNonNull(name, "the name is null");
     return calls.ask(
         (stack, done) -> TopicsLayer.topics(stack).deleteSubscription(topic, name, done));

@@ -181,11 +181,11 @@ final class TopicPublisher implements Flow.Publisher<TopicEvent> {
       demand.getAndUpdate(now -> now == Long.MAX_VALUE ? now : now - 1);
       try {
         to.onNext(next.event());
-      } catch (RuntimeException mistake) {
+      } catch (RuntimeException thrown) {
         LOG.warn(
             "a subscriber of '{}' threw an exception, so its subscription is cancelled",
             topic,
-            mistake);
+            thrown);
         cancel();
       }
       next.done().complete(null);

@@ -64,7 +64,7 @@ class NodeConfigTest {
   void theStorageEngineFollowsFromTheDataDirectoryUnlessItIsSet() {
     assertThat(withEngine("", "").storageProvider().name()).isEqualTo("memory");
     assertThat(withEngine("", "/data").storageProvider().name()).isEqualTo("rocksdb");
-    assertThat(withEngine("memory", "/data").remembersRecords()).isFalse();
+    assertThat(withEngine("memory", "/data").persistsRecords()).isFalse();
     assertThatThrownBy(() -> withEngine("floppy", "/data"))
         .hasMessageContaining("kringle.store.engine")
         .hasMessageContaining("available engines: memory, rocksdb");

@@ -70,16 +70,16 @@ final class KnownSettings {
    *
    * @throws IllegalArgumentException with the name and origin of the setting
    */
-  void refuseUnknown(Config given) {
-    refuseUnknown("", given.root());
+  void rejectUnknown(Config given) {
+    rejectUnknown("", given.root());
   }
 
-  private void refuseUnknown(String prefix, ConfigObject object) {
+  private void rejectUnknown(String prefix, ConfigObject object) {
     for (Map.Entry<String, ConfigValue> entry : new TreeMap<>(object).entrySet()) {
       String name = prefix + ConfigUtil.joinPath(entry.getKey());
       ConfigValue value = entry.getValue();
       if (objects.contains(name) && value instanceof ConfigObject nested) {
-        refuseUnknown(name + ".", nested);
+        rejectUnknown(name + ".", nested);
       } else if (objects.contains(name)) {
         throw new IllegalArgumentException(
             ROOT + "." + name + " in " + where(value) + " is an object with settings, not a value");

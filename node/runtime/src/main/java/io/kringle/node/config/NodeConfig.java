@@ -52,7 +52,7 @@ public record NodeConfig(
     Duration restartWindow,
     int maxCalls,
     TransportConfig transport,
-    Handlers handlers,
+    HandlerLimits handlers,
     Capacity.Settings capacity,
     Security security,
     Storage storage,
@@ -101,7 +101,7 @@ public record NodeConfig(
   }
 
   /** Returns whether records survive a restart. */
-  public boolean remembersRecords() {
+  public boolean persistsRecords() {
     return data.isPresent() && durability != Durability.MEMORY && storageProvider().isPersistent();
   }
 
@@ -120,18 +120,18 @@ public record NodeConfig(
   }
 
   private static StorageProvider storageProvider(Storage storage, Optional<Path> data) {
-    String usual = data.isPresent() ? RocksStorageProvider.NAME : MemoryStorageProvider.NAME;
+    String fallback = data.isPresent() ? RocksStorageProvider.NAME : MemoryStorageProvider.NAME;
     try {
-      return StorageProvider.named(storage.engine().orElse(usual));
+      return StorageProvider.named(storage.engine().orElse(fallback));
     } catch (IllegalArgumentException unknown) {
       throw new IllegalArgumentException("kringle.store.engine: " + unknown.getMessage(), unknown);
     }
   }
 
   /** The maximum concurrency of each kind of handler, without and with virtual threads. */
-  public record Handlers(int threads, int virtualThreads) {
+  public record HandlerLimits(int threads, int virtualThreads) {
     /** Validates the ranges. */
-    public Handlers {
+    public HandlerLimits {
       SettingRules.requirePositive("threads", threads);
       SettingRules.requirePositive("virtual-threads", virtualThreads);
     }
@@ -233,7 +233,7 @@ public record NodeConfig(
         config.getDuration("restart-window"),
         config.getInt("max-calls"),
         reader.read("transport.", TransportConfig.class),
-        reader.read("handlers.", Handlers.class),
+        reader.read("handlers.", HandlerLimits.class),
         reader.read("capacity.", Capacity.Settings.class),
         security(config),
         reader.read("store.", Storage.class),

@@ -69,12 +69,12 @@ public final class NodeSettings {
                   .map(file -> SettingsFile.read(file, known))
                   .orElseGet(ConfigFactory::empty),
               parsed(sources.defaults(), "default of " + sources.caller()))) {
-        known.refuseUnknown(source);
+        known.rejectUnknown(source);
         merged = merged.withFallback(source);
       }
       return new NodeSettings(known, merged.withFallback(known.defaults()).resolve());
-    } catch (ConfigException wrong) {
-      throw new IllegalArgumentException(firstLine(wrong), wrong);
+    } catch (ConfigException invalid) {
+      throw new IllegalArgumentException(firstLine(invalid), invalid);
     }
   }
 

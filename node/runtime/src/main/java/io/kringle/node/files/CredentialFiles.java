@@ -42,7 +42,7 @@ final class CredentialFiles {
   }
 
   /** Returns whether the node has a certificate from a ring's key or an authority. */
-  boolean sayAdmitted() {
+  boolean hasCertificate() {
     return settings.certificate().isPresent()
         || data.map(CredentialFiles::admission).filter(Files::exists).isPresent();
   }
@@ -67,7 +67,7 @@ final class CredentialFiles {
     if (settings.certificate().isPresent()) {
       return issued(settings.certificate().get());
     }
-    if (!sayAdmitted()) {
+    if (!hasCertificate()) {
       return Credentials.of(ownKey());
     }
     return trusting(admitted(admission(data.orElseThrow())), trusted(data.orElseThrow()));

@@ -242,7 +242,7 @@ public final class DataDirectory implements AutoCloseable {
   }
 
   /** Returns whether the node has been in a ring, and so cannot change its id. */
-  boolean hasPlace() {
+  boolean hasJoinedRing() {
     return identity.ringId().isPresent() || holdsRecords();
   }
 
@@ -254,7 +254,7 @@ public final class DataDirectory implements AutoCloseable {
     if (id.equals(identity.id())) {
       return;
     }
-    if (hasPlace()) {
+    if (hasJoinedRing()) {
       throw ApiFailures.cannotStart(
           "the data directory %s belongs to node %s, but its certificate is for node %s: run 'kringle ring-key admit' again with --keep-id %s"
               .formatted(path, identity.id(), id, identity.id()));

@@ -52,7 +52,7 @@ public final class NodeSecurity {
   public NodeSecurity(NodeConfig config) {
     this.config = config;
     files = new CredentialFiles(config);
-    boolean isAdmitted = files.sayAdmitted();
+    boolean isAdmitted = files.hasCertificate();
     mode = config.security().mode().orElse(isAdmitted ? Mode.REQUIRE : Mode.OPEN);
     boolean isOpenToAll =
         mode == Mode.PUBLIC || config.security().mode().equals(Optional.of(Mode.OPEN));
@@ -103,7 +103,7 @@ public final class NodeSecurity {
 
   private PublicIdentity publicIdentity() {
     Endpoint shown = config.advertise().orElse(config.listen());
-    if (files.sayAdmitted()) {
+    if (files.hasCertificate()) {
       throw ApiFailures.cannotStart(
           "kringle.security.mode is public, but the node has a certificate of another ring: use a"
               + " new data directory (--data)");
@@ -130,7 +130,7 @@ public final class NodeSecurity {
 
   /** Returns the id of a node without a data directory. */
   public Id idWithoutData(Id drawn) {
-    if (files.sayAdmitted() || inPublic.isPresent()) {
+    if (files.hasCertificate() || inPublic.isPresent()) {
       return sameAsConfigured(identification.credentials().id());
     }
     return mode == Mode.REQUIRE ? sameAsConfigured(files.ownKey().id()) : drawn;
@@ -149,13 +149,13 @@ public final class NodeSecurity {
   /** Adopts the id of the certificate or the proof of work, unless the node has been in a ring. */
   public void settleId(DataDirectory directory) {
     Id id = directory.identity().id();
-    if (directory.hasPlace() && inPublic.filter(own -> !own.hasWorkedFor(id)).isPresent()) {
+    if (directory.hasJoinedRing() && inPublic.filter(own -> !own.hasWorkedFor(id)).isPresent()) {
       throw ApiFailures.cannotStart(
           "kringle.security.mode is public, but the node in %s already has the id %s, which lacks the required proof of work (kringle.security.id-work = %d): delete its node.nonce if that file was changed, or use a new data directory (--data)"
               .formatted(
                   config.data().map(Path::toString).orElse(""), id, config.security().idWork()));
     }
-    if (files.sayAdmitted() || inPublic.isPresent()) {
+    if (files.hasCertificate() || inPublic.isPresent()) {
       directory.admittedAs(sameAsConfigured(identification.credentials().id()));
     } else if (mode == Mode.REQUIRE && !id.equals(files.ownKey().id())) {
       throw ApiFailures.cannotStart(
@@ -170,7 +170,7 @@ public final class NodeSecurity {
    * @return revocations that an operator has added
    */
   public List<Revocation> refresh() {
-    if (inPublic.isPresent() || !files.sayAdmitted()) {
+    if (inPublic.isPresent() || !files.hasCertificate()) {
       return List.of();
     }
     if (files.haveChanged()) {
@@ -236,7 +236,7 @@ public final class NodeSecurity {
 
   private Optional<String> modeWarning() {
     boolean isUnprotected =
-        mode == Mode.PREFER || (mode == Mode.OPEN && (isExposed || files.sayAdmitted()));
+        mode == Mode.PREFER || (mode == Mode.OPEN && (isExposed || files.hasCertificate()));
     return isUnprotected
         ? Optional.of(
             "kringle.security.mode is %s: nodes without a certificate and revoked nodes can join the ring; use require once all nodes have certificates"
@@ -245,7 +245,7 @@ public final class NodeSecurity {
   }
 
   private Optional<String> rotationWarning() {
-    if (!files.sayAdmitted() || config.security().issuers().isPresent()) {
+    if (!files.hasCertificate() || config.security().issuers().isPresent()) {
       return Optional.empty();
     }
     List<String> keys = identification.credentials().issuerNames();
@@ -261,7 +261,7 @@ public final class NodeSecurity {
    * only in the last third of its lifetime.
    */
   private Optional<String> expiryWarning() {
-    if (!files.sayAdmitted()) {
+    if (!files.hasCertificate()) {
       return Optional.empty();
     }
     Credentials shown = identification.credentials();

@@ -122,7 +122,7 @@ final class ActorWorld implements World {
     }
 
     @Override
-    public String what() {
+    public String description() {
       return "a timer of the node";
     }
 

@@ -33,10 +33,10 @@ final class EventLoopWatchdog {
   static final Duration LIMIT = Duration.ofMillis(50);
 
   /** The interval of {@link #tick}: twice within the limit. */
-  static final Duration EVERY = Duration.ofMillis(25);
+  static final Duration TICK_INTERVAL = Duration.ofMillis(25);
 
   private static final String CALLBACK = "a callback of a stage";
-  private static final long LATE_NANOS = EVERY.toNanos();
+  private static final long LATE_NANOS = TICK_INTERVAL.toNanos();
   private static final long LOG_INTERVAL_NANOS = Duration.ofSeconds(1).toNanos();
   private static final long REMEMBERED_NANOS = Duration.ofMinutes(1).toNanos();
   private static final double NANOS_IN_A_SECOND = 1e9;
@@ -151,10 +151,10 @@ final class EventLoopWatchdog {
     }
   }
 
-  /** Checks the loop. Must be called every {@link #EVERY}, from any thread. */
+  /** Checks the loop. Must be called every {@link #TICK_INTERVAL}, from any thread. */
   synchronized void tick() {
     long now = nanos.getAsLong();
-    boolean isLate = now - lastTick > EVERY.toNanos() + LATE_NANOS;
+    boolean isLate = now - lastTick > TICK_INTERVAL.toNanos() + LATE_NANOS;
     lastTick = now;
     long began = since.getAcquire();
     Thread thread = loop;
@@ -226,7 +226,7 @@ final class EventLoopWatchdog {
   }
 
   private static String describe(Object part) {
-    return part instanceof Step step ? step.what() : part.toString();
+    return part instanceof Step step ? step.description() : part.toString();
   }
 
   /** Returns the loop's innermost stack frame of the application, or else of Kringle. */

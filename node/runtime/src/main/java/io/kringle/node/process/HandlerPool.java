@@ -58,7 +58,7 @@ final class HandlerPool implements Handlers {
   }
 
   @Override
-  public Executor concurrency(String handler) {
+  public Executor concurrent(String handler) {
     return new Lane(handler, Math.max(2, max / 2));
   }
 
@@ -84,8 +84,8 @@ final class HandlerPool implements Handlers {
   private void guarded(String handler, Runnable call) {
     try {
       call.run();
-    } catch (Throwable mistake) {
-      failed(handler, mistake);
+    } catch (Throwable failure) {
+      failed(handler, failure);
     }
   }
 

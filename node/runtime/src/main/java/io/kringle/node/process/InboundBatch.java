@@ -33,7 +33,7 @@ final class InboundBatch implements Inbound {
     }
 
     @Override
-    public String what() {
+    public String description() {
       return "a message " + message.getClass().getSimpleName();
     }
   }

@@ -25,7 +25,7 @@ interface NodeInstance {
   CompletionStage<Id> enter();
 
   /** Completes when the node has abandoned its provisional ring for that of a seed. */
-  CompletionStage<Void> ringGivenUp();
+  CompletionStage<Void> ringAbandoned();
 
   /** Completes, with the reason, when the node must restart as a new member without records. */
   CompletionStage<String> outdated();

@@ -53,7 +53,7 @@ final class NodeRuntime {
             .withFallback(ConfigFactory.defaultReference(NodeRuntime.class.getClassLoader()))
             .resolve();
     system = ActorSystem.create(Behaviors.empty(), name, config);
-    long every = EventLoopWatchdog.EVERY.toNanos();
+    long every = EventLoopWatchdog.TICK_INTERVAL.toNanos();
     var unused = watcher.scheduleAtFixedRate(watch::tick, every, every, TimeUnit.NANOSECONDS);
   }
 

@@ -77,12 +77,12 @@ final class ProcessNode implements NodeInstance {
   private final StorageOpener opener;
   private final ArcStorage storage;
   private final TcpTransport transport;
-  private final CompletableFuture<Void> ringGivenUp = new CompletableFuture<>();
+  private final CompletableFuture<Void> ringAbandoned = new CompletableFuture<>();
   private final CompletableFuture<String> outdated = new CompletableFuture<>();
-  private final List<ScheduledFuture<?>> chores;
+  private final List<ScheduledFuture<?>> periodicTasks;
   private Optional<Id> ringId;
   private @Nullable NodeStack stack;
-  private @Nullable RingChoice choice;
+  private @Nullable ProvisionalRing choice;
 
   /** Whether this instance has given up its ring, and runs no further step. */
   private boolean retired;
@@ -126,7 +126,7 @@ final class ProcessNode implements NodeInstance {
                 identity.incarnation(),
                 config.advertise(),
                 security.identification()));
-    chores =
+    periodicTasks =
         List.of(
             every(PEERS_SAVED_INTERVAL_MILLIS, () -> inStep(this::savePeers)),
             every(
@@ -191,7 +191,7 @@ final class ProcessNode implements NodeInstance {
 
               @Override
               public boolean isProvisional() {
-                RingChoice present = choice;
+                ProvisionalRing present = choice;
                 return present != null && present.isProvisional();
               }
             },
@@ -233,14 +233,14 @@ final class ProcessNode implements NodeInstance {
                   NodeStack made =
                       new NodeStack(
                           world, codec, bound.self(), layers(bound.self()), storage, remembered);
-                  made.alsoMeasure(metrics -> TransportMetrics.add(bound.stats(), metrics));
-                  made.alsoMeasure(this::addSyncs);
-                  RingChoice choosing = new RingChoice(made, config, this::retire);
+                  made.addMetricsSource(metrics -> TransportMetrics.add(bound.stats(), metrics));
+                  made.addMetricsSource(this::addSyncs);
+                  ProvisionalRing choosing = new ProvisionalRing(made, config, this::retire);
                   made.ring().listen(choosing);
                   made.ring().listen(new PeerRecorder(bound));
                   choice = choosing;
                   made.onOutdated(outdated::complete);
-                  bound.pin(made::companions);
+                  bound.pin(made::pinnedPeers);
                   stack = made;
                   return made;
                 },
@@ -263,7 +263,7 @@ final class ProcessNode implements NodeInstance {
 
   private void retire() {
     retired = true;
-    ringGivenUp.complete(null);
+    ringAbandoned.complete(null);
   }
 
   private void inStep(Runnable task) {
@@ -300,7 +300,7 @@ final class ProcessNode implements NodeInstance {
     Optional<Id> known = isAloneWithoutMemory() ? Optional.empty() : ringId;
     CompletionStage<Id> entered;
     if (known.isPresent()) {
-      lookBack();
+      checkPreviousAddress();
       entered = ask((target, done) -> target.resume(known.get(), config.seeds(), done));
     } else if (config.seeds().isEmpty()) {
       entered = create();
@@ -322,7 +322,7 @@ final class ProcessNode implements NodeInstance {
    * records of it. There is no ring to return to, and no node to ask.
    */
   private boolean isAloneWithoutMemory() {
-    return !config.remembersRecords()
+    return !config.persistsRecords()
         && knowsNoOther()
         && data.filter(DataDirectory::holdsRecords).isEmpty();
   }
@@ -362,7 +362,7 @@ final class ProcessNode implements NodeInstance {
   }
 
   /** Probes the previous address for this identity, to detect a start from a copied directory. */
-  private void lookBack() {
+  private void checkPreviousAddress() {
     endpointBefore
         .filter(before -> !before.equals(self().endpoint()))
         .ifPresent(before -> inStep(() -> transport.probePreviousAddress(before)));
@@ -402,8 +402,8 @@ final class ProcessNode implements NodeInstance {
   }
 
   @Override
-  public CompletionStage<Void> ringGivenUp() {
-    return ringGivenUp;
+  public CompletionStage<Void> ringAbandoned() {
+    return ringAbandoned;
   }
 
   @Override
@@ -419,7 +419,7 @@ final class ProcessNode implements NodeInstance {
   @Override
   public boolean giveUpDamaged(String reason) {
     boolean isReplaceable =
-        config.remembersRecords() && data.filter(this::isKeptByOthers).isPresent();
+        config.persistsRecords() && data.filter(this::isKeptByOthers).isPresent();
     if (isReplaceable) {
       becomeNewMember(reason);
     }
@@ -473,7 +473,7 @@ final class ProcessNode implements NodeInstance {
 
   @Override
   public void close() {
-    chores.forEach(chore -> chore.cancel(false));
+    periodicTasks.forEach(chore -> chore.cancel(false));
     inStep(this::savePeers);
     node.join().tell(NodeActor.end());
     CompletableFuture.supplyAsync(transport::close, runtime.loop())

@@ -82,7 +82,7 @@ final class ProcessNodeFactory implements NodeInstance.Factory {
   private NodeInstance begin(Optional<DataDirectory> data, Consumer<Throwable> broken) {
     Identity identity =
         data.map(DataDirectory::identity)
-            .map(kept -> config.remembersRecords() ? kept : kept.withIncarnation(random.nextLong()))
+            .map(kept -> config.persistsRecords() ? kept : kept.withIncarnation(random.nextLong()))
             .orElseGet(
                 () ->
                     new Identity(

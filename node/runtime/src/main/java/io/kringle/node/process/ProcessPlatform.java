@@ -88,8 +88,8 @@ final class ProcessPlatform implements Platform {
   private void runOnLoop(String handler, Runnable call) {
     try {
       runtime.watch().handler(handler, call);
-    } catch (Throwable mistake) {
-      failures.report(handler, mistake);
+    } catch (Throwable thrown) {
+      failures.report(handler, thrown);
     }
   }
 

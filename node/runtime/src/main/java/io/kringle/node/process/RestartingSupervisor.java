@@ -128,7 +128,7 @@ final class RestartingSupervisor implements Supervisor {
       Duration timeout = config.startTimeout().plus(GRACE);
       await(joined, timeout, "joining took longer than " + timeout.toSeconds() + " s");
       var unusedChange =
-          instance.ringGivenUp().thenRun(() -> onOwnThread(() -> changeRing(instance)));
+          instance.ringAbandoned().thenRun(() -> onOwnThread(() -> changeRing(instance)));
       var unusedRenewal =
           instance.outdated().thenAccept(why -> onOwnThread(() -> becomeNewMember(instance, why)));
       return instance;

@@ -37,7 +37,7 @@ record StorageOpener(NodeConfig config, KryoCodec codec, RememberedPeers remembe
       return config
           .storageProvider()
           .open(
-              data.map(config.remembersRecords() ? DataDirectory::records : DataDirectory::scratch),
+              data.map(config.persistsRecords() ? DataDirectory::records : DataDirectory::scratch),
               options);
     } catch (DamagedStorageException damage) {
       return damaged(data.orElseThrow()).open(damage, options);

@@ -14,14 +14,14 @@ import org.jspecify.annotations.Nullable;
 /**
  * Runs tasks from one queue on an elastic set of threads. Most tasks take less time than waking a
  * thread, so a task is left to a worker that is about to poll the queue. Some tasks block, so a
- * task gets a new worker immediately if the others have been busy for {@value #BRISK_NANOS} ns, and
- * within about {@link #TIMEOUT} in any case.
+ * task gets a new worker immediately if the others have been busy for {@value
+ * #BUSY_THRESHOLD_NANOS} ns, and within about {@link #TIMEOUT} in any case.
  *
  * <p>Invariants: there are at most {@code max} workers. While tasks wait, there is a worker and the
  * alarm is set.
  */
 final class WorkerPool {
-  private static final long BRISK_NANOS = 100_000;
+  private static final long BUSY_THRESHOLD_NANOS = 100_000;
   private static final Duration TIMEOUT = Duration.ofMillis(1);
 
   private final int max;
@@ -73,22 +73,22 @@ final class WorkerPool {
     waiting.add(task);
     waitingCount.incrementAndGet();
     boolean isExpected =
-        coming.get() || (count.get() > 0 && nanos.getAsLong() - taken < BRISK_NANOS);
+        coming.get() || (count.get() > 0 && nanos.getAsLong() - taken < BUSY_THRESHOLD_NANOS);
     if (isExpected) {
       watch();
     } else {
-      employ();
+      addWorker();
     }
   }
 
   private void watch() {
     if (!watched.get() && watched.compareAndSet(false, true)) {
-      alarm.set(TIMEOUT, this::look);
+      alarm.set(TIMEOUT, this::checkBacklog);
     }
   }
 
   /** Adds workers for tasks that have waited too long, unless a worker is already starting. */
-  private void look() {
+  private void checkBacklog() {
     watched.set(false);
     int tasks = waitingCount.get();
     if (tasks <= 0) {
@@ -96,20 +96,20 @@ final class WorkerPool {
     }
     long now = nanos.getAsLong();
     if (!coming.get()) {
-      if (now - taken >= BRISK_NANOS) {
+      if (now - taken >= BUSY_THRESHOLD_NANOS) {
         // All workers are blocked: keep doubling their number while that lasts.
         for (int more = Math.min(tasks, Math.max(1, count.get())); more > 0; more--) {
-          employ();
+          addWorker();
         }
       } else if (now - emptied >= TIMEOUT.toNanos()) {
-        employ();
+        addWorker();
       }
     }
     watch();
   }
 
   /** Starts one more worker, up to the maximum. */
-  private void employ() {
+  private void addWorker() {
     int now = count.get();
     while (now < max && !count.compareAndSet(now, now + 1)) {
       now = count.get();
@@ -148,7 +148,7 @@ final class WorkerPool {
     running.remove(here);
     boolean isLast = count.decrementAndGet() == 0;
     if (!waiting.isEmpty()) {
-      employ();
+      addWorker();
     } else if (isLast) {
       whenAllLeft.run();
     }

@@ -27,9 +27,9 @@ class PublicIdentityTest {
   void workThatTakesLongerThanASecondIsToldOf() {
     Logger log = (Logger) LoggerFactory.getLogger(PublicIdentity.class);
     log.setLevel(Level.INFO);
-    ListAppender<ILoggingEvent> told = new ListAppender<>();
-    told.start();
-    log.addAppender(told);
+    ListAppender<ILoggingEvent> notified = new ListAppender<>();
+    notified.start();
+    log.addAppender(notified);
     long[] tried = {0};
     var progress =
         new PublicIdentity.Progress(
@@ -37,10 +37,10 @@ class PublicIdentityTest {
     while (tried[0] < 12_000) {
       progress.accept(++tried[0]);
     }
-    log.detachAppender(told);
+    log.detachAppender(notified);
     log.setLevel(null);
 
-    assertThat(told.list)
+    assertThat(notified.list)
         .extracting(ILoggingEvent::getFormattedMessage)
         .containsExactly(line(1_000), line(11_000));
   }

@@ -29,7 +29,7 @@ final class EventLoopWatchdogTest {
       }
 
       @Override
-      public String what() {
+      public String description() {
         return what;
       }
     };
@@ -38,8 +38,8 @@ final class EventLoopWatchdogTest {
   /** Time goes by, with the ticks that belong to it. */
   private void pass(Duration time) {
     long end = now + time.toNanos();
-    while (now + EventLoopWatchdog.EVERY.toNanos() <= end) {
-      now += EventLoopWatchdog.EVERY.toNanos();
+    while (now + EventLoopWatchdog.TICK_INTERVAL.toNanos() <= end) {
+      now += EventLoopWatchdog.TICK_INTERVAL.toNanos();
       watch.tick();
     }
     now = end;

@@ -187,7 +187,7 @@ final class HandlerPoolTest {
     HandlerPool pool = pool(4);
     CountDownLatch end = new CountDownLatch(1);
     AtomicInteger handled = new AtomicInteger();
-    Executor blocking = pool.concurrency("a service that blocks");
+    Executor blocking = pool.concurrent("a service that blocks");
     for (int i = 0; i < 100; i++) {
       blocking.execute(
           () -> {
@@ -196,7 +196,7 @@ final class HandlerPoolTest {
           });
     }
     CountDownLatch others = new CountDownLatch(20);
-    Executor quick = pool.concurrency("a quick service");
+    Executor quick = pool.concurrent("a quick service");
     IntStream.range(0, 20).forEach(i -> quick.execute(others::countDown));
     await(others);
     assertThat(handled).hasValue(0);

@@ -7,7 +7,7 @@ import io.kringle.KringleException;
 import io.kringle.node.spi.ApiFailures;
 import io.kringle.node.spi.CallQueue;
 import io.kringle.node.spi.Mailbox;
-import io.kringle.node.spi.OperationTimes;
+import io.kringle.node.spi.OperationTimers;
 import io.kringle.ring.Endpoint;
 import io.kringle.ring.Id;
 import io.kringle.ring.Peer;
@@ -34,15 +34,15 @@ final class RestartingSupervisorTest {
           Runnable::run,
           () -> {},
           System::nanoTime,
-          new OperationTimes(new SimpleMeterRegistry()));
-  private CompletableFuture<Void> ringGivenUp = new CompletableFuture<>();
+          new OperationTimers(new SimpleMeterRegistry()));
+  private CompletableFuture<Void> ringAbandoned = new CompletableFuture<>();
   private Runnable closing = () -> {};
 
   /** Takes every step at once. */
   private final class Instance implements NodeInstance {
     private final CompletionStage<Id> entered;
     private final Runnable forgets;
-    private final CompletableFuture<Void> givenUp = ringGivenUp;
+    private final CompletableFuture<Void> givenUp = ringAbandoned;
 
     Instance(CompletionStage<Id> entered, Runnable forgets) {
       this.entered = entered;
@@ -65,7 +65,7 @@ final class RestartingSupervisorTest {
     }
 
     @Override
-    public CompletionStage<Void> ringGivenUp() {
+    public CompletionStage<Void> ringAbandoned() {
       return givenUp;
     }
 
@@ -124,8 +124,8 @@ final class RestartingSupervisorTest {
         supervisor(() -> new Instance(rings.remove(), () -> {}), () -> restarted.complete(null));
     Await.join(supervisor.start());
 
-    CompletableFuture<Void> first = ringGivenUp;
-    ringGivenUp = new CompletableFuture<>();
+    CompletableFuture<Void> first = ringAbandoned;
+    ringAbandoned = new CompletableFuture<>();
     first.complete(null);
 
     Await.join(restarted);
@@ -147,7 +147,7 @@ final class RestartingSupervisorTest {
     Await.join(supervisor.start());
     CompletionStage<String> asked = calls.ask((stack, done) -> {});
 
-    ringGivenUp.complete(null);
+    ringAbandoned.complete(null);
 
     assertThatThrownBy(() -> Await.join(supervisor.ended())).hasMessageContaining("no space left");
     assertThatThrownBy(() -> Await.join(asked)).hasCauseInstanceOf(KringleException.class);

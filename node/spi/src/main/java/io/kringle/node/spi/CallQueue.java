@@ -36,9 +36,9 @@ public final class CallQueue {
   private final Executor callbacks;
   private final Runnable checkMayBlock;
   private final LongSupplier nanos;
-  private final OperationTimes times;
+  private final OperationTimers times;
   private final AtomicInteger waiting = new AtomicInteger();
-  private final Queue<Entrant> arriving = new ConcurrentLinkedQueue<>();
+  private final Queue<Pending> arriving = new ConcurrentLinkedQueue<>();
 
   /**
    * The instance for which a draining step is scheduled, or null. The step never runs if that
@@ -50,7 +50,7 @@ public final class CallQueue {
   private final List<Call<?>> entered = new ArrayList<>();
 
   /** Calls made by the application's setup, held until the node has joined its ring. */
-  private final Queue<Entrant> deferred = new ConcurrentLinkedQueue<>();
+  private final Queue<Pending> deferred = new ConcurrentLinkedQueue<>();
 
   /** The thread that runs the setup; null before and after. */
   private volatile @Nullable Thread deferring;
@@ -72,7 +72,7 @@ public final class CallQueue {
       Executor callbacks,
       Runnable checkMayBlock,
       LongSupplier nanos,
-      OperationTimes times) {
+      OperationTimers times) {
     this.limit = limit;
     this.loop = loop;
     this.callbacks = callbacks;
@@ -94,7 +94,7 @@ public final class CallQueue {
     }
 
     @Override
-    public String what() {
+    public String description() {
       return "calls of the Java API";
     }
   }
@@ -125,12 +125,12 @@ public final class CallQueue {
 
   /** Submits the calls of the setup, in order. */
   public void releaseDeferred() {
-    for (Entrant next = deferred.poll(); next != null; next = deferred.poll()) {
+    for (Pending next = deferred.poll(); next != null; next = deferred.poll()) {
       submit(next);
     }
   }
 
-  private void submit(Entrant call) {
+  private void submit(Pending call) {
     arriving.add(call);
     expect();
     if (closed) {
@@ -165,7 +165,7 @@ public final class CallQueue {
             request.accept(
                 stack,
                 result -> {
-                  times.over(operation, result, nanos.getAsLong() - begun);
+                  times.record(operation, result, nanos.getAsLong() - begun);
                   done.accept(result);
                 }),
         limit,
@@ -208,7 +208,7 @@ public final class CallQueue {
   private void enter(ProtocolStack stack) {
     expected.set(null);
     for (int i = 0; i < BATCH; i++) {
-      Entrant next = arriving.poll();
+      Pending next = arriving.poll();
       if (next == null) {
         return;
       }
@@ -260,7 +260,7 @@ public final class CallQueue {
   }
 
   private void failArriving() {
-    for (Entrant next = arriving.poll(); next != null; next = arriving.poll()) {
+    for (Pending next = arriving.poll(); next != null; next = arriving.poll()) {
       next.refuse();
     }
   }
@@ -273,14 +273,14 @@ public final class CallQueue {
     }
   }
 
-  private interface Entrant {
+  private interface Pending {
     void enter(ProtocolStack stack);
 
     void refuse();
   }
 
   /** A handler's result, valid only for the stack that invoked the handler. */
-  private record Task(ProtocolStack asked, Runnable task) implements Entrant {
+  private record Task(ProtocolStack asked, Runnable task) implements Pending {
     @Override
     public void enter(ProtocolStack stack) {
       if (stack == asked) {
@@ -294,7 +294,7 @@ public final class CallQueue {
     }
   }
 
-  private final class Call<T> implements Entrant {
+  private final class Call<T> implements Pending {
     private static final int OVER = -1;
 
     private final BiConsumer<ProtocolStack, Consumer<Result<T>>> request;

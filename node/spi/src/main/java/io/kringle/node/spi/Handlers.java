@@ -21,7 +21,7 @@ public interface Handlers {
   /**
    * Returns an executor that runs the calls of one handler concurrently, but never on all threads.
    */
-  Executor concurrency(String handler);
+  Executor concurrent(String handler);
 
   /** Logs a handler's exception, at a limited rate. */
   void failed(String handler, Throwable thrown);

@@ -10,7 +10,7 @@ public interface Step {
   void run(ProtocolStack stack);
 
   /** Describes the step for the log line that reports a slow step. */
-  default String what() {
+  default String description() {
     return "a step of the node";
   }
 }

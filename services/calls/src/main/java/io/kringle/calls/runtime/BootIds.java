@@ -22,7 +22,7 @@ final class BootIds {
   /** An evicted entry costs one more round trip. */
   private static final int MAX_SIZE = 1_000;
 
-  private final BoundedMap<Id, Long> lives = new BoundedMap<>(MAX_SIZE);
+  private final BoundedMap<Id, Long> bootIds = new BoundedMap<>(MAX_SIZE);
 
   /** Returns a new boot id. It is odd, so it differs from both constants. */
   static long draw(ProtocolStack stack) {
@@ -30,10 +30,10 @@ final class BootIds {
   }
 
   long of(Peer node) {
-    return lives.find(node.id()).orElse(UNKNOWN);
+    return bootIds.find(node.id()).orElse(UNKNOWN);
   }
 
   void learn(CallMessage.Misdirected answer) {
-    lives.putNewest(answer.reached().id(), answer.life());
+    bootIds.putNewest(answer.reached().id(), answer.bootId());
   }
 }

@@ -57,14 +57,14 @@ sealed interface CallMessage extends Message {
   }
 
   /** Reports that a request reached a node with another boot id, which did not handle it. */
-  record Misdirected(Peer reached, long life) implements CallMessage {}
+  record Misdirected(Peer reached, long bootId) implements CallMessage {}
 
   /**
    * Reports that a stopping node did not handle a request.
    *
    * @param nextOwners the next owners of the request's key, in order
    */
-  record ServiceStopping(Peer by, long life, List<Peer> nextOwners) implements CallMessage {
+  record ServiceStopping(Peer by, long bootId, List<Peer> nextOwners) implements CallMessage {
     public ServiceStopping {
       nextOwners = List.copyOf(nextOwners);
     }

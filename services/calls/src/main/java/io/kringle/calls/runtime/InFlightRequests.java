@@ -8,14 +8,14 @@ final class InFlightRequests {
   private final CompletableFuture<Void> settled = new CompletableFuture<>();
 
   /** Guarded by this, like the fields below. */
-  private int owed;
+  private int count;
 
   private boolean isStopping;
 
   /** Counts a request, or returns false if the node is stopping. */
-  synchronized boolean owe() {
+  synchronized boolean tryBegin() {
     if (!isStopping) {
-      owed++;
+      count++;
     }
     return !isStopping;
   }
@@ -24,13 +24,13 @@ final class InFlightRequests {
     return isStopping;
   }
 
-  void sent() {
-    change(() -> owed--);
+  void end() {
+    change(() -> count--);
   }
 
   /** Forgets all requests, because the node has restarted. */
   void forget() {
-    change(() -> owed = 0);
+    change(() -> count = 0);
   }
 
   /** Rejects further requests. Completes when none is in flight. */
@@ -42,7 +42,7 @@ final class InFlightRequests {
   private void change(Runnable change) {
     synchronized (this) {
       change.run();
-      if (!isStopping || owed > 0) {
+      if (!isStopping || count > 0) {
         return;
       }
     }

@@ -5,7 +5,7 @@ import io.kringle.CallOptions;
 import io.kringle.KringleService;
 import io.kringle.Registration;
 import io.kringle.ResourceRequest;
-import io.kringle.node.spi.Checks;
+import io.kringle.node.spi.Arguments;
 import io.kringle.node.spi.json.MalformedEntityException;
 import io.kringle.node.spi.json.PayloadType;
 import java.time.Duration;
@@ -21,7 +21,7 @@ final class LiveService<Q, A> implements KringleService<Q, A> {
   private final String name;
   private final PayloadType<Q> requests;
   private final PayloadType<A> answers;
-  private final ServiceOptions terms;
+  private final ServiceOptions options;
 
   LiveService(LiveServices services, String name, Class<Q> request, Class<A> answer) {
     this(
@@ -29,7 +29,7 @@ final class LiveService<Q, A> implements KringleService<Q, A> {
         Objects.requireNonNull(name),
         PayloadType.of(request),
         PayloadType.of(answer),
-        ServiceOptions.USUAL);
+        ServiceOptions.DEFAULT);
   }
 
   private LiveService(
@@ -37,38 +37,38 @@ final class LiveService<Q, A> implements KringleService<Q, A> {
       String name,
       PayloadType<Q> requests,
       PayloadType<A> answers,
-      ServiceOptions terms) {
+      ServiceOptions options) {
     this.services = services;
     this.name = name;
     this.requests = requests;
     this.answers = answers;
-    this.terms = terms;
+    this.options = options;
   }
 
   @Override
   public KringleService<Q, A> deduplicated(Duration keep) {
-    return new LiveService<>(services, name, requests, answers, terms.keeping(keep));
+    return new LiveService<>(services, name, requests, answers, options.keeping(keep));
   }
 
   @Override
   public KringleService<Q, A> idempotent() {
-    return new LiveService<>(services, name, requests, answers, terms.idempotent());
+    return new LiveService<>(services, name, requests, answers, options.idempotent());
   }
 
   @Override
   public KringleService<Q, A> needs(ResourceRequest... needs) {
-    return new LiveService<>(services, name, requests, answers, terms.needing(List.of(needs)));
+    return new LiveService<>(services, name, requests, answers, options.needing(List.of(needs)));
   }
 
   @Override
   public KringleService<Q, A> anywhere() {
-    return new LiveService<>(services, name, requests, answers, terms.anywhere());
+    return new LiveService<>(services, name, requests, answers, options.anywhere());
   }
 
   /** Signals that a request does not match the handler's type. */
-  static final class UnfitRequestException extends RuntimeException {
-    UnfitRequestException(MalformedEntityException misfit) {
-      super(misfit.getMessage(), misfit);
+  static final class MalformedRequestException extends RuntimeException {
+    MalformedRequestException(MalformedEntityException mismatch) {
+      super(mismatch.getMessage(), mismatch);
     }
   }
 
@@ -85,7 +85,7 @@ final class LiveService<Q, A> implements KringleService<Q, A> {
     Objects.requireNonNull(handler);
     return services.register(
         name,
-        terms,
+        options,
         (bytes, call) -> {
           Q request = read(bytes);
           return handler
@@ -98,14 +98,14 @@ final class LiveService<Q, A> implements KringleService<Q, A> {
   private Q read(byte[] request) {
     try {
       return requests.read(request);
-    } catch (MalformedEntityException misfit) {
-      throw new UnfitRequestException(misfit);
+    } catch (MalformedEntityException mismatch) {
+      throw new MalformedRequestException(mismatch);
     }
   }
 
   @Override
   public CompletionStage<A> call(String key, Q request, CallOptions how) {
     byte[] bytes = requests.write(Objects.requireNonNull(request, "the request is null"));
-    return services.call(Checks.key(key), name, bytes, how, answers::read);
+    return services.call(Arguments.key(key), name, bytes, how, answers::read);
   }
 }

@@ -4,8 +4,8 @@ import io.kringle.CallOptions;
 import io.kringle.KringleService;
 import io.kringle.KringleServices;
 import io.kringle.Registration;
+import io.kringle.node.spi.Arguments;
 import io.kringle.node.spi.CallQueue;
-import io.kringle.node.spi.Checks;
 import io.kringle.node.spi.FailureDetails;
 import io.kringle.node.spi.Handlers;
 import io.kringle.node.spi.ProtocolStack;
@@ -67,8 +67,8 @@ final class LiveServices implements KringleServices {
   }
 
   Registration register(
-      String service, ServiceOptions terms, ServiceDispatcher.Answering answering) {
-    if (!dispatcher.add(service, answering, terms, handlers)) {
+      String service, ServiceOptions options, ServiceDispatcher.Handler answering) {
+    if (!dispatcher.add(service, answering, options, handlers)) {
       throw new IllegalArgumentException(
           "service '" + service + "' is already registered on this node");
     }
@@ -80,7 +80,7 @@ final class LiveServices implements KringleServices {
       String id, String service, byte[] request, Duration timeout) {
     CallMessage.ServiceRequest message =
         new CallMessage.ServiceRequest(
-            Objects.requireNonNull(service), Bytes.of(Checks.bytes(request)));
+            Objects.requireNonNull(service), Bytes.of(Arguments.bytes(request)));
     return ask(Id.ofHex(id), stack -> message, timeout, bytes -> bytes);
   }
 
@@ -112,7 +112,7 @@ final class LiveServices implements KringleServices {
       Function<ProtocolStack, CallMessage.ServiceRequest> message,
       Duration timeout,
       Function<byte[], A> answer) {
-    Duration within = Checks.timeout(timeout);
+    Duration within = Arguments.timeout(timeout);
     FailureDetails details = new FailureDetails();
     CompletionStage<A> answered =
         calls.<A>ask(
@@ -136,8 +136,8 @@ final class LiveServices implements KringleServices {
                     done.accept(reply.then(each -> read(each, answer)));
                   });
             });
-    if (inFlight.owe()) {
-      answered.whenComplete((value, failure) -> inFlight.sent());
+    if (inFlight.tryBegin()) {
+      answered.whenComplete((value, failure) -> inFlight.end());
     }
     return answered;
   }
@@ -148,9 +148,9 @@ final class LiveServices implements KringleServices {
     }
     try {
       return Result.ok(answer.apply(given.payload().array()));
-    } catch (MalformedEntityException misfit) {
+    } catch (MalformedEntityException mismatch) {
       return Result.failed(
-          Failure.Kind.INVALID, "invalid response from the service: " + misfit.getMessage());
+          Failure.Kind.INVALID, "invalid response from the service: " + mismatch.getMessage());
     }
   }
 }

@@ -43,7 +43,7 @@ final class ServiceCalls {
   private final LongSupplier nanos;
   private final OverloadedPeers refusals;
   private final RetryBudget budget;
-  private final BootIds addressees = new BootIds();
+  private final BootIds bootIds = new BootIds();
 
   ServiceCalls(LongSupplier nanos, MeterRegistry registry) {
     this.nanos = nanos;
@@ -80,7 +80,7 @@ final class ServiceCalls {
     private final List<Peer> untried = new ArrayList<>();
 
     /** Boot ids for which another node has replied: they may have handled the request. */
-    private final List<Long> unheard = new ArrayList<>();
+    private final List<Long> unconfirmed = new ArrayList<>();
 
     /** The boot id addressed by the current attempt. */
     private long addressee;
@@ -162,12 +162,12 @@ final class ServiceCalls {
     }
 
     private void askDirectly(Peer node, Duration left, Consumer<Result<Message>> answered) {
-      addressee = addressees.of(node);
+      addressee = bootIds.of(node);
       stack.routing().ask(node, request.to(addressee, left), AskOptions.within(left), answered);
     }
 
     private void askOwner(Optional<Peer> owner, Duration left) {
-      addressee = owner.map(addressees::of).orElse(BootIds.UNKNOWN);
+      addressee = owner.map(bootIds::of).orElse(BootIds.UNKNOWN);
       stack
           .routing()
           .ask(key, request.to(addressee, left), AskOptions.within(left), this::ownerAnswered);
@@ -210,8 +210,8 @@ final class ServiceCalls {
 
     private void noteStopping(ServiceStopping stopping) {
       unavailable.add(stopping.by());
-      if (addressee != stopping.life()) {
-        noteUnheard();
+      if (addressee != stopping.bootId()) {
+        markUnconfirmed();
       }
     }
 
@@ -238,7 +238,7 @@ final class ServiceCalls {
           && failed.failure().kind() == Failure.Kind.UNAVAILABLE) {
         unavailable.add(node);
         isPossiblyHandled = true;
-        noteUnheard();
+        markUnconfirmed();
         detour(left -> askOwner(nearOwner(), left));
       } else {
         ownerAnswered(result);
@@ -246,7 +246,7 @@ final class ServiceCalls {
     }
 
     private void endUnserved(String reason) {
-      if (isPossiblyHandled || !unheard.isEmpty()) {
+      if (isPossiblyHandled || !unconfirmed.isEmpty()) {
         endInDoubt(reason);
       } else {
         boolean isClosing = unavailable.contains(stack.ring().self());
@@ -254,19 +254,19 @@ final class ServiceCalls {
       }
     }
 
-    private void noteUnheard() {
+    private void markUnconfirmed() {
       if (addressee != BootIds.UNKNOWN) {
-        unheard.add(addressee);
+        unconfirmed.add(addressee);
       }
     }
 
     private void redirect(Misdirected other, Consumer<Duration> askAgain) {
-      noteUnheard();
-      addressees.learn(other);
+      markUnconfirmed();
+      bootIds.learn(other);
       Duration left = left();
       if (left.toMillis() <= 0) {
         endTimedOut();
-      } else if (unheard.contains(other.life()) || ++misdirected > MAX_MISDIRECTED) {
+      } else if (unconfirmed.contains(other.bootId()) || ++misdirected > MAX_MISDIRECTED) {
         endInDoubt("the owner of its key keeps changing");
       } else {
         askAgain.accept(left);
@@ -294,7 +294,7 @@ final class ServiceCalls {
     private void standInFailed(Peer node, Failure failure) {
       switch (failure.kind()) {
         case NO_SERVICE -> {
-          noteUnheard();
+          markUnconfirmed();
           refusals.failedToStandIn(node, request.service());
           goOn();
         }
@@ -312,7 +312,7 @@ final class ServiceCalls {
     }
 
     private void goOn() {
-      untried.removeIf(node -> unheard.contains(addressees.of(node)));
+      untried.removeIf(node -> unconfirmed.contains(bootIds.of(node)));
       Optional<Peer> next = refusals.best(untried, request);
       Duration left = left();
       if (next.isPresent() && left.toMillis() > 0 && budget.spend(request.service())) {
@@ -327,7 +327,7 @@ final class ServiceCalls {
       long closed = Math.max(0, refused.closedUntil() - nanos.getAsLong());
       // Rounded up, so that the owner is open again by then.
       long millis = Duration.ofNanos(closed).toMillis() + 1;
-      if (unheard.isEmpty()) {
+      if (unconfirmed.isEmpty()) {
         retryAfter.accept(Duration.ofMillis(millis));
       }
       end(
@@ -346,7 +346,7 @@ final class ServiceCalls {
     }
 
     private void end(Result<Message> result) {
-      if (!unheard.isEmpty()
+      if (!unconfirmed.isEmpty()
           && result instanceof Result.Failed<Message> failed
           && failed.failure().kind() == Failure.Kind.OVERLOADED) {
         endInDoubt(failed.failure().message());

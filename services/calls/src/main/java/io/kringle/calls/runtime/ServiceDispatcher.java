@@ -60,20 +60,20 @@ final class ServiceDispatcher {
    */
   private final Set<Answer> asking = new HashSet<>();
 
-  private final InFlightRequests owed = new InFlightRequests();
+  private final InFlightRequests inFlight = new InFlightRequests();
 
   /** The boot id of the current instance, drawn on first use. */
-  private long life = BootIds.UNKNOWN;
+  private long bootId = BootIds.UNKNOWN;
 
   /** The handler of one service, on serialized requests. */
   @FunctionalInterface
-  interface Answering {
+  interface Handler {
     /** Handles a request; {@code call} creates its context on demand. */
     CompletionStage<byte[]> answer(byte[] request, Supplier<CallContext> call);
   }
 
   private record Service(
-      Answering answering, ServiceOptions terms, Executor where, Consumer<Throwable> logFailure) {}
+      Handler answering, ServiceOptions options, Executor where, Consumer<Throwable> logFailure) {}
 
   private record Job(
       ProtocolStack stack,
@@ -93,15 +93,15 @@ final class ServiceDispatcher {
   }
 
   /** Adds a service, or returns false if its name is taken. */
-  boolean add(String service, Answering answering, ServiceOptions terms, Handlers where) {
+  boolean add(String service, Handler answering, ServiceOptions options, Handlers where) {
     String name = "service '" + service + "'";
     Service added =
         new Service(
-            answering, terms, where.concurrency(name), thrown -> where.failed(name, thrown));
+            answering, options, where.concurrent(name), thrown -> where.failed(name, thrown));
     return services.putIfAbsent(service, added) == null;
   }
 
-  void remove(String service, Answering answering) {
+  void remove(String service, Handler answering) {
     services.computeIfPresent(
         service, (name, entry) -> entry.answering() == answering ? null : entry);
   }
@@ -111,15 +111,15 @@ final class ServiceDispatcher {
    * this node stops. Completes when all earlier requests are answered.
    */
   CompletionStage<Void> stop() {
-    return owed.stop();
+    return inFlight.stop();
   }
 
   /** Handles the requests that arrive at a stack. */
   void attach(ProtocolStack stack) {
     asking.forEach(Answer::release);
     asking.clear();
-    owed.forget();
-    life = BootIds.UNKNOWN;
+    inFlight.forget();
+    bootId = BootIds.UNKNOWN;
     stack
         .routing()
         .onDeliver(
@@ -133,23 +133,23 @@ final class ServiceDispatcher {
       CallMessage.ServiceRequest request,
       Responder responder) {
     Service service = services.get(request.service());
-    if (owed.isStopping()) {
+    if (inFlight.isStopping()) {
       responder.reply(stopping(stack, delivery.key()));
     } else if (service == null) {
       responder.fail(
           Failure.of(
               Failure.Kind.NO_SERVICE,
               "node " + stack.ring().self() + " has no service '" + request.service() + "'"));
-    } else if (request.once() && !service.terms().remembers()) {
+    } else if (request.once() && !service.options().remembers()) {
       responder.fail(
           Failure.of(
               Failure.Kind.INVALID,
               "service '"
                   + request.service()
                   + "' is not deduplicated, so it accepts no idempotency key"));
-    } else if (!service.terms().needs().isEmpty() && !isAddressee(stack, request)) {
-      responder.reply(new CallMessage.Misdirected(stack.ring().self(), life));
-    } else if (owed.owe()) {
+    } else if (!service.options().needs().isEmpty() && !isAddressee(stack, request)) {
+      responder.reply(new CallMessage.Misdirected(stack.ring().self(), bootId));
+    } else if (inFlight.tryBegin()) {
       accept(stack, delivery, service, request, responder);
     } else {
       responder.reply(stopping(stack, delivery.key()));
@@ -157,7 +157,7 @@ final class ServiceDispatcher {
   }
 
   private CallMessage.ServiceStopping stopping(ProtocolStack stack, Id key) {
-    return new CallMessage.ServiceStopping(stack.ring().self(), life, others(stack, key));
+    return new CallMessage.ServiceStopping(stack.ring().self(), bootId, others(stack, key));
   }
 
   /** Returns the other nodes that are closest to a key, the closest first. */
@@ -169,10 +169,10 @@ final class ServiceDispatcher {
   }
 
   private boolean isAddressee(ProtocolStack stack, CallMessage.ServiceRequest request) {
-    if (life == BootIds.UNKNOWN) {
-      life = BootIds.draw(stack);
+    if (bootId == BootIds.UNKNOWN) {
+      bootId = BootIds.draw(stack);
     }
-    return request.addressee() == life || request.addressee() == BootIds.ANY;
+    return request.addressee() == bootId || request.addressee() == BootIds.ANY;
   }
 
   private void accept(
@@ -187,7 +187,7 @@ final class ServiceDispatcher {
       Supplier<CallContext> call = () -> describe(delivery, request, until);
       Job job =
           new Job(stack, delivery.key(), delivery.origin().id(), service, request, call, answer);
-      if (service.terms().remembers() && !request.id().isEmpty()) {
+      if (service.options().remembers() && !request.id().isEmpty()) {
         admitOnce(job);
       } else {
         admit(job, answer::give);
@@ -203,7 +203,7 @@ final class ServiceDispatcher {
                   + " requests of "
                   + bytes.get()
                   + " bytes are in flight"));
-      owed.sent();
+      inFlight.end();
     }
   }
 
@@ -232,7 +232,7 @@ final class ServiceDispatcher {
   /** Requests admission only if the handler must run, not if a stored response is replayed. */
   private void admitOnce(Job job) {
     CallMessage.ServiceRequest request = job.request();
-    ServiceOptions terms = job.service().terms();
+    ServiceOptions options = job.service().options();
     long within = Math.min(Math.max(1, request.withinMillis()), MAX_CALL.toMillis());
     asking.add(job.answer());
     CallsLayer.replies(job.stack())
@@ -240,22 +240,22 @@ final class ServiceDispatcher {
             request.key(),
             request.service() + '\n' + request.id(),
             new IdempotencyStore.Memory(
-                terms.keep(), terms.isIdempotent(), Duration.ofMillis(within)),
+                options.keep(), options.isIdempotent(), Duration.ofMillis(within)),
             given -> admit(job, given),
             job.answer()::give);
   }
 
   /** Runs a request once it is admitted. It holds its resources until its handler ends. */
   private void admit(Job job, Consumer<Result<Bytes>> given) {
-    if (job.service().terms().needs().isEmpty()) {
+    if (job.service().options().needs().isEmpty()) {
       handle(job, given);
       return;
     }
     asking.add(job.answer());
     admission.enter(
-        new AdmissionController.Entrant(
+        new AdmissionController.Request(
             job.request().service(),
-            job.service().terms().needs(),
+            job.service().options().needs(),
             job.request().priority(),
             job.request().withinMillis(),
             end -> {
@@ -269,7 +269,7 @@ final class ServiceDispatcher {
       Job job, AdmissionController.Refusal refusal, Consumer<Result<Bytes>> given) {
     Peer self = job.stack().ring().self();
     List<Peer> others =
-        job.service().terms().isAnywhere() ? others(job.stack(), job.key()) : List.of();
+        job.service().options().isAnywhere() ? others(job.stack(), job.key()) : List.of();
     job.answer().refusal =
         new CallMessage.ServiceRefused(
             self, refusal.reason(), Math.max(1, refusal.retryAfter().toMillis()), others);
@@ -306,11 +306,11 @@ final class ServiceDispatcher {
   // Justification for the broad catch: a handler's mistake is an answer, and must not end the node.
   @SuppressWarnings("IllegalCatch")
   private static CompletionStage<byte[]> answer(
-      Answering answering, byte[] request, Supplier<CallContext> call) {
+      Handler answering, byte[] request, Supplier<CallContext> call) {
     try {
       return Objects.requireNonNull(answering.answer(request, call), "it returned null");
-    } catch (RuntimeException mistake) {
-      return CompletableFuture.failedFuture(mistake);
+    } catch (RuntimeException failure) {
+      return CompletableFuture.failedFuture(failure);
     }
   }
 
@@ -375,13 +375,13 @@ final class ServiceDispatcher {
           responder.fail(failed.failure());
         }
       }
-      owed.sent();
+      inFlight.end();
     }
   }
 
   private static Result<Bytes> result(
       Job job, byte @Nullable [] reply, @Nullable Throwable failure) {
-    if (failure instanceof LiveService.UnfitRequestException) {
+    if (failure instanceof LiveService.MalformedRequestException) {
       return Result.failed(Failure.Kind.INVALID, "invalid request: " + failure.getMessage());
     }
     if (failure != null) {

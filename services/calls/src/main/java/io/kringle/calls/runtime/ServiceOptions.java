@@ -17,7 +17,7 @@ import java.util.List;
  */
 record ServiceOptions(
     Duration keep, boolean isIdempotent, List<ResourceRequest> needs, boolean isAnywhere) {
-  static final ServiceOptions USUAL = new ServiceOptions(Duration.ZERO, false, List.of(), false);
+  static final ServiceOptions DEFAULT = new ServiceOptions(Duration.ZERO, false, List.of(), false);
 
   ServiceOptions {
     needs = ResourcePool.sums(needs);

@@ -120,7 +120,7 @@ final class LiveQueue<T> implements KringleQueue<T> {
         concurrency,
         needs,
         run -> {
-          TaskContext told =
+          TaskContext notified =
               new TaskContext(
                   name,
                   run.id(),
@@ -129,7 +129,7 @@ final class LiveQueue<T> implements KringleQueue<T> {
                   run.time() == 0
                       ? Optional.empty()
                       : Optional.of(Instant.ofEpochMilli(run.time())));
-          return handler.apply(types.read(run.body().array()), told);
+          return handler.apply(types.read(run.body().array()), notified);
         });
   }
 

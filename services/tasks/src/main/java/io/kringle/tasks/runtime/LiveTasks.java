@@ -40,7 +40,7 @@ final class LiveTasks implements KringleTasks, FeatureRuntime {
   private final QueueMeters meters;
 
   /** A closed worker stays here until its last task has ended. */
-  private final Set<LiveWork> work = ConcurrentHashMap.newKeySet();
+  private final Set<LiveWorker> work = ConcurrentHashMap.newKeySet();
 
   private volatile boolean isStopping;
 
@@ -60,7 +60,7 @@ final class LiveTasks implements KringleTasks, FeatureRuntime {
 
   @Override
   public void metrics(ProtocolStack stack, MetricsSnapshot metrics) {
-    meters.show(TasksLayer.tasks(stack).stats().queues());
+    meters.update(TasksLayer.tasks(stack).stats().queues());
   }
 
   @Override
@@ -101,11 +101,12 @@ final class LiveTasks implements KringleTasks, FeatureRuntime {
 
   /** Starts a worker on a queue. */
   Registration begin(
-      String queue, int concurrency, List<ResourceRequest> needs, LiveWork.Handler handler) {
+      String queue, int concurrency, List<ResourceRequest> needs, LiveWorker.Handler handler) {
     int fitting = Math.min(concurrency, admission.fitting(needs));
 
-    TaskAdmission room = new TaskAdmission(admission, clock, queue, needs);
-    LiveWork begun = new LiveWork(calls, handlers, queue, fitting, room, handler, work::remove);
+    TaskAdmission resources = new TaskAdmission(admission, clock, queue, needs);
+    LiveWorker begun =
+        new LiveWorker(calls, handlers, queue, fitting, resources, handler, work::remove);
     work.add(begun);
     if (isStopping) {
       begun.close();
@@ -116,7 +117,7 @@ final class LiveTasks implements KringleTasks, FeatureRuntime {
 
   @Override
   public void restarted() {
-    work.forEach(LiveWork::open);
+    work.forEach(LiveWorker::open);
   }
 
   /** Starts no more tasks. Tasks that wait for a thread return to their queues. */
@@ -124,10 +125,10 @@ final class LiveTasks implements KringleTasks, FeatureRuntime {
   public CompletionStage<Void> drain() {
     isStopping = true;
     return CompletableFuture.allOf(
-        work.stream().map(LiveWork::end).toArray(CompletableFuture<?>[]::new));
+        work.stream().map(LiveWorker::end).toArray(CompletableFuture<?>[]::new));
   }
 
   int running() {
-    return work.stream().mapToInt(LiveWork::running).sum();
+    return work.stream().mapToInt(LiveWorker::running).sum();
   }
 }

@@ -13,10 +13,10 @@ import java.util.function.ToDoubleFunction;
 
 /** Maintains the gauges of the queues of which this node leads a partition. */
 final class QueueMeters {
-  /** The maximum number of queues with their own label; the rest share {@link #FURTHER}. */
+  /** The maximum number of queues with their own label; the rest share {@link #OVERFLOW_LABEL}. */
   static final int MAX_LABELS = 200;
 
-  private static final String FURTHER = "*";
+  private static final String OVERFLOW_LABEL = "*";
 
   private final MeterRegistry registry;
   private final Map<String, MultiGauge> gauges = new HashMap<>();
@@ -25,23 +25,23 @@ final class QueueMeters {
     this.registry = registry;
   }
 
-  void show(List<QueueStatus> queues) {
-    show("waiting", queues, QueueStatus::waiting, Double::sum);
-    show("running", queues, QueueStatus::running, Double::sum);
-    show("dead", queues, QueueStatus::dead, Double::sum);
-    show("oldest.due.seconds", queues, queue -> queue.oldest().toMillis() / 1e3, Math::max);
+  void update(List<QueueStatus> queues) {
+    update("waiting", queues, QueueStatus::waiting, Double::sum);
+    update("running", queues, QueueStatus::running, Double::sum);
+    update("dead", queues, QueueStatus::dead, Double::sum);
+    update("oldest.due.seconds", queues, queue -> queue.oldest().toMillis() / 1e3, Math::max);
   }
 
-  private void show(
+  private void update(
       String name,
       List<QueueStatus> queues,
       ToDoubleFunction<QueueStatus> value,
       BinaryOperator<Double> together) {
     Map<String, Double> values = new HashMap<>();
-    values.put(FURTHER, 0.0);
+    values.put(OVERFLOW_LABEL, 0.0);
     for (QueueStatus queue : queues) {
       values.merge(
-          values.size() <= MAX_LABELS ? queue.name() : FURTHER,
+          values.size() <= MAX_LABELS ? queue.name() : OVERFLOW_LABEL,
           value.applyAsDouble(queue),
           together);
     }

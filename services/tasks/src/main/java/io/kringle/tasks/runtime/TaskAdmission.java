@@ -17,10 +17,10 @@ import java.util.concurrent.CompletableFuture;
  */
 final class TaskAdmission {
   /** The interval at which a waiting queue checks whether it still has a task. */
-  private static final Duration LOOK_AGAIN = Duration.ofSeconds(1);
+  private static final Duration POLL_INTERVAL = Duration.ofSeconds(1);
 
   /** How long a reservation is kept for a task that has to be fetched again. */
-  private static final Duration KEPT = Duration.ofMillis(250);
+  private static final Duration RESERVATION_TIMEOUT = Duration.ofMillis(250);
 
   private static final int DEFAULT_PRIORITY = 1;
   private static final Optional<Runnable> NOTHING_TO_GIVE_BACK = Optional.of(() -> {});
@@ -31,7 +31,7 @@ final class TaskAdmission {
   private final List<ResourceRequest> needs;
 
   /** The pending reservation, or granted resources that no task uses yet. */
-  private Optional<CompletableFuture<Runnable>> place = Optional.empty();
+  private Optional<CompletableFuture<Runnable>> reservation = Optional.empty();
 
   /** Completes, on any thread, when the queue should retry. */
   private volatile CompletableFuture<Void> wake = new CompletableFuture<>();
@@ -59,14 +59,17 @@ final class TaskAdmission {
     }
     CompletableFuture<Void> woken = new CompletableFuture<>();
     wake = woken;
-    CompletableFuture<Runnable> held = place.orElseGet(this::lineUp);
+    CompletableFuture<Runnable> held = reservation.orElseGet(this::lineUp);
     if (held.isDone()) {
-      place = Optional.empty();
+      reservation = Optional.empty();
       return Optional.of(held.join());
     }
-    place = Optional.of(held);
-    clock.after(LOOK_AGAIN, () -> woken.complete(null));
-    var unused = woken.thenRun(later).thenRun(() -> clock.after(KEPT, () -> lapse(woken, held)));
+    reservation = Optional.of(held);
+    clock.after(POLL_INTERVAL, () -> woken.complete(null));
+    var unused =
+        woken
+            .thenRun(later)
+            .thenRun(() -> clock.after(RESERVATION_TIMEOUT, () -> lapse(woken, held)));
     return Optional.empty();
   }
 
@@ -79,7 +82,7 @@ final class TaskAdmission {
   /** Gives up the reservation, unless another task has requested it since. */
   private void lapse(CompletableFuture<Void> woken, CompletableFuture<Runnable> held) {
     if (wake == woken) {
-      place = Optional.empty();
+      reservation = Optional.empty();
       if (!held.cancel(false)) {
         held.join().run();
       }

@@ -17,7 +17,7 @@ final class QueueMetersTest {
   private final QueueMeters meters = new QueueMeters(registry);
 
   private String scrape(int queues, long waiting) {
-    meters.show(
+    meters.update(
         IntStream.range(0, queues)
             .mapToObj(
                 i ->

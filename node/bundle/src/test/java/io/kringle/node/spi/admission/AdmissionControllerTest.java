@@ -58,7 +58,7 @@ class AdmissionControllerTest {
   private Optional<AdmissionController.Refusal> enter(
       String service, int number, int priority, ResourceRequest... needs) {
     admission.enter(
-        new AdmissionController.Entrant(
+        new AdmissionController.Request(
             service,
             ResourcePool.sums(List.of(needs)),
             priority,
@@ -253,7 +253,7 @@ class AdmissionControllerTest {
           needs.add(ResourceRequest.of("gpu", 1));
         }
         any.enter(
-            new AdmissionController.Entrant(
+            new AdmissionController.Request(
                 "service " + random.nextInt(3),
                 needs,
                 random.nextInt(4),

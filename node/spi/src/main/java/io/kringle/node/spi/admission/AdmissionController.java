@@ -38,21 +38,21 @@ public final class AdmissionController {
   /** Idle services are evicted at this number of services. */
   private static final int MAX_SERVICES = 1_000;
 
-  private final ResourcePool room;
+  private final ResourcePool resources;
   private final KringleClock clock;
   private final AdmissionMeters meters;
   private final Map<String, ServiceLoad> loads = new LinkedHashMap<>();
   private final NavigableSet<Waiter> line =
       new TreeSet<>(
-          Comparator.comparingInt((Waiter each) -> each.entrant.priority())
+          Comparator.comparingInt((Waiter each) -> each.request.priority())
               .thenComparingLong(each -> each.number));
   private long arrivals;
 
   public AdmissionController(Capacity capacity, KringleClock clock, MeterRegistry registry) {
     this.clock = clock;
-    room = new ResourcePool(capacity);
+    resources = new ResourcePool(capacity);
     meters = new AdmissionMeters(registry);
-    capacity.declared().forEach((name, amount) -> meters.show(name, amount, () -> used(name)));
+    capacity.declared().forEach((name, amount) -> meters.register(name, amount, () -> used(name)));
   }
 
   /**
@@ -64,7 +64,7 @@ public final class AdmissionController {
    * @param begin called on admission, with an action that releases the resources and must run once
    * @param refuse called on rejection
    */
-  public record Entrant(
+  public record Request(
       String service,
       List<ResourceRequest> needs,
       int priority,
@@ -77,7 +77,7 @@ public final class AdmissionController {
 
   /** A queued request. Times are in nanoseconds. */
   private static final class Waiter {
-    final Entrant entrant;
+    final Request request;
     final ServiceLoad load;
     final long number;
     final long since;
@@ -87,8 +87,8 @@ public final class AdmissionController {
     /** The resource that it waits for. */
     String lacks = "";
 
-    Waiter(Entrant entrant, ServiceLoad load, long number, long since) {
-      this.entrant = entrant;
+    Waiter(Request request, ServiceLoad load, long number, long since) {
+      this.request = request;
       this.load = load;
       this.number = number;
       this.since = since;
@@ -96,11 +96,11 @@ public final class AdmissionController {
   }
 
   /** Admits or rejects a request, now or soon. */
-  public void enter(Entrant entrant) {
+  public void enter(Request request) {
     change(
         news -> {
-          Waiter waiter = join(entrant);
-          Optional<String> never = room.alwaysLacking(entrant.needs());
+          Waiter waiter = join(request);
+          Optional<String> never = resources.alwaysLacking(request.needs());
           if (never.isPresent()) {
             waiter.lacks = never.get();
             news.add(refuse(waiter, tooLarge("request", never.get())));
@@ -111,7 +111,7 @@ public final class AdmissionController {
             news.add(refuse(lastOf(waiter.load)));
           }
           if (line.contains(waiter)) {
-            waiter.timeout = timeout(entrant);
+            waiter.timeout = timeout(request);
             waiter.timer =
                 Optional.of(clock.after(Duration.ofNanos(waiter.timeout), () -> expire(waiter)));
           }
@@ -132,10 +132,10 @@ public final class AdmissionController {
             giveBack.run();
           }
         };
-    Entrant entrant = new Entrant(name, needs, priority, 0, begin, refusal -> {});
+    Request request = new Request(name, needs, priority, 0, begin, refusal -> {});
     change(
         news -> {
-          Waiter waiter = join(entrant);
+          Waiter waiter = join(request);
           waiter.load.becomeQueue();
           var unused =
               place.whenComplete(
@@ -163,11 +163,11 @@ public final class AdmissionController {
    * @throws IllegalArgumentException if none fits
    */
   public int fitting(List<ResourceRequest> needs) {
-    Optional<String> never = room.alwaysLacking(needs);
+    Optional<String> never = resources.alwaysLacking(needs);
     if (never.isPresent()) {
       throw new IllegalArgumentException(tooLarge("task", never.get()));
     }
-    return Math.max(1, room.fitting(needs));
+    return Math.max(1, resources.fitting(needs));
   }
 
   private static String tooLarge(String what, String resource) {
@@ -186,16 +186,16 @@ public final class AdmissionController {
 
   private void advance(List<Runnable> news) {
     long now = clock.nanos();
-    ResourcePool promised = room.copy();
+    ResourcePool promised = resources.copy();
     for (Waiter waiter : List.copyOf(line)) {
       if (now - waiter.since >= waiter.timeout) {
         // Its timer is late, as after a pause of the process.
         news.add(refuse(waiter));
       } else {
         promised
-            .lacking(waiter.entrant.needs())
+            .lacking(waiter.request.needs())
             .ifPresentOrElse(resource -> waiter.lacks = resource, () -> news.add(begin(waiter)));
-        promised.take(waiter.entrant.needs());
+        promised.take(waiter.request.needs());
       }
     }
   }
@@ -204,25 +204,25 @@ public final class AdmissionController {
    * Returns the maximum wait of a request: as long as the slowest competing service requires, but
    * at most half of the caller's timeout. The rest is left for the handler or for another node.
    */
-  private long timeout(Entrant entrant) {
+  private long timeout(Request request) {
     long bound =
         loads.values().stream()
-            .filter(load -> load.competesFor(entrant.needs()) && load.isWorthWaitingFor())
+            .filter(load -> load.competesFor(request.needs()) && load.isWorthWaitingFor())
             .mapToLong(ServiceLoad::timeout)
             .max()
             .orElseThrow();
-    long within = TimeUnit.MILLISECONDS.toNanos(entrant.withinMillis());
+    long within = TimeUnit.MILLISECONDS.toNanos(request.withinMillis());
     return within > 0 ? Math.min(bound, within / 2) : bound;
   }
 
-  private Waiter join(Entrant entrant) {
+  private Waiter join(Request request) {
     if (loads.size() >= MAX_SERVICES) {
       loads.values().removeIf(ServiceLoad::isIdle);
     }
-    ServiceLoad load = loads.computeIfAbsent(entrant.service(), none -> new ServiceLoad());
-    Waiter waiter = new Waiter(entrant, load, arrivals++, clock.nanos());
+    ServiceLoad load = loads.computeIfAbsent(request.service(), none -> new ServiceLoad());
+    Waiter waiter = new Waiter(request, load, arrivals++, clock.nanos());
     line.add(waiter);
-    load.joined(entrant.needs());
+    load.joined(request.needs());
     return waiter;
   }
 
@@ -253,34 +253,34 @@ public final class AdmissionController {
     int others = line.size() - 1;
     return refuse(
         waiter,
-        room.describe(waiter.entrant.needs()) + ", and " + others + " requests are waiting");
+        resources.describe(waiter.request.needs()) + ", and " + others + " requests are waiting");
   }
 
   private Runnable refuse(Waiter waiter, String reason) {
     Duration retryAfter = waiter.load.retryAfter();
     leave(waiter);
-    meters.refused(waiter.entrant.service(), waiter.lacks);
-    return () -> waiter.entrant.refuse().accept(new Refusal(reason, retryAfter));
+    meters.refused(waiter.request.service(), waiter.lacks);
+    return () -> waiter.request.refuse().accept(new Refusal(reason, retryAfter));
   }
 
   /** Reserves the request's resources, and returns the callback to run outside the lock. */
   private Runnable begin(Waiter waiter) {
     leave(waiter);
-    room.take(waiter.entrant.needs());
+    resources.take(waiter.request.needs());
     waiter.load.begun();
     long begun = clock.nanos();
-    return () -> waiter.entrant.begin().accept(() -> end(waiter, begun));
+    return () -> waiter.request.begin().accept(() -> end(waiter, begun));
   }
 
   private void end(Waiter waiter, long begun) {
     change(
         news -> {
-          room.giveBack(waiter.entrant.needs());
+          resources.giveBack(waiter.request.needs());
           waiter.load.ended(clock.nanos() - begun);
         });
   }
 
   synchronized double used(String resource) {
-    return room.used(resource);
+    return resources.used(resource);
   }
 }

@@ -25,7 +25,7 @@ final class AdmissionMeters {
   }
 
   /** Registers the gauges of a resource. Any thread may call {@code used}. */
-  void show(String resource, double declared, DoubleSupplier used) {
+  void register(String resource, double declared, DoubleSupplier used) {
     Gauge.builder("kringle.capacity.declared", () -> declared)
         .tag("resource", resource)
         .register(registry);

@@ -29,7 +29,7 @@ public record Capacity(Map<String, Double> declared) {
     for (String each : settings.other().map(text -> text.split(",", -1)).orElse(new String[0])) {
       int equals = each.indexOf('=');
       if (equals < 1) {
-        throw wrong("other", "amounts such as gpu=1, licence=5", each);
+        throw invalid("other", "amounts such as gpu=1, licence=5", each);
       }
       declared.put(
           each.substring(0, equals).strip(), number("other", each.substring(equals + 1).strip()));
@@ -45,7 +45,7 @@ public record Capacity(Map<String, Double> declared) {
     try {
       return ResourceRequest.memory(text).amount();
     } catch (IllegalArgumentException notASize) {
-      throw wrong("memory", "a size such as 2GB, or a share of the heap such as 60%", text);
+      throw invalid("memory", "a size such as 2GB, or a share of the heap such as 60%", text);
     }
   }
 
@@ -56,10 +56,10 @@ public record Capacity(Map<String, Double> declared) {
             : Optional.empty();
     return number
         .filter(amount -> amount > 0)
-        .orElseThrow(() -> wrong(setting, "a positive number", text));
+        .orElseThrow(() -> invalid(setting, "a positive number", text));
   }
 
-  private static IllegalArgumentException wrong(String setting, String right, String text) {
+  private static IllegalArgumentException invalid(String setting, String right, String text) {
     return new IllegalArgumentException(
         "kringle.capacity." + setting + " is " + right + ", not '" + text + "'");
   }

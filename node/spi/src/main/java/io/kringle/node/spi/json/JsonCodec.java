@@ -83,7 +83,7 @@ public final class JsonCodec<T> {
   Optional<T> readExactly(Bytes json) {
     try {
       return Optional.ofNullable(exactValues.readValue(json.array()));
-    } catch (IOException misfit) {
+    } catch (IOException mismatch) {
       return Optional.empty();
     }
   }

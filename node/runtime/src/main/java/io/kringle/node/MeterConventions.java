@@ -17,9 +17,9 @@ import java.util.Properties;
 import java.util.TreeMap;
 
 /** Adds help texts to meters, and histogram buckets to timers. */
-final class MeterRules implements MeterFilter {
+final class MeterConventions implements MeterFilter {
   /** Redundant meters that {@code promtool} rejects. */
-  private static final List<String> LEFT_OUT = List.of("process.cpu.time", "system.cpu.count");
+  private static final List<String> EXCLUDED = List.of("process.cpu.time", "system.cpu.count");
 
   /** The upper bounds of the timer buckets. */
   private static final double[] BUCKETS =
@@ -35,7 +35,7 @@ final class MeterRules implements MeterFilter {
     try {
       for (URL file :
           Collections.list(
-              MeterRules.class
+              MeterConventions.class
                   .getClassLoader()
                   .getResources("META-INF/kringle/meters.properties"))) {
         try (InputStream in = file.openStream()) {
@@ -52,7 +52,7 @@ final class MeterRules implements MeterFilter {
 
   @Override
   public MeterFilterReply accept(Meter.Id id) {
-    return LEFT_OUT.contains(id.getName()) ? MeterFilterReply.DENY : MeterFilterReply.NEUTRAL;
+    return EXCLUDED.contains(id.getName()) ? MeterFilterReply.DENY : MeterFilterReply.NEUTRAL;
   }
 
   @Override

@@ -13,7 +13,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import org.junit.jupiter.api.Test;
 
 /** A request that waited for room when the node's instance ended does not keep any. */
-class RoomAfterRestartTest {
+class AdmissionAfterRestartTest {
   private static final CallOptions CALL = CallOptions.timeout("60s");
 
   @Test

@@ -8,8 +8,8 @@ import java.util.Objects;
  * Validates arguments of the Java API on the caller's thread. Inside the node, an invalid argument
  * would look like a violated invariant.
  */
-public final class Checks {
-  private Checks() {}
+public final class Arguments {
+  private Arguments() {}
 
   public static String key(String key) {
     return Objects.requireNonNull(key, "the key is null");

@@ -12,17 +12,17 @@ import java.util.concurrent.TimeUnit;
  * Records the latency of operations, by name and outcome. The number of series is bounded by the
  * operations in the code and the kinds of failure. Thread-safe.
  */
-public final class OperationTimes {
+public final class OperationTimers {
   private static final String OK = "ok";
 
   private final MeterRegistry registry;
   private final Map<String, Map<String, Timer>> timers = new ConcurrentHashMap<>();
 
-  public OperationTimes(MeterRegistry registry) {
+  public OperationTimers(MeterRegistry registry) {
     this.registry = registry;
   }
 
-  void over(String name, Result<?> result, long nanos) {
+  void record(String name, Result<?> result, long nanos) {
     String outcome =
         result instanceof Result.Failed<?> failed
             ? failed.failure().kind().name().toLowerCase(Locale.ROOT)

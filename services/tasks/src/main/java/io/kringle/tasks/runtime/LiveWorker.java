@@ -22,18 +22,18 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Runs the tasks that this node receives from one queue, each on a handler thread. */
-final class LiveWork implements Registration {
-  private static final Logger LOG = LoggerFactory.getLogger(LiveWork.class);
+final class LiveWorker implements Registration {
+  private static final Logger LOG = LoggerFactory.getLogger(LiveWorker.class);
   private static final PayloadType<Object> RESULTS = PayloadType.of(Object.class);
 
   private final CallQueue calls;
   private final String queue;
   private final int concurrency;
-  private final TaskAdmission room;
+  private final TaskAdmission resources;
   private final Handler handler;
   private final Executor threads;
   private final Consumer<Throwable> logFailure;
-  private final Consumer<LiveWork> over;
+  private final Consumer<LiveWorker> over;
   private final Map<Long, Attempt> running = new ConcurrentHashMap<>();
 
   /** Revoked attempts whose stages did not complete when cancelled. They keep their slots. */
@@ -54,21 +54,21 @@ final class LiveWork implements Registration {
     CompletionStage<Optional<?>> run(TaskQueues.Run run);
   }
 
-  LiveWork(
+  LiveWorker(
       CallQueue calls,
       Handlers handlers,
       String queue,
       int concurrency,
-      TaskAdmission room,
+      TaskAdmission resources,
       Handler handler,
-      Consumer<LiveWork> over) {
+      Consumer<LiveWorker> over) {
     this.calls = calls;
     this.queue = queue;
     this.concurrency = concurrency;
-    this.room = room;
+    this.resources = resources;
     this.handler = handler;
     String name = "queue '" + queue + "'";
-    this.threads = handlers.concurrency(name);
+    this.threads = handlers.concurrent(name);
     this.logFailure = thrown -> handlers.failed("a task of " + name, thrown);
     this.over = over;
   }
@@ -143,7 +143,7 @@ final class LiveWork implements Registration {
           return false;
         }
       }
-      reserved = room.take(() -> calls.enter(stack, later));
+      reserved = resources.take(() -> calls.enter(stack, later));
       return reserved.isPresent();
     }
 
@@ -200,7 +200,7 @@ final class LiveWork implements Registration {
         CompletionStage<Optional<?>> result =
             Objects.requireNonNull(handler.run(run), "it returned null");
         goOn(result.toCompletableFuture());
-        return result.thenApply(LiveWork.this::done).exceptionally(this::failed);
+        return result.thenApply(LiveWorker.this::done).exceptionally(this::failed);
       } catch (Throwable thrown) {
         return CompletableFuture.completedFuture(failed(thrown));
       } finally {
@@ -255,7 +255,7 @@ final class LiveWork implements Registration {
 
   /** An oversized result is dropped, but the attempt succeeds: a retry would not help. */
   private TaskQueues.Outcome done(Optional<?> result) {
-    Optional<Bytes> bytes = result.map(LiveWork::bytes);
+    Optional<Bytes> bytes = result.map(LiveWorker::bytes);
     Optional<Bytes> kept = bytes.filter(all -> all.size() <= TaskQueues.MAX_RESULT_BYTES);
     if (bytes.isPresent() && kept.isEmpty()) {
       LOG.warn(

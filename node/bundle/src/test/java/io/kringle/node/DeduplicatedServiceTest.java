@@ -21,7 +21,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
 /** Services that handle a request once. */
-class RememberedServiceTest {
+class DeduplicatedServiceTest {
   private static final CallOptions CALL = CallOptions.timeout("10s");
   private static Kringle node;
 

@@ -23,26 +23,27 @@ import org.slf4j.LoggerFactory;
  * <p>A node knows that its ring holds no records if it sees the whole ring and the ring has no more
  * nodes than a record has replicas, because it would then hold every record itself.
  */
-final class RingChoice implements RingListener {
-  private static final Logger LOG = LoggerFactory.getLogger(RingChoice.class);
+final class ProvisionalRing implements RingListener {
+  private static final Logger LOG = LoggerFactory.getLogger(ProvisionalRing.class);
 
   /** The time that each node has for leaving an abandoned ring. */
   private static final Duration TURN = Duration.ofSeconds(3);
 
   private final NodeStack node;
   private final NodeConfig config;
-  private final Runnable gaveWay;
-  private Optional<Long> givesWaySince = Optional.empty();
-  private boolean givingWay;
+  private final Runnable abandoned;
+  private Optional<Long> abandoningSince = Optional.empty();
+  private boolean isAbandoning;
   private Optional<OtherRing> warnedOf = Optional.empty();
 
   /**
-   * Creates the listener; {@code gaveWay} runs in the node's last step, once it has left its ring.
+   * Creates the listener; {@code abandoned} runs in the node's last step, once it has left its
+   * ring.
    */
-  RingChoice(NodeStack node, NodeConfig config, Runnable gaveWay) {
+  ProvisionalRing(NodeStack node, NodeConfig config, Runnable abandoned) {
     this.node = node;
     this.config = config;
-    this.gaveWay = gaveWay;
+    this.abandoned = abandoned;
   }
 
   /** Returns whether this ring would be given up for another. */
@@ -50,7 +51,7 @@ final class RingChoice implements RingListener {
     return (config.mayStartRing() || config.expect() > 0)
         && node.ring().leafSet().isWholeRing()
         && node.ring().leafSet().peers().size() < config.replicas()
-        && node.keepsNothing();
+        && node.holdsNoData();
   }
 
   @Override
@@ -58,12 +59,12 @@ final class RingChoice implements RingListener {
     Id own = node.ringId().orElseThrow();
     if (!isProvisional()) {
       warn(seed, ring, reason);
-    } else if (!givingWay
+    } else if (!isAbandoning
         && ring.map(other -> other.prevailsOver(own)).orElse(true)
         && isItsTurn()) {
       LOG.info("the seed {} is in another ring: joining that ring", seed);
-      givingWay = true;
-      node.giveWay(gaveWay, () -> givingWay = false);
+      isAbandoning = true;
+      node.abandonRing(abandoned, () -> isAbandoning = false);
     }
   }
 
@@ -73,8 +74,8 @@ final class RingChoice implements RingListener {
    */
   private boolean isItsTurn() {
     long now = System.nanoTime();
-    long since = givesWaySince.orElse(now);
-    givesWaySince = Optional.of(since);
+    long since = abandoningSince.orElse(now);
+    abandoningSince = Optional.of(since);
     Id self = node.ring().self().id();
     long before =
         node.ring().leafSet().peers().stream()

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 /** Tasks that need room, on nodes with one processor each. */
-class RoomForTasksTest {
+class TaskCapacityTest {
   private static final TaskOptions ONE_ATTEMPT = TaskOptions.DEFAULT.maxAttempts(1);
   private static final Duration SECOND = Duration.ofSeconds(1);
 
