@@ -12,7 +12,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** docs/glossary.md explains words that the code or another document has, in their order. */
+/** Checks that the glossary is sorted and defines only terms that are in use. */
 final class GlossaryTest {
   private static final Path GLOSSARY = Checkout.root().resolve("docs/glossary.md");
 
@@ -51,7 +51,7 @@ final class GlossaryTest {
         .toList();
   }
 
-  /** The words that a row explains, without what tells two meanings apart. */
+  /** Returns the terms of a row, without qualifiers in parentheses. */
   private static Stream<String> words(String cell) {
     return Stream.of(cell.replaceAll(" \\(.*\\)", "").split(", ", -1));
   }

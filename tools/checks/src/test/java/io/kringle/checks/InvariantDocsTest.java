@@ -19,13 +19,13 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Documents name classes, messages, methods and tests that there are. */
+/** Checks that every class, method and test that a document names exists. */
 final class InvariantDocsTest {
   /** Packages of the JDK whose classes a document may name. */
   private static final List<String> JDK_PACKAGES =
       List.of("java.lang", "java.math", "java.time", "java.util");
 
-  /** Other names that are not Kringle's: of libraries, and headers of HTTP. */
+  /** Library classes and HTTP headers that a document may name. */
   private static final Set<String> FOREIGN =
       Set.of("ActorRef", "AskPattern", "LengthFieldBasedFrameDecoder", "Origin");
 
@@ -38,7 +38,7 @@ final class InvariantDocsTest {
   @ParameterizedTest
   @ValueSource(
       strings = {"docs/internals/store.md", "docs/internals/topics.md", "docs/internals/tasks.md"})
-  void everyInvariantNamesTestsThatThereAre(String document) throws IOException {
+  void everyInvariantNamesExistingTests(String document) throws IOException {
     Map<String, String> sources = sources();
     List<String> numbers = new ArrayList<>();
     for (String line : lines(document)) {
@@ -53,7 +53,7 @@ final class InvariantDocsTest {
   }
 
   @Test
-  void everyDocumentNamesWhatThereIs() throws IOException {
+  void everyNameInADocumentExists() throws IOException {
     Map<String, String> sources = sources();
     List<String> missing = new ArrayList<>();
     List<Path> documents = DocLinksTest.documents();
@@ -67,12 +67,12 @@ final class InvariantDocsTest {
   }
 
   @Test
-  void aNameThatIsNoneIsFound() throws IOException {
+  void anUnknownNameIsReported() throws IOException {
     assertThat(missing("`Ring`, `Rang`, `Ring.create`, `Ring.crate`", sources()))
         .containsExactly("`Rang`", "`Ring.crate`");
   }
 
-  /** What looks like a class, or a class and its method, and is neither. */
+  /** Returns the code spans that look like a class or a member but name nothing. */
   private static List<String> missing(String text, Map<String, String> sources) {
     return CODE.matcher(text)
         .results()
@@ -95,16 +95,16 @@ final class InvariantDocsTest {
         .anyMatch(name -> Class.forName(Object.class.getModule(), name + "." + type) != null);
   }
 
-  /** Whether the source has a method or a component of a record of this name. */
+  /** Returns whether the source has a method, record component or constant with this name. */
   private static boolean hasMember(String source, String name) {
-    return Pattern.compile(" " + name + "[(),]").matcher(source).find();
+    return Pattern.compile(" " + name + "([(),]| =)").matcher(source).find();
   }
 
   private static List<String> lines(String document) throws IOException {
     return Files.readAllLines(Checkout.root().resolve(document));
   }
 
-  /** The files in which all types are declared, by the types' names. */
+  /** Returns the source text of every type, by simple name. */
   private static Map<String, String> sources() throws IOException {
     Map<String, String> sources = new TreeMap<>();
     try (Stream<Path> files = Files.walk(Checkout.root())) {
