@@ -18,7 +18,7 @@ public final class Frontends {
    * Starts every configured front end, and blocks until all listen.
    *
    * @return the servers, by the names of their front ends
-   * @throws KringleException if one cannot start; those that have started are stopped
+   * @throws io.kringle.KringleException if a front end cannot start; the others are stopped
    */
   public static Map<String, Frontend.Server> start(FrontendContext context) {
     Map<String, Frontend.Server> servers = new HashMap<>();
