@@ -30,24 +30,17 @@ final class BoundedOperations {
   /** Starts an operation once a slot is free; throws the failure of an earlier operation. */
   void submit(Supplier<? extends CompletableFuture<?>> operation) throws InterruptedException {
     slots.acquire();
-    if (firstFailure.get() != null) {
-      slots.release();
-      rethrow();
-    }
-    CompletableFuture<?> running;
-    try {
-      running = operation.get();
-    } catch (RuntimeException notStarted) {
-      running = CompletableFuture.failedFuture(notStarted);
-    }
+    rethrow();
     var unused =
-        running.whenComplete(
-            (value, failure) -> {
-              if (failure != null) {
-                firstFailure.compareAndSet(null, failure);
-              }
-              slots.release();
-            });
+        operation
+            .get()
+            .whenComplete(
+                (value, failure) -> {
+                  if (failure != null) {
+                    firstFailure.compareAndSet(null, failure);
+                  }
+                  slots.release();
+                });
   }
 
   /** Waits for all operations; throws the first failure. */

@@ -12,6 +12,7 @@ import io.kringle.http.model.JsonBytes;
 import io.kringle.http.model.RingJson;
 import io.kringle.http.model.StoreJson;
 import io.kringle.ring.Bytes;
+import java.io.IOException;
 import java.io.PrintStream;
 import java.util.List;
 import java.util.Locale;
@@ -49,7 +50,7 @@ final class Demo {
     this.out = out;
   }
 
-  void run() throws InterruptedException {
+  void run() throws InterruptedException, IOException {
     form();
     List<UnicodeRecords.Row> records = load();
     lookUp(records);
@@ -70,7 +71,7 @@ final class Demo {
     draw();
   }
 
-  private void draw() throws InterruptedException {
+  private void draw() {
     out.println(
         RingDiagram.of(ring.clients().get(0).get("/v1/ring/nodes").read(RingJson.Ring.class)));
   }
@@ -140,8 +141,9 @@ final class Demo {
     String leader = leaderOf(HOT_KEY, ring.clients().get(0));
     List<NodeClient> survivors =
         ring.live().stream().filter(name -> !name.equals(leader)).map(ring::client).toList();
-    DemoTraffic traffic = new DemoTraffic(counter, survivors);
-    traffic.start();
+    DemoTraffic traffic = new DemoTraffic(counter);
+    traffic.start(survivors);
+
     awaitProgress(traffic, 50);
     print("  daddy of '%s': %s, process %d; kill -9", HOT_KEY, leader, ring.process(leader).pid());
     ring.process(leader).kill();
@@ -152,28 +154,27 @@ final class Demo {
     print(
         "  longest pause: reads %d ms, updates %d ms; %,d reads, %,d updates acknowledged, %d"
             + " unknown, counter at %,d",
-        traffic.reads().longestPauseMillis(),
-        traffic.updates().longestPauseMillis(),
-        traffic.reads().count(),
-        traffic.updates().count(),
+        traffic.reads.longestPauseMillis(),
+        traffic.updates.longestPauseMillis(),
+        traffic.reads.count(),
+        traffic.updates.count(),
         traffic.unknown(),
         value);
     DemoFailure.unless(
-        value >= traffic.updates().count()
-            && value <= traffic.updates().count() + traffic.unknown(),
+        value >= traffic.updates.count() && value <= traffic.updates.count() + traffic.unknown(),
         "the counter is at " + value + ", which contradicts the acknowledged updates");
     return leader;
   }
 
   private static void awaitProgress(DemoTraffic traffic, long more) throws InterruptedException {
-    long reads = traffic.reads().count() + more;
-    long updates = traffic.updates().count() + more;
+    long reads = traffic.reads.count() + more;
+    long updates = traffic.updates.count() + more;
     DemoFailure.await(
-        () -> traffic.reads().count() >= reads && traffic.updates().count() >= updates,
+        () -> traffic.reads.count() >= reads && traffic.updates.count() >= updates,
         () -> "reads and updates have stopped");
   }
 
-  private String leaderOf(String key, NodeClient node) throws InterruptedException {
+  private String leaderOf(String key, NodeClient node) {
     RingJson.Location location = node.get("/v1/locate/{key}", key).read(RingJson.Location.class);
     return ring.nameOf(location.leader().map(NodeInfo.Member::id).orElse(""));
   }
@@ -227,7 +228,7 @@ final class Demo {
     }
   }
 
-  private void publishAndAnycast() throws InterruptedException {
+  private void publishAndAnycast() throws InterruptedException, IOException {
     step(
         "A message is published to a subscriber on each node; "
             + DemoTopics.ANYCASTS
@@ -254,7 +255,7 @@ final class Demo {
     printRecordCount(killed);
   }
 
-  private void printRecordCount(String name) throws InterruptedException {
+  private void printRecordCount(String name) {
     RingJson.Node view = ring.client(name).get("/v1/ring").read(RingJson.Node.class);
     long records = view.arcs().stream().mapToLong(RingJson.Replica::records).sum();
     print("  %s leads its arc and stores about %,d records", name, records);

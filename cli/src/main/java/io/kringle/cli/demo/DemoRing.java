@@ -14,6 +14,7 @@ import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -31,7 +32,7 @@ final class DemoRing implements AutoCloseable {
   private final Path directory;
   private final Map<String, NodeClient> clients = new ConcurrentHashMap<>();
   private final Map<String, JvmNode> processes = new LinkedHashMap<>();
-  private final List<JvmNode> everStarted = new ArrayList<>();
+
   private boolean closed;
 
   /** Creates an empty ring whose nodes will be started through the class {@code main}. */
@@ -72,7 +73,6 @@ final class DemoRing implements AutoCloseable {
       throw new DemoFailure(name + ": " + notReady.getMessage());
     }
     synchronized (this) {
-      everStarted.add(process);
       processes.put(name, process);
       if (closed) {
         process.kill();
@@ -112,28 +112,19 @@ final class DemoRing implements AutoCloseable {
   }
 
   synchronized JvmNode process(String name) {
-    JvmNode process = processes.get(name);
-    if (process == null) {
-      throw new IllegalStateException("no node " + name);
-    }
-    return process;
+    return Objects.requireNonNull(processes.get(name), name);
   }
 
   /** Returns the name of the node with this id. */
   synchronized String nameOf(String id) {
-    for (Map.Entry<String, JvmNode> entry : processes.entrySet()) {
-      if (entry.getValue().id().equals(id)) {
-        return entry.getKey();
-      }
-    }
-    return "unknown";
+    return live().stream()
+        .filter(name -> process(name).id().equals(id))
+        .findAny()
+        .orElse("unknown");
   }
 
   synchronized List<String> live() {
-    return processes.entrySet().stream()
-        .filter(entry -> entry.getValue().isAlive())
-        .map(Map.Entry::getKey)
-        .toList();
+    return processes.keySet().stream().filter(name -> process(name).isAlive()).toList();
   }
 
   NodeClient client(String name) {
@@ -172,7 +163,7 @@ final class DemoRing implements AutoCloseable {
   public void close() {
     synchronized (this) {
       closed = true;
-      everStarted.forEach(JvmNode::kill);
+      processes.values().forEach(JvmNode::kill);
     }
     try (Stream<Path> files = Files.walk(directory)) {
       for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {

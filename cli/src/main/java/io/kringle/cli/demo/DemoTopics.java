@@ -1,12 +1,14 @@
 package io.kringle.cli.demo;
 
+import io.kringle.cli.client.EventStreamReader;
 import io.kringle.cli.client.NodeClient;
+import java.io.IOException;
 import java.io.PrintStream;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Queue;
 import java.util.TreeMap;
-import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.ConcurrentLinkedQueue;
 
 /** Runs the demo's step for topics: a message to all subscribers, then anycasts to one each. */
 final class DemoTopics {
@@ -18,6 +20,9 @@ final class DemoTopics {
   private final DemoRing ring;
   private final PrintStream out;
   private final List<String> names;
+  private final Queue<Received> received = new ConcurrentLinkedQueue<>();
+
+  private record Received(String node, String type, String data) {}
 
   DemoTopics(DemoRing ring, PrintStream out) {
     this.ring = ring;
@@ -25,58 +30,63 @@ final class DemoTopics {
     this.names = ring.live();
   }
 
-  void run() throws InterruptedException {
-    try (DemoSubscribers subscribers = new DemoSubscribers()) {
-      for (String name : names) {
-        subscribers.subscribe(name, ring.client(name).get(TOPIC));
-      }
-      publish(subscribers);
-      anycast(subscribers);
-      // Checked last, so that a duplicate would have had time to arrive.
-      for (String name : names) {
-        List<String> got = subscribers.messages(name);
-        out.println("  " + name + " got " + got);
-        DemoFailure.unless(got.equals(List.of(MESSAGE)), name + " got " + got);
-      }
+  void run() throws InterruptedException, IOException {
+    List<EventStreamReader> streams = names.stream().map(this::subscribe).toList();
+    ring.client(names.get(0)).post(TOPIC).body(MESSAGE).send();
+    DemoFailure.await(
+        () -> names.stream().noneMatch(name -> messages(name).isEmpty()),
+        () -> "a subscriber did not receive the message");
+    anycast();
+    // Checked last, so that a duplicate would have had time to arrive.
+    for (String name : names) {
+      List<String> got = messages(name);
+      out.println("  " + name + " got " + got);
+      DemoFailure.unless(got.equals(List.of(MESSAGE)), name + " got " + got);
+    }
+    for (EventStreamReader stream : streams) {
+      stream.close();
     }
   }
 
-  private void publish(DemoSubscribers subscribers) throws InterruptedException {
-    ring.client(names.get(0)).post(TOPIC).body(MESSAGE).send();
-    DemoFailure.await(
-        () -> names.stream().noneMatch(name -> subscribers.messages(name).isEmpty()),
-        () -> "a subscriber did not receive the message");
+  private EventStreamReader subscribe(String name) {
+    EventStreamReader stream = ring.client(name).get(TOPIC).param("accept", "anycast").stream();
+    Runnable read =
+        () -> stream.forEach(event -> received.add(new Received(name, event.type(), event.data())));
+    Thread reader = new Thread(read, "subscriber on " + name);
+    reader.setDaemon(true);
+    reader.start();
+    return stream;
   }
 
-  private void anycast(DemoSubscribers subscribers) throws InterruptedException {
-    AtomicInteger replies = new AtomicInteger();
+  /** Returns the messages that a node received. A report of missed messages counts as one too. */
+  private List<String> messages(String name) {
+    return received.stream()
+        .filter(event -> event.node().equals(name) && !event.type().matches("anycast|subscribed"))
+        .map(Received::data)
+        .toList();
+  }
+
+  private List<Received> anycasts() {
+    return received.stream().filter(event -> event.type().equals("anycast")).toList();
+  }
+
+  private void anycast() throws InterruptedException {
     BoundedOperations offers = new BoundedOperations(10);
     for (int i = 0; i < ANYCASTS; i++) {
       NodeClient node = ring.client(names.get(i % names.size()));
-      offers.submit(
-          node.post(TOPIC + "/anycast").body("job " + i), reply -> replies.incrementAndGet());
+      offers.submit(node.post(TOPIC + "/anycast").body("job " + i), reply -> {});
     }
     offers.await();
     DemoFailure.await(
-        () -> names.stream().mapToInt(name -> subscribers.anycasts(name).size()).sum() >= ANYCASTS,
+        () -> anycasts().size() >= ANYCASTS,
         () -> "an anycast got a reply, but its acceptor did not receive it");
-    verifyAnycasts(subscribers, replies.get());
-  }
-
-  private void verifyAnycasts(DemoSubscribers subscribers, int replies) {
+    List<Received> jobs = anycasts();
     Map<String, Integer> acceptors = new TreeMap<>();
-    List<String> jobs = new ArrayList<>();
-    for (String name : names) {
-      acceptors.put(name, subscribers.anycasts(name).size());
-      jobs.addAll(subscribers.anycasts(name));
-    }
+    jobs.forEach(job -> acceptors.merge(job.node(), 1, Integer::sum));
     out.println("  anycasts accepted: " + acceptors);
-    DemoFailure.unless(replies == ANYCASTS, replies + " replies to " + ANYCASTS + " anycasts");
+    long distinct = jobs.stream().map(Received::data).distinct().count();
     DemoFailure.unless(
-        jobs.size() == ANYCASTS && jobs.stream().distinct().count() == ANYCASTS,
-        "an anycast was handled twice");
-    DemoFailure.unless(
-        acceptors.values().stream().allMatch(count -> count > 0),
-        "a subscriber received no anycast");
+        jobs.size() == ANYCASTS && distinct == ANYCASTS, "an anycast was handled twice");
+    DemoFailure.unless(acceptors.size() == names.size(), "a subscriber received no anycast");
   }
 }

@@ -1,38 +1,39 @@
 package io.kringle.cli.demo;
 
 import io.kringle.cli.client.NodeClient;
-import io.kringle.cli.client.NodeResponse;
+import io.kringle.cli.client.NodeRequest;
 import io.kringle.cli.support.CommandFailure;
+import io.kringle.cli.support.Exit;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
 
 /**
  * Reads and updates a counter continuously while its leader fails. Measures the longest gap between
  * successes, and counts the updates that were acknowledged or have an unknown outcome.
  */
 final class DemoTraffic {
-  private final DemoCounter counter;
-  private final List<NodeClient> nodes;
-  private final SuccessMeter reads = new SuccessMeter();
-  private final SuccessMeter updates = new SuccessMeter();
+  final SuccessMeter reads = new SuccessMeter();
+  final SuccessMeter updates = new SuccessMeter();
   private final AtomicInteger unknown = new AtomicInteger();
-  private final List<Thread> threads;
+  private final DemoCounter counter;
+  private final List<Thread> threads = new ArrayList<>();
   private volatile boolean running = true;
 
-  DemoTraffic(DemoCounter counter, List<NodeClient> nodes) {
+  DemoTraffic(DemoCounter counter) {
     this.counter = counter;
-    this.nodes = List.copyOf(nodes);
-    this.threads =
-        List.of(new Thread(this::read, "demo reads"), new Thread(this::update, "demo updates"));
   }
 
-  void start() {
-    threads.forEach(
-        thread -> {
-          thread.setDaemon(true);
-          thread.start();
-        });
+  /** Starts one reader and one updater, which use the nodes in round-robin order. */
+  void start(List<NodeClient> nodes) {
+    for (Consumer<NodeClient> operation : List.<Consumer<NodeClient>>of(this::read, this::update)) {
+      Thread thread = new Thread(() -> repeat(operation, nodes), "demo traffic");
+      thread.setDaemon(true);
+      thread.start();
+      threads.add(thread);
+    }
   }
 
   void stop() throws InterruptedException {
@@ -42,55 +43,35 @@ final class DemoTraffic {
     }
   }
 
-  SuccessMeter reads() {
-    return reads;
-  }
-
-  SuccessMeter updates() {
-    return updates;
-  }
-
   /** Returns the number of updates that may or may not have taken effect. */
   int unknown() {
     return unknown.get();
   }
 
-  private void read() {
+  private void repeat(Consumer<NodeClient> operation, List<NodeClient> nodes) {
     for (int turn = 0; running; turn++) {
-      NodeClient node = nodes.get(turn % nodes.size());
       try {
-        if (counter.readRequest(node).exchange().status() == 200) {
-          reads.success();
-        }
-      } catch (CommandFailure unreachable) {
+        operation.accept(nodes.get(turn % nodes.size()));
+      } catch (CommandFailure failed) {
         // The resulting gap is being measured.
       }
     }
   }
 
-  private void update() {
-    for (int turn = 0; running; turn++) {
-      NodeClient node = nodes.get(turn % nodes.size());
-      boolean sent = false;
-      try {
-        NodeResponse read = counter.readRequest(node).exchange();
-        if (read.status() == 200) {
-          sent = true;
-          recordOutcome(counter.incrementRequest(node, read).exchange());
-        }
-      } catch (CommandFailure unreachable) {
-        if (sent) {
-          unknown.incrementAndGet();
-        }
-      }
-    }
+  private void read(NodeClient node) {
+    counter.read(node);
+    reads.success();
   }
 
-  private void recordOutcome(NodeResponse written) {
-    if (written.status() == 200) {
+  private void update(NodeClient node) {
+    NodeRequest write = counter.incrementRequest(node, counter.readRequest(node).send());
+    try {
+      write.send();
       updates.success();
-    } else if (written.status() != 412) {
-      unknown.incrementAndGet();
+    } catch (CommandFailure failed) {
+      if (failed.exit() != Exit.CONFLICT) {
+        unknown.incrementAndGet();
+      }
     }
   }
 

@@ -47,7 +47,7 @@ final class CommandOutput {
     return collected;
   }
 
-  /** Reads what is in the pipes now; returns whether there was anything. */
+  /** Reads the available bytes of both pipes; returns whether there were any. */
   private boolean poll(Process process) throws IOException {
     byte[] out = available(process.getInputStream());
     output.write(out, 0, Math.min(out.length, maxBytes + 1 - output.size()));
