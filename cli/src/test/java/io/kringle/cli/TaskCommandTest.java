@@ -111,7 +111,7 @@ class TaskCommandTest {
                 + "/$body; while [ $body != good ]; do sleep 1; done");
     String late =
         add("ending", "late\n", TaskOptions.DEFAULT.maxAttempts(1).timeout("1s").priority(0));
-    assertThat(await("ending", late, TaskState.DEAD).reason()).contains("longer than 1000 ms");
+    assertThat(await("ending", late, TaskState.DEAD).reason()).contains("timed out after 1000 ms");
 
     String stubborn = add("ending", "stubborn\n", TaskOptions.DEFAULT);
     Await.await().until(() -> Files.exists(directory.resolve("stubborn")));
