@@ -9,6 +9,7 @@ import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ExecutionException;
@@ -97,7 +98,7 @@ public final class Main {
     CommandLine kringle = new CommandLine(new Main());
     commands.forEach(kringle::addSubcommand);
     if (commands.contains(SimCommand.class)) {
-      SimCommand.addWorkloads(kringle.getSubcommands().get("sim"));
+      SimCommand.addWorkloads(Objects.requireNonNull(kringle.getSubcommands().get("sim")));
     }
     addHelpOptions(kringle);
     return kringle
