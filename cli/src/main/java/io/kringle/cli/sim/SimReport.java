@@ -77,11 +77,12 @@ final class SimReport {
 
   private static String text(Row row) {
     Object value = row.value();
-    if (value instanceof Double) {
-      return String.format(Locale.ROOT, "%,.3f", value);
+    if (value instanceof Double real) {
+      return String.format(Locale.ROOT, "%,.3f", real);
     }
     // A seed has no separators, so that it can be copied into a command line.
-    boolean isCount = value instanceof Number && !row.key().endsWith("seed");
-    return isCount ? String.format(Locale.ROOT, "%,d", value) : Objects.toString(value, "-");
+    return value instanceof Number count && !row.key().endsWith("seed")
+        ? String.format(Locale.ROOT, "%,d", count.longValue())
+        : Objects.toString(value, "-");
   }
 }
