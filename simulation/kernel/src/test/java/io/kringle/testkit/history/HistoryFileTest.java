@@ -220,8 +220,8 @@ class HistoryFileTest {
         "\"operation\":\"put\"|\"operation\":\"get\"|'value' of arguments is not allowed here",
         "{\"value\":\"v\"}|[]|arguments is not an object",
         "{\"value\":\"v\"}|{}|'value' of arguments is missing",
-        "{\"value\":\"v\"}|{\"value\":\"v\",\"if_verison\":1}|'if_verison' of arguments means"
-            + " nothing",
+        "{\"value\":\"v\"}|{\"value\":\"v\",\"if_verison\":1}|'if_verison' of arguments is not"
+            + " allowed",
         "{\"value\":\"v\"}|{\"value\":\"v\",\"if_absent\":false}|'if_absent' of arguments is not"
             + " true",
         "{\"value\":\"v\"}|{\"value\":\"v\",\"if_absent\":true,\"if_version\":1}|is not allowed"
