@@ -37,7 +37,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
@@ -165,10 +164,7 @@ public final class LiveNode implements Kringle {
   }
 
   private static KringleException explain(Throwable failure) {
-    Throwable cause =
-        failure instanceof CompletionException && failure.getCause() != null
-            ? failure.getCause()
-            : failure;
+    Throwable cause = ApiFailures.cause(failure);
     return cause instanceof KringleException known
         ? known
         : ApiFailures.cannotStart(String.valueOf(cause.getMessage()), cause);
@@ -233,7 +229,7 @@ public final class LiveNode implements Kringle {
 
   @Override
   public CompletionStage<KeyLocation> locate(String key) {
-    Id id = Id.ofKey(Arguments.key(key));
+    Arguments.key(key);
     return calls.ask(
         (stack, done) ->
             stack
@@ -241,23 +237,22 @@ public final class LiveNode implements Kringle {
                 .locate(
                     key,
                     locateTimeout,
-                    located -> {
-                      if (located instanceof Result.Ok<ArcStatus> found) {
-                        stack
-                            .routing()
-                            .ask(
-                                id,
-                                new NodeMessage.CountHops(),
-                                HOPS,
-                                hops ->
-                                    done.accept(Result.ok(place(key, id, found.value(), hops))));
-                      } else if (located instanceof Result.Failed<ArcStatus> failed) {
-                        done.accept(Result.failed(failed.failure()));
-                      }
-                    }));
+                    located -> located.proceed(done, arc -> locate(stack, key, arc, done))));
   }
 
-  private static KeyLocation place(String key, Id id, ArcStatus status, Result<Message> hops) {
+  private static void locate(
+      ProtocolStack stack, String key, ArcStatus arc, Consumer<Result<KeyLocation>> done) {
+    Id id = Id.ofKey(key);
+    stack
+        .routing()
+        .ask(
+            id,
+            new NodeMessage.CountHops(),
+            HOPS,
+            hops -> done.accept(Result.ok(location(key, id, arc, hops))));
+  }
+
+  private static KeyLocation location(String key, Id id, ArcStatus status, Result<Message> hops) {
     OptionalInt count =
         hops instanceof Result.Ok<Message> ok && ok.value() instanceof NodeMessage.HopCount counted
             ? OptionalInt.of(counted.hops())

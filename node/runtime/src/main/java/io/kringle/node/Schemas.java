@@ -18,7 +18,12 @@ public final class Schemas {
     RingWireNumbers.register(schema);
     RoutingWireNumbers.register(schema);
     ReplicationWireNumbers.register(schema);
-    NodeWireNumbers.register(schema);
+    // The node's own messages share the range 250 to 299 with service calls.
+    schema
+        .addCarried(252, NodeMessage.DescribeNode.class)
+        .addCarried(253, NodeMessage.NodeDescription.class)
+        .addCarried(255, NodeMessage.CountHops.class)
+        .addCarried(256, NodeMessage.HopCount.class);
     Features.all().forEach(feature -> feature.messages(schema));
     return schema;
   }

@@ -3,13 +3,10 @@ package io.kringle.store.runtime;
 import io.kringle.KringleObjects;
 import io.kringle.WriteResult;
 import io.kringle.node.spi.Arguments;
-import io.kringle.node.spi.CallQueue;
 import io.kringle.node.spi.FailureDetails;
 import io.kringle.node.spi.ProtocolStack;
 import io.kringle.node.spi.json.JsonCodec;
-import io.kringle.ring.Bytes;
 import io.kringle.store.Entities;
-import io.kringle.store.KeyValues;
 import io.kringle.store.UpdateOptions;
 import java.time.Duration;
 import java.util.Objects;
@@ -18,26 +15,14 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 
 /** Implements {@link KringleObjects}: stores application objects as JSON. */
-final class LiveObjects<T> implements KringleObjects<T> {
-  private final LiveStore store;
-  private final CallQueue calls;
-  private final Function<ProtocolStack, KeyValues> values;
-  private final JsonCodec<T> codec;
-
-  LiveObjects(
-      LiveStore store, CallQueue calls, Function<ProtocolStack, KeyValues> values, Class<T> type) {
-    this.store = store;
-    this.calls = calls;
-    this.values = values;
-    this.codec = new JsonCodec<>(type);
-  }
+record LiveObjects<T>(LiveStore store, JsonCodec<T> codec) implements KringleObjects<T> {
 
   @Override
   public CompletionStage<Optional<T>> get(String key) {
     Arguments.key(key);
-    return calls
-        .<Entities.Entity<T>>ask(
-            (stack, done) -> new Entities<>(values.apply(stack), codec).get(key, done))
+    return store
+        .calls()
+        .<Entities.Entity<T>>ask((stack, done) -> entities(stack).get(key, done))
         .thenApply(Entities.Entity::value);
   }
 
@@ -72,12 +57,13 @@ final class LiveObjects<T> implements KringleObjects<T> {
     Arguments.key(key);
     Objects.requireNonNull(change, "the change is null");
     FailureDetails details = new FailureDetails();
-    return calls
+    return store
+        .calls()
         .<Entities.Entity<T>>ask(
             "update",
             details::exception,
             (stack, done) ->
-                new Entities<>(values.apply(stack), codec)
+                entities(stack)
                     .update(
                         key,
                         change::apply,
@@ -88,7 +74,10 @@ final class LiveObjects<T> implements KringleObjects<T> {
   }
 
   private byte[] write(T value) {
-    Bytes json = codec.write(value);
-    return json.array();
+    return codec.write(value).array();
+  }
+
+  private Entities<T> entities(ProtocolStack stack) {
+    return new Entities<>(store.values().apply(stack), codec);
   }
 }

@@ -17,6 +17,7 @@ import io.kringle.node.spi.CallQueue;
 import io.kringle.node.spi.FailureDetails;
 import io.kringle.node.spi.Handlers;
 import io.kringle.node.spi.ProtocolStack;
+import io.kringle.node.spi.json.JsonCodec;
 import io.kringle.replication.WatchTarget;
 import io.kringle.replication.Write;
 import io.kringle.replication.WriteOutcome;
@@ -36,34 +37,21 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.IntStream;
 
-/** Implements {@link KringleStore} by passing each call to the store layer. */
-final class LiveStore implements KringleStore {
+/**
+ * Implements {@link KringleStore} by passing each call to the store layer.
+ *
+ * @param values selects a stack's store, or a cache in front of it
+ * @param handlers runs update functions and the consumers of {@link #forEach}
+ */
+record LiveStore(
+    CallQueue calls,
+    StoreWatches watches,
+    Function<ProtocolStack, KeyValues> values,
+    Handlers handlers,
+    Handlers watchers)
+    implements KringleStore {
   /** The page size of {@link #forEach}. */
   private static final int PAGE = 500;
-
-  private final CallQueue calls;
-  private final StoreWatches watches;
-
-  /** Selects a stack's store, or a cache in front of it. */
-  private final Function<ProtocolStack, KeyValues> values;
-
-  /** Runs update functions and the consumers of {@link #forEach}. */
-  private final Handlers handlers;
-
-  private final Handlers watchers;
-
-  LiveStore(
-      CallQueue calls,
-      StoreWatches watches,
-      Function<ProtocolStack, KeyValues> values,
-      Handlers handlers,
-      Handlers watchers) {
-    this.calls = calls;
-    this.watches = watches;
-    this.values = values;
-    this.handlers = handlers;
-    this.watchers = watchers;
-  }
 
   @Override
   public KringleStore onLoop() {
@@ -214,7 +202,7 @@ final class LiveStore implements KringleStore {
 
   @Override
   public <T> KringleObjects<T> of(Class<T> type) {
-    return new LiveObjects<>(this, calls, values, type);
+    return new LiveObjects<>(this, new JsonCodec<>(type));
   }
 
   @Override

@@ -237,19 +237,17 @@ final class LiveSubscription implements TopicSubscription {
   @SuppressWarnings("IllegalCatch")
   private CompletionStage<?> take(TopicMessage message) {
     try {
-      return closed ? CompletableFuture.completedFuture(null) : taken(message);
+      return closed
+          ? CompletableFuture.completedFuture(null)
+          : Objects.requireNonNull(handler.accept(message), "it returned null");
     } catch (RuntimeException failure) {
       return CompletableFuture.failedFuture(failure);
     }
   }
 
-  private CompletionStage<?> taken(TopicMessage message) {
-    return Objects.requireNonNull(handler.accept(message), "it returned null");
-  }
-
   /** Offers an anycast to the handler. The stage never fails. */
   private CompletionStage<Result<Bytes>> offer(TopicMessage message) {
-    return offered(message)
+    return Handlers.stageOf(() -> handler.offered(message))
         .thenApply(LiveSubscription::verdict)
         .exceptionally(
             failure -> {
@@ -260,15 +258,6 @@ final class LiveSubscription implements TopicSubscription {
 
   private static Result<Bytes> refusal(Throwable thrown) {
     return LiveTopics.refused("failed: " + ApiFailures.reason(thrown));
-  }
-
-  @SuppressWarnings("IllegalCatch")
-  private CompletionStage<Optional<byte[]>> offered(TopicMessage message) {
-    try {
-      return Objects.requireNonNull(handler.offered(message), "it returned null");
-    } catch (RuntimeException failure) {
-      return CompletableFuture.failedFuture(failure);
-    }
   }
 
   private static Result<Bytes> verdict(Optional<byte[]> reply) {

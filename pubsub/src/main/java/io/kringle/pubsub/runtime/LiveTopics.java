@@ -32,25 +32,15 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Flow;
 
 /** Implements {@link KringleTopics} by passing each call to the topics layer. */
-final class LiveTopics implements KringleTopics {
-  private final CallQueue calls;
-  private final Handlers handlers;
-  private final Set<LiveSubscription> subscriptions;
-  private final Set<LiveMembership> memberships;
+record LiveTopics(
+    CallQueue calls,
+    Handlers handlers,
+    Set<LiveSubscription> subscriptions,
+    Set<LiveMembership> memberships)
+    implements KringleTopics {
 
   LiveTopics(CallQueue calls, Handlers handlers) {
     this(calls, handlers, ConcurrentHashMap.newKeySet(), ConcurrentHashMap.newKeySet());
-  }
-
-  private LiveTopics(
-      CallQueue calls,
-      Handlers handlers,
-      Set<LiveSubscription> subscriptions,
-      Set<LiveMembership> memberships) {
-    this.calls = calls;
-    this.handlers = handlers;
-    this.subscriptions = subscriptions;
-    this.memberships = memberships;
   }
 
   @Override

@@ -82,7 +82,7 @@ class PrivateFilesTest {
     assertThat(told)
         .singleElement()
         .asString()
-        .contains("could use " + data() + " (rwxr-xr-x) and 1 more");
+        .contains("had access to " + data() + " (rwxr-xr-x) and 1 more");
   }
 
   @Test

@@ -18,13 +18,13 @@ import io.kringle.storage.MemoryStorageProvider;
 import io.kringle.storage.RocksMemory;
 import io.kringle.storage.RocksStorageProvider;
 import io.kringle.storage.StorageProvider;
-import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Function;
 
 /**
  * The validated settings of a node. Each component is the setting of the same name, which {@code
@@ -121,11 +121,7 @@ public record NodeConfig(
 
   private static StorageProvider storageProvider(Storage storage, Optional<Path> data) {
     String fallback = data.isPresent() ? RocksStorageProvider.NAME : MemoryStorageProvider.NAME;
-    try {
-      return StorageProvider.named(storage.engine().orElse(fallback));
-    } catch (IllegalArgumentException unknown) {
-      throw new IllegalArgumentException("kringle.store.engine: " + unknown.getMessage(), unknown);
-    }
+    return parse("store.engine: %2$s", storage.engine().orElse(fallback), StorageProvider::named);
   }
 
   /** The maximum concurrency of each kind of handler, without and with virtual threads. */
@@ -250,54 +246,42 @@ public record NodeConfig(
         text(config, "security.issuers"));
   }
 
-  private static PeerAuthenticator.Mode mode(String name) {
-    try {
-      return PeerAuthenticator.Mode.valueOf(name.toUpperCase(Locale.ROOT));
-    } catch (IllegalArgumentException unknown) {
-      throw new IllegalArgumentException(
-          "kringle.security.mode must be open, prefer, require or public, was '" + name + "'",
-          unknown);
-    }
-  }
-
   private static Optional<String> text(Config config, String key) {
     return Optional.of(config.getString(key)).filter(text -> !text.isBlank());
   }
 
   private static Endpoint endpoint(String key, String text) {
-    try {
-      return Endpoint.parse(text);
-    } catch (IllegalArgumentException malformed) {
-      throw new IllegalArgumentException(
-          "kringle." + key + ": " + malformed.getMessage(), malformed);
-    }
+    return parse(key + ": %2$s", text, Endpoint::parse);
   }
 
   private static Path path(String text) {
-    try {
-      return Path.of(text);
-    } catch (InvalidPathException unmappable) {
-      throw new IllegalArgumentException(
-          "kringle.data is not a valid path: '" + text + "'; a non-ASCII path needs a UTF-8 locale",
-          unmappable);
-    }
+    return parse(
+        "data is not a valid path: '%s'; a non-ASCII path needs a UTF-8 locale", text, Path::of);
   }
 
   private static Id id(String hex) {
-    try {
-      return Id.ofHex(hex);
-    } catch (IllegalArgumentException malformed) {
-      throw new IllegalArgumentException(
-          "kringle.id is invalid, was '" + hex + "': " + malformed.getMessage(), malformed);
-    }
+    return parse("id is invalid, was '%s': %s", hex, Id::ofHex);
+  }
+
+  private static PeerAuthenticator.Mode mode(String name) {
+    return parse(
+        "security.mode must be open, prefer, require or public, was '%s'",
+        name, text -> PeerAuthenticator.Mode.valueOf(text.toUpperCase(Locale.ROOT)));
   }
 
   private static Durability durability(String name) {
+    return parse(
+        "durability must be memory, os or fsync, was '%s'",
+        name, text -> Durability.valueOf(text.toUpperCase(Locale.ROOT)));
+  }
+
+  /** Parses a value. The format {@code error} receives the value and the parser's message. */
+  private static <T> T parse(String error, String text, Function<String, T> parser) {
     try {
-      return Durability.valueOf(name.toUpperCase(Locale.ROOT));
-    } catch (IllegalArgumentException unknown) {
+      return parser.apply(text);
+    } catch (IllegalArgumentException invalid) {
       throw new IllegalArgumentException(
-          "kringle.durability must be memory, os or fsync, was '" + name + "'", unknown);
+          "kringle." + error.formatted(text, invalid.getMessage()), invalid);
     }
   }
 }

@@ -10,29 +10,22 @@ import java.util.Optional;
  * Resolves HOCON includes, but rejects missing or empty files. By default HOCON silently ignores a
  * missing file unless it is {@code required(…)}.
  */
-final class StrictIncluder implements ConfigIncluder {
-  private final Path file;
-  private final Optional<ConfigIncluder> usual;
-
+record StrictIncluder(Path file, Optional<ConfigIncluder> delegate) implements ConfigIncluder {
   /** Creates an includer for a file. The parser then supplies its default includer as fallback. */
   StrictIncluder(Path file) {
     this(file, Optional.empty());
   }
 
-  private StrictIncluder(Path file, Optional<ConfigIncluder> usual) {
-    this.file = file;
-    this.usual = usual;
-  }
-
   @Override
   public ConfigIncluder withFallback(ConfigIncluder fallback) {
     return new StrictIncluder(
-        file, Optional.of(usual.map(way -> way.withFallback(fallback)).orElse(fallback)));
+        file,
+        Optional.of(delegate.map(includer -> includer.withFallback(fallback)).orElse(fallback)));
   }
 
   @Override
   public ConfigObject include(ConfigIncludeContext context, String what) {
-    ConfigObject included = usual.orElseThrow().include(context, what);
+    ConfigObject included = delegate.orElseThrow().include(context, what);
     if (included.isEmpty()) {
       throw new IllegalArgumentException(
           "the configuration file " + file + " includes '" + what + "', which is missing or empty");

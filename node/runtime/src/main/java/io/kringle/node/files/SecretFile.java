@@ -7,6 +7,7 @@ import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
+import java.nio.file.OpenOption;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.Set;
@@ -21,12 +22,8 @@ public final class SecretFile {
    * @throws IOException if it exists or cannot be written
    */
   public static void create(Path file, String content) throws IOException {
-    try (FileChannel empty =
-        FileChannel.open(
-            file,
-            Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE),
-            PrivateFiles.attributes(file))) {
-      write(empty, content);
+    try {
+      write(file, content.getBytes(UTF_8), StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE);
     } catch (FileAlreadyExistsException taken) {
       throw taken;
     } catch (IOException failed) {
@@ -38,20 +35,18 @@ public final class SecretFile {
 
   /** Appends to a file, and creates it if necessary. */
   public static void append(Path file, String content) throws IOException {
-    try (FileChannel end =
-        FileChannel.open(
-            file,
-            Set.of(StandardOpenOption.CREATE, StandardOpenOption.APPEND),
-            PrivateFiles.attributes(file))) {
-      write(end, content);
-    }
+    write(file, content.getBytes(UTF_8), StandardOpenOption.CREATE, StandardOpenOption.APPEND);
   }
 
-  private static void write(FileChannel channel, String content) throws IOException {
-    ByteBuffer rest = ByteBuffer.wrap(content.getBytes(UTF_8));
-    while (rest.hasRemaining()) {
-      channel.write(rest);
+  /** Writes to a file that only its owner can read, and syncs it. */
+  static void write(Path file, byte[] content, OpenOption... options) throws IOException {
+    try (FileChannel channel =
+        FileChannel.open(file, Set.of(options), PrivateFiles.attributes(file))) {
+      ByteBuffer rest = ByteBuffer.wrap(content);
+      while (rest.hasRemaining()) {
+        channel.write(rest);
+      }
+      channel.force(true);
     }
-    channel.force(true);
   }
 }

@@ -9,6 +9,7 @@ import io.kringle.ring.Message;
 import io.kringle.ring.Peer;
 import io.kringle.ring.Timer;
 import io.kringle.ring.World;
+import io.kringle.ring.tcp.TcpTransport;
 import io.netty.util.concurrent.EventExecutor;
 import io.netty.util.concurrent.ScheduledFuture;
 import java.time.Duration;
@@ -21,24 +22,18 @@ final class ActorWorld implements World {
   private final ActorRef<Step> self;
   private final EventExecutor loop;
   private final RandomGenerator random;
-  private final Links links;
+  private final TcpTransport transport;
   private final EventLog events;
   private final BootTimeClock clock =
       new BootTimeClock(System::nanoTime, System::currentTimeMillis);
   private long now = System.nanoTime();
 
-  /** The network operations of {@link World}. */
-  interface Links {
-    boolean send(Peer to, Message message);
-
-    void contact(Endpoint to, Message message);
-  }
-
-  ActorWorld(ActorRef<Step> self, EventExecutor loop, RandomGenerator random, Links links) {
+  ActorWorld(
+      ActorRef<Step> self, EventExecutor loop, RandomGenerator random, TcpTransport transport) {
     this.self = self;
     this.loop = loop;
     this.random = random;
-    this.links = links;
+    this.transport = transport;
     this.events = new EventLog(this, EventLog.TO_SLF4J);
   }
 
@@ -82,12 +77,12 @@ final class ActorWorld implements World {
 
   @Override
   public boolean send(Peer to, Message message) {
-    return links.send(to, message);
+    return transport.send(to, message);
   }
 
   @Override
   public void contact(Endpoint to, Message message) {
-    links.contact(to, message);
+    transport.contact(to, message);
   }
 
   @Override

@@ -2,10 +2,7 @@ package io.kringle.node.process;
 
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.Behavior;
-import akka.actor.typed.javadsl.AbstractBehavior;
-import akka.actor.typed.javadsl.ActorContext;
 import akka.actor.typed.javadsl.Behaviors;
-import akka.actor.typed.javadsl.Receive;
 import io.kringle.node.spi.ProtocolStack;
 import io.kringle.node.spi.Step;
 import io.kringle.ring.World;
@@ -20,29 +17,16 @@ import org.slf4j.LoggerFactory;
  * message to the actor is one step. If a step throws, an invariant is broken: the stack runs no
  * further step, and the actor ends.
  */
-final class NodeActor extends AbstractBehavior<Step> {
+record NodeActor(
+    ActorWorld world,
+    ProtocolStack stack,
+    EventLoopWatchdog watch,
+    BooleanSupplier over,
+    Consumer<Throwable> broken) {
   private static final Logger LOG = LoggerFactory.getLogger(NodeActor.class);
 
-  private final ActorWorld world;
-  private final ProtocolStack stack;
-  private final EventLoopWatchdog watch;
-  private final BooleanSupplier over;
-  private final Consumer<Throwable> broken;
-
-  private NodeActor(
-      ActorContext<Step> context,
-      ActorWorld world,
-      ProtocolStack stack,
-      EventLoopWatchdog watch,
-      BooleanSupplier over,
-      Consumer<Throwable> broken) {
-    super(context);
-    this.watch = watch;
-    this.world = world;
-    this.stack = stack;
-    this.over = over;
-    this.broken = broken;
-  }
+  /** Stops the actor, after the messages that are already queued. */
+  static final Step END = stack -> {};
 
   /**
    * Creates the actor's behaviour.
@@ -61,21 +45,9 @@ final class NodeActor extends AbstractBehavior<Step> {
     return Behaviors.setup(
         context -> {
           ActorWorld itsWorld = world.apply(context.getSelf());
-          return new NodeActor(context, itsWorld, assemble.apply(itsWorld), watch, over, broken);
+          NodeActor actor = new NodeActor(itsWorld, assemble.apply(itsWorld), watch, over, broken);
+          return Behaviors.receiveMessage(step -> step == END ? actor.onEnd() : actor.onStep(step));
         });
-  }
-
-  /** Returns the message that stops the actor after the messages already queued. */
-  static Step end() {
-    return End.END;
-  }
-
-  @Override
-  public Receive<Step> createReceive() {
-    return newReceiveBuilder()
-        .onMessageEquals(End.END, this::onEnd)
-        .onMessage(Step.class, this::onStep)
-        .build();
   }
 
   private Behavior<Step> onEnd() {
@@ -90,7 +62,7 @@ final class NodeActor extends AbstractBehavior<Step> {
     watch.begin(step, world.beginStep());
     try {
       step.run(stack);
-      return over.getAsBoolean() ? onEnd() : this;
+      return over.getAsBoolean() ? onEnd() : Behaviors.same();
     } catch (Throwable brokenInvariant) {
       LOG.error(
           "a step of the node failed, so its state can no longer be trusted", brokenInvariant);
@@ -99,15 +71,6 @@ final class NodeActor extends AbstractBehavior<Step> {
       return Behaviors.stopped();
     } finally {
       watch.end();
-    }
-  }
-
-  private enum End implements Step {
-    END;
-
-    @Override
-    public void run(ProtocolStack stack) {
-      throw new IllegalStateException("handled by the actor itself");
     }
   }
 }

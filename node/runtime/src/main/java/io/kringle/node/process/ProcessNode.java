@@ -19,7 +19,6 @@ import io.kringle.replication.ArcStorage;
 import io.kringle.ring.Endpoint;
 import io.kringle.ring.Failure;
 import io.kringle.ring.Id;
-import io.kringle.ring.Message;
 import io.kringle.ring.Peer;
 import io.kringle.ring.Result;
 import io.kringle.ring.RingListener;
@@ -208,18 +207,6 @@ final class ProcessNode implements NodeInstance {
   }
 
   private TcpTransport spawn(TcpTransport bound) {
-    ActorWorld.Links links =
-        new ActorWorld.Links() {
-          @Override
-          public boolean send(Peer to, Message message) {
-            return bound.send(to, message);
-          }
-
-          @Override
-          public void contact(Endpoint to, Message message) {
-            bound.contact(to, message);
-          }
-        };
     node.complete(
         runtime.spawn(
             NodeActor.create(
@@ -228,7 +215,7 @@ final class ProcessNode implements NodeInstance {
                         self,
                         runtime.loop(),
                         new SplittableRandom(new SecureRandom().nextLong()),
-                        links),
+                        bound),
                 world -> {
                   NodeStack made =
                       new NodeStack(
@@ -475,7 +462,7 @@ final class ProcessNode implements NodeInstance {
   public void close() {
     periodicTasks.forEach(chore -> chore.cancel(false));
     inStep(this::savePeers);
-    node.join().tell(NodeActor.end());
+    node.join().tell(NodeActor.END);
     CompletableFuture.supplyAsync(transport::close, runtime.loop())
         .thenCompose(Function.identity())
         .completeOnTimeout(null, CLOSE_WITHIN.toMillis(), TimeUnit.MILLISECONDS)

@@ -1,7 +1,11 @@
 package io.kringle.node.spi;
 
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 
 /**
  * Runs the application's handlers: services, subscribers, group members, watchers, broadcast
@@ -44,4 +48,15 @@ public interface Handlers {
 
   /** Returns handlers that run on the node's event loop, for those that never block. */
   Handlers onLoop();
+
+  /** Calls a handler that returns a stage, and turns its exception or null into a failed stage. */
+  // Justification for the broad catch: a failure of the application must not end the node.
+  @SuppressWarnings("IllegalCatch")
+  static <T> CompletionStage<T> stageOf(Supplier<CompletionStage<T>> handler) {
+    try {
+      return Objects.requireNonNull(handler.get(), "it returned null");
+    } catch (RuntimeException failure) {
+      return CompletableFuture.failedFuture(failure);
+    }
+  }
 }

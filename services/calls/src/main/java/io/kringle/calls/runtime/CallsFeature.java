@@ -63,7 +63,12 @@ public final class CallsFeature implements Feature {
             clock::nanos);
     ServiceCalls outgoing = new ServiceCalls(clock::nanos, context.meters());
     return new Api(
-        new LiveServices(context.calls(), dispatcher, context.handlerPools().get(), outgoing),
+        new LiveServices(
+            context.calls(),
+            dispatcher,
+            context.handlerPools().get(),
+            outgoing,
+            new InFlightRequests()),
         dispatcher);
   }
 

@@ -16,34 +16,13 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.BiFunction;
 
 /** Implements {@link KringleService}: serializes and deserializes requests and responses. */
-final class LiveService<Q, A> implements KringleService<Q, A> {
-  private final LiveServices services;
-  private final String name;
-  private final PayloadType<Q> requests;
-  private final PayloadType<A> answers;
-  private final ServiceOptions options;
-
-  LiveService(LiveServices services, String name, Class<Q> request, Class<A> answer) {
-    this(
-        services,
-        Objects.requireNonNull(name),
-        PayloadType.of(request),
-        PayloadType.of(answer),
-        ServiceOptions.DEFAULT);
-  }
-
-  private LiveService(
-      LiveServices services,
-      String name,
-      PayloadType<Q> requests,
-      PayloadType<A> answers,
-      ServiceOptions options) {
-    this.services = services;
-    this.name = name;
-    this.requests = requests;
-    this.answers = answers;
-    this.options = options;
-  }
+record LiveService<Q, A>(
+    LiveServices services,
+    String name,
+    PayloadType<Q> requests,
+    PayloadType<A> answers,
+    ServiceOptions options)
+    implements KringleService<Q, A> {
 
   @Override
   public KringleService<Q, A> deduplicated(Duration keep) {

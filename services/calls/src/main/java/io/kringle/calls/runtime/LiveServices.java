@@ -10,6 +10,7 @@ import io.kringle.node.spi.FailureDetails;
 import io.kringle.node.spi.Handlers;
 import io.kringle.node.spi.ProtocolStack;
 import io.kringle.node.spi.json.MalformedEntityException;
+import io.kringle.node.spi.json.PayloadType;
 import io.kringle.ring.Bytes;
 import io.kringle.ring.Failure;
 import io.kringle.ring.Id;
@@ -20,33 +21,18 @@ import java.util.Objects;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 
-/** Implements {@link KringleServices}: registers handlers and sends requests. */
-final class LiveServices implements KringleServices {
-  private final CallQueue calls;
-  private final ServiceDispatcher dispatcher;
-  private final Handlers handlers;
-  private final ServiceCalls outgoing;
-
-  /** The outgoing calls that a graceful stop waits for. */
-  private final InFlightRequests inFlight;
-
-  LiveServices(
-      CallQueue calls, ServiceDispatcher dispatcher, Handlers handlers, ServiceCalls outgoing) {
-    this(calls, dispatcher, handlers, outgoing, new InFlightRequests());
-  }
-
-  private LiveServices(
-      CallQueue calls,
-      ServiceDispatcher dispatcher,
-      Handlers handlers,
-      ServiceCalls outgoing,
-      InFlightRequests inFlight) {
-    this.inFlight = inFlight;
-    this.calls = calls;
-    this.dispatcher = dispatcher;
-    this.handlers = handlers;
-    this.outgoing = outgoing;
-  }
+/**
+ * Implements {@link KringleServices}: registers handlers and sends requests.
+ *
+ * @param inFlight the outgoing calls that a graceful stop waits for
+ */
+record LiveServices(
+    CallQueue calls,
+    ServiceDispatcher dispatcher,
+    Handlers handlers,
+    ServiceCalls outgoing,
+    InFlightRequests inFlight)
+    implements KringleServices {
 
   @Override
   public KringleServices onLoop() {
@@ -63,7 +49,12 @@ final class LiveServices implements KringleServices {
 
   @Override
   public <Q, A> KringleService<Q, A> service(String name, Class<Q> request, Class<A> answer) {
-    return new LiveService<>(this, name, request, answer);
+    return new LiveService<>(
+        this,
+        Objects.requireNonNull(name),
+        PayloadType.of(request),
+        PayloadType.of(answer),
+        ServiceOptions.DEFAULT);
   }
 
   Registration register(

@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Sends this node's requests to services. A request goes to the owner of its key, unless {@link
@@ -174,7 +175,7 @@ final class ServiceCalls {
     }
 
     private void ownerAnswered(Result<Message> result) {
-      if (result instanceof Result.Ok<Message> ok && ok.value() instanceof ServiceRefused refusal) {
+      if (reply(result) instanceof ServiceRefused refusal) {
         OverloadedPeers.Refused refused = refusals.remember(refusal.by().id(), request, refusal);
         if (!stack.ring().leafSet().covers(key)) {
           // The owner of a far key is not known before it answers, so the key stands for it.
@@ -186,11 +187,9 @@ final class ServiceCalls {
         ofOwner = Optional.of(refused);
         untried.remove(refusal.by());
         goOn();
-      } else if (result instanceof Result.Ok<Message> ok
-          && ok.value() instanceof Misdirected other) {
+      } else if (reply(result) instanceof Misdirected other) {
         redirect(other, left -> askOwner(Optional.of(other.reached()), left));
-      } else if (result instanceof Result.Ok<Message> ok
-          && ok.value() instanceof ServiceStopping stopping) {
+      } else if (reply(result) instanceof ServiceStopping stopping) {
         bypass(stopping);
       } else {
         end(result);
@@ -232,7 +231,7 @@ final class ServiceCalls {
 
     /** If the next owner is lost, the request is routed to the key again. */
     private void nextOwnerAnswered(Peer node, Result<Message> result) {
-      if (result instanceof Result.Ok<Message> ok && ok.value() instanceof Misdirected other) {
+      if (reply(result) instanceof Misdirected other) {
         redirect(other, left -> askNextOwner(node, left));
       } else if (result instanceof Result.Failed<Message> failed
           && failed.failure().kind() == Failure.Kind.UNAVAILABLE) {
@@ -274,14 +273,12 @@ final class ServiceCalls {
     }
 
     private void standInAnswered(Peer node, Result<Message> result) {
-      if (result instanceof Result.Ok<Message> ok && ok.value() instanceof ServiceRefused refusal) {
+      if (reply(result) instanceof ServiceRefused refusal) {
         refusals.remember(node.id(), request, refusal);
         goOn();
-      } else if (result instanceof Result.Ok<Message> ok
-          && ok.value() instanceof Misdirected other) {
+      } else if (reply(result) instanceof Misdirected other) {
         redirect(other, left -> askStandIn(node, left));
-      } else if (result instanceof Result.Ok<Message> ok
-          && ok.value() instanceof ServiceStopping stopping) {
+      } else if (reply(result) instanceof ServiceStopping stopping) {
         noteStopping(stopping);
         goOn();
       } else if (result instanceof Result.Failed<Message> failed) {
@@ -365,5 +362,9 @@ final class ServiceCalls {
               Failure.Kind.OUTCOME_UNKNOWN,
               "a node that did not respond may have handled the request, and " + reason));
     }
+  }
+
+  private static @Nullable Message reply(Result<Message> result) {
+    return result instanceof Result.Ok<Message> ok ? ok.value() : null;
   }
 }

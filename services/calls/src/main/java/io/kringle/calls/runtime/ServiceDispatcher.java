@@ -19,9 +19,7 @@ import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
@@ -297,21 +295,10 @@ final class ServiceDispatcher {
             () ->
                 Handlers.call(
                     () ->
-                        answer(service.answering(), request, job.call())
+                        Handlers.stageOf(() -> service.answering().answer(request, job.call()))
                             .whenComplete(
                                 (reply, failure) -> done.accept(result(job, reply, failure))),
                     error -> done.accept(failed(job, error))));
-  }
-
-  // Justification for the broad catch: a handler's mistake is an answer, and must not end the node.
-  @SuppressWarnings("IllegalCatch")
-  private static CompletionStage<byte[]> answer(
-      Handler answering, byte[] request, Supplier<CallContext> call) {
-    try {
-      return Objects.requireNonNull(answering.answer(request, call), "it returned null");
-    } catch (RuntimeException failure) {
-      return CompletableFuture.failedFuture(failure);
-    }
   }
 
   int waiting() {

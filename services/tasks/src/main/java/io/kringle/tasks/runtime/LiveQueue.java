@@ -30,25 +30,13 @@ import java.util.function.BiFunction;
 import java.util.stream.IntStream;
 
 /** Implements {@link KringleQueue}: serializes tasks, and passes each call to the tasks layer. */
-final class LiveQueue<T> implements KringleQueue<T> {
-  private final LiveTasks tasks;
-  private final CallQueue calls;
-  private final String name;
-  private final PayloadType<T> types;
-  private final List<ResourceRequest> needs;
-
-  LiveQueue(
-      LiveTasks tasks,
-      CallQueue calls,
-      String name,
-      PayloadType<T> types,
-      List<ResourceRequest> needs) {
-    this.tasks = tasks;
-    this.calls = calls;
-    this.name = name;
-    this.types = types;
-    this.needs = needs;
-  }
+record LiveQueue<T>(
+    LiveTasks tasks,
+    CallQueue calls,
+    String name,
+    PayloadType<T> types,
+    List<ResourceRequest> resources)
+    implements KringleQueue<T> {
 
   @Override
   public KringleQueue<T> needs(ResourceRequest... newNeeds) {
@@ -118,9 +106,9 @@ final class LiveQueue<T> implements KringleQueue<T> {
     return tasks.begin(
         name,
         concurrency,
-        needs,
+        resources,
         run -> {
-          TaskContext notified =
+          TaskContext context =
               new TaskContext(
                   name,
                   run.id(),
@@ -129,7 +117,7 @@ final class LiveQueue<T> implements KringleQueue<T> {
                   run.time() == 0
                       ? Optional.empty()
                       : Optional.of(Instant.ofEpochMilli(run.time())));
-          return handler.apply(types.read(run.body().array()), notified);
+          return handler.apply(types.read(run.body().array()), context);
         });
   }
 

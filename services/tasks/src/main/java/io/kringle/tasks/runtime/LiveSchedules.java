@@ -13,16 +13,8 @@ import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 
 /** Implements {@link KringleSchedules} for one queue. */
-final class LiveSchedules<T> implements KringleSchedules<T> {
-  private final CallQueue calls;
-  private final String queue;
-  private final PayloadType<T> types;
-
-  LiveSchedules(CallQueue calls, String queue, PayloadType<T> types) {
-    this.calls = calls;
-    this.queue = queue;
-    this.types = types;
-  }
+record LiveSchedules<T>(CallQueue calls, String queue, PayloadType<T> types)
+    implements KringleSchedules<T> {
 
   @Override
   public CompletionStage<ScheduleStatus> put(
