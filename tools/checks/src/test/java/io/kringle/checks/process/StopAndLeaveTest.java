@@ -74,7 +74,7 @@ final class StopAndLeaveTest {
     assertThat(left.out()).contains("left");
     Await.await().until(() -> !leaver.isAlive());
     assertThat(leaver.stop()).isZero();
-    assertThat(Files.readString(ring.data(name).resolve("left.txt"))).contains("for good");
+    assertThat(Files.readString(ring.data(name).resolve("left.txt"))).contains("permanently");
     ring.awaitWhole();
   }
 
