@@ -56,7 +56,9 @@ final class InvariantDocsTest {
   void everyNameInADocumentExists() throws IOException {
     Map<String, String> sources = sources();
     List<String> missing = new ArrayList<>();
-    List<Path> documents = DocLinksTest.documents();
+    // The changelog also names types that were renamed or removed.
+    List<Path> documents =
+        DocLinksTest.documents().stream().filter(file -> !file.endsWith("CHANGELOG.md")).toList();
     for (Path document : documents) {
       for (String name : missing(Files.readString(document), sources)) {
         missing.add(document.getFileName() + ": " + name);
