@@ -68,6 +68,10 @@
       <artifactId>micrometer-registry-prometheus</artifactId>
     </dependency>
     <dependency>
+      <groupId>org.hdrhistogram</groupId>
+      <artifactId>HdrHistogram</artifactId>
+    </dependency>
+    <dependency>
       <groupId>info.picocli</groupId>
       <artifactId>picocli</artifactId>
     </dependency>
@@ -139,6 +143,10 @@
               <includes>
                 <include>**/src/main/java/**/*.java</include>
               </includes>
+              <excludes>
+                <exclude>tools/bench/beside/**</exclude>
+                <exclude>.ci/**</exclude>
+              </excludes>
               <compilerArgs>
                 <arg>-Xdoclint:all/protected,-missing</arg>
                 <arg>-XDcompilePolicy=simple</arg>
@@ -192,6 +200,7 @@
             <sourceDirectory>${root.dir}</sourceDirectory>
           </sourceDirectories>
           <includes>**/src/main/java/**/*.java</includes>
+          <excludes>.ci/**</excludes>
           <includeResources>false</includeResources>
           <violationSeverity>warning</violationSeverity>
           <consoleOutput>true</consoleOutput>
