@@ -4,11 +4,11 @@ import akka.dispatch.DispatcherPrerequisites;
 import akka.dispatch.ExecutorServiceConfigurator;
 import akka.dispatch.ExecutorServiceFactory;
 import com.typesafe.config.Config;
+import io.netty.util.concurrent.EventExecutor;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.AbstractExecutorService;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.Executor;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
 
@@ -18,7 +18,7 @@ import java.util.concurrent.TimeUnit;
  * name.
  */
 final class LoopExecutor extends ExecutorServiceConfigurator {
-  private static final Map<String, Executor> LOOPS = new ConcurrentHashMap<>();
+  private static final Map<String, EventExecutor> LOOPS = new ConcurrentHashMap<>();
 
   private final String name;
 
@@ -29,7 +29,7 @@ final class LoopExecutor extends ExecutorServiceConfigurator {
   }
 
   /** Registers a loop under a name, until {@link #withdraw}. */
-  static void offer(String name, Executor loop) {
+  static void offer(String name, EventExecutor loop) {
     LOOPS.put(name, loop);
   }
 
@@ -39,7 +39,7 @@ final class LoopExecutor extends ExecutorServiceConfigurator {
 
   @Override
   public ExecutorServiceFactory createExecutorServiceFactory(String id, ThreadFactory threads) {
-    Executor loop = LOOPS.get(name);
+    EventExecutor loop = LOOPS.get(name);
     if (loop == null) {
       throw new IllegalStateException("no event loop was offered as " + name);
     }
@@ -48,16 +48,36 @@ final class LoopExecutor extends ExecutorServiceConfigurator {
 
   /** The transport owns the loop, so the end of the dispatcher does not stop it. */
   private static final class Borrowed extends AbstractExecutorService {
-    private final Executor loop;
+    private final EventExecutor loop;
     private volatile boolean shutDown;
 
-    Borrowed(Executor loop) {
+    /** Whether a task of the dispatcher is running. Used on the loop only. */
+    private boolean isRunning;
+
+    Borrowed(EventExecutor loop) {
       this.loop = loop;
     }
 
+    /**
+     * A mailbox that has used up its turn submits itself again. Netty would run it dozens of times
+     * before it checks timers and sockets, so that turn is scheduled, which queues it behind them.
+     */
     @Override
     public void execute(Runnable task) {
-      loop.execute(task);
+      if (loop.inEventLoop() && isRunning) {
+        var unused = loop.schedule(() -> run(task), 0, TimeUnit.NANOSECONDS);
+      } else {
+        loop.execute(() -> run(task));
+      }
+    }
+
+    private void run(Runnable task) {
+      isRunning = true;
+      try {
+        task.run();
+      } finally {
+        isRunning = false;
+      }
     }
 
     @Override

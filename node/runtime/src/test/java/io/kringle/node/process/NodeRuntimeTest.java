@@ -1,0 +1,53 @@
+package io.kringle.node.process;
+
+import static java.util.concurrent.TimeUnit.MILLISECONDS;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import akka.actor.typed.ActorRef;
+import akka.actor.typed.javadsl.Behaviors;
+import io.kringle.node.spi.Step;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Test;
+
+final class NodeRuntimeTest {
+  private static final int MAX_STEPS = 1_000;
+
+  /** A purge on a lone node is such a chain: each of its batches commits without any I/O. */
+  @Test
+  void aChainOfStepsDoesNotStarveTimers() {
+    NodeRuntime runtime = new NodeRuntime();
+    AtomicInteger steps = new AtomicInteger();
+    CompletableFuture<Integer> firedAfter = new CompletableFuture<>();
+    try {
+      ActorRef<Step> actor =
+          runtime.spawn(
+              Behaviors.receive(
+                  (context, step) -> {
+                    if (steps.incrementAndGet() == 1) {
+                      var unused =
+                          runtime
+                              .loop()
+                              .schedule(() -> firedAfter.complete(steps.get()), 20, MILLISECONDS);
+                    }
+                    spinForAMillisecond();
+                    if (steps.get() < MAX_STEPS && !firedAfter.isDone()) {
+                      context.getSelf().tell(step);
+                    }
+                    return Behaviors.same();
+                  }));
+      actor.tell(stack -> {});
+
+      assertThat(firedAfter.join()).isLessThan(50);
+    } finally {
+      runtime.stop().toCompletableFuture().join();
+    }
+  }
+
+  private static void spinForAMillisecond() {
+    long end = System.nanoTime() + MILLISECONDS.toNanos(1);
+    while (System.nanoTime() - end < 0) {
+      Thread.onSpinWait();
+    }
+  }
+}
