@@ -48,6 +48,16 @@ final class PartitionsTest {
   }
 
   @Test
+  void resumingOrUnlimitingAnUnknownQueueDoesNotCreateIt() {
+    fixture.cluster.await(
+        fixture
+            .node(0)
+            .<Boolean>call(done -> fixture.node(0).tasks.pause(Cluster.QUEUE, false, done)));
+    fixture.limit(QueueLimits.NONE);
+    assertThat(fixture.create(4)).isEqualTo(Result.ok(true));
+  }
+
+  @Test
   void statusAndListsCoverAllPartitions() {
     fixture.create(PARTITIONS);
     assertThat(fixture.create(PARTITIONS)).isEqualTo(Result.ok(true));

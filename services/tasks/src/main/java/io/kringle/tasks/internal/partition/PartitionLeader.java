@@ -14,6 +14,7 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -78,10 +79,12 @@ public final class PartitionLeader implements LedCollections.Led {
     onChange(TaskMessage.CancelOrRetry.class, completer::cancelOrRetry);
     onChange(
         TaskMessage.SetPaused.class,
-        (set, reply) -> change(named(set.queue()).withPaused(set.isPaused()), DONE, reply));
+        (set, reply) ->
+            configure(set.queue(), partition.metadata().withPaused(set.isPaused()), reply));
     onChange(
         TaskMessage.SetLimits.class,
-        (set, reply) -> change(named(set.queue()).withLimits(set.limits()), DONE, reply));
+        (set, reply) ->
+            configure(set.queue(), partition.metadata().withLimits(set.limits()), reply));
     on(TaskMessage.CreateQueue.class, this::create);
     on(TaskMessage.RemoveDead.class, completer::removeDead);
     on(TaskMessage.PutSchedule.class, schedules::put);
@@ -195,6 +198,17 @@ public final class PartitionLeader implements LedCollections.Led {
 
   private TaskItem.Metadata named(String queue) {
     return partition.metadata().named(queue);
+  }
+
+  /**
+   * A request that changes nothing, such as resuming an unknown queue, does not create the queue.
+   */
+  private void configure(String queue, TaskItem.Metadata changed, Consumer<Message> reply) {
+    if (queue().isEmpty() && changed.equals(partition.metadata())) {
+      partition.reply(Optional.empty(), DONE, reply);
+    } else {
+      change(changed.named(queue), DONE, reply);
+    }
   }
 
   private void change(TaskItem.Metadata metadata, Message response, Consumer<Message> reply) {
