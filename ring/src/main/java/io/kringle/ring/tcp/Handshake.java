@@ -122,7 +122,9 @@ final class Handshake {
                 true, Optional.of(new OtherRing(readId(in), in.readBoolean())), readReason(in));
         default -> throw new HandshakeException("unknown kind of greeting: " + kind);
       };
-    } catch (IndexOutOfBoundsException | IllegalArgumentException malformed) {
+    } catch (IndexOutOfBoundsException truncated) {
+      throw new HandshakeException("malformed greeting: it is truncated");
+    } catch (IllegalArgumentException malformed) {
       throw new HandshakeException("malformed greeting: " + malformed.getMessage());
     }
   }

@@ -263,7 +263,8 @@ public final class WorkDispatcher {
         all = new LinkedHashMap<>(unanswered);
         unanswered.clear();
       }
-      UnfinishedException lost = UnfinishedException.lost("the HTTP worker disconnected");
+      UnfinishedException lost =
+          UnfinishedException.lost("the stream of the HTTP worker was closed");
       all.values().forEach(each -> each.completeExceptionally(lost));
       all.values().forEach(each -> each.released.complete(null));
     }

@@ -58,7 +58,8 @@ final class LifecycleLog {
 
   private static String version() {
     Properties build = new Properties();
-    try (InputStream in = LifecycleLog.class.getResourceAsStream("version.properties")) {
+    try (InputStream in =
+        LifecycleLog.class.getResourceAsStream("/io/kringle/node/version.properties")) {
       if (in != null) {
         build.load(in);
       }
