@@ -579,9 +579,9 @@
               <signaturesFiles>
                 <signaturesFile>${root.dir}/tools/lint/forbidden-apis/protocols.txt</signaturesFile>
               </signaturesFiles>
-              <!-- The edges, where protocols meet sockets, disks and keys; and Network, which looks up no name. -->
+              <!-- The edges, where protocols meet sockets, disks and keys; and Subnet, which looks up no name. -->
               <excludes>
-                <exclude>io/kringle/ring/Network.class</exclude>
+                <exclude>io/kringle/ring/Subnet.class</exclude>
                 <exclude>io/kringle/ring/identity/**</exclude>
                 <exclude>io/kringle/ring/tcp/**</exclude>
                 <exclude>io/kringle/*/http/**</exclude>
