@@ -42,13 +42,19 @@ final class LinkageCheck {
     System.exit(missing.isEmpty() && classes.size() >= MIN_CLASSES ? 0 : 1);
   }
 
-  /** Kringle's modules are the directories on the class path; libraries are jars. */
+  /**
+   * Kringle's modules are the directories on the class path; libraries are jars. A feature's
+   * package {@code sim} is skipped: it needs the simulator, which an application does not get.
+   */
   private static List<Path> kringleClasses() throws IOException {
     List<Path> classes = new ArrayList<>();
     for (String entry : System.getProperty("java.class.path").split(File.pathSeparator)) {
       if (Files.isDirectory(Path.of(entry))) {
         try (Stream<Path> files = Files.walk(Path.of(entry))) {
-          files.filter(file -> file.toString().endsWith(".class")).forEach(classes::add);
+          files
+              .filter(file -> file.toString().endsWith(".class"))
+              .filter(file -> !file.getParent().endsWith("sim"))
+              .forEach(classes::add);
         }
       }
     }
