@@ -29,6 +29,8 @@ final class LinkageCheck {
   /** Kringle has more classes than this. Fewer mean that the check did not find them. */
   private static final int MIN_CLASSES = 500;
 
+  private static final String WORKLOAD = "io.kringle.\\w+.sim\\W.*";
+
   private static final Map<String, Set<String>> MEMBERS = new HashMap<>();
 
   public static void main(String[] arguments) throws IOException {
@@ -53,7 +55,7 @@ final class LinkageCheck {
         try (Stream<Path> files = Files.walk(Path.of(entry))) {
           files
               .filter(file -> file.toString().endsWith(".class"))
-              .filter(file -> !file.getParent().endsWith("sim"))
+              .filter(file -> !Path.of(entry).relativize(file).toString().matches(WORKLOAD))
               .forEach(classes::add);
         }
       }
