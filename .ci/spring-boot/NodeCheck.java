@@ -1,6 +1,6 @@
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
-import io.kringle.Call;
+import io.kringle.CallOptions;
 import io.kringle.Kringle;
 import io.kringle.KringleBuilder;
 import io.kringle.KringleService;
@@ -30,7 +30,7 @@ final class NodeCheck {
         Kringle second = builder().seeds(first.endpoint()).startAndWait()) {
       join(first.store().of(Order.class).put("order", ORDER));
       expect(ORDER, join(second.store().of(Order.class).get("order")).orElseThrow());
-      expect(ORDER, join(echo(second).call("key", ORDER, Call.within("30s"))));
+      expect(ORDER, join(echo(second).call("key", ORDER, CallOptions.timeout("30s"))));
 
       CompletableFuture<Order> task = new CompletableFuture<>();
       second.tasks().queue("orders", Order.class).work(task::complete);
