@@ -5,18 +5,20 @@ import java.nio.ByteBuffer;
 import java.nio.LongBuffer;
 import java.time.Duration;
 import java.util.Arrays;
+import java.util.List;
+import java.util.stream.IntStream;
+import java.util.stream.LongStream;
 
 /**
- * Records the messages that arrive at a node with their latencies, and reports them on request. All
- * of it begins with the time at which it was sent, by {@link System#nanoTime}: on Linux that is the
- * same clock for all processes.
+ * Records the latencies of the messages that arrive at a node, and reports them on request. Each
+ * payload starts with its send time by {@link System#nanoTime}, which on Linux is the same clock
+ * for all processes.
  */
 final class Arrivals {
-  private static final String HEARD = "heard ";
+  private static final String LAST = "last ";
   private static final String TAKE = "arrivals ";
   private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
-  /** The last so many are told of. */
   private static final int SAMPLES = 1 << 15;
 
   /** Guarded by this, like the rest. */
@@ -28,22 +30,21 @@ final class Arrivals {
 
   private Arrivals() {}
 
-  /** At a node, under this name. */
+  /** Registers the reporting services at a node. */
   static Arrivals at(Kringle node, String name) {
     Arrivals arrivals = new Arrivals();
-    node.services().service(HEARD + name).handle((asked, context) -> arrivals.heard());
-    node.services().service(TAKE + name).handle((asked, context) -> arrivals.take());
+    node.services().service(LAST + name).handle((request, context) -> arrivals.lastSequence());
+    node.services().service(TAKE + name).handle((request, context) -> arrivals.take());
     return arrivals;
   }
 
-  /** Something has come, with this number if it has one. */
-  synchronized void came(byte[] payload, long number) {
+  synchronized void record(byte[] payload, long number) {
     last = System.nanoTime();
     latencies[(int) (count++ % SAMPLES)] = last - ByteBuffer.wrap(payload).getLong();
     sequence = number;
   }
 
-  private synchronized byte[] heard() {
+  private synchronized byte[] lastSequence() {
     return ByteBuffer.allocate(Long.BYTES).putLong(sequence).array();
   }
 
@@ -55,28 +56,31 @@ final class Arrivals {
     return all.array();
   }
 
-  /** The number of what came to a node last. */
-  static long heard(Kringle asker, String id, String name) {
-    return ByteBuffer.wrap(ask(asker, id, HEARD + name)).getLong();
+  /** Returns the sequence number of the last message that arrived at a node. */
+  static long lastSequence(Kringle caller, String id, String name) {
+    return ByteBuffer.wrap(ask(caller, id, LAST + name)).getLong();
   }
 
-  /** What came to a node since this was asked last. */
-  static Heard take(Kringle asker, String id, String name) {
-    ByteBuffer all = ByteBuffer.wrap(ask(asker, id, TAKE + name));
+  /** Returns the arrivals at each node since the previous call. */
+  static List<Batch> takeAll(BenchRing ring, String name) {
+    return ring.ids().stream().map(id -> take(ring.node(), id, name)).toList();
+  }
+
+  private static Batch take(Kringle caller, String id, String name) {
+    ByteBuffer all = ByteBuffer.wrap(ask(caller, id, TAKE + name));
     long count = all.getLong();
     long last = all.getLong();
-    return new Heard(count, last, all.asLongBuffer());
+    return new Batch(count, last, all.asLongBuffer());
   }
 
-  private static byte[] ask(Kringle asker, String id, String service) {
-    return asker.services().askId(id, service, new byte[0], TIMEOUT).toCompletableFuture().join();
+  private static byte[] ask(Kringle caller, String id, String service) {
+    return Stages.await(caller.services().askId(id, service, new byte[0], TIMEOUT));
   }
 
-  /**
-   * What came.
-   *
-   * @param last when
-   * @param latencies nanoseconds on the way, of the last ones
-   */
-  record Heard(long count, long last, LongBuffer latencies) {}
+  /** A number of arrivals, the time of the last, and the most recent latencies in nanoseconds. */
+  record Batch(long count, long last, LongBuffer latencies) {
+    LongStream stream() {
+      return IntStream.range(0, latencies.limit()).mapToLong(latencies::get);
+    }
+  }
 }

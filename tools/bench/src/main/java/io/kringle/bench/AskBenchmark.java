@@ -15,11 +15,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.ToDoubleFunction;
 
 /**
- * Measures service calls between two nodes: a request of 100 bytes to a service of a node in
- * another process, and the answer, against a bare Netty echo between the same two processes. Prints
- * rounds in turn, their medians, and whether the marks hold: at 64 in flight a third of Netty's
- * rate, at 1 in flight 2.5 times its median latency. The service that has to hold them runs on the
- * node's loop; the same one on a thread of its own is measured beside it, without a mark.
+ * Measures service calls of 100 bytes between two processes, against a bare Netty echo. The targets
+ * are a third of Netty's rate at 64 in flight, and 2.5 times its median latency at 1 in flight.
+ * They apply to a handler on the node's loop; a handler on its own thread is measured without a
+ * target.
  */
 public final class AskBenchmark {
   private static final int ROUNDS = 5;
@@ -28,8 +27,8 @@ public final class AskBenchmark {
   private static final Duration TIMEOUT = Duration.ofSeconds(10);
   private static final String ON_LOOP = "echo on the loop";
   private static final String ON_A_THREAD = "echo";
-  private static final double RATE_MARK = 1.0 / 3;
-  private static final double LATENCY_MARK = 2.5;
+  private static final double RATE_TARGET = 1.0 / 3;
+  private static final double LATENCY_TARGET = 2.5;
 
   private final EventLoopGroup group;
   private final int nettyPort;
@@ -43,10 +42,7 @@ public final class AskBenchmark {
     this.other = other;
   }
 
-  /**
-   * Runs it; the other process calls this as well, with the seed as its argument. Exit code 1: a
-   * mark was missed.
-   */
+  /** Runs the benchmark, or the child process if given a seed. Exits with 1 on a missed target. */
   public static void main(String[] arguments) throws IOException, InterruptedException {
     if (arguments.length == 1) {
       serve(arguments[0]);
@@ -55,7 +51,6 @@ public final class AskBenchmark {
     }
   }
 
-  /** The other process. */
   private static void serve(String seed) throws IOException {
     EventLoopGroup group = TcpTransport.eventLoops(1);
     int port = NettyEcho.serve(group);
@@ -71,8 +66,7 @@ public final class AskBenchmark {
     EventLoopGroup group = TcpTransport.eventLoops(1);
     System.out.println(Machine.describe());
     try (Kringle node = Kringle.builder().startAndWait();
-        OtherProcess other =
-            OtherProcess.start(AskBenchmark.class, Machine.javaOptions(), node.endpoint())) {
+        OtherProcess other = OtherProcess.start(AskBenchmark.class, node.endpoint())) {
       String[] portAndId = other.firstLine().split(" ", -1);
       int port = Integer.parseInt(portAndId[0]);
       return new AskBenchmark(group, port, node, portAndId[1]).compare();
@@ -85,9 +79,9 @@ public final class AskBenchmark {
     netty(new Load(64, WARM_UP));
     kringle(ON_LOOP, new Load(64, WARM_UP));
     kringle(ON_A_THREAD, new Load(64, WARM_UP));
-    boolean rateHolds = compare(64, Load.Measured::rate, "requests/s", RATE_MARK, true);
+    boolean rateHolds = compare(64, Load.Measured::rate, "requests/s", RATE_TARGET, true);
     boolean latencyHolds =
-        compare(1, Load.Measured::medianMicros, "median-us", LATENCY_MARK, false);
+        compare(1, Load.Measured::medianMicros, "median-us", LATENCY_TARGET, false);
     return rateHolds && latencyHolds;
   }
 
@@ -95,7 +89,7 @@ public final class AskBenchmark {
       int inFlight,
       ToDoubleFunction<Load.Measured> value,
       String unit,
-      double mark,
+      double target,
       boolean atLeast)
       throws InterruptedException {
     List<Load.Measured> bare = new ArrayList<>();
@@ -112,23 +106,16 @@ public final class AskBenchmark {
     double nettys = median(bare, value);
     double kringles = median(ours, value);
     double ratio = kringles / nettys;
-    boolean holds = atLeast ? ratio >= mark : ratio <= mark;
-    System.out.printf(
-        Locale.ROOT,
-        "result what=ask in-flight=%d unit=%s netty=%.1f kringle=%.1f ratio=%.2f mark=%s%.2f %s"
-            + " threads=%.1f netty-cpu-us=%.1f kringle-cpu-us=%.1f threads-cpu-us=%.1f%n",
-        inFlight,
-        unit,
-        nettys,
-        kringles,
-        ratio,
-        atLeast ? ">=" : "<=",
-        mark,
-        holds ? "holds" : "MISSED",
-        median(onThreads, value),
-        median(bare, Load.Measured::processorMicros),
-        median(ours, Load.Measured::processorMicros),
-        median(onThreads, Load.Measured::processorMicros));
+    boolean holds = atLeast ? ratio >= target : ratio <= target;
+    new ResultLine()
+        .add("what=ask in-flight=%d unit=%s", inFlight, unit)
+        .add("netty=%.1f kringle=%.1f ratio=%.2f", nettys, kringles, ratio)
+        .add("mark=%s%.2f %s", atLeast ? ">=" : "<=", target, holds ? "holds" : "MISSED")
+        .add("threads=%.1f", median(onThreads, value))
+        .add("netty-cpu-us=%.1f", median(bare, Load.Measured::processorMicros))
+        .add("kringle-cpu-us=%.1f", median(ours, Load.Measured::processorMicros))
+        .add("threads-cpu-us=%.1f", median(onThreads, Load.Measured::processorMicros))
+        .print();
     return holds;
   }
 
@@ -144,26 +131,6 @@ public final class AskBenchmark {
   }
 
   private Load.Measured kringle(String service, Load load) throws InterruptedException {
-    for (int i = 0; i < load.inFlight(); i++) {
-      ask(service, load);
-    }
-    return load.await();
-  }
-
-  /** Answers come on the node's loop, one at a time. */
-  private void ask(String service, Load load) {
-    long begin = System.nanoTime();
-    node.services()
-        .askId(other, service, load.payload(), TIMEOUT)
-        .whenComplete(
-            (reply, failure) -> {
-              if (failure != null) {
-                System.err.println("failed: " + failure.getMessage());
-                Runtime.getRuntime().halt(2);
-              }
-              if (load.answered(System.nanoTime() - begin)) {
-                ask(service, load);
-              }
-            });
+    return load.drive(node, () -> node.services().askId(other, service, Load.payload(), TIMEOUT));
   }
 }

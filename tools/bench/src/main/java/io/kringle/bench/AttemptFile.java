@@ -17,13 +17,12 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 
 /**
- * Logs the task attempts of one process to a file. It writes them into a file that is mapped into
- * its memory: what a process has written there outlives it, however it ends. Times are those of
- * {@link System#nanoTime}, on Linux the same clock for all processes.
+ * Logs the task attempts of one process to a memory-mapped file, which survives a kill. Times are
+ * from {@link System#nanoTime}, which on Linux is the same clock for all processes.
  */
 final class AttemptFile {
   private static final String PREFIX = "attempts-";
-  private static final int MAX_SIZE = 1 << 22;
+  private static final int MAX_ATTEMPTS = 1 << 22;
 
   /** The task and the attempt, when it began, and when it ended. */
   private static final int RECORD = Integer.BYTES + Integer.BYTES + Long.BYTES + Long.BYTES;
@@ -31,7 +30,7 @@ final class AttemptFile {
   private static final int BEGUN = Integer.BYTES + Integer.BYTES;
   private static final int ENDED = BEGUN + Long.BYTES;
 
-  /** A time is written after what it is the time of, and read before. */
+  /** A timestamp is written after the fields that it publishes, and read before them. */
   private static final VarHandle TIMES =
       MethodHandles.byteBufferViewVarHandle(long[].class, ByteOrder.nativeOrder());
 
@@ -44,35 +43,33 @@ final class AttemptFile {
     try (FileChannel file =
         FileChannel.open(path, StandardOpenOption.READ, StandardOpenOption.WRITE)) {
       MappedByteBuffer mapped =
-          file.map(FileChannel.MapMode.READ_WRITE, 0, (long) MAX_SIZE * RECORD);
+          file.map(FileChannel.MapMode.READ_WRITE, 0, (long) MAX_ATTEMPTS * RECORD);
       this.records = mapped.order(ByteOrder.nativeOrder());
     }
   }
 
-  /** A new one, for a process with a node at this place. */
-  static AttemptFile create(Path directory, int place) {
+  static AttemptFile create(Path directory, int slot) {
     try {
-      return new AttemptFile(Files.createTempFile(directory, PREFIX + place + "-", ""));
+      return new AttemptFile(Files.createTempFile(directory, PREFIX + slot + "-", ""));
     } catch (IOException unwritable) {
       throw new UncheckedIOException(unwritable);
     }
   }
 
-  /** Those of all processes that there were, with a node at this place. */
-  static List<AttemptFile> of(Path directory, int place) throws IOException {
+  /** Opens the files of all processes that ever ran the node in a slot. */
+  static List<AttemptFile> of(Path directory, int slot) throws IOException {
     try (Stream<Path> files = Files.list(directory)) {
       return files
-          .filter(file -> String.valueOf(file.getFileName()).startsWith(PREFIX + place + "-"))
+          .filter(file -> String.valueOf(file.getFileName()).startsWith(PREFIX + slot + "-"))
           .map(AttemptFile::open)
           .toList();
     }
   }
 
-  /** The same of all these places. */
-  static List<AttemptFile> ofAll(Path directory, int places) throws IOException {
+  static List<AttemptFile> ofAll(Path directory, int slots) throws IOException {
     List<AttemptFile> files = new ArrayList<>();
-    for (int place = 0; place < places; place++) {
-      files.addAll(of(directory, place));
+    for (int slot = 0; slot < slots; slot++) {
+      files.addAll(of(directory, slot));
     }
     return files;
   }
@@ -89,7 +86,7 @@ final class AttemptFile {
     return path;
   }
 
-  /** An attempt begins; returned is what {@link #ended} is to be told. */
+  /** Logs the start of an attempt, and returns the offset to pass to {@link #ended}. */
   int begun(int task, int attempt) {
     int at = count.getAndIncrement() * RECORD;
     records.putInt(at, task).putInt(at + Integer.BYTES, attempt);
@@ -97,24 +94,18 @@ final class AttemptFile {
     return at;
   }
 
-  /** It has succeeded. */
   void ended(int begun) {
     TIMES.setVolatile(records, begun + ENDED, System.nanoTime());
   }
 
-  /** Takes attempts. */
   interface Reader {
-    /**
-     * Takes one.
-     *
-     * @param ended 0: it has not
-     */
+    /** Receives an attempt; {@code ended} is 0 unless the attempt has succeeded. */
     void read(int task, int attempt, long begun, long ended);
   }
 
   /** Reads all attempts so far, in about the order in which they began. */
   void read(Reader reader) {
-    for (int at = 0; at < MAX_SIZE * RECORD; at += RECORD) {
+    for (int at = 0; at < MAX_ATTEMPTS * RECORD; at += RECORD) {
       long ended = (long) TIMES.getVolatile(records, at + ENDED);
       long begun = (long) TIMES.getVolatile(records, at + BEGUN);
       if (begun == 0) {

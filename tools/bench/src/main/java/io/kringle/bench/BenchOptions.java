@@ -1,55 +1,46 @@
 package io.kringle.bench;
 
-import java.util.Arrays;
-import java.util.LinkedHashMap;
+import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 
 /** The options of a benchmark, given as {@code --name value}, with their defaults. */
 final class BenchOptions {
   private static final int BAD_USAGE = 2;
 
-  private final Map<String, String> values;
+  private final Map<String, String> values = new HashMap<>();
 
-  private BenchOptions(Map<String, String> values) {
-    this.values = values;
+  private BenchOptions(List<String> words) {
+    for (int i = 0; i + 1 < words.size(); i += 2) {
+      values.put(words.get(i).replaceFirst("^--", ""), words.get(i + 1));
+    }
   }
 
   /**
-   * Reads a command line, or ends the process with one that says what may be said.
+   * Parses a command line and prints the machine's description, or exits with a usage message.
    *
-   * @param defaults every name, in the order in which they are told
+   * @param defaults a command line that sets every option
    */
-  static BenchOptions of(String[] given, Map<String, String> defaults) {
-    Map<String, String> values = new LinkedHashMap<>(defaults);
-    for (int i = 0; i < given.length; i += 2) {
-      String name = given[i].replaceFirst("^--", "");
-      if (i + 1 == given.length || !defaults.containsKey(name)) {
-        System.err.println("options, with their defaults: " + describe(defaults));
-        System.exit(BAD_USAGE);
-      }
-      values.put(name, given[i + 1]);
+  static BenchOptions parse(String[] given, String defaults) {
+    BenchOptions options = new BenchOptions(List.of(defaults.split(" ", -1)));
+    Map<String, String> overrides = new BenchOptions(List.of(given)).values;
+    if (given.length % 2 != 0 || !options.values.keySet().containsAll(overrides.keySet())) {
+      System.err.println("options, with their defaults: " + defaults);
+      System.exit(BAD_USAGE);
     }
-    return new BenchOptions(values);
-  }
-
-  private static String describe(Map<String, String> values) {
-    StringBuilder text = new StringBuilder();
-    values.forEach((name, value) -> text.append("--").append(name).append(' ').append(value + ' '));
-    return text.toString().strip();
+    options.values.putAll(overrides);
+    System.out.println(Machine.describe());
+    return options;
   }
 
   String text(String name) {
-    return List.copyOf(texts(name)).get(0);
+    return texts(name).get(0);
   }
 
-  /** What is separated by commas. */
   List<String> texts(String name) {
-    String value = values.get(name);
-    if (value == null) {
-      throw new IllegalArgumentException(name);
-    }
-    return Arrays.asList(value.split(",", -1));
+    return List.of(Objects.requireNonNull(values.get(name), name).split(",", -1));
   }
 
   int number(String name) {
@@ -60,8 +51,11 @@ final class BenchOptions {
     return texts(name).stream().map(Integer::valueOf).toList();
   }
 
-  @Override
-  public String toString() {
-    return describe(values);
+  Duration millis(String name) {
+    return Duration.ofMillis(number(name));
+  }
+
+  Duration seconds(String name) {
+    return Duration.ofSeconds(number(name));
   }
 }

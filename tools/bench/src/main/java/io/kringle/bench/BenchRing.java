@@ -14,152 +14,135 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.CompletionException;
-import java.util.function.Consumer;
+import java.util.concurrent.CompletionStage;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
- * A ring with a node in this process and each of the others in one of its own; three copies of
- * everything. The ids are evenly spaced, so that each run divides the keys alike.
+ * Runs a ring with one node in this process, one child process for each other node, and three
+ * replicas of all data. Node ids are evenly spaced slots, so every run divides the keys alike.
  */
 final class BenchRing implements AutoCloseable {
   static final int COPIES = 3;
   private static final int SAMPLES = 64;
-  private static final String OPEN = "open";
+  static final Duration SETTLE = Duration.ofMinutes(2);
 
-  /** Each look asks for many places, so it is not to be what a measurement measures. */
+  /** Long, because each poll locates many keys and must not disturb the measurement. */
   private static final Duration POLL_INTERVAL = Duration.ofMillis(500);
 
   private static final String ZEROS = "0".repeat(38);
 
-  private final Class<?> main;
+  private final NodeRole role;
   private final Durability durability;
-  private final int places;
+  private final int slots;
   private final String security;
   private final Path directory;
   private final Kringle node;
   private final List<Other> others = new ArrayList<>();
 
-  /**
-   * Another node.
-   *
-   * @param place which of the evenly spaced ids it has
-   */
-  record Other(int place, OtherProcess process) {
+  /** A node in a child process. */
+  record Other(int slot, OtherProcess process) {
     String id() {
       return process.firstLine();
     }
   }
 
-  /** Starts the first node alone, of a ring with room for so many. */
-  private BenchRing(Class<?> main, Durability durability, int places, String security)
+  /** Starts {@code nodes} nodes in the first of {@code slots} slots; only children get the role. */
+  BenchRing(NodeRole role, String durability, int nodes, int slots, String security)
       throws IOException {
-    this.main = main;
-    this.durability = durability;
-    this.places = places;
+    this.role = role;
+    this.durability = Durability.valueOf(durability.toUpperCase(Locale.ROOT));
+    this.slots = slots;
     this.security = security;
     this.directory = Files.createTempDirectory("kringle-bench");
-    this.node = builder(durability, directory, 0, places, security).startAndWait();
-  }
-
-  static BenchRing start(Durability durability, int nodes, int places) throws IOException {
-    return start(Node.class, durability, nodes, places);
-  }
-
-  /**
-   * The same.
-   *
-   * @param main runs in the other processes, and hands what it is given to {@link Node#serve}
-   */
-  static BenchRing start(Class<?> main, Durability durability, int nodes, int places)
-      throws IOException {
-    return start(main, durability, nodes, places, OPEN);
-  }
-
-  /**
-   * The same.
-   *
-   * @param security as {@code security.mode} of the nodes
-   */
-  static BenchRing start(
-      Class<?> main, Durability durability, int nodes, int places, String security)
-      throws IOException {
-    BenchRing ring = new BenchRing(main, durability, places, security);
-    for (int place = 1; place < nodes; place++) {
-      ring.add(place);
+    this.node = builder(this.durability, directory, 0, slots, security).startAndWait();
+    for (int slot = 1; slot < nodes; slot++) {
+      add(slot);
     }
-    return ring;
+  }
+
+  interface Measurement {
+    /** Returns whether the targets, if any, were met. */
+    boolean run(BenchRing ring) throws IOException, InterruptedException;
+  }
+
+  /** Measures a new, fully replicated ring, and exits with code 1 if a target is missed. */
+  static void measure(
+      NodeRole role, String durability, int nodes, int slots, Measurement measurement)
+      throws IOException, InterruptedException {
+    boolean holds;
+    try (BenchRing ring = new BenchRing(role, durability, nodes, slots, "open")) {
+      ring.awaitReplicated();
+      holds = measurement.run(ring);
+    }
+    if (!holds) {
+      System.exit(1);
+    }
+  }
+
+  /** Measures a ring of three nodes. */
+  static void measure(NodeRole role, String durability, Measurement measurement)
+      throws IOException, InterruptedException {
+    measure(role, durability, COPIES, COPIES, measurement);
   }
 
   private static KringleBuilder builder(
-      Durability durability, Path directory, int place, int places, String security) {
+      Durability durability, Path directory, int slot, int slots, String security) {
     KringleBuilder builder =
         Kringle.builder()
             .replicas(COPIES)
             .durability(durability)
             .set("security.mode", security)
-            .id(String.format(Locale.ROOT, "%02x", (2 * place + 1) * 128 / places) + ZEROS);
+            .id(String.format(Locale.ROOT, "%02x", (2 * slot + 1) * 128 / slots) + ZEROS);
     return durability == Durability.MEMORY
         ? builder
-        : builder.data(directory.resolve("node-" + place));
+        : builder.data(directory.resolve("node-" + slot));
   }
 
-  /** What runs in the other processes. */
-  static final class Node {
-    private Node() {}
-
-    /** Starts a node of the ring by its durability, directory, place, places, seed and security. */
-    public static void main(String[] given) throws IOException {
-      serve(given, node -> {});
-    }
-
-    /** The same, with something to begin at the node before it is counted on. */
-    static void serve(String[] given, Consumer<Kringle> begin) throws IOException {
-      Durability durability = Durability.valueOf(given[0]);
-      int place = Integer.parseInt(given[2]);
-      int places = Integer.parseInt(given[3]);
-      try (Kringle node =
-          builder(durability, Path.of(given[1]), place, places, given[5])
-              .seeds(given[4])
-              .startAndWait()) {
-        begin.accept(node);
-        OtherProcess.serveAs(node.id());
-      }
+  /** Runs a node in a child process, with the arguments that {@link #add} passes. */
+  public static void main(String[] given) throws IOException {
+    Path directory = Path.of(given[1]);
+    int slot = Integer.parseInt(given[2]);
+    KringleBuilder builder =
+        builder(
+            Durability.valueOf(given[0]), directory, slot, Integer.parseInt(given[3]), given[5]);
+    try (Kringle node = builder.seeds(given[4]).startAndWait()) {
+      NodeRole.valueOf(given[6]).start(node, directory, slot);
+      OtherProcess.serveAs(node.id());
     }
   }
 
-  /** Starts another node, and waits until it has joined; its records come later. */
-  Other add(int place) throws IOException {
+  /** Starts another node and waits until it has joined. Its records arrive later. */
+  Other add(int slot) throws IOException {
     Other other =
         new Other(
-            place,
+            slot,
             OtherProcess.start(
-                main,
-                Machine.javaOptions(),
+                BenchRing.class,
                 durability.name(),
                 directory.toString(),
-                Integer.toString(place),
-                Integer.toString(places),
+                Integer.toString(slot),
+                Integer.toString(slots),
                 node.endpoint(),
-                security));
+                security,
+                role.name()));
     others.add(other);
     return other;
   }
 
-  /** Kills one as {@code kill -9} does. */
   void kill(Other other) throws InterruptedException {
     others.remove(other);
     other.process().kill();
   }
 
-  /** Has one leave in order, and throws its data away. */
+  /** Shuts a node down gracefully and deletes its data. */
   void remove(Other other) throws IOException {
     others.remove(other);
     other.process().close();
-    delete(directory.resolve("node-" + other.place()));
+    delete(directory.resolve("node-" + other.slot()));
   }
 
-  /** Where the nodes have their data; deleted at the end. */
   Path directory() {
     return directory;
   }
@@ -172,12 +155,33 @@ final class BenchRing implements AutoCloseable {
     return List.copyOf(others);
   }
 
-  /** Where a sample of the keys is kept; fewer if not all can be found out. */
+  Other other(Predicate<Other> test) {
+    return others.stream().filter(test).findFirst().orElseThrow();
+  }
+
+  List<String> ids() {
+    return Stream.concat(Stream.of(node.id()), others.stream().map(Other::id)).toList();
+  }
+
+  NodeInfo.Replica locate(String key) {
+    return Stages.await(node.locate(key)).replica();
+  }
+
+  Load.Measured drive(int inFlight, Duration length, Supplier<CompletionStage<?>> operation)
+      throws InterruptedException {
+    return new Load(inFlight, length).drive(node, operation);
+  }
+
+  void awaitReplicated() throws InterruptedException {
+    await(sample -> true, SETTLE);
+  }
+
+  /** Returns the replica groups of the sample keys, up to the first lookup that fails. */
   List<NodeInfo.Replica> sample() {
     List<NodeInfo.Replica> replicas = new ArrayList<>();
     for (int i = 0; i < SAMPLES; i++) {
       try {
-        replicas.add(node.locate("sample-" + i).toCompletableFuture().join().replica());
+        replicas.add(locate("sample-" + i));
       } catch (CompletionException notNow) {
         return replicas;
       }
@@ -185,28 +189,24 @@ final class BenchRing implements AutoCloseable {
     return replicas;
   }
 
-  /**
-   * Waits until every arc has all of its copies, and some more.
-   *
-   * @throws IllegalStateException if that takes too long
-   */
+  /** Waits until every arc is fully replicated and the sample meets a condition. */
   void await(Predicate<List<NodeInfo.Replica>> more, Duration limit) throws InterruptedException {
     long begin = System.nanoTime();
     while (true) {
       List<NodeInfo.Replica> sample = sample();
       if (sample.size() == SAMPLES
           && more.test(sample)
-          && sample.stream().allMatch(this::isWhole)) {
+          && sample.stream().allMatch(this::isReplicated)) {
         return;
       }
       if (System.nanoTime() - begin > limit.toNanos()) {
-        throw new IllegalStateException("the ring is not whole after " + limit);
+        throw new IllegalStateException("the ring is not fully replicated after " + limit);
       }
       Pause.of(POLL_INTERVAL);
     }
   }
 
-  private boolean isWhole(NodeInfo.Replica replica) {
+  private boolean isReplicated(NodeInfo.Replica replica) {
     return replica.members().size() == COPIES && replica.learners().isEmpty();
   }
 

@@ -11,8 +11,8 @@ import java.util.concurrent.atomic.AtomicLong;
 
 /**
  * Writes and reads one key in turn, one operation at a time, and checks each result. Each read
- * checks that the last acknowledged write is still there. What fails is tried again, so that no
- * write is replaced before it was read.
+ * checks that the last acknowledged write is still there. Failures are retried, so that no write is
+ * replaced before it was read.
  */
 final class CheckedKey {
   private static final Executor SOON =
@@ -28,9 +28,7 @@ final class CheckedKey {
   private final CompletableFuture<Void> ended = new CompletableFuture<>();
   private volatile boolean isEnding;
 
-  /**
-   * What the key has to have, or something newer. Operations follow each other, and so do these.
-   */
+  /** The oldest acceptable entry. Operations are sequential, so it needs no lock. */
   private StoreEntry expected;
 
   CheckedKey(KringleStore store, String key) {
@@ -41,7 +39,7 @@ final class CheckedKey {
 
   /** Writes, and goes on until {@link #end}. */
   void write() {
-    byte[] value = ByteBuffer.allocate(Load.PAYLOAD).putLong(System.nanoTime()).array();
+    byte[] value = Load.stamped();
     store
         .put(key, value)
         .whenComplete(
@@ -98,19 +96,17 @@ final class CheckedKey {
   }
 
   /**
-   * The longest time between two acknowledged writes since this was asked last, in nanoseconds; one
-   * that has not ended counts.
+   * Returns the longest gap between acknowledged writes since the previous call, in nanoseconds,
+   * including the current gap.
    */
   long takeLongest() {
     return Math.max(longest.getAndSet(0), System.nanoTime() - lastWrite.get());
   }
 
-  /** Writes that were acknowledged. */
   long acknowledged() {
     return acknowledged.get();
   }
 
-  /** Operations that failed. */
   long failed() {
     return failed.get();
   }

@@ -51,7 +51,6 @@ public final class CostBenchmark {
 
   private record Node(World world, NodeStack stack) {}
 
-  /** One kind of operation. */
   private interface Operation {
     void begin(NodeStack node, Consumer<Result<?>> done);
   }
@@ -116,7 +115,6 @@ public final class CostBenchmark {
     TopicsLayer.topics(node).publish(TOPIC, VALUE, done::accept);
   }
 
-  /** Operations that follow each other. */
   private final class Run {
     private final Operation operation;
     private final int count;

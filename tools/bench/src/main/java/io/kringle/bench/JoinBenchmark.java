@@ -2,75 +2,57 @@ package io.kringle.bench;
 
 import static io.kringle.bench.Percentiles.median;
 
-import io.kringle.Durability;
 import io.kringle.NodeInfo;
 import io.kringle.testkit.Pause;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
 
 /**
- * Measures client latency while a joining node receives many records: three nodes under a steady
- * load, first alone, then with a fourth that gets three quarters of what there is; then it leaves,
- * and the next round begins. In the first round the three have not filled a new node before. Ends
- * with exit code 1 if the 99th percentile was then above five times what it was before, in the
- * median of the rounds.
+ * Measures client latency while a joining node catches up. In each round, three nodes run under
+ * steady load; then a fourth joins, receives three quarters of the records, and leaves. The first
+ * round has no warm-up for the transfer. Exits with code 1 if, in the median round, the join
+ * multiplies the 99th percentile by more than five.
  */
 public final class JoinBenchmark {
   private static final int NODES = 3;
-  private static final double MARK = 5;
+  private static final double TARGET = 5;
   private static final double SHARE = 0.6;
-  private static final Duration SETTLE = Duration.ofSeconds(60);
-  private static final Duration FILL = Duration.ofMinutes(5);
-  private static final Map<String, String> DEFAULTS = new LinkedHashMap<>();
-
-  static {
-    DEFAULTS.put("records", "100000");
-    DEFAULTS.put("value-bytes", "1000");
-    DEFAULTS.put("rate", "1000");
-    DEFAULTS.put("rounds", "5");
-    DEFAULTS.put("quiet-seconds", "10");
-    DEFAULTS.put("durability", "os");
-  }
+  private static final Duration CATCH_UP_TIMEOUT = Duration.ofMinutes(5);
+  private static final String DEFAULTS =
+      "--records 100000 --value-bytes 1000 --rate 1000 --rounds 5"
+          + " --quiet-seconds 10 --durability os";
 
   private final BenchRing ring;
-  private final BenchOptions arguments;
+  private final BenchOptions options;
   private final int total;
 
-  private JoinBenchmark(BenchRing ring, BenchOptions arguments) {
+  private JoinBenchmark(BenchRing ring, BenchOptions options) {
     this.ring = ring;
-    this.arguments = arguments;
-    this.total = arguments.number("records") / NODES * (NODES + 1);
+    this.options = options;
+    this.total = options.number("records") / NODES * (NODES + 1);
   }
 
-  /** Runs it. */
+  /** Runs the benchmark. */
   public static void main(String[] given) throws IOException, InterruptedException {
-    BenchOptions arguments = BenchOptions.of(given, DEFAULTS);
-    System.out.println(Machine.describe());
-    Durability level = Durability.valueOf(arguments.text("durability").toUpperCase(Locale.ROOT));
-    boolean holds;
-    try (BenchRing ring = BenchRing.start(level, NODES, NODES + 1)) {
-      holds = new JoinBenchmark(ring, arguments).measure();
-    }
-    System.exit(holds ? 0 : 1);
+    BenchOptions options = BenchOptions.parse(given, DEFAULTS);
+    BenchRing.measure(
+        NodeRole.PLAIN,
+        options.text("durability"),
+        NODES,
+        NODES + 1,
+        ring -> new JoinBenchmark(ring, options).measure());
   }
 
   private boolean measure() throws InterruptedException, IOException {
-    ring.await(sample -> true, SETTLE);
-    Filling.put(ring.node().store(), 0, total, new byte[arguments.number("value-bytes")]);
+    int valueBytes = options.number("value-bytes");
+    Preload.put(ring.node().store(), 0, total, new byte[valueBytes]);
     List<Round> rounds = new ArrayList<>();
     try (SteadyLoad load =
-        new SteadyLoad(
-            ring.node().store(),
-            total,
-            arguments.number("value-bytes"),
-            arguments.number("rate"))) {
-      load.start();
-      while (rounds.size() < arguments.number("rounds")) {
+        new SteadyLoad(ring.node().store(), total, valueBytes, options.number("rate"))) {
+      while (rounds.size() < options.number("rounds")) {
         rounds.add(round(load));
         System.out.println("round " + rounds.size() + ":  " + rounds.get(rounds.size() - 1));
       }
@@ -78,29 +60,27 @@ public final class JoinBenchmark {
     return print(rounds);
   }
 
-  /** One newcomer, from before it is there until it has gone again. */
   private Round round(SteadyLoad load) throws InterruptedException, IOException {
-    Pause.of(Duration.ofSeconds(arguments.number("quiet-seconds")));
+    Pause.of(options.seconds("quiet-seconds"));
     load.take();
-    Pause.of(Duration.ofSeconds(arguments.number("quiet-seconds")));
+    Pause.of(options.seconds("quiet-seconds"));
     SteadyLoad.Window quiet = load.take();
     System.out.println("quiet:    " + quiet);
     BenchRing.Other joiner = ring.add(NODES);
     long begin = System.nanoTime();
     System.out.println("starting: " + load.take());
-    ring.await(sample -> isFull(sample, joiner), FILL);
+    ring.await(sample -> hasCaughtUp(sample, joiner), CATCH_UP_TIMEOUT);
     double seconds = (System.nanoTime() - begin) / 1e9;
-    SteadyLoad.Window filling = load.take();
-    System.out.println("filling:  " + filling);
+    SteadyLoad.Window catchUp = load.take();
+    System.out.println("catch-up: " + catchUp);
     ring.remove(joiner);
-    ring.await(sample -> true, SETTLE);
-    return new Round(quiet, filling, seconds);
+    ring.awaitReplicated();
+    return new Round(quiet, catchUp, seconds);
   }
 
-  /** What was measured with one newcomer. */
-  private record Round(SteadyLoad.Window quiet, SteadyLoad.Window filling, double seconds) {
+  private record Round(SteadyLoad.Window quiet, SteadyLoad.Window catchUp, double seconds) {
     double ratio() {
-      return filling.p99Millis() / quiet.p99Millis();
+      return catchUp.p99Millis() / quiet.p99Millis();
     }
 
     @Override
@@ -109,14 +89,14 @@ public final class JoinBenchmark {
           Locale.ROOT,
           "p99 %.2f to %.2f ms, %.2f times, in %.1f s",
           quiet.p99Millis(),
-          filling.p99Millis(),
+          catchUp.p99Millis(),
           ratio(),
           seconds);
     }
   }
 
   /** Whether the joiner leads its own arc, and is a member of about three in four. */
-  private static boolean isFull(List<NodeInfo.Replica> sample, BenchRing.Other joiner) {
+  private static boolean hasCaughtUp(List<NodeInfo.Replica> sample, BenchRing.Other joiner) {
     long member =
         sample.stream()
             .filter(each -> each.members().stream().anyMatch(m -> m.id().equals(joiner.id())))
@@ -128,27 +108,18 @@ public final class JoinBenchmark {
 
   private boolean print(List<Round> rounds) {
     double ratio = median(rounds, Round::ratio);
-    int failed = rounds.stream().mapToInt(round -> round.filling().failed()).sum();
-    System.out.printf(
-        Locale.ROOT,
-        "result what=join records=%d value-bytes=%d rate=%d rounds=%d seconds=%.1f"
-            + " quiet-p50-ms=%.2f quiet-p99-ms=%.2f p50-ms=%.2f p99-ms=%.2f failed=%d ratio=%.2f"
-            + " worst-ratio=%.2f mark=%.0f holds=%b load=%.1f%n",
-        arguments.number("records"),
-        arguments.number("value-bytes"),
-        arguments.number("rate"),
-        rounds.size(),
-        median(rounds, Round::seconds),
-        median(rounds, round -> round.quiet().medianMillis()),
-        median(rounds, round -> round.quiet().p99Millis()),
-        median(rounds, round -> round.filling().medianMillis()),
-        median(rounds, round -> round.filling().p99Millis()),
-        failed,
-        ratio,
-        rounds.stream().mapToDouble(Round::ratio).max().orElseThrow(),
-        MARK,
-        ratio <= MARK,
-        Machine.load());
-    return ratio <= MARK;
+    int failed = rounds.stream().mapToInt(round -> round.catchUp().failed()).sum();
+    return new ResultLine()
+        .add("what=join records=%d", options.number("records"))
+        .add("value-bytes=%d rate=%d", options.number("value-bytes"), options.number("rate"))
+        .add("rounds=%d seconds=%.1f", rounds.size(), median(rounds, Round::seconds))
+        .add("quiet-p50-ms=%.2f", median(rounds, round -> round.quiet().medianMillis()))
+        .add("quiet-p99-ms=%.2f", median(rounds, round -> round.quiet().p99Millis()))
+        .add("p50-ms=%.2f", median(rounds, round -> round.catchUp().medianMillis()))
+        .add("p99-ms=%.2f", median(rounds, round -> round.catchUp().p99Millis()))
+        .add("failed=%d ratio=%.2f", failed, ratio)
+        .add("worst-ratio=%.2f", rounds.stream().mapToDouble(Round::ratio).max().orElseThrow())
+        .add("mark=%.0f", TARGET)
+        .printVerdict(ratio <= TARGET);
   }
 }

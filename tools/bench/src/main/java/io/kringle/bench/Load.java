@@ -1,16 +1,17 @@
 package io.kringle.bench;
 
 import io.kringle.Kringle;
+import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.Locale;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CountDownLatch;
-import java.util.function.Function;
+import java.util.function.Supplier;
 
 /**
- * Generates closed-loop load: a fixed number of requests in flight until the time is over. Answers
- * are counted on one thread.
+ * Generates closed-loop load: a fixed number of requests in flight until the time is over.
+ * Responses are counted on one thread.
  */
 final class Load {
   private static final int SAMPLES = 1 << 20;
@@ -18,8 +19,9 @@ final class Load {
   /** Bytes of a request or a value. */
   static final int PAYLOAD = 100;
 
+  private static final byte[] ZEROS = new byte[PAYLOAD];
+
   private final int inFlight;
-  private final byte[] payload = new byte[PAYLOAD];
   private final long processorBegin = ProcessorTime.nanos();
   private final long begin = System.nanoTime();
   private final long end;
@@ -39,46 +41,49 @@ final class Load {
     return inFlight;
   }
 
-  /** How many were answered. */
   int answered() {
     return answered;
   }
 
-  byte[] payload() {
-    return payload;
+  static byte[] payload() {
+    return ZEROS;
   }
 
-  /** Asks for so many at a time until the time is over, and waits for the last answer. */
-  Measured drive(Kringle node, Function<Load, CompletionStage<?>> operation)
-      throws InterruptedException {
-    // All but the first come from the node's loop.
+  /** Returns a payload that starts with the current {@link System#nanoTime}. */
+  static byte[] stamped() {
+    return ByteBuffer.allocate(PAYLOAD).putLong(System.nanoTime()).array();
+  }
+
+  /** Keeps requests in flight until the time is over, and waits for the last response. */
+  Measured drive(Kringle node, Supplier<CompletionStage<?>> operation) throws InterruptedException {
+    // Start on the node's loop, where the responses arrive.
     node.describe()
         .thenAccept(
             onTheLoop -> {
               for (int i = 0; i < inFlight; i++) {
-                ask(operation);
+                send(operation);
               }
             });
     return await();
   }
 
-  private void ask(Function<Load, CompletionStage<?>> operation) {
-    long asked = System.nanoTime();
+  private void send(Supplier<CompletionStage<?>> operation) {
+    long sent = System.nanoTime();
     operation
-        .apply(this)
+        .get()
         .whenComplete(
             (answer, failure) -> {
               if (failure != null) {
                 System.err.println("failed: " + failure.getMessage());
                 Runtime.getRuntime().halt(2);
               }
-              if (answered(System.nanoTime() - asked)) {
-                ask(operation);
+              if (answered(System.nanoTime() - sent)) {
+                send(operation);
               }
             });
   }
 
-  /** Counts an answer; whether the next request is to be sent. */
+  /** Records a response, and returns whether to send another request. */
   boolean answered(long nanos) {
     latencies[answered++ % SAMPLES] = nanos;
     last = System.nanoTime();
@@ -100,13 +105,10 @@ final class Load {
   }
 
   /**
-   * What came of it.
+   * The result of one round.
    *
-   * @param rate answers in a second
-   * @param medianMicros median latency
-   * @param p99Micros 99th percentile
-   * @param p999Micros 99.9th percentile
-   * @param processorMicros processor time of all processes together, for one answer
+   * @param rate responses per second
+   * @param processorMicros CPU time of all processes per response
    */
   record Measured(
       double rate,
@@ -114,18 +116,10 @@ final class Load {
       double p99Micros,
       double p999Micros,
       double processorMicros) {
-    /** Of what was not measured. */
     static final Measured NOTHING =
         new Measured(Double.NaN, Double.NaN, Double.NaN, Double.NaN, Double.NaN);
 
-    /**
-     * Sums up.
-     *
-     * @param count all answers
-     * @param nanos how long they took together
-     * @param sorted latencies of some of them in nanoseconds, ascending
-     * @param processorNanos processor time of all processes meanwhile
-     */
+    /** Summarizes {@code count} responses in {@code nanos}, from a sorted sample of latencies. */
     static Measured of(long count, long nanos, long[] sorted, long processorNanos) {
       return new Measured(
           count * 1e9 / nanos,
@@ -133,6 +127,11 @@ final class Load {
           Percentiles.millis(sorted, 99) * 1e3,
           Percentiles.millis(sorted, 99.9) * 1e3,
           processorNanos / 1e3 / count);
+    }
+
+    void print(String durability, int inFlight, String what) {
+      System.out.printf(
+          Locale.ROOT, "%-6s %2d in flight: %-9s %s%n", durability, inFlight, what, this);
     }
 
     @Override

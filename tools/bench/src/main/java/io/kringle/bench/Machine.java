@@ -9,7 +9,6 @@ import java.util.List;
 final class Machine {
   private Machine() {}
 
-  /** Processors, JDK, system. */
   static String describe() {
     return "machine cpus=%d jdk=%s os=%s-%s options=%s"
         .formatted(
@@ -20,13 +19,18 @@ final class Machine {
             String.join(",", javaOptions()));
   }
 
-  /** How many threads want a processor, over the last minute; negative: not known. */
+  /** Returns the load average over the last minute, or a negative value if it is unknown. */
   static double load() {
     return ManagementFactory.getOperatingSystemMXBean().getSystemLoadAverage();
   }
 
-  /** The options that this Java was started with, for others to be like it. */
   static List<String> javaOptions() {
     return ManagementFactory.getRuntimeMXBean().getInputArguments();
+  }
+
+  /** Collects garbage and returns the used heap of this process. */
+  static long usedHeapMib() {
+    System.gc();
+    return ManagementFactory.getMemoryMXBean().getHeapMemoryUsage().getUsed() >> 20;
   }
 }

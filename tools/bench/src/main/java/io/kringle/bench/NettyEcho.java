@@ -18,6 +18,7 @@ import io.netty.channel.socket.nio.NioSocketChannel;
 import io.netty.handler.codec.LengthFieldBasedFrameDecoder;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.util.function.Supplier;
 
 /**
  * The baseline: a plain Netty server that echoes length-prefixed frames of 100 bytes, with one
@@ -56,8 +57,7 @@ final class NettyEcho {
         .channel();
   }
 
-  private static ChannelInitializer<Channel> pipeline(
-      java.util.function.Supplier<ChannelInboundHandlerAdapter> last) {
+  private static ChannelInitializer<Channel> pipeline(Supplier<ChannelInboundHandlerAdapter> last) {
     return new ChannelInitializer<>() {
       @Override
       protected void initChannel(Channel channel) {
@@ -96,7 +96,7 @@ final class NettyEcho {
     }
 
     private void send(ChannelHandlerContext context) {
-      byte[] payload = load.payload();
+      byte[] payload = Load.payload();
       ByteBuf frame = context.alloc().ioBuffer(LENGTH + Long.BYTES + payload.length);
       frame.writeInt(Long.BYTES + payload.length).writeLong(System.nanoTime()).writeBytes(payload);
       ChannelFuture unused = context.write(frame, context.voidPromise());

@@ -1,7 +1,6 @@
 package io.kringle.bench;
 
 import io.kringle.KringleException;
-import io.kringle.testkit.Pause;
 import java.time.Duration;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
@@ -15,11 +14,9 @@ import java.util.stream.IntStream;
  * answered. Latencies count from when a request was due.
  */
 final class OpenLoop {
-  private static final Duration BEAT = Duration.ofMillis(1);
+  private static final Duration TICK = Duration.ofMillis(1);
 
-  /** What came of a request that was refused for want of room, and of one that failed otherwise. */
   private static final String REFUSED = "refused";
-
   private static final String FAILED = "failed";
 
   private final long[] nanos;
@@ -32,7 +29,7 @@ final class OpenLoop {
     this.took = took;
   }
 
-  /** Sends so many requests a second for that long, and waits for all answers. */
+  /** Sends requests at a fixed rate, and waits for all responses. */
   static OpenLoop run(int perSecond, Duration length, IntFunction<CompletionStage<String>> request)
       throws InterruptedException {
     int count = (int) (perSecond * length.toMillis() / 1_000);
@@ -40,23 +37,17 @@ final class OpenLoop {
     String[] answers = new String[count];
     CountDownLatch open = new CountDownLatch(count);
     long begin = System.nanoTime();
-    int next = 0;
-    while (next < count) {
-      long due = begin + next * 1_000_000_000L / perSecond;
-      if (due > System.nanoTime()) {
-        Pause.of(BEAT);
-      } else {
-        int number = next++;
-        request
-            .apply(number)
-            .whenComplete(
-                (answer, failure) -> {
-                  nanos[number] = System.nanoTime() - due;
-                  answers[number] = failure == null ? answer : kind(failure);
-                  open.countDown();
-                });
-      }
-    }
+    Pacer.Sender sender =
+        (number, due) ->
+            request
+                .apply(number)
+                .whenComplete(
+                    (answer, failure) -> {
+                      nanos[number] = System.nanoTime() - due;
+                      answers[number] = failure == null ? answer : kind(failure);
+                      open.countDown();
+                    });
+    new Pacer().run(perSecond, count, TICK, sender);
     open.await();
     return new OpenLoop(nanos, answers, System.nanoTime() - begin);
   }
@@ -69,37 +60,33 @@ final class OpenLoop {
         : FAILED;
   }
 
-  /** Requests that were handled, in a second. */
+  /** Returns the successful requests per second. */
   double goodput() {
     return accepted().count() * 1e9 / took;
   }
 
-  /** Those that were handled. */
-  Some accepted() {
-    return some(answer -> !answer.equals(REFUSED) && !answer.equals(FAILED));
+  Summary accepted() {
+    return matching(answer -> !answer.equals(REFUSED) && !answer.equals(FAILED));
   }
 
-  /** Those that were refused for want of room. */
-  Some refused() {
-    return some(REFUSED::equals);
+  Summary refused() {
+    return matching(REFUSED::equals);
   }
 
-  /** Those that failed otherwise. */
-  Some failed() {
-    return some(FAILED::equals);
+  Summary failed() {
+    return matching(FAILED::equals);
   }
 
-  /** Those with such answers. */
-  Some some(Predicate<String> answer) {
+  Summary matching(Predicate<String> answer) {
     long[] sorted =
         IntStream.range(0, nanos.length)
             .filter(number -> answer.test(answers[number]))
             .mapToLong(number -> nanos[number])
             .sorted()
             .toArray();
-    return new Some(sorted.length, Percentiles.millis(sorted, 50), Percentiles.millis(sorted, 99));
+    return new Summary(
+        sorted.length, Percentiles.millis(sorted, 50), Percentiles.millis(sorted, 99));
   }
 
-  /** Some of the requests. */
-  record Some(int count, double medianMillis, double p99Millis) {}
+  record Summary(int count, double medianMillis, double p99Millis) {}
 }

@@ -10,14 +10,11 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 /**
- * A child JVM with the options and the class path of this one. It says one line once it serves, and
- * ends when its input does.
+ * A child JVM with the options and the class path of this JVM. The child prints one line when it is
+ * ready, and exits when its standard input closes.
  */
 final class OtherProcess implements AutoCloseable {
   private static final long TIMEOUT_SECONDS = 10;
-
-  /** How this process was told to log: the other one logs alike. */
-  private static final String LOGGING = "logback.configurationFile";
 
   private final Process process;
   private final String firstLine;
@@ -28,29 +25,24 @@ final class OtherProcess implements AutoCloseable {
   }
 
   /** Starts {@code main}, and waits for its line. */
-  static OtherProcess start(Class<?> main, List<String> options, String... arguments)
-      throws IOException {
+  static OtherProcess start(Class<?> main, String... arguments) throws IOException {
     List<String> command = new ArrayList<>();
     command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-    String logging = System.getProperty(LOGGING);
-    if (logging != null) {
-      command.add("-D" + LOGGING + "=" + logging);
-    }
-    command.addAll(options);
+    command.addAll(Machine.javaOptions());
     command.addAll(List.of("-cp", System.getProperty("java.class.path"), main.getName()));
     command.addAll(List.of(arguments));
     Process process =
         new ProcessBuilder(command).redirectError(ProcessBuilder.Redirect.INHERIT).start();
-    BufferedReader said =
+    BufferedReader output =
         new BufferedReader(new InputStreamReader(process.getInputStream(), StandardCharsets.UTF_8));
-    String line = said.readLine();
+    String line = output.readLine();
     if (line == null) {
-      throw new IOException("another process did not start");
+      throw new IOException("a child process exited before it was ready; see its error output");
     }
     return new OtherProcess(process, line);
   }
 
-  /** Serves, in the other process: says {@code line}, and returns when this process is done. */
+  /** Called in the child: prints {@code line} and blocks until the parent closes the input. */
   static void serveAs(String line) throws IOException {
     System.out.println(line);
     while (System.in.read() >= 0) {
@@ -62,7 +54,7 @@ final class OtherProcess implements AutoCloseable {
     return firstLine;
   }
 
-  /** Ends it as {@code kill -9} does. */
+  /** Kills the child with SIGKILL. */
   void kill() throws InterruptedException {
     process.destroyForcibly().waitFor();
   }
@@ -74,7 +66,7 @@ final class OtherProcess implements AutoCloseable {
       if (!process.waitFor(TIMEOUT_SECONDS, TimeUnit.SECONDS)) {
         process.destroyForcibly();
       }
-    } catch (InterruptedException wanted) {
+    } catch (InterruptedException interrupted) {
       process.destroyForcibly();
       Thread.currentThread().interrupt();
     }

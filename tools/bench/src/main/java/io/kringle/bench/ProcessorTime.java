@@ -10,7 +10,7 @@ import java.lang.management.ManagementFactory;
 final class ProcessorTime {
   private ProcessorTime() {}
 
-  /** Nanoseconds since the processes began; compare two calls between which no process ended. */
+  /** Returns the total in nanoseconds. Two readings compare only if no child exited in between. */
   static long nanos() {
     long others =
         ProcessHandle.current()

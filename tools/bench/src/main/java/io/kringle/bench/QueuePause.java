@@ -1,6 +1,5 @@
 package io.kringle.bench;
 
-import io.kringle.Kringle;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -14,8 +13,8 @@ final class QueuePause {
   private QueuePause() {}
 
   /** Returns the id of the node that leads a queue of one partition. */
-  static Optional<String> leader(Kringle node, String queue) {
-    return node.locate("queue/0/" + queue).toCompletableFuture().join().replica().leader();
+  static Optional<String> leader(BenchRing ring, String queue) {
+    return ring.locate("queue/0/" + queue).leader();
   }
 
   /**

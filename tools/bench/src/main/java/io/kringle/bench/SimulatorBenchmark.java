@@ -17,21 +17,20 @@ import java.util.Locale;
 import java.util.SplittableRandom;
 
 /**
- * Measures the overhead of the simulator itself: nodes that send each message on to another peer,
- * and wait for the next with a timeout that is called off in time. Prints rounds, their median, and
- * whether the mark of 500 000 messages per second holds.
+ * Measures the overhead of the simulator: nodes forward each message to a peer and reset a timeout.
+ * The target is 500 000 messages per second.
  */
 public final class SimulatorBenchmark {
   private static final int ROUNDS = 7;
   private static final int PEERS_OF_A_NODE = 50;
   private static final Duration ROUND = Duration.ofSeconds(20);
   private static final Duration TIMEOUT = Duration.ofSeconds(5);
-  private static final double MARK = 500_000;
+  private static final double TARGET = 500_000;
 
   private final Simulation simulation = new Simulation(1, Latencies.euclid(1), message -> message);
   private final SplittableRandom random = new SplittableRandom(1);
   private final List<Peer> peers = new ArrayList<>();
-  private final List<PassingOn> nodes = new ArrayList<>();
+  private final List<Forwarder> nodes = new ArrayList<>();
 
   private record Parcel() implements Message {}
 
@@ -43,26 +42,25 @@ public final class SimulatorBenchmark {
       simulation.start(
           peer,
           world -> {
-            PassingOn node = new PassingOn(world);
+            Forwarder node = new Forwarder(world);
             nodes.add(node);
             return node;
           });
     }
-    nodes.forEach(PassingOn::passOn);
+    nodes.forEach(Forwarder::forward);
   }
 
-  /** Sends on whatever comes. */
-  private final class PassingOn implements Inbound {
+  private final class Forwarder implements Inbound {
     private final World world;
     private final Peer[] known = new Peer[PEERS_OF_A_NODE];
     private Timer timeout = () -> {};
 
-    PassingOn(World world) {
+    Forwarder(World world) {
       this.world = world;
       Arrays.setAll(known, i -> peers.get(random.nextInt(peers.size())));
     }
 
-    void passOn() {
+    void forward() {
       timeout.cancel();
       timeout = world.after(TIMEOUT, () -> {});
       world.send(known[world.random().nextInt(known.length)], new Parcel());
@@ -70,7 +68,7 @@ public final class SimulatorBenchmark {
 
     @Override
     public void received(Peer from, Message message) {
-      passOn();
+      forward();
     }
 
     @Override
@@ -84,7 +82,7 @@ public final class SimulatorBenchmark {
     }
   }
 
-  /** Runs it. Exit code 1: the mark was missed. */
+  /** Runs the benchmark, and exits with code 1 if a target is missed. */
   public static void main(String[] arguments) {
     System.out.println(Machine.describe());
     boolean holds = true;
@@ -106,13 +104,13 @@ public final class SimulatorBenchmark {
     double median = rates[ROUNDS / 2];
     System.out.printf(
         Locale.ROOT,
-        "%,6d nodes: %,9.0f messages/s (%,.0f to %,.0f), mark %,.0f: %s%n",
+        "%,6d nodes: %,9.0f messages/s (%,.0f to %,.0f), target %,.0f: %s%n",
         nodes.size(),
         median,
         rates[0],
         rates[ROUNDS - 1],
-        MARK,
-        median >= MARK ? "holds" : "missed");
-    return median >= MARK;
+        TARGET,
+        median >= TARGET ? "holds" : "missed");
+    return median >= TARGET;
   }
 }

@@ -4,29 +4,18 @@ import io.kringle.KringleStore;
 import java.util.Arrays;
 import java.util.Locale;
 import java.util.SplittableRandom;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.Executors;
-import java.util.concurrent.Future;
-import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.TimeUnit;
 
 /**
  * Generates a fixed rate of operations, whether or not earlier ones were answered: reads and writes
  * in equal parts, of keys drawn at random. Latencies count from when an operation was due.
  */
 final class SteadyLoad implements AutoCloseable {
-  private static final long BEAT_MICROS = 2_000;
-
   private final KringleStore store;
   private final int keys;
-  private final int perSecond;
   private final byte[] value;
   private final SplittableRandom random = new SplittableRandom(1);
-  private final ScheduledExecutorService clock = Executors.newSingleThreadScheduledExecutor();
-  private Future<?> beats = CompletableFuture.completedFuture(null);
-  private long begin;
-  private long issued;
+  private final Pacer pacer = new Pacer();
 
   /** Guarded by this, like the counts. */
   private long[] latencies = new long[1 << 16];
@@ -38,28 +27,11 @@ final class SteadyLoad implements AutoCloseable {
     this.store = store;
     this.keys = keys;
     this.value = new byte[valueBytes];
-    this.perSecond = perSecond;
-  }
-
-  void start() {
-    begin = System.nanoTime();
-    beats = clock.scheduleAtFixedRate(this::beat, 0, BEAT_MICROS, TimeUnit.MICROSECONDS);
-  }
-
-  private void beat() {
-    long now = System.nanoTime();
-    while (due() <= now) {
-      operate(due());
-      issued++;
-    }
-  }
-
-  private long due() {
-    return begin + issued * 1_000_000_000L / perSecond;
+    pacer.start(perSecond, (number, due) -> operate(due));
   }
 
   private void operate(long due) {
-    String key = Filling.key(random.nextInt(keys));
+    String key = Preload.key(random.nextInt(keys));
     CompletionStage<?> answer = random.nextBoolean() ? store.get(key) : store.put(key, value);
     answer.whenComplete((result, failure) -> answered(System.nanoTime() - due, failure != null));
   }
@@ -72,7 +44,7 @@ final class SteadyLoad implements AutoCloseable {
     failed += isFailure ? 1 : 0;
   }
 
-  /** What was measured since the last time. */
+  /** Returns the statistics since the previous call. */
   synchronized Window take() {
     long[] all = Arrays.copyOf(latencies, count);
     Arrays.sort(all);
@@ -88,7 +60,6 @@ final class SteadyLoad implements AutoCloseable {
     return window;
   }
 
-  /** Some time of it. */
   record Window(int operations, int failed, double medianMillis, double p99Millis, double max) {
     @Override
     public String toString() {
@@ -105,7 +76,6 @@ final class SteadyLoad implements AutoCloseable {
 
   @Override
   public void close() {
-    beats.cancel(false);
-    clock.shutdown();
+    pacer.stop();
   }
 }

@@ -1,17 +1,15 @@
 package io.kringle.bench;
 
-import io.kringle.Durability;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.CompletionStage;
-import java.util.function.Function;
+import java.util.function.Supplier;
 
 /**
  * Measures the throughput of the store, through the Java API of one of three nodes in three
@@ -22,21 +20,12 @@ import java.util.function.Function;
 public final class StoreBenchmark {
 
   private static final int WARM_UP_IN_FLIGHT = 64;
-  private static final Duration SETTLE = Duration.ofSeconds(60);
-  private static final Map<String, String> DEFAULTS = new LinkedHashMap<>();
-
-  static {
-    DEFAULTS.put("durability", "memory,os,fsync");
-    DEFAULTS.put("what", "get,put,update");
-    DEFAULTS.put("in-flight", "1,16,64");
-    DEFAULTS.put("rounds", "3");
-    DEFAULTS.put("millis", "1500");
-    DEFAULTS.put("keys", "10000");
-    DEFAULTS.put("value-bytes", "100");
-  }
+  private static final String DEFAULTS =
+      "--durability memory,os,fsync --what get,put,update --in-flight 1,16,64 --rounds 3"
+          + " --millis 1500 --keys 10000 --value-bytes 100";
 
   private final BenchRing ring;
-  private final BenchOptions arguments;
+  private final BenchOptions options;
   private final String durability;
 
   /** Median rates of {@code memory}, by operation and number in flight. */
@@ -47,66 +36,62 @@ public final class StoreBenchmark {
   private int lastKey;
 
   private StoreBenchmark(
-      BenchRing ring, BenchOptions arguments, String durability, Map<String, Double> references) {
+      BenchRing ring, BenchOptions options, String durability, Map<String, Double> references) {
     this.ring = ring;
-    this.arguments = arguments;
+    this.options = options;
     this.durability = durability;
     this.references = references;
-    this.value = new byte[arguments.number("value-bytes")];
-    this.keys = arguments.number("keys");
+    this.value = new byte[options.number("value-bytes")];
+    this.keys = options.number("keys");
   }
 
-  /** Runs it. */
+  /** Runs the benchmark. */
   public static void main(String[] given) throws IOException, InterruptedException {
-    BenchOptions arguments = BenchOptions.of(given, DEFAULTS);
-    System.out.println(Machine.describe());
+    BenchOptions options = BenchOptions.parse(given, DEFAULTS);
     Map<String, Double> references = new HashMap<>();
-    for (String durability : arguments.texts("durability")) {
-      Durability level = Durability.valueOf(durability.toUpperCase(Locale.ROOT));
-      try (BenchRing ring = BenchRing.start(level, BenchRing.COPIES, BenchRing.COPIES)) {
-        new StoreBenchmark(ring, arguments, durability, references).measure();
-      }
+    for (String durability : options.texts("durability")) {
+      BenchRing.measure(
+          NodeRole.PLAIN,
+          durability,
+          ring -> new StoreBenchmark(ring, options, durability, references).measure());
     }
   }
 
-  private void measure() throws InterruptedException {
-    ring.await(sample -> true, SETTLE);
-    Duration round = Duration.ofMillis(arguments.number("millis"));
-    new Load(WARM_UP_IN_FLIGHT, round).drive(ring.node(), this::put);
-    for (String what : arguments.texts("what")) {
-      new Load(WARM_UP_IN_FLIGHT, round).drive(ring.node(), operation(what));
+  private boolean measure() throws InterruptedException {
+    Duration round = options.millis("millis");
+    ring.drive(WARM_UP_IN_FLIGHT, round, this::put);
+    for (String what : options.texts("what")) {
+      ring.drive(WARM_UP_IN_FLIGHT, round, operation(what));
     }
-    for (int inFlight : arguments.numbers("in-flight")) {
+    for (int inFlight : options.numbers("in-flight")) {
       Map<String, List<Load.Measured>> measured = new LinkedHashMap<>();
-      for (int i = 0; i < arguments.number("rounds"); i++) {
-        for (String what : arguments.texts("what")) {
-          Load.Measured one = new Load(inFlight, round).drive(ring.node(), operation(what));
+      for (int i = 0; i < options.number("rounds"); i++) {
+        for (String what : options.texts("what")) {
+          Load.Measured one = ring.drive(inFlight, round, operation(what));
           measured.computeIfAbsent(what, each -> new ArrayList<>()).add(one);
         }
       }
       measured.forEach((what, rounds) -> print(what, inFlight, rounds));
     }
+    return true;
   }
 
-  private Function<Load, CompletionStage<?>> operation(String what) {
+  private Supplier<CompletionStage<?>> operation(String what) {
     return switch (what) {
-      case "get" -> this::get;
+      case "get" -> () -> ring.node().store().get(nextKey());
       case "put" -> this::put;
       case "update" -> this::update;
-      default -> throw new IllegalArgumentException("get, put or update, not " + what);
+      default ->
+          throw new IllegalArgumentException("--what must be get, put or update, not " + what);
     };
   }
 
-  private CompletionStage<?> get(Load load) {
-    return ring.node().store().get(nextKey());
-  }
-
-  private CompletionStage<?> put(Load load) {
+  private CompletionStage<?> put() {
     return ring.node().store().put(nextKey(), value);
   }
 
-  /** Reads, and replaces what was read if it is still there. */
-  private CompletionStage<?> update(Load load) {
+  /** Reads a record and replaces it if its version is unchanged. */
+  private CompletionStage<?> update() {
     String key = nextKey();
     return ring.node()
         .store()
@@ -120,30 +105,19 @@ public final class StoreBenchmark {
   }
 
   private void print(String what, int inFlight, List<Load.Measured> rounds) {
-    List<Load.Measured> byRate = new ArrayList<>(rounds);
-    byRate.sort(Comparator.comparingDouble(Load.Measured::rate));
-    byRate.forEach(
-        round ->
-            System.out.printf(
-                Locale.ROOT, "%-6s %-6s %2d in flight: %s%n", durability, what, inFlight, round));
-    Load.Measured median = byRate.get(byRate.size() / 2);
+    Load.Measured median = Rounds.sortForMedian(rounds, Load.Measured::rate);
+    for (Load.Measured round : rounds) {
+      System.out.printf(
+          Locale.ROOT, "%-6s %-6s %2d in flight: %s%n", durability, what, inFlight, round);
+    }
     String row = what + " " + inFlight;
     if (durability.equals("memory")) {
       references.put(row, median.rate());
     }
-    System.out.printf(
-        Locale.ROOT,
-        "result durability=%s what=%s in-flight=%d rate=%.0f median-us=%.1f p99-us=%.1f"
-            + " p999-us=%.1f cpu-us=%.1f ratio=%.2f load=%.1f%n",
-        durability,
-        what,
-        inFlight,
-        median.rate(),
-        median.medianMicros(),
-        median.p99Micros(),
-        median.p999Micros(),
-        median.processorMicros(),
-        median.rate() / references.getOrDefault(row, Double.NaN),
-        Machine.load());
+    new ResultLine()
+        .add("durability=%s what=%s in-flight=%d", durability, what, inFlight)
+        .add(median)
+        .add("ratio=%.2f", median.rate() / references.getOrDefault(row, Double.NaN))
+        .printWithLoad();
   }
 }

@@ -1,16 +1,13 @@
 package io.kringle.bench;
 
-import io.kringle.Durability;
 import io.kringle.testkit.Pause;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.ToLongFunction;
@@ -19,57 +16,48 @@ import java.util.function.ToLongFunction;
  * Measures how long a key is unavailable when its leader is killed, and checks that no write is
  * lost. Each key is written and read in turn, so that its leader has a lease; a round kills the
  * node that leads most of the keys, and the longest time between two acknowledged writes of a key
- * counts. Ends with exit code 1 if that is over 300 ms in the median round or over 700 ms in the
- * worst, or if an acknowledged write is missing.
+ * counts. Exits with code 1 if that is over 300 ms in the median round or over 700 ms in the worst,
+ * or if an acknowledged write is missing.
  */
 public final class TakeoverBenchmark {
   private static final int KEYS = 48;
-  private static final long MEDIAN_MARK_MILLIS = 300;
-  private static final long WORST_MARK_MILLIS = 700;
-  private static final Duration SETTLE = Duration.ofMinutes(2);
-  private static final Map<String, String> DEFAULTS = new LinkedHashMap<>();
-
-  static {
-    DEFAULTS.put("nodes", "3");
-    DEFAULTS.put("durability", "os");
-    DEFAULTS.put("rounds", "20");
-    DEFAULTS.put("watch-millis", "6000");
-  }
+  private static final long MEDIAN_TARGET_MILLIS = 300;
+  private static final long WORST_TARGET_MILLIS = 700;
+  private static final String DEFAULTS =
+      "--nodes 3 --durability os --rounds 20 --watch-millis 6000";
 
   private final BenchRing ring;
-  private final BenchOptions arguments;
+  private final BenchOptions options;
   private final List<CheckedKey> keys = new ArrayList<>();
 
-  private TakeoverBenchmark(BenchRing ring, BenchOptions arguments) {
+  private TakeoverBenchmark(BenchRing ring, BenchOptions options) {
     this.ring = ring;
-    this.arguments = arguments;
+    this.options = options;
   }
 
-  /** Runs it. */
+  /** Runs the benchmark. */
   public static void main(String[] given) throws IOException, InterruptedException {
-    BenchOptions arguments = BenchOptions.of(given, DEFAULTS);
-    System.out.println(Machine.describe());
-    Durability level = Durability.valueOf(arguments.text("durability").toUpperCase(Locale.ROOT));
-    int nodes = arguments.number("nodes");
-    boolean holds;
-    try (BenchRing ring = BenchRing.start(level, nodes, nodes)) {
-      holds = new TakeoverBenchmark(ring, arguments).measure();
-    }
-    System.exit(holds ? 0 : 1);
+    BenchOptions options = BenchOptions.parse(given, DEFAULTS);
+    int nodes = options.number("nodes");
+    BenchRing.measure(
+        NodeRole.PLAIN,
+        options.text("durability"),
+        nodes,
+        nodes,
+        ring -> new TakeoverBenchmark(ring, options).measure());
   }
 
   private boolean measure() throws InterruptedException, IOException {
-    ring.await(sample -> true, SETTLE);
     for (int i = 0; i < KEYS; i++) {
       keys.add(new CheckedKey(ring.node().store(), "sample-" + i));
     }
     keys.forEach(CheckedKey::write);
     List<Long> pauses = new ArrayList<>();
-    for (int round = 1; round <= arguments.number("rounds"); round++) {
+    for (int round = 1; round <= options.number("rounds"); round++) {
       pauses.add(round(round));
     }
     for (CheckedKey key : keys) {
-      key.end().orTimeout(SETTLE.toSeconds(), TimeUnit.SECONDS).join();
+      key.end().orTimeout(BenchRing.SETTLE.toSeconds(), TimeUnit.SECONDS).join();
     }
     return print(pauses);
   }
@@ -79,27 +67,18 @@ public final class TakeoverBenchmark {
     long median = pauses.get(pauses.size() / 2);
     long worst = pauses.get(pauses.size() - 1);
     long missing = sum(CheckedKey::missing);
-    boolean holds = median <= MEDIAN_MARK_MILLIS && worst <= WORST_MARK_MILLIS && missing == 0;
-    System.out.printf(
-        Locale.ROOT,
-        "result what=takeover nodes=%d durability=%s rounds=%d pause-ms=%d worst-ms=%d"
-            + " mark-ms=%d worst-mark-ms=%d acknowledged=%d missing=%d holds=%b load=%.1f%n",
-        arguments.number("nodes"),
-        arguments.text("durability"),
-        pauses.size(),
-        median,
-        worst,
-        MEDIAN_MARK_MILLIS,
-        WORST_MARK_MILLIS,
-        sum(CheckedKey::acknowledged),
-        missing,
-        holds,
-        Machine.load());
-    return holds;
+    boolean holds = median <= MEDIAN_TARGET_MILLIS && worst <= WORST_TARGET_MILLIS && missing == 0;
+    return new ResultLine()
+        .add("what=takeover nodes=%d", options.number("nodes"))
+        .add("durability=%s rounds=%d", options.text("durability"), pauses.size())
+        .add("pause-ms=%d worst-ms=%d", median, worst)
+        .add("mark-ms=%d worst-mark-ms=%d", MEDIAN_TARGET_MILLIS, WORST_TARGET_MILLIS)
+        .add("acknowledged=%d missing=%d", sum(CheckedKey::acknowledged), missing)
+        .printVerdict(holds);
   }
 
   private long round(int number) throws InterruptedException, IOException {
-    Pause.of(Duration.ofMillis(arguments.number("watch-millis") / 3));
+    Pause.of(Duration.ofMillis(options.number("watch-millis") / 3));
     long quiet = takeLongest();
     long before = sum(CheckedKey::acknowledged);
     long failedBefore = sum(CheckedKey::failed);
@@ -107,7 +86,7 @@ public final class TakeoverBenchmark {
     BenchRing.Other victim = busiest();
     long leads = leads(victim);
     ring.kill(victim);
-    Pause.of(Duration.ofMillis(arguments.number("watch-millis")));
+    Pause.of(options.millis("watch-millis"));
     long pause = takeLongest();
     System.out.printf(
         Locale.ROOT,
@@ -122,8 +101,10 @@ public final class TakeoverBenchmark {
         sum(CheckedKey::missing) - missingBefore,
         sum(CheckedKey::failed) - failedBefore,
         Machine.load());
-    ring.add(victim.place());
-    ring.await(sample -> sample.stream().anyMatch(each -> isLedBy(each.leader(), victim)), SETTLE);
+    ring.add(victim.slot());
+    ring.await(
+        sample -> sample.stream().anyMatch(each -> isLedBy(each.leader(), victim)),
+        BenchRing.SETTLE);
     takeLongest();
     return pause;
   }

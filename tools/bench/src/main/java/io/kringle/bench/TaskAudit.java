@@ -18,26 +18,25 @@ import java.util.function.LongPredicate;
 import java.util.stream.LongStream;
 
 /**
- * Checks the outcomes of tasks while nodes were killed, from the {@link AttemptFile}s of all
- * processes, the killed ones among them.
+ * Checks the outcomes of tasks against the {@link AttemptFile}s of all processes, including the
+ * killed ones.
  *
- * <p>An attempt that has succeeded is the outcome of its task if its process lived on to tell it.
- * Of those that ended just before their process was killed, the queue is asked at once which ones
- * it has as outcomes.
+ * <p>A successful attempt is its task's outcome if the process lived long enough to report it. For
+ * attempts that ended just before a kill, the audit immediately queries the queue.
  */
 final class TaskAudit {
-  /** An outcome is told by then, unless its process is killed. */
-  private static final long TOLD_NANOS = Duration.ofMillis(200).toNanos();
+  /** A live process reports an outcome within this time. */
+  private static final long REPORT_NANOS = Duration.ofMillis(200).toNanos();
 
-  private static final Duration ASK_INTERVAL = Duration.ofMillis(10);
-  private static final long ASK_NANOS = Duration.ofSeconds(5).toNanos();
+  private static final Duration QUERY_INTERVAL = Duration.ofMillis(10);
+  private static final long QUERY_NANOS = Duration.ofSeconds(5).toNanos();
 
   private final TaskSource source;
   private final KringleQueue<byte[]> queue;
   private final Path directory;
-  private final int places;
+  private final int slots;
 
-  /** When each process that was killed was, by its file. */
+  /** The kill time of each killed process, by its attempt file. */
   private final Map<Path, Long> killed = new HashMap<>();
 
   private final long[] kills;
@@ -48,45 +47,40 @@ final class TaskAudit {
 
   private record Attempt(int task, int number) {}
 
-  /**
-   * An audit.
-   *
-   * @param places of nodes, with files in this directory
-   * @param rounds how many kills there are to be
-   */
-  TaskAudit(TaskSource source, KringleQueue<byte[]> queue, Path directory, int places, int rounds) {
+  TaskAudit(TaskSource source, KringleQueue<byte[]> queue, Path directory, int slots, int rounds) {
     this.source = source;
     this.queue = queue;
     this.directory = directory;
-    this.places = places;
+    this.slots = slots;
     this.kills = new long[rounds];
   }
 
-  /** The process with a node at this place was killed. */
-  void killed(int place, long at) throws IOException, InterruptedException {
+  /** Records a kill, and queries the outcomes of the attempts that ended just before it. */
+  void killed(int slot, long at) throws IOException, InterruptedException {
     kills[rounds++] = at;
     List<Attempt> open = new ArrayList<>();
-    for (AttemptFile file : AttemptFile.of(directory, place)) {
+    for (AttemptFile file : AttemptFile.of(directory, slot)) {
       if (killed.putIfAbsent(file.path(), at) == null) {
         file.read(
             (task, attempt, begun, ended) -> {
-              if (ended > at - TOLD_NANOS) {
+              if (ended > at - REPORT_NANOS) {
                 open.add(new Attempt(task, attempt));
               }
             });
       }
     }
-    while (!open.isEmpty() && System.nanoTime() - at < ASK_NANOS) {
-      List<Attempt> asked =
+    while (!open.isEmpty() && System.nanoTime() - at < QUERY_NANOS) {
+      List<Attempt> queried =
           open.stream().filter(each -> source.id(each.task()).isPresent()).toList();
-      open.removeAll(asked);
-      CompletableFuture.allOf(asked.stream().map(this::ask).toArray(CompletableFuture<?>[]::new))
+      open.removeAll(queried);
+      CompletableFuture.allOf(
+              queried.stream().map(this::query).toArray(CompletableFuture<?>[]::new))
           .join();
-      Pause.of(ASK_INTERVAL);
+      Pause.of(QUERY_INTERVAL);
     }
   }
 
-  private CompletableFuture<Void> ask(Attempt attempt) {
+  private CompletableFuture<Void> query(Attempt attempt) {
     return queue
         .find(source.id(attempt.task()).orElseThrow())
         .thenAccept(
@@ -98,23 +92,17 @@ final class TaskAudit {
         .toCompletableFuture();
   }
 
-  /**
-   * What has come of all tasks.
-   *
-   * @param lost acknowledged, and without an outcome
-   * @param twice with more than one
-   */
+  /** Counts of acknowledged tasks, those without an outcome, and tasks with several outcomes. */
   record Outcomes(int acknowledged, int lost, int twice) {}
 
-  /** Counts outcomes, of the tasks with these numbers. */
   Outcomes outcomes(int from, int to) throws IOException {
     boolean[] isAcknowledged = source.acknowledged();
     byte[] outcomes = new byte[isAcknowledged.length];
     for (AttemptFile file : files()) {
-      long told = killed.getOrDefault(file.path(), Long.MAX_VALUE) - TOLD_NANOS;
+      long reported = killed.getOrDefault(file.path(), Long.MAX_VALUE) - REPORT_NANOS;
       file.read(
           (task, attempt, begun, ended) -> {
-            if (ended != 0 && (ended <= told || known.contains(new Attempt(task, attempt)))) {
+            if (ended != 0 && (ended <= reported || known.contains(new Attempt(task, attempt)))) {
               outcomes[task]++;
             }
           });
@@ -130,12 +118,11 @@ final class TaskAudit {
     return new Outcomes(acknowledged, lost, twice);
   }
 
-  /** For how long the last kill had the queue stand still. */
   long longestPause() throws IOException {
     return QueuePause.longest(files(), kills[rounds - 1]);
   }
 
-  /** How long after a kill tasks of the dead node began again; sorted. */
+  /** Returns the sorted delays between a kill and the retries of its tasks. */
   long[] repeated() throws IOException {
     LongStream.Builder after = LongStream.builder();
     for (AttemptFile file : files()) {
@@ -156,7 +143,7 @@ final class TaskAudit {
         .orElseThrow(() -> new IllegalStateException("a task began twice before the first kill"));
   }
 
-  /** When each timer began first; 0: it did not. */
+  /** Returns the first start time of each timer, or 0 if it never started. */
   long[] timersBegun() throws IOException {
     long[] first = new long[source.timers()];
     for (AttemptFile file : files()) {
@@ -170,7 +157,7 @@ final class TaskAudit {
     return first;
   }
 
-  /** How late timers began that were due at such times, in nanoseconds; sorted. */
+  /** Returns the sorted lateness, in nanoseconds, of the timers whose due time matches. */
   long[] lateness(long[] begun, LongPredicate due) {
     LongStream.Builder late = LongStream.builder();
     for (int timer = 0; timer < begun.length; timer++) {
@@ -181,12 +168,11 @@ final class TaskAudit {
     return late.build().sorted().toArray();
   }
 
-  /** When nodes were killed. */
   LongStream kills() {
     return Arrays.stream(kills, 0, rounds);
   }
 
   private List<AttemptFile> files() throws IOException {
-    return AttemptFile.ofAll(directory, places);
+    return AttemptFile.ofAll(directory, slots);
   }
 }

@@ -8,43 +8,29 @@ import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executors;
-import java.util.concurrent.Future;
-import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.Semaphore;
-import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Adds tasks to a queue, and remembers which of them were acknowledged: first those with a time,
- * then so many a second, whether those before are acknowledged or not. Each has its number in its
- * body.
+ * Enqueues numbered tasks and records which were acknowledged. Delayed tasks (timers) get the
+ * lowest numbers. The body of a task starts with its number.
  */
 final class TaskSource {
-  private static final long BEAT_MICROS = 2_000;
   private static final int MAX_IN_FLIGHT = 256;
   private static final Duration POLL_INTERVAL = Duration.ofMillis(50);
 
-  /** Besides those of timers, the ids of the last so many tasks are known. */
+  /** The number of recent task ids that are kept, besides the ids of all timers. */
   private static final int RECENT = 1 << 15;
 
   private final KringleQueue<byte[]> queue;
-  private final ScheduledExecutorService clock =
-      Executors.newSingleThreadScheduledExecutor(
-          task -> {
-            Thread thread = new Thread(task, "tasks");
-            thread.setDaemon(true);
-            return thread;
-          });
-  private Future<?> beats = CompletableFuture.completedFuture(null);
+  private final Pacer pacer = new Pacer();
 
-  /** Between which times each timer is due: its delay after it was added, and acknowledged. */
+  /** Bounds of each timer's due time: its delay after the request, and after the response. */
   private final long[] dueFrom;
 
   private final long[] dueTo;
 
-  /** Guarded by this, as all that follows: which tasks are acknowledged. */
+  /** Guarded by this, like the fields below. */
   private boolean[] acknowledged = new boolean[1 << 20];
 
   private final @Nullable String[] ids;
@@ -59,12 +45,11 @@ final class TaskSource {
     this.ids = new String[timers + RECENT];
   }
 
-  /** The number in the body of a task. */
   static int number(byte[] body) {
     return ByteBuffer.wrap(body).getInt();
   }
 
-  /** Adds the tasks with a time: the first is due after {@code from}, the last after {@code to}. */
+  /** Enqueues the timers, with delays spread evenly between {@code from} and {@code to}. */
   void addTimers(Duration from, Duration to) throws InterruptedException {
     Semaphore inFlight = new Semaphore(MAX_IN_FLIGHT);
     for (int i = 0; i < dueFrom.length; i++) {
@@ -82,7 +67,7 @@ final class TaskSource {
     inFlight.acquire(MAX_IN_FLIGHT);
   }
 
-  /** Adds so many tasks, as fast as they are acknowledged. */
+  /** Enqueues tasks as fast as they are acknowledged. */
   void add(int count) throws InterruptedException {
     Semaphore inFlight = new Semaphore(MAX_IN_FLIGHT);
     for (int i = 0; i < count; i++) {
@@ -92,21 +77,9 @@ final class TaskSource {
     inFlight.acquire(MAX_IN_FLIGHT);
   }
 
-  /** Adds so many tasks a second from now on. */
+  /** Enqueues tasks at a fixed rate until {@link #stop}. */
   void start(int perSecond) {
-    long begin = System.nanoTime();
-    int before = issued();
-    beats =
-        clock.scheduleAtFixedRate(
-            () -> {
-              long now = System.nanoTime();
-              while (begin + (issued() - before) * 1_000_000_000L / perSecond <= now) {
-                add(TaskOptions.DEFAULT, () -> {});
-              }
-            },
-            0,
-            BEAT_MICROS,
-            TimeUnit.MICROSECONDS);
+    pacer.start(perSecond, (number, due) -> add(TaskOptions.DEFAULT, () -> {}));
   }
 
   private void add(TaskOptions options, Runnable then) {
@@ -133,14 +106,13 @@ final class TaskSource {
       refused++;
     } else {
       acknowledged[number] = true;
-      ids[place(number)] = task.id();
+      ids[index(number)] = task.id();
     }
   }
 
-  /** Adds no more, and waits for the answers. */
-  void end() throws InterruptedException {
-    beats.cancel(false);
-    clock.shutdown();
+  /** Stops enqueuing and waits for the outstanding responses. */
+  void stop() throws InterruptedException {
+    pacer.stop();
     while (!isAnswered()) {
       Pause.of(POLL_INTERVAL);
     }
@@ -154,7 +126,7 @@ final class TaskSource {
     return issued;
   }
 
-  /** How many were not acknowledged; they may be there all the same. */
+  /** Counts the failed requests. Their tasks may have been enqueued nevertheless. */
   synchronized int refused() {
     return refused;
   }
@@ -164,29 +136,27 @@ final class TaskSource {
     return Arrays.copyOf(acknowledged, issued);
   }
 
-  private int place(int number) {
+  private int index(int number) {
     return number < timers() ? number : timers() + number % RECENT;
   }
 
-  /** The id of a timer, or of a task that was added lately; empty: it is not acknowledged. */
+  /** Returns the id of a timer or a recent task, or empty if it is not acknowledged. */
   synchronized Optional<String> id(int number) {
     if (number >= timers() && number < issued - RECENT) {
       throw new IllegalStateException(
-          "the queue is " + (issued - number) + " tasks behind: it is offered too many");
+          "the queue is " + (issued - number) + " tasks behind: lower --rate");
     }
-    return !acknowledged[number] ? Optional.empty() : Optional.ofNullable(ids[place(number)]);
+    return !acknowledged[number] ? Optional.empty() : Optional.ofNullable(ids[index(number)]);
   }
 
   int timers() {
     return dueFrom.length;
   }
 
-  /** The earliest time at which a timer can be due. */
   long dueFrom(int timer) {
     return dueFrom[timer];
   }
 
-  /** The latest time at which a timer can be due. */
   long dueTo(int timer) {
     return dueTo[timer];
   }

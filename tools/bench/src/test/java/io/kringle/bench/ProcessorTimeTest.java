@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.time.Duration;
-import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class ProcessorTimeTest {
@@ -27,7 +26,7 @@ class ProcessorTimeTest {
   @Test
   void whatAnotherProcessDoesCounts() throws IOException {
     long before = ProcessorTime.nanos();
-    try (OtherProcess busy = OtherProcess.start(Busy.class, List.of("-XX:+UseSerialGC"))) {
+    try (OtherProcess busy = OtherProcess.start(Busy.class)) {
       assertThat(busy.firstLine()).isEqualTo("done");
       assertThat(ProcessorTime.nanos() - before).isGreaterThan(WORK.toNanos() * 9 / 10);
     }

@@ -5,7 +5,7 @@ interface Anchor extends AutoCloseable {
   /** Adds a task, and returns once the queue has accepted it. */
   void enqueue(byte[] body) throws Exception;
 
-  /** What another process needs to work on the same queue. */
+  /** Returns the address at which another process joins this queue. */
   String address();
 
   @Override

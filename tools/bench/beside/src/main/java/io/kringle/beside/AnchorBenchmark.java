@@ -71,12 +71,12 @@ public final class AnchorBenchmark {
   }
 
   /**
-   * What came of a round.
+   * The result of one round.
    *
-   * @param nanos from the first task that was enqueued to the last one that was done
-   * @param enqueued how long each took to be accepted, ascending
-   * @param waits from before each was enqueued until it began, ascending
-   * @param processorNanos processor time of all processes together
+   * @param nanos from the first enqueue to the last completion
+   * @param enqueued sorted enqueue latencies
+   * @param waits sorted delays from enqueue to start
+   * @param processorNanos CPU time of all processes
    */
   private record Round(
       int inFlight, long nanos, long[] enqueued, long[] waits, long processorNanos) {
@@ -124,7 +124,7 @@ public final class AnchorBenchmark {
     return parts.flatMapToLong(Arrays::stream).sorted().toArray();
   }
 
-  /** Of this process and all that it started. */
+  /** Returns the CPU time of this process and its descendants. */
   private static long processorNanos() {
     return Stream.concat(Stream.of(ProcessHandle.current()), ProcessHandle.current().descendants())
         .mapToLong(each -> each.info().totalCpuDuration().orElse(Duration.ZERO).toNanos())
@@ -139,7 +139,7 @@ public final class AnchorBenchmark {
     return done;
   }
 
-  /** Has so many threads enqueue one task after the other; how long each took, ascending. */
+  /** Enqueues tasks in a closed loop on each thread, and returns the sorted latencies. */
   private long[] enqueue(int threads, long end) throws InterruptedException, ExecutionException {
     ExecutorService pool = Executors.newFixedThreadPool(threads);
     try {

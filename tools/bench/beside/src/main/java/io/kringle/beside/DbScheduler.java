@@ -16,7 +16,7 @@ import java.util.concurrent.atomic.AtomicLong;
 /**
  * A task queue on db-scheduler. It locks and fetches tasks in batches, as many as in the figures
  * that its author published with that strategy (pull request 175 of the library). A process that
- * enqueues a task looks for tasks at once, and the others when they poll.
+ * enqueues a task polls immediately, and the others at their next interval.
  */
 final class DbScheduler implements Anchor {
   private static final int THREADS = 20;
@@ -57,12 +57,12 @@ final class DbScheduler implements Anchor {
     scheduler.start();
   }
 
-  /** Starts one that has the database end with it. */
+  /** Starts a scheduler that stops the database when it closes. */
   static DbScheduler on(Postgres database, Runs runs) {
     return new DbScheduler(database.url(), database::close, runs);
   }
 
-  /** Starts one more on a database that another process has. */
+  /** Starts a scheduler on another process's database. */
   static DbScheduler at(String url, Runs runs) {
     return new DbScheduler(url, () -> {}, runs);
   }
@@ -85,7 +85,7 @@ final class DbScheduler implements Anchor {
     atTheEnd.run();
   }
 
-  /** The bodies as they are. */
+  /** Passes task bodies through unchanged. */
   private static final class Bytes implements Serializer {
     @Override
     public byte[] serialize(Object data) {
@@ -98,7 +98,7 @@ final class DbScheduler implements Anchor {
     }
   }
 
-  /** Hears of a task once its row is gone, which is all that is recorded of a success. */
+  /** Counts a task once its row is deleted, which is the only record of a success. */
   private static final class Completed extends AbstractSchedulerListener {
     private final Runs runs;
 

@@ -13,15 +13,14 @@ import java.util.concurrent.TimeoutException;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * Measures Hazelcast's executor and Akka's mailboxes when they are offered twice what they can
- * take: as they come, and with a bound. Requests come by a fixed schedule from the same process,
- * and times count from when a request was due.
+ * Measures Hazelcast's executor and Akka's mailboxes at twice their capacity, with default and with
+ * bounded queues. Requests follow a fixed schedule, and latencies count from the due time.
  */
 public final class OverloadAnchors {
   private static final Duration LENGTH = Duration.ofSeconds(10);
   private static final long CAPACITY = BusyService.AT_ONCE * 1_000L / BusyService.TAKES.toMillis();
 
-  /** As many as may wait for a service of Kringle. */
+  /** The queue capacity of a Kringle service. */
   private static final int MOST_WAITING = 64;
 
   private enum End {
@@ -34,7 +33,7 @@ public final class OverloadAnchors {
 
   private OverloadAnchors() {}
 
-  /** Runs it. */
+  /** Runs the benchmark. */
   public static void main(String[] none) {
     for (OptionalInt bound : List.of(OptionalInt.empty(), OptionalInt.of(MOST_WAITING))) {
       measure("hazelcast-executor", bound, new HazelcastExecutor(bound));

@@ -54,7 +54,7 @@ final class Postgres implements AutoCloseable {
     this.url = url;
   }
 
-  /** Starts one in a directory of its own, with the table. */
+  /** Starts a server in its own directory and creates the table. */
   static Postgres start() throws IOException, InterruptedException {
     Path directory = Files.createTempDirectory("postgres");
     if (isRoot()) {
@@ -108,7 +108,7 @@ final class Postgres implements AutoCloseable {
     return System.getProperty("user.name").equals("root");
   }
 
-  /** PostgreSQL has to be told a port. */
+  /** PostgreSQL cannot choose a free port itself. */
   private static int freePort() throws IOException {
     try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
       return socket.getLocalPort();

@@ -19,7 +19,7 @@ import java.util.stream.Collectors;
 public final class Report {
   private static final String KRINGLE = "tasks";
 
-  /** How many times as many tasks as these Kringle is to finish, at so many in flight. */
+  /** The target ratio of Kringle's throughput to each queue's. */
   private static final Map<String, Double> MARKS =
       Map.of("bullmq", 2.0, "db-scheduler", 10.0, "hazelcast", 1.0);
 
@@ -32,7 +32,7 @@ public final class Report {
 
   private Report() {}
 
-  /** Reads the results in a file, and ends with exit code 1 if a mark is missed. */
+  /** Reads the results from a file, and exits with code 1 if a target is missed. */
   public static void main(String[] given) throws IOException {
     Report report = new Report();
     Files.readAllLines(Path.of(given[0])).forEach(report::add);
@@ -40,11 +40,7 @@ public final class Report {
     System.exit(report.missed ? 1 : 0);
   }
 
-  /**
-   * One queue, once.
-   *
-   * @param ratio tasks that Kringle had finished in a second, just before, for each of this queue's
-   */
+  /** One round of a queue, with the ratio of Kringle's preceding throughput to this round's. */
   private record Round(Map<String, String> result, double ratio) {
     double get(String name) {
       return Double.parseDouble(result.get(name));
@@ -113,7 +109,7 @@ public final class Report {
     return values[values.length / 2];
   }
 
-  /** Two digits that count. */
+  /** Formats milliseconds with two significant digits. */
   private static String millis(double micros) {
     double millis = micros / 1_000;
     int decimals = millis < 0.995 ? 2 : millis < 9.95 ? 1 : 0;

@@ -20,7 +20,6 @@ final class Runs {
   private int done;
   private long last;
 
-  /** A task has begun. */
   synchronized void started(byte[] body) {
     waits[started++ % SAMPLES] = System.nanoTime() - ByteBuffer.wrap(body).getLong();
   }
@@ -35,7 +34,7 @@ final class Runs {
     return done;
   }
 
-  /** What was done since this was asked last. All tasks that were started must be done. */
+  /** Returns the tasks completed since the previous call. All started tasks must be done. */
   synchronized Taken take() {
     Taken taken = new Taken(last, Arrays.copyOf(waits, Math.min(started, SAMPLES)));
     started = 0;

@@ -28,7 +28,7 @@ final class WorkerProcess implements AutoCloseable {
     this.answers = new DataInputStream(new BufferedInputStream(process.getInputStream()));
   }
 
-  /** Starts one, and waits until it works. */
+  /** Starts a worker and waits until it is ready. */
   static WorkerProcess start(AnchorKind kind, String address) throws IOException {
     List<String> command = new ArrayList<>();
     command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
@@ -43,7 +43,7 @@ final class WorkerProcess implements AutoCloseable {
     return member;
   }
 
-  /** What runs in the other process. */
+  /** Runs the worker in the child process. */
   public static void main(String[] given) throws Exception {
     Runs runs = new Runs();
     try (Anchor anchor = AnchorKind.valueOf(given[0]).join(given[1], runs);

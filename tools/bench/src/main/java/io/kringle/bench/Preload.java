@@ -5,20 +5,16 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
 
 /** Preloads records before a measurement. */
-final class Filling {
+final class Preload {
   private static final int IN_FLIGHT = 64;
 
-  private Filling() {}
+  private Preload() {}
 
   static String key(int number) {
     return "key-" + number;
   }
 
-  /**
-   * Writes the keys of these numbers, the last one excluded, and waits until all are written.
-   *
-   * @throws java.util.concurrent.CompletionException if one cannot be written
-   */
+  /** Writes the keys from {@code from} up to but excluding {@code to}; throws if a write fails. */
   static void put(KringleStore store, int from, int to, byte[] value) throws InterruptedException {
     Semaphore inFlight = new Semaphore(IN_FLIGHT);
     CompletableFuture<Void> failure = new CompletableFuture<>();

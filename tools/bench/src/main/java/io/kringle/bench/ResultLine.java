@@ -1,0 +1,35 @@
+package io.kringle.bench;
+
+import java.util.Locale;
+
+/** Builds a line of {@code key=value} pairs that starts with {@code result}, for scripts. */
+final class ResultLine {
+  private final StringBuilder line = new StringBuilder("result");
+
+  @SuppressWarnings("AnnotateFormatMethod") // The annotation is not a dependency.
+  ResultLine add(String format, Object... values) {
+    line.append(' ').append(String.format(Locale.ROOT, format, values));
+    return this;
+  }
+
+  ResultLine add(Load.Measured round) {
+    return add("rate=%.0f median-us=%.1f", round.rate(), round.medianMicros())
+        .add("p99-us=%.1f p999-us=%.1f", round.p99Micros(), round.p999Micros())
+        .add("cpu-us=%.1f", round.processorMicros());
+  }
+
+  void print() {
+    System.out.println(line);
+  }
+
+  /** Prints the line with the system's load average. */
+  void printWithLoad() {
+    add("load=%.1f", Machine.load()).print();
+  }
+
+  /** Prints the line with whether the targets were met, and returns that verdict. */
+  boolean printVerdict(boolean holds) {
+    add("holds=%b", holds).printWithLoad();
+    return holds;
+  }
+}

@@ -1,0 +1,29 @@
+package io.kringle.bench;
+
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.function.ToDoubleFunction;
+
+/** Repeats a measurement and selects the median. */
+final class Rounds {
+  private Rounds() {}
+
+  interface Round<T> {
+    T run() throws InterruptedException;
+  }
+
+  static <T> List<T> run(int count, Round<T> round) throws InterruptedException {
+    List<T> results = new ArrayList<>();
+    for (int i = 0; i < count; i++) {
+      results.add(round.run());
+    }
+    return results;
+  }
+
+  /** Sorts the rounds in place by a figure, and returns the middle round. */
+  static <T> T sortForMedian(List<T> rounds, ToDoubleFunction<T> figure) {
+    rounds.sort(Comparator.comparingDouble(figure));
+    return rounds.get(rounds.size() / 2);
+  }
+}
