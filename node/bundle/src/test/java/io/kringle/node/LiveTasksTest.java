@@ -134,7 +134,8 @@ final class LiveTasksTest {
             queue.enqueue(
                 new Mail("late", 1), TaskOptions.DEFAULT.maxAttempts(1).timeout("1500ms")));
     assertThat(Await.next(interrupted)).isEqualTo("late");
-    assertThat(await(queue, late.id(), TaskState.DEAD).reason()).contains("timed out after 1500 ms");
+    assertThat(await(queue, late.id(), TaskState.DEAD).reason())
+        .contains("timed out after 1500 ms");
 
     EnqueuedTask cancelled = join(queue.enqueue(new Mail("cancelled", 1)));
     await(queue, cancelled.id(), TaskState.RUNNING);

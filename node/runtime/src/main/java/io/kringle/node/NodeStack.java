@@ -407,7 +407,7 @@ public final class NodeStack implements ProtocolStack {
         .counter("replication.sent", stats.sent())
         .counter("replication.damaged", stats.damaged())
         .counter("replication.recovered", stats.recovered())
-        .gauge("replication.room", stats.space().level() == SpaceLevel.OK ? 1 : 0);
+        .gauge("replication.writable", stats.space().level() == SpaceLevel.OK ? 1 : 0);
     double used = 0;
     double limit = 0;
     if (stats.space() instanceof StorageSpace.Memory memory) {

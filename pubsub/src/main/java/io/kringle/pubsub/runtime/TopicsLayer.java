@@ -51,9 +51,9 @@ public record TopicsLayer(Topics topics, Broadcasts broadcasts) implements Layer
         .gauge("topics.topics", stats.topics())
         .gauge("topics.subscribers", stats.subscribers())
         .gauge("topics.children", stats.children())
-        .gauge("topics.most.children", stats.maxChildren())
+        .gauge("topics.max.children", stats.maxChildren())
         .gauge("topics.depth", stats.depth())
-        .counter("topics.numbered", stats.numbered())
+        .counter("topics.sequenced", stats.numbered())
         .counter("topics.delivered", stats.delivered())
         .counter("topics.forwarded", stats.forwarded())
         .counter("topics.repeated", stats.repeated())
@@ -66,10 +66,10 @@ public record TopicsLayer(Topics topics, Broadcasts broadcasts) implements Layer
 
   private static void add(BroadcastStats stats, MetricsSnapshot metrics) {
     metrics
-        .counter("broadcast.heard", stats.received())
-        .counter("broadcast.passed.on", stats.forwarded())
+        .counter("broadcast.received", stats.received())
+        .counter("broadcast.forwarded", stats.forwarded())
         .counter("broadcast.repeated", stats.duplicates())
-        .counter("broadcast.turned.away", stats.dropped());
+        .counter("broadcast.rejected", stats.dropped());
   }
 
   @Override

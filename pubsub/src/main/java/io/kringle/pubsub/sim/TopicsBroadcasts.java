@@ -117,7 +117,7 @@ final class TopicsBroadcasts {
   }
 
   private int hearers(Sent one) {
-    return heard.getOrDefault(one.text, Set.of()).size();
+    return heard.getOrDefault(one.text, new HashSet<>()).size();
   }
 
   /**

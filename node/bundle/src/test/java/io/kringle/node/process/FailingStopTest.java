@@ -59,9 +59,7 @@ final class FailingStopTest {
 
   @Test
   void aNodeStopsThoughWaitingForItsHandlersFails() {
-    assertStops(
-        startWith(
-            "quiesce",
-            () -> CompletableFuture.failedFuture(new IllegalStateException("thrown for a test"))));
+    Object failed = CompletableFuture.failedFuture(new IllegalStateException("thrown for a test"));
+    assertStops(startWith("quiesce", () -> failed));
   }
 }
