@@ -3,7 +3,7 @@ package io.kringle;
 import java.time.Duration;
 
 /**
- * Options for an anycast or a manycast.
+ * Options for sending a message to one subscriber of a topic (anycast) or to several (manycast).
  *
  * @param order the order in which subscribers are offered the message
  * @param timeout the maximum time to search for subscribers that accept; positive, at most {@link

@@ -1,7 +1,7 @@
 package io.kringle;
 
 /**
- * The result of a broadcast.
+ * Reports how many nodes a broadcast has reached.
  *
  * @param nodes the number of nodes that are known to have received the message
  * @param exact whether all parts of the ring have reported. If false, more nodes may have received

@@ -1,6 +1,6 @@
 package io.kringle;
 
-/** The point at which a replica acknowledges a write. */
+/** How safely a replica must have stored a write before it acknowledges the write. */
 public enum Durability {
   /** Acknowledges a write once it is in memory. All records are lost when the process ends. */
   MEMORY,

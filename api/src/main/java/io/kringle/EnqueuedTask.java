@@ -1,7 +1,7 @@
 package io.kringle;
 
 /**
- * The result of enqueuing a task. A majority of the queue's replicas has stored the task.
+ * Identifies a task that was just enqueued. A majority of the queue's replicas has stored the task.
  *
  * @param id the id of the task in its queue, which is the same for all attempts
  * @param isNew false if the queue already had a task with the same unique key; {@code id} then

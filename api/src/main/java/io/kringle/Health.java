@@ -3,7 +3,7 @@ package io.kringle;
 import java.util.List;
 
 /**
- * The health of a node.
+ * Reports whether a node responds, whether it is ready for requests, and its problems.
  *
  * @param isLive whether the node responds. If false, restart its process
  * @param isReady whether the node has joined its ring and can serve all arcs that it stores. If

@@ -3,7 +3,7 @@ package io.kringle;
 import java.util.OptionalInt;
 
 /**
- * The location of a key in the ring.
+ * Describes which nodes store a key, and how far away its owner is.
  *
  * @param key the key
  * @param id the id of the key, as 40 hexadecimal digits

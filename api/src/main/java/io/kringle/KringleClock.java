@@ -3,8 +3,8 @@ package io.kringle;
 import java.time.Duration;
 
 /**
- * The clock of a node. Code that uses only this clock and its timers also runs in the virtual time
- * of a simulation. On a real node, all methods are thread-safe.
+ * Provides a node's time and timers. Code that uses only this clock and its timers also runs in the
+ * virtual time of a simulation. On a real node, all methods are thread-safe.
  */
 public interface KringleClock {
 

@@ -5,8 +5,8 @@ import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 
 /**
- * The schedules of a queue. A schedule enqueues a task at recurring times. Schedules are replicated
- * in the ring, and keep running no matter which node leaves.
+ * Manages the recurring tasks of a queue. A schedule enqueues a task at recurring times. Schedules
+ * are replicated in the ring, and keep running no matter which node leaves.
  *
  * <p><b>Guarantees.</b> Each occurrence of a schedule enqueues at most one task, and never early.
  * Occurrences are skipped only as described in {@link Schedule}. Wall-clock times are those of the

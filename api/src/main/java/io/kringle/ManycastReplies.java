@@ -3,7 +3,7 @@ package io.kringle;
 import java.util.List;
 
 /**
- * The result of a manycast.
+ * The replies to a manycast, a message that is sent to several subscribers of a topic.
  *
  * @param requested the number of subscribers that were supposed to accept
  * @param replies the replies of the accepting subscribers, at most {@code requested}; the arrays

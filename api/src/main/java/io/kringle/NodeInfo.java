@@ -5,7 +5,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 
 /**
- * A node's description of itself. Ids are 40 hexadecimal digits.
+ * A node's report of its id, its address and its place in the ring. Ids are 40 hexadecimal digits.
  *
  * @param id the id of the node
  * @param endpoint the address at which other nodes reach the node, as {@code host:port}

@@ -3,8 +3,8 @@ package io.kringle;
 import java.time.Duration;
 
 /**
- * The retention limits of a topic. When any of the three limits is exceeded, the oldest messages
- * are removed.
+ * Limits how many messages a topic keeps, and for how long. When any of the three limits is
+ * exceeded, the oldest messages are removed.
  *
  * @param items the maximum number of messages, 1 to 1 000 000
  * @param bytes the maximum total size of the payloads; at least 1. The latest message is retained

@@ -4,7 +4,7 @@ import java.time.Instant;
 import java.util.Optional;
 
 /**
- * The status of a schedule.
+ * Reports when a recurring task is next enqueued, and what has been enqueued so far.
  *
  * @param times the {@link Schedule#times} of the schedule
  * @param next the time of the next occurrence; empty if there is none

@@ -4,8 +4,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * One page of a scan. To read all keys, pass {@link #next} to {@link KringleStore#scan} until it is
- * empty.
+ * One page of the results of a scan over the store's keys. To read all keys, pass {@link #next} to
+ * {@link KringleStore#scan} until it is empty.
  *
  * <p>A scan returns each key that exists throughout the scan exactly once, even while nodes join or
  * leave. A key that is written or deleted during the scan may be missing. A page can be short or

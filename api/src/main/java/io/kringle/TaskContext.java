@@ -4,7 +4,7 @@ import java.time.Instant;
 import java.util.Optional;
 
 /**
- * The metadata of an attempt, passed to the task's handler.
+ * Tells a task's handler about the current attempt to run the task.
  *
  * @param key a unique key of the task, which is the same for all its attempts. Use it as the
  *     idempotency key of any effect that must happen once, because an interrupted attempt may

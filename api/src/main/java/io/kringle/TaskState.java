@@ -1,6 +1,6 @@
 package io.kringle;
 
-/** The state of a task. */
+/** The stage that a queued task has reached in its life cycle. */
 public enum TaskState {
   /** The task is waiting for its due time or for a worker. */
   WAITING,

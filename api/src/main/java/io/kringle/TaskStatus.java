@@ -4,7 +4,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.Optional;
 
 /**
- * The status of a task.
+ * Reports the progress of a queued task: its state, its attempts and why it waits or failed.
  *
  * @param attempt the number of the latest attempt that has started; 0 if none has
  * @param maxAttempts the maximum number of attempts

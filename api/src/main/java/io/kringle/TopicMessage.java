@@ -3,7 +3,7 @@ package io.kringle;
 import java.nio.charset.StandardCharsets;
 
 /**
- * A message of a topic.
+ * A published message, in the form in which a subscriber receives it.
  *
  * @param topic the name of the topic
  * @param sequence the sequence number of the message in the topic; 0 for an anycast

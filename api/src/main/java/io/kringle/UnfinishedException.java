@@ -1,9 +1,9 @@
 package io.kringle;
 
 /**
- * Thrown by a handler that has no outcome for a request or task. It is meant for handlers that
- * delegate their work, for example to another process. Any other exception thrown by a handler
- * counts as an outcome.
+ * Thrown by a handler to report that a request or task has neither succeeded nor failed. It is
+ * meant for handlers that delegate their work, for example to another process. Any other exception
+ * thrown by a handler counts as an outcome.
  */
 public final class UnfinishedException extends RuntimeException {
   private static final long serialVersionUID = 1L;

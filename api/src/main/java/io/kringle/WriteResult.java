@@ -1,7 +1,7 @@
 package io.kringle;
 
 /**
- * The result of a write.
+ * Reports whether a write to the store took effect, and the key's resulting version.
  *
  * @param written whether the write took effect; false if its condition did not hold
  * @param version the key's version after the write, or its current version if the condition did not

@@ -4,8 +4,8 @@ import java.net.InetAddress;
 import java.util.HexFormat;
 
 /**
- * The unit to which limits per address apply: an IPv4 address, or the /64 of an IPv6 address, since
- * one customer of a provider controls all addresses in it.
+ * The addresses that count as one client for limits: an IPv4 address, or an IPv6 /64 network,
+ * because a single customer controls a whole /64.
  *
  * @param prefix the significant bytes of the address, in hexadecimal
  */

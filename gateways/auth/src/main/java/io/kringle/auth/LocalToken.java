@@ -14,9 +14,9 @@ import java.util.EnumSet;
 import java.util.Optional;
 
 /**
- * Manages a node's local token, in the file {@code admin-token} of its data directory. No other
- * node accepts it. An operator uses it to create the first token of a ring, and to get in while the
- * ring cannot verify tokens.
+ * Manages a node's own access token, in the file {@code admin-token} of its data directory. No
+ * other node accepts it. An operator uses it to create the first token of a ring, and to get in
+ * while the ring cannot verify tokens.
  */
 final class LocalToken {
   private static final String NAME = "admin-token";

@@ -5,8 +5,8 @@ import java.util.concurrent.Executor;
 import java.util.function.BiConsumer;
 
 /**
- * Runs handlers directly on the calling thread: the event loop of a real node, or the single thread
- * of a simulation.
+ * Runs the application's handlers without a thread pool, directly on the node's event loop or the
+ * single thread of a simulation.
  */
 public final class InlineHandlers implements Handlers {
   private final BiConsumer<String, Runnable> running;

@@ -45,7 +45,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Implements {@link Kringle} for a real or simulated node, with all installed features. */
+/** Implements the Java API, {@link Kringle}, for both production and simulated nodes. */
 public final class LiveNode implements Kringle {
   private static final Logger LOG = LoggerFactory.getLogger(LiveNode.class);
 

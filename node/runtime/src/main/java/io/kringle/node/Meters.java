@@ -10,7 +10,7 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * The meter registry of a node. The layers' values are copied in at each scrape, so counting costs
+ * Holds the metrics of a node. The layers' values are copied in at each scrape, so counting costs
  * the node nothing.
  */
 final class Meters {

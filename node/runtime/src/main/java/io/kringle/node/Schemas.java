@@ -7,7 +7,7 @@ import io.kringle.ring.membership.RingWireNumbers;
 import io.kringle.ring.wire.WireMessages;
 import io.kringle.routing.messages.RoutingWireNumbers;
 
-/** Builds the wire schema of the core layers and all installed features. */
+/** Builds the schema by which all messages between nodes are serialized. */
 public final class Schemas {
   private Schemas() {}
 

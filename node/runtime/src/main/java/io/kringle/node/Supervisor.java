@@ -4,7 +4,7 @@ import io.kringle.node.spi.Mailbox;
 import io.kringle.ring.Peer;
 import java.util.concurrent.CompletionStage;
 
-/** Keeps a node running from its start to its end. */
+/** Manages a node's life cycle: its start, any restarts after errors, and its stop. */
 public interface Supervisor {
 
   /** Starts the node. Completes when it has joined or started its ring. */

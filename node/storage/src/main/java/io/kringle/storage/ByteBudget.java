@@ -1,6 +1,6 @@
 package io.kringle.storage;
 
-/** Tracks the bytes that one read may still return. */
+/** Limits the total size of the results of one storage read. */
 final class ByteBudget {
   private long left;
 

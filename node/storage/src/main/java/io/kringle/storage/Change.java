@@ -2,7 +2,7 @@ package io.kringle.storage;
 
 import io.kringle.ring.Bytes;
 
-/** A put or delete in a write batch. Within a batch, the last change of a key wins. */
+/** A put or delete in a batch of storage writes, in which the last change of a key wins. */
 sealed interface Change {
   Table table();
 

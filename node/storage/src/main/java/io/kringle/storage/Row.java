@@ -2,7 +2,7 @@ package io.kringle.storage;
 
 import io.kringle.ring.Bytes;
 
-/** A key with a lazily fetched value. Valid only while it is being visited. */
+/** A key and its lazily fetched value in a table scan. Valid only while it is being visited. */
 interface Row {
   Bytes key();
 

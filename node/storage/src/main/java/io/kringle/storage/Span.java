@@ -2,7 +2,7 @@ package io.kringle.storage;
 
 import io.kringle.ring.Bytes;
 
-/** A range of keys, from {@code from} inclusive to {@code to} exclusive. */
+/** A range of storage keys, including {@code from} and excluding {@code to}. */
 record Span(Bytes from, Bytes to) {
   boolean isEmpty() {
     return Keys.ORDER.compare(from, to) >= 0;

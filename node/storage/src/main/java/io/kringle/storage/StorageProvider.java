@@ -9,8 +9,8 @@ import java.util.ServiceLoader;
 import java.util.TreeMap;
 
 /**
- * A storage engine. An implementation has a public constructor without parameters and is listed in
- * {@code META-INF/services/io.kringle.storage.StorageProvider}; the setting {@code
+ * Plugs a storage engine into a node. An implementation has a public constructor without parameters
+ * and is listed in {@code META-INF/services/io.kringle.storage.StorageProvider}; the setting {@code
  * kringle.store.engine} chooses it by its name.
  */
 public interface StorageProvider {

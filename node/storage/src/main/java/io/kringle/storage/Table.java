@@ -2,7 +2,7 @@ package io.kringle.storage;
 
 import java.nio.charset.StandardCharsets;
 
-/** The sorted tables of a storage. Their names are persisted. */
+/** Names the sorted tables in which a node stores its data. Their names are persisted. */
 enum Table {
   META("meta"),
   LOG("log"),

@@ -1,9 +1,9 @@
 package io.kringle.sim;
 
 /**
- * Decides how closely a run is checked. The level does not change the run. A broken invariant lasts
- * for more than a few steps, and codec bugs show quickly, so only some seeds get the full checks.
- * Full checks for all seeds would reduce throughput by a third.
+ * Decides how thoroughly a simulation run is checked. The level does not change the run. A broken
+ * invariant lasts for more than a few steps, and codec bugs show quickly, so only some seeds get
+ * the full checks. Full checks for all seeds would reduce throughput by a third.
  */
 final class CheckLevel {
   private static final int CLOSE_INTERVAL = 4;

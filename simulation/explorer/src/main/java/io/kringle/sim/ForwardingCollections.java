@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 
-/** Forwards every call to other item collections. Subclasses observe or distort the calls. */
+/** Forwards calls to a node's replicated collections. Subclasses observe or distort them. */
 public class ForwardingCollections implements ItemCollections {
   private final ItemCollections collections;
 

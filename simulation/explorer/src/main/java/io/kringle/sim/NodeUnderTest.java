@@ -8,7 +8,7 @@ import io.kringle.ring.RingView;
 import java.util.List;
 import java.util.function.Consumer;
 
-/** The protocol layers that run in a {@link SimulatedProcess} from one start to the next stop. */
+/** The protocol code that a simulated process runs from one start to the next stop. */
 public interface NodeUnderTest extends Inbound {
   /** Creates a ring. */
   void create(Id ringId);

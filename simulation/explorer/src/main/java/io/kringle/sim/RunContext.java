@@ -9,7 +9,7 @@ import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 
 /**
- * The objects that all parts of one run share.
+ * The objects that all parts of one simulation run share.
  *
  * @param simulation the virtual time and network
  * @param random the source of the workload's and the faults' choices

@@ -6,7 +6,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
 
-/** The deterministic source of random choices for one run. */
+/** The deterministic source of random choices for one simulation run. */
 public final class SeededRandom {
   private final SplittableRandom random;
 

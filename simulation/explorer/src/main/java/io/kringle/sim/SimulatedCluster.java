@@ -12,7 +12,7 @@ import java.util.Optional;
 import java.util.stream.IntStream;
 
 /**
- * Manages the simulated processes of one run.
+ * Manages the node processes of one simulation run.
  *
  * <p>The faults always leave the ring able to recover. The first few processes, the founders, are
  * the seeds of all processes, including themselves. Their addresses never change, and they are

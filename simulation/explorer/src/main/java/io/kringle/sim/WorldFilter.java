@@ -9,8 +9,8 @@ import java.util.function.BiFunction;
 import java.util.function.Supplier;
 
 /**
- * Intercepts the calls of a node to its world, storage and item collections. Tests plant bugs with
- * a filter, to show that a workload finds them.
+ * Intercepts a simulated node's calls to its environment, storage and replicated collections. Tests
+ * plant bugs with a filter, to show that a workload finds them.
  */
 @FunctionalInterface
 public interface WorldFilter {

@@ -5,8 +5,8 @@ import io.kringle.ring.World;
 import java.time.Duration;
 
 /**
- * A world that checks the invariants of a stack after each timer. The caller checks them after each
- * message.
+ * Wraps a node's test environment to check invariants after each timer fires. The caller checks
+ * them after each message.
  */
 public final class CheckedWorld extends ForwardingWorld {
   private final Runnable check;

@@ -10,7 +10,7 @@ import java.time.Duration;
 import java.util.random.RandomGenerator;
 
 /**
- * A {@link World} that forwards every call to a delegate. Subclasses override what they intercept.
+ * Wraps a node's environment in tests. It forwards every call that a subclass does not override.
  */
 public class ForwardingWorld implements World {
   private final World world;

@@ -3,7 +3,7 @@ package io.kringle.testkit;
 import io.kringle.ring.Id;
 
 /**
- * A running digest of the time, sender and receiver of each delivery. It depends on nothing that
+ * Hashes the time, sender and receiver of each simulated message. It depends on nothing that
  * differs between JVMs, and on no class name, so that it can prove a refactoring harmless.
  */
 final class TraceHash {

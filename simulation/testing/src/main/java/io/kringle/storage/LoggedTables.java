@@ -5,8 +5,8 @@ import java.util.List;
 import java.util.random.RandomGenerator;
 
 /**
- * Models the durable state of an engine: the tables of the last flush, and a write-ahead log of
- * later batches. Damage to the log shows at the next start, unless a flush comes first.
+ * Models what a storage engine has on disk: the last flushed tables, and a write-ahead log of later
+ * batches. Damage to the log shows at the next start, unless a flush comes first.
  */
 final class LoggedTables {
   /** The number of batches that triggers a flush. */

@@ -21,7 +21,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 
-/** The platform of a simulated node. It has one thread, so tasks may run immediately. */
+/** Runs a node in a simulation. It has one thread, so tasks may run immediately. */
 final class SimulatedPlatform implements Platform {
   private final SimulatedInstance instance;
   private final HandlerFailureLog failures;

@@ -14,8 +14,8 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 
 /**
- * Supervises one instance of a simulated node. It never restarts the node, so that an exception in
- * a step reaches the test.
+ * Manages a simulated node from its start to its stop. It never restarts the node, so that an
+ * exception in a step reaches the test.
  */
 final class SimulatedSupervisor implements Supervisor {
   private final SimulatedInstance instance;

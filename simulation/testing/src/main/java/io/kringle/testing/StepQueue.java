@@ -5,7 +5,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 
-/** An executor that queues the steps of a node until the test runs them on its own thread. */
+/** An executor that queues a node's work until the test runs it on the test's own thread. */
 public final class StepQueue implements Executor {
   private final BlockingQueue<Runnable> steps = new LinkedBlockingQueue<>();
 

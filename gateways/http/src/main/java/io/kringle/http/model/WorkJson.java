@@ -2,7 +2,7 @@ package io.kringle.http.model;
 
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
 
-/** The data of the events that a client receives when it serves calls or runs tasks. */
+/** The JSON of the events that hand service calls and tasks to an HTTP worker. */
 public final class WorkJson {
   private WorkJson() {}
 

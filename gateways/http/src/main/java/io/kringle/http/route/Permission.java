@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The access that a route requires.
+ * The roles that allow a caller to use an HTTP route.
  *
  * @param roles the caller needs one of these; empty if the route needs no token
  */

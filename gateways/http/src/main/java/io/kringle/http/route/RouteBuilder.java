@@ -10,9 +10,9 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
- * Builds a {@link Route}. The caller's token must have the given role and cover the key, topic,
- * queue or service in the path. If the path has no such variable, the token must cover the whole
- * ring, unless {@link #scope} is called.
+ * Defines an HTTP route and who may call it. The caller's token must have the given role and cover
+ * the key, topic, queue or service in the path. If the path has no such variable, the token must
+ * cover the whole ring, unless {@link #scope} is called.
  */
 public final class RouteBuilder {
   private final HttpMethod method;

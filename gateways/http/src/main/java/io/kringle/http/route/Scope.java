@@ -2,7 +2,7 @@ package io.kringle.http.route;
 
 import java.util.Optional;
 
-/** Selects the names of a request that the prefixes of the caller's token must cover. */
+/** Selects the names in a request (keys, topics, etc.) that the caller's token must allow. */
 public enum Scope {
   /** The key in the path. */
   KEY,

@@ -10,7 +10,7 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * The open connections of a server, and the policy that bounds them. Thread-safe.
+ * Tracks the open connections of the HTTP server, and limits their number. Thread-safe.
  *
  * <p>A fixed quota per address would lock out a probe that shares its address with an attacker, and
  * throttle the clients behind a proxy. So a new connection is always accepted, and displaces

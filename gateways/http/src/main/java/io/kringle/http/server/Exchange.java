@@ -21,9 +21,9 @@ import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One request and its response, on the connection's thread. The response is sent when the request
- * is complete. If the rest of the request is not worth waiting for, the response is sent early and
- * closes the connection.
+ * Handles one HTTP request and its response, on the connection's thread. The response is sent when
+ * the request is complete. If the rest of the request is not worth waiting for, the response is
+ * sent early and closes the connection.
  */
 // Justification: a failed write closes the channel, which has a listener.
 @SuppressWarnings("FutureReturnValueIgnored")

@@ -20,8 +20,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Netty's decoder without the leniency by which a proxy and this server could disagree on where a
- * request ends (RFC 9112, section 11.2). Runs on the connection's thread.
+ * A strict variant of Netty's HTTP decoder that prevents request smuggling (RFC 9112, section
+ * 11.2). Runs on the connection's thread.
  */
 final class RequestDecoder extends HttpRequestDecoder {
   private static final int MAX_LINE_BYTES = 8 << 10;

@@ -7,7 +7,7 @@ import io.netty.handler.codec.http.HttpVersion;
 import java.util.regex.Pattern;
 
 /**
- * The headers of a request, which reject ambiguous framing as the decoder adds them (RFC 9112,
+ * Rejects headers that make a request's length ambiguous, while they are being decoded (RFC 9112,
  * sections 6.1 to 6.3). A check after decoding would be too late: depending on its version, Netty
  * merges or drops conflicting fields.
  */

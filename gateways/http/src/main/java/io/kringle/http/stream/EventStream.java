@@ -9,7 +9,7 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
 
-/** Sends a first event, and then the events of a queue, as the body of a response. */
+/** Streams server-sent events to an HTTP client: an initial event, then those from a queue. */
 public final class EventStream implements ResponseStream {
   /** A comment, which receivers ignore. It keeps proxies from closing an idle connection. */
   private static final byte[] HEARTBEAT = ": still here\n\n".getBytes(StandardCharsets.UTF_8);

@@ -8,8 +8,8 @@ import java.util.Iterator;
 import java.util.NoSuchElementException;
 
 /**
- * Encodes a payload as an event, chunk by chunk while the client reads. A payload that waits for
- * many clients is therefore in memory only once.
+ * Encodes a payload as a server-sent event, chunk by chunk while the client reads. A payload that
+ * waits for many clients is therefore in memory only once.
  */
 final class PayloadText implements Iterable<byte[]> {
   /** The payload bytes per chunk; a multiple of three, the unit of Base64. */

@@ -24,9 +24,9 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * The open streams of a node's HTTP workers. A worker receives service calls or tasks as
- * server-sent events, and posts each result in a separate request. It is registered for as long as
- * its stream is open.
+ * Tracks the event streams of workers that are connected over HTTP. A worker receives service calls
+ * or tasks as server-sent events, and posts each result in a separate request. It is registered for
+ * as long as its stream is open.
  */
 public final class WorkStreams {
   /** The gauge of open work streams. */

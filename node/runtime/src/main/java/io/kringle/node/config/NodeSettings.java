@@ -15,9 +15,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Merges the settings of a node, and remembers the origin of each. In order of precedence: the
- * command line or builder, environment variables, a file, the caller's defaults, {@code
- * reference.conf}. A system property that names a setting is rejected. Immutable.
+ * Merges a node's settings, and remembers where each was set. In order of precedence: the command
+ * line or builder, environment variables, a file, the caller's defaults, {@code reference.conf}. A
+ * system property that names a setting is rejected. Immutable.
  */
 public final class NodeSettings {
   private static final Logger LOG = LoggerFactory.getLogger(NodeSettings.class);

@@ -4,7 +4,7 @@ import io.kringle.ring.Id;
 import java.util.Optional;
 
 /**
- * The persistent identity of a node.
+ * The ids that identify a node and its ring across restarts.
  *
  * @param id the node's position on the ring
  * @param incarnation a random number, new whenever the node starts without its earlier records

@@ -25,8 +25,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Derives a node's credentials and its authentication of peers from the settings and files. Shared
- * by all instances of a node.
+ * Sets up how a node authenticates itself and its peers, from its settings and files. Shared by all
+ * instances of a node.
  */
 public final class NodeSecurity {
   private static final Logger LOG = LoggerFactory.getLogger(NodeSecurity.class);

@@ -16,8 +16,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Persists the peers that a node remembers. Errors are only logged: an unreadable file is ignored,
- * and a failed write is repeated after the next change. Not thread-safe.
+ * Saves a node's known peers for its next start. Errors are only logged: an unreadable file is
+ * ignored, and a failed write is repeated after the next change. Not thread-safe.
  */
 public final class PeersFile {
   private static final Logger LOG = LoggerFactory.getLogger(PeersFile.class);

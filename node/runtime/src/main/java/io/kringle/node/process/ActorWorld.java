@@ -17,7 +17,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
-/** Implements {@link World} for a real node. Timers return to the node's actor as messages. */
+/** Gives a production node its clock, network and timers, which fire as actor messages. */
 final class ActorWorld implements World {
   private final ActorRef<Step> self;
   private final EventExecutor loop;

@@ -4,7 +4,7 @@ import io.netty.util.concurrent.DefaultThreadFactory;
 import io.netty.util.concurrent.FastThreadLocalThread;
 import java.util.concurrent.ThreadFactory;
 
-/** The thread of a node's event loop, which must never wait for a stage. */
+/** The thread of a node's event loop, which must never block on a future. */
 final class EventLoopThread extends FastThreadLocalThread {
   private EventLoopThread(Runnable task, String name) {
     super(task, name);

@@ -13,7 +13,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Batches the transport's events of one event loop iteration into one actor message, in order. This
+ * Combines the network events of one event loop iteration into one actor message, in order. This
  * saves most of the mailbox's cost. Used on the event loop only.
  */
 final class InboundBatch implements Inbound {

@@ -12,7 +12,7 @@ import java.util.Optional;
 import java.util.Properties;
 import java.util.concurrent.TimeUnit;
 
-/** Logs the start and the end of a real node. Thread-safe. */
+/** Logs when a node starts and stops, outside simulations. Thread-safe. */
 final class LifecycleLog {
   private final NodeConfig config;
   private final long startNanos = System.nanoTime();

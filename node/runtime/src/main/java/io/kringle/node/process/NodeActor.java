@@ -13,9 +13,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Hosts the stack of a node in an actor, which runs on the event loop of the node's sockets. Each
- * message to the actor is one step. If a step throws, an invariant is broken: the stack runs no
- * further step, and the actor ends.
+ * Runs a node's protocols in an actor, on the event loop of the node's sockets. Each message to the
+ * actor is one step. If a step throws, an invariant is broken: the stack runs no further step, and
+ * the actor ends.
  */
 record NodeActor(
     ActorWorld world,

@@ -50,7 +50,7 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs one instance of a real node: TCP, a storage engine, and the protocol stack between them.
+ * Runs a node in this JVM until it stops or restarts, connecting its protocols to TCP and storage.
  * Fields that are not final are used on the event loop only.
  */
 final class ProcessNode implements NodeInstance {

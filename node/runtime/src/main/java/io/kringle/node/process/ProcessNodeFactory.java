@@ -19,9 +19,9 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Starts the successive instances of a real node, which share the data directory and the port. A
- * node that does not persist its records gets a new incarnation each time, because it has forgotten
- * its votes and log entries that a majority relies on.
+ * Starts and restarts a node in this JVM, always with the same data directory and port. A node that
+ * does not persist its records gets a new incarnation each time, because it has forgotten its votes
+ * and log entries that a majority relies on.
  */
 final class ProcessNodeFactory implements NodeInstance.Factory {
   private final NodeConfig config;

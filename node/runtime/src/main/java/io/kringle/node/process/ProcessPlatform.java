@@ -42,7 +42,7 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
-/** Implements {@link Platform} for a real node: an event loop, sockets and files. */
+/** Gives a node its event loop, sockets and files when it runs outside a simulation. */
 final class ProcessPlatform implements Platform {
   /** The event loop counts as blocked after this time without a response. */
   private static final Duration STUCK = Duration.ofSeconds(1);

@@ -29,7 +29,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Restarts a real node when a step throws, up to {@code kringle.restarts} times within {@code
+ * Restarts a node whose protocol code throws, up to {@code kringle.restarts} times within {@code
  * kringle.restart-window}. The new instance shares only the files with the old one. The supervisor
  * has its own thread, on which it may block.
  */

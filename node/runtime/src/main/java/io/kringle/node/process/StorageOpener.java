@@ -13,7 +13,7 @@ import java.io.IOException;
 import java.util.Optional;
 import java.util.concurrent.Executor;
 
-/** Opens the storage engine of a real node, and decides what happens to damaged records. */
+/** Opens a node's storage engine at startup, and decides what happens to damaged records. */
 record StorageOpener(NodeConfig config, KryoCodec codec, RememberedPeers remembered) {
   /** Opens the storage; {@code steps} runs its callbacks in steps of the node. */
   ArcStorage open(Optional<DataDirectory> data, Executor steps) {

@@ -5,7 +5,7 @@ import io.kringle.ring.Failure;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
-/** Collects the details of one call's failure that a {@link Failure} cannot carry. Thread-safe. */
+/** Collects extra details of a failed API call for the exception it ends with. Thread-safe. */
 public final class FailureDetails {
   private volatile @Nullable Duration retryAfter;
   private volatile @Nullable Throwable cause;

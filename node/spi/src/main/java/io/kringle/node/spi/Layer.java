@@ -5,9 +5,8 @@ import io.kringle.ring.Peer;
 import java.util.List;
 
 /**
- * The protocol of a {@link Feature} on one instance of a node. A layer is deterministic: it is
- * called in steps of the node, one at a time, and reaches its environment only through {@link
- * LayerContext}.
+ * The protocol code of one feature, such as the store. A layer is deterministic: it is called in
+ * steps of the node, one at a time, and reaches its environment only through {@link LayerContext}.
  */
 public interface Layer {
   /**

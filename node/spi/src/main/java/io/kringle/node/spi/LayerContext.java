@@ -8,7 +8,7 @@ import io.kringle.ring.RingView;
 import io.kringle.ring.World;
 import io.kringle.routing.Routing;
 
-/** The core layers and the settings on which a {@link Layer} is built. */
+/** Gives a feature's protocol code access to the core protocols and the node's settings. */
 public record LayerContext(
     World world,
     Codec codec,

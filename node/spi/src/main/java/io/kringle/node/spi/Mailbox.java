@@ -1,8 +1,8 @@
 package io.kringle.node.spi;
 
 /**
- * The queue through which steps enter a node: the actor's mailbox, or the event queue of a
- * simulation. Thread-safe on a real node.
+ * Queues work for a node's event loop: the actor's mailbox, or the event queue of a simulation.
+ * Thread-safe on a real node.
  */
 @FunctionalInterface
 public interface Mailbox {

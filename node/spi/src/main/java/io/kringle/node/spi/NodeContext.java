@@ -7,7 +7,7 @@ import io.micrometer.core.instrument.MeterRegistry;
 import java.util.function.Supplier;
 
 /**
- * The services of a node that a {@link FeatureRuntime} is built on.
+ * Gives the Java API of a feature, such as the store, access to the node's shared facilities.
  *
  * @param node the node itself; must not be called before it has started
  * @param calls passes calls from any thread to the layers

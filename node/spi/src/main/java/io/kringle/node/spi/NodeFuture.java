@@ -7,9 +7,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
 /**
- * The stage that every method of the Java API returns. It refuses to block a thread that its
- * completion may depend on, and so do all stages derived from it. Reading a completed stage does
- * not block, and is allowed on every thread.
+ * The future that asynchronous API methods return. It refuses to block a thread that its completion
+ * may depend on, and so do all stages derived from it. Reading a completed stage does not block,
+ * and is allowed on every thread.
  */
 public final class NodeFuture<T> extends CompletableFuture<T> {
   private final Runnable checkMayBlock;

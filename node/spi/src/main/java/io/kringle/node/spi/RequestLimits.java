@@ -2,7 +2,7 @@ package io.kringle.node.spi;
 
 import java.time.Duration;
 
-/** Limits that a feature's settings impose on the requests of gateways and on key lookups. */
+/** The limits that a feature, such as the store, imposes on gateway requests and key lookups. */
 public interface RequestLimits {
   /** The upper bound of {@link #maxValueBytes}: a value and its envelope fit a frame of 1 MiB. */
   int MAX_VALUE_BYTES = 900 * 1024;

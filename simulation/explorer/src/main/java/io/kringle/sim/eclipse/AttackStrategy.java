@@ -6,8 +6,8 @@ import java.util.List;
 import java.util.Locale;
 
 /**
- * The ways in which a hostile node attacks lookups and owner searches. The node always acknowledges
- * a lookup, so that the sender does not try another route.
+ * The ways in which a simulated hostile node sabotages the search for a key's owner. The node
+ * always acknowledges a lookup, so that the sender does not try another route.
  */
 public enum AttackStrategy {
   /** Drops lookups, and does not respond. */

@@ -3,7 +3,7 @@ package io.kringle.sim.eclipse;
 import io.kringle.sim.Distribution;
 
 /**
- * The results of lookups by honest nodes.
+ * Measures how many key lookups by honest nodes succeed during a simulated attack, and how fast.
  *
  * @param begun the number of lookups
  * @param reached those that reached the nearest honest node within 30 seconds

@@ -8,7 +8,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/** Records the outcomes of lookups. */
+/** Records whether key lookups reach their target during a simulated attack on routing. */
 final class EclipseLog {
   private final Map<Integer, Begun> open = new LinkedHashMap<>();
   private final List<Double> millis = new ArrayList<>();

@@ -1,7 +1,7 @@
 package io.kringle.sim.eclipse;
 
 /**
- * The results for one ring with hostile nodes.
+ * Measures how well lookups and joins work in one simulated ring with hostile nodes.
  *
  * @param honest lookups of random keys that honest nodes own
  * @param crowded lookups of the key next to the chosen ids; in a public ring, of honest keys among

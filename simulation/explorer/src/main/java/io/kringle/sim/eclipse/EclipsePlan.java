@@ -5,7 +5,7 @@ import java.nio.file.Path;
 import java.util.Optional;
 
 /**
- * The parameters of an {@link EclipseSimulation}.
+ * The parameters of a simulated attack in which hostile nodes collude to misroute lookups.
  *
  * @param hostile the share of hostile nodes
  * @param newcomers the number of honest nodes that join during the attack

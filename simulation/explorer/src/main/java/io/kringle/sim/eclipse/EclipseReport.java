@@ -1,7 +1,7 @@
 package io.kringle.sim.eclipse;
 
 /**
- * The results of the same attack with and without secure routing.
+ * Compares the effects of a simulated attack with and without secure routing.
  *
  * @param undefended the results when every node is trusted
  * @param defended the results when no node is trusted

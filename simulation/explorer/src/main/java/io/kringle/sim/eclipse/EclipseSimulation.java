@@ -27,8 +27,8 @@ import java.util.function.LongConsumer;
 import java.util.function.Supplier;
 
 /**
- * Simulates an eclipse attack on the ring and routing layers. All nodes join and behave correctly
- * at first. Then the hostile nodes start their attack together, and the honest nodes look up keys.
+ * Simulates an eclipse attack, in which hostile nodes collude to misroute lookups. All nodes join
+ * and behave correctly at first. Then the attack starts, and the honest nodes look up keys.
  *
  * <p>Call {@link #form}, {@link #lookUp} and {@link #outcome} in this order.
  */

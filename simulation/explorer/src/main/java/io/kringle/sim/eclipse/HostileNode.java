@@ -20,8 +20,8 @@ import java.util.List;
 import java.util.function.Function;
 
 /**
- * A node that maintains the ring correctly, so that its neighbours keep it, but attacks lookups
- * once it has turned.
+ * A simulated attacker that maintains the ring correctly, so that its neighbours keep it, but
+ * sabotages key lookups once the attack starts.
  */
 final class HostileNode implements Inbound {
   private final World world;

@@ -1,7 +1,7 @@
 package io.kringle.sim.eclipse;
 
 /**
- * The results for honest nodes that joined during an attack.
+ * Measures how well honest nodes can join the ring during a simulated attack.
  *
  * @param begun the nodes that tried to join
  * @param joined the nodes that consider themselves joined

@@ -1,4 +1,4 @@
 package io.kringle.sim.faults;
 
-/** An action that injects one fault each time it is drawn. */
+/** Injects one fault into a simulation each time it is randomly chosen. */
 public record Fault(FaultKind kind, Runnable act) {}

@@ -4,7 +4,7 @@ import io.kringle.sim.Distribution;
 import java.util.List;
 
 /**
- * The results of lookups.
+ * Statistics on the key lookups of a routing simulation, such as losses and hop counts.
  *
  * @param begun the number of lookups
  * @param lost those that did not arrive within 30 seconds, although their origin lived

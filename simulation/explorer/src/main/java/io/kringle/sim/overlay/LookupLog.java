@@ -9,7 +9,7 @@ import java.util.Map;
 import java.util.function.Predicate;
 
 /**
- * Records the outcomes of lookups. For delivered lookups it keeps only statistics.
+ * Records the outcomes of simulated key lookups. For delivered lookups it keeps only statistics.
  *
  * <p>Invariant: {@code open} holds the undelivered lookups in the order of their start.
  */

@@ -7,7 +7,7 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * The parameters of an {@link OverlaySimulation}.
+ * The parameters of a simulation that measures routing in a large ring.
  *
  * @param duration the virtual time over which the lookups are spread
  * @param loss the probability that a message is lost after the ring has formed

@@ -4,7 +4,7 @@ import io.kringle.sim.Distribution;
 import java.util.Map;
 
 /**
- * The results of an {@link OverlaySimulation}. Times are virtual.
+ * The lookup, join and traffic statistics of a routing simulation. Times are virtual.
  *
  * @param joins the join times in milliseconds during the lookups or, if no node joined then, before
  * @param joinsFailed the number of join attempts that were retried

@@ -9,7 +9,7 @@ import java.util.SplittableRandom;
 import java.util.TreeMap;
 
 /**
- * The set of live nodes that have joined the ring.
+ * The live nodes that have joined a simulated ring.
  *
  * <p>Invariant: {@code members} and {@code byId} hold the same nodes.
  */

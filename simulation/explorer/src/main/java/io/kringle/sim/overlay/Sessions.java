@@ -4,7 +4,7 @@ import java.time.Duration;
 import java.util.Locale;
 import java.util.random.RandomGenerator;
 
-/** The distributions of session lengths, which say how long a node stays in the ring. */
+/** The probability distributions for how long a simulated node stays in the ring. */
 public enum Sessions {
   /** The memoryless distribution. */
   EXPONENTIAL {

@@ -4,7 +4,7 @@ import io.kringle.sim.Distribution;
 import java.time.Duration;
 import java.util.Optional;
 
-/** The measurements that are specific to one kind of fault. Times are virtual. */
+/** Measures a simulated ring's recovery from one specific kind of fault. Times are virtual. */
 public sealed interface RepairFigures {
 
   /**

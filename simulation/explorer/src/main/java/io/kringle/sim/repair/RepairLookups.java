@@ -10,7 +10,7 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.function.Predicate;
 
-/** Records the outcomes of lookups after a fault. */
+/** Records the outcomes of key lookups after a simulated fault. */
 final class RepairLookups {
   private static final Duration SLOW = Duration.ofSeconds(5);
 

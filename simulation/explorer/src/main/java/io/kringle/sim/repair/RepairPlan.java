@@ -5,7 +5,7 @@ import java.nio.file.Path;
 import java.util.Optional;
 
 /**
- * The parameters of a {@link RepairSimulation}.
+ * The parameters of a simulation that measures how a ring recovers from one large fault.
  *
  * @param crowd the number of simultaneous joins; ignored for other faults
  * @param latencies a matrix of round-trip times; if empty, nodes are points in a square

@@ -4,7 +4,7 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * The results of a {@link RepairSimulation}. Times are virtual.
+ * Reports how quickly a simulated ring recovered from one large fault. Times are virtual.
  *
  * @param agreedAfter the time from the crash, the healing of the split or the arrival of the crowd
  *     to a stable agreement; empty if there was none within ten minutes

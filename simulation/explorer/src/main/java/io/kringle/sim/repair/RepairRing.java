@@ -24,8 +24,8 @@ import java.util.Set;
 import java.util.SplittableRandom;
 
 /**
- * Manages the nodes of a repair simulation. Each node gets a few live seeds, which it also uses
- * later to find lost parts of the ring.
+ * Manages the nodes of a simulated ring that must recover from a large fault. Each node gets a few
+ * live seeds, which it also uses later to find lost parts of the ring.
  */
 final class RepairRing {
 

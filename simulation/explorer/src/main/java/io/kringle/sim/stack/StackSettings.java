@@ -7,9 +7,9 @@ import java.time.Duration;
 import java.util.List;
 
 /**
- * Random node settings for one run. They make rare events frequent: members that fall behind the
- * log, tombstones that expire while a client or replica still knows the key, and audits during
- * other activity.
+ * Random node settings for a simulation run. They make rare events frequent: members that fall
+ * behind the log, tombstones that expire while a client or replica still knows the key, and audits
+ * during other activity.
  *
  * @param stack the settings of every node
  * @param longestRest the maximum pause of a client between two requests

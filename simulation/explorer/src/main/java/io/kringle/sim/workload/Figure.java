@@ -3,7 +3,7 @@ package io.kringle.sim.workload;
 import java.util.function.Function;
 
 /**
- * A named number in the report of a {@link Workload}, computed from the measurements of all seeds.
+ * A named statistic in the report of a simulation test, computed over all its runs.
  *
  * @param key the name in the JSON and the text report
  * @param description a short explanation for the text report

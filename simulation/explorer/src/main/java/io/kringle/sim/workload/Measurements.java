@@ -4,7 +4,7 @@ import java.util.HashMap;
 import java.util.Map;
 import org.HdrHistogram.Histogram;
 
-/** Collects the totals, maxima and latencies of one or more runs. Not thread-safe. */
+/** Collects the totals, maxima and latencies of one or more simulation runs. Not thread-safe. */
 public final class Measurements {
   private static final int SIGNIFICANT_DIGITS = 3;
 

@@ -16,7 +16,7 @@ import java.util.Set;
 import java.util.function.Function;
 
 /**
- * The input of one run of a {@link Workload}.
+ * The random seed, faults and options for one run of a simulation test.
  *
  * @param seed the seed of every random choice
  * @param faults the kinds of faults that may be injected

@@ -8,7 +8,7 @@ import java.util.Optional;
 import java.util.function.Supplier;
 
 /**
- * The result of one run of a {@link Workload}.
+ * Reports whether one run of a simulation test passed, and what it measured.
  *
  * @param seed the seed of the run
  * @param violation the first violation; empty if the run passed

@@ -1,7 +1,7 @@
 package io.kringle.sim.workload;
 
 /**
- * An integer command-line option of a {@link Workload}.
+ * An integer command-line option of a simulation test.
  *
  * @param name the option with its dashes, such as {@code --keys}
  * @param description the help text, without the range, the default and a full stop

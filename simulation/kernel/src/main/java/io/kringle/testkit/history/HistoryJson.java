@@ -26,7 +26,7 @@ import io.kringle.testkit.history.Operation.Written;
 import java.util.Locale;
 import java.util.Optional;
 
-/** Converts operations to and from the JSON of {@code docs/internals/history-format.md}. */
+/** Converts recorded operations to and from JSON ({@code docs/internals/history-format.md}). */
 final class HistoryJson {
   private static final JsonMapper JSON =
       JsonMapper.builder()

@@ -3,7 +3,7 @@ package io.kringle.testkit.history;
 import java.util.Optional;
 
 /**
- * A line of a history file.
+ * One recorded client operation, read from a file that is to be checked for linearizability.
  *
  * @param seed identifies the run; empty in a file with one run. Runs are independent of each other
  * @param operation the request and its outcome

@@ -16,8 +16,8 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 
 /**
- * Reads history files, which are JSON Lines in UTF-8; see {@code docs/internals/history-format.md}.
- * Ignores empty lines.
+ * Reads files of recorded client operations, which are JSON Lines in UTF-8; see {@code
+ * docs/internals/history-format.md}. Ignores empty lines.
  */
 public final class HistoryReader {
   /** The maximum number of operations in a file. More would not fit in memory. */

@@ -22,7 +22,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * Checks whether a history is linearizable: each operation takes effect at one instant between its
+ * Checks whether recorded operations are linearizable: each takes effect at one instant between its
  * request and its response, so that a single register could have given all responses.
  *
  * <p>The search is that of Wing and Gong (1993), with the memoization of Lowe ("Testing for

@@ -2,7 +2,7 @@ package io.kringle.testkit.history;
 
 import java.io.IOException;
 
-/** Signals an invalid history file. The message names the first invalid line and the reason. */
+/** Signals an invalid file of recorded operations, naming the first bad line and why. */
 public final class MalformedHistoryException extends IOException {
   private static final long serialVersionUID = 1L;
 

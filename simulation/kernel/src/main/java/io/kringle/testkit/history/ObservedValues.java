@@ -13,8 +13,8 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Checks the rules that hold for stale reads too. Each version of a key has one value, and a stale
- * read returns only values whose write was requested before the read returned.
+ * Checks the values that clients read, even in stale reads. Each version of a key has one value,
+ * and a stale read returns only values whose write was requested before the read returned.
  */
 public final class ObservedValues {
   private final Map<Sighted, Optional<String>> values = new HashMap<>();

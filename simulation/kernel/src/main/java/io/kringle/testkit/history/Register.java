@@ -16,7 +16,7 @@ import io.kringle.testkit.history.Operation.Written;
 import java.util.Optional;
 
 /**
- * The model of a versioned register between two operations.
+ * Models the value and version of one key for the linearizability checker.
  *
  * @param version the version; a strict lower bound if no client saw it; once forgotten, a strict
  *     lower bound of the next version

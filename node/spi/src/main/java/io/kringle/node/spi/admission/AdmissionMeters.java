@@ -8,7 +8,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.function.DoubleSupplier;
 
-/** The meters of {@link AdmissionController}. Not thread-safe. */
+/** Records metrics on the admission of requests to a node's resources. Not thread-safe. */
 final class AdmissionMeters {
   /**
    * The maximum number of service and resource pairs with their own counter; the rest share one.

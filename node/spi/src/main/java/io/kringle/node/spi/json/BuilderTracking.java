@@ -10,8 +10,7 @@ import com.fasterxml.jackson.databind.module.SimpleModule;
 import java.io.IOException;
 
 /**
- * Tells {@link UnknownProperties} which object a builder has built; Jackson reports only the
- * builder.
+ * Tracks which object a Jackson builder has built, so that its unknown JSON properties can be kept.
  */
 final class BuilderTracking extends BeanDeserializerModifier {
   private static final long serialVersionUID = 1;
