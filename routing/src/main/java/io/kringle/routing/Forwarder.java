@@ -279,7 +279,7 @@ final class Forwarder {
     if (routed.hops >= MAX_HOPS) {
       counters.lost++;
       localDelivery.refuse(
-          routed, Failure.Kind.UNAVAILABLE, "no owner was found within " + MAX_HOPS + " hops");
+          routed, Failure.Kind.UNAVAILABLE, "key owner not found in " + MAX_HOPS + " hops");
     } else if (unacknowledged.isFull()) {
       counters.lost++;
     } else if (unacknowledged.send(routed, next)) {

@@ -52,7 +52,7 @@ final class DemoCounter {
               }
               DemoFailure.unless(
                   attempt < MAX_ATTEMPTS,
-                  "an increment met " + MAX_ATTEMPTS + " conflicts in a row");
+                  "an increment failed with " + MAX_ATTEMPTS + " conflicts in a row");
               conflicts.incrementAndGet();
               return CompletableFuture.runAsync(() -> {}, backOff(attempt))
                   .thenCompose(again -> attempt(node, attempt + 1));

@@ -156,7 +156,7 @@ final class SimEclipseCommand extends SimulationCommand<EclipsePlan> {
         .add("crowded_reached", crowded.reached(), "")
         .add("crowded_owned_by_hostile", crowded.ownedByHostile(), "share of those keys")
         .add("newcomers_joined", joiners.joined(), "")
-        .add("newcomers_at_home", joiners.atHome(), "newcomers with their true neighbours")
+        .add("newcomers_at_home", joiners.atHome(), "newcomers with the correct neighbours")
         .add("newcomers_lookups", joiners.lookups().begun(), "of keys that newcomers own")
         .add("newcomers_reached", joiners.lookups().reached(), "")
         .add("ms_p50", outcome.honest().millis().p50(), "lookup latency")

@@ -127,7 +127,7 @@ final class SimOverlayCommand extends SimulationCommand<OverlaySimulation> {
         .add("lookups", figures.begun(), "")
         .add("lost", figures.lost(), "lookups that did not arrive within 30 s")
         .add("misdelivered", figures.misdelivered(), "lookups that arrived at another node")
-        .add("issuer_died", figures.orphaned(), "lookups that were lost with their origin")
+        .add("issuer_died", figures.orphaned(), "lookups lost because their sender died")
         .add("hops_mean", figures.hops().mean(), "hops per lookup")
         .add("hops_p99", (int) figures.hops().p99(), "")
         .add("hops_max", (int) figures.hops().max(), "")

@@ -87,9 +87,9 @@ public record Grant(
 
   /** Checks a role for the whole ring, which requires access to all keys and topics. */
   public Optional<String> ringDenial(Role role) {
-    return denial(role)
-        .or(() -> prefixDenial("keys", keys, ""))
-        .or(() -> prefixDenial("topics", topics, ""));
+    boolean isUnrestricted = keys.contains("") && topics.contains("");
+    String reason = "this route needs a token without prefixes, but '" + name + "' has prefixes";
+    return denial(role).or(() -> isUnrestricted ? Optional.empty() : Optional.of(reason));
   }
 
   private Optional<String> prefixDenial(String what, List<String> prefixes, String requested) {

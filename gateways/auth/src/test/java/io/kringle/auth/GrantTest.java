@@ -49,7 +49,8 @@ class GrantTest {
         new Grant("1", "all", EnumSet.of(Role.ADMIN), Grant.ALL, Grant.ALL, Optional.empty());
 
     assertThat(some.topicDenial(Role.WORK, "ab")).isEmpty();
-    assertThat(some.ringDenial(Role.ADMIN)).isPresent();
+    assertThat(some.ringDenial(Role.ADMIN))
+        .contains("this route needs a token without prefixes, but 'some' has prefixes");
     assertThat(all.ringDenial(Role.ADMIN)).isEmpty();
   }
 }

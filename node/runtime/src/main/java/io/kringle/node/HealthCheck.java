@@ -117,7 +117,7 @@ public final class HealthCheck implements RingListener {
   private void checkArcs(List<String> problems) {
     replication.diskProblem().ifPresent(problems::add);
     if (!replication.hasReplicas()) {
-      problems.add("the node has no replica: no replica group has added it yet");
+      problems.add("the node has no replica: it is not yet a member of any arc");
     }
     replication.unavailableArcs().stream()
         .filter(arc -> arc.isOverdue() || !hasSettled)

@@ -36,11 +36,11 @@ final class StoreHistory {
       Figure.total(
           "operations_majority_alive", "operations while a majority of every arc was reachable");
   static final Figure LATE =
-      Figure.total("late", "operations of those that were not served within 2 s");
+      Figure.total("late", "operations not served within 2 s despite reachable majorities");
   static final Figure LATE_SHARE =
       new Figure(
           "unavailable_share_majority_alive",
-          "share of these that were not served within 2 s",
+          "share of operations not served within 2 s despite reachable majorities",
           all -> LATE.of(all) / Math.max(1, WITHIN_REACH.of(all)));
   static final List<Figure> FIGURES =
       List.of(

@@ -147,7 +147,7 @@ final class SubscriptionChecker implements Subscriber {
   public void received(Event event) {
     long number = event.sequence();
     if (over || !isConfirmed()) {
-      checker.violation("number %d came to %s outside of its subscription".formatted(number, this));
+      checker.violation("message %d reached %s while not subscribed".formatted(number, this));
       return;
     }
     checker.delivered(place.topic, number, text(event), confirmedAt);

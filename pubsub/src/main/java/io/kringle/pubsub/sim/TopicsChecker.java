@@ -48,7 +48,7 @@ final class TopicsChecker {
   static final Figure DELIVERY_P99 =
       new Figure(
           "delivery_ms_p99",
-          "99th percentile of that time",
+          "99th percentile of the time from publish to delivery",
           all -> all.percentile(DELIVERY, 99) / 1e6);
   static final Figure MAX_DEPTH = Figure.maximum("tree_depth_max", "maximum depth of a tree");
   static final Figure MAX_FAN_OUT =
@@ -264,7 +264,7 @@ final class TopicsChecker {
   /** Records the response to an anycast. {@code isUnhandled} means that it definitely failed. */
   void anycastCompleted(Offered offered, boolean isUnhandled, boolean wasRefused) {
     if (offered.answered) {
-      violation("the origin of '" + offered.text + "' got two responses");
+      violation("the sender of '" + offered.text + "' got two responses");
     }
     offered.answered = true;
     offered.isUnhandled = isUnhandled;

@@ -147,7 +147,7 @@ class AnycastTest {
     cluster.run(0.2);
     assertThat(failure(outcome).kind()).isEqualTo(Failure.Kind.UNAVAILABLE);
     assertThat(failure(outcome).message())
-        .contains("does not know the current root of topic " + TOPIC);
+        .contains("does not know which node leads topic " + TOPIC);
   }
 
   @Test

@@ -112,7 +112,7 @@ final class ConnectionQuota {
   private void abortOldestRetiring() {
     for (Connection connection : connections) {
       if (connection.isRetiring()) {
-        connection.fail("graceful close aborted at the connection limit");
+        connection.fail("too many connections: closed this one without waiting");
         return;
       }
     }

@@ -196,7 +196,7 @@ final class Exchange {
     if (isSending) {
       watchProgress(now);
     } else if (response.isEmpty() && body.isLate(now, limits.body())) {
-      body.fail("the client did not send it within " + limits.body().toSeconds() + " s");
+      body.fail("the client did not send the body within " + limits.body().toSeconds() + " s");
     } else if (response.isEmpty()
         && body.isOver()
         && now - body.lastPart() > limits.response().toNanos()

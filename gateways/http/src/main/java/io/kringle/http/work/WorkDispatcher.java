@@ -111,7 +111,7 @@ public final class WorkDispatcher {
   }
 
   private static UnfinishedException noClient() {
-    return UnfinishedException.notStarted("the last HTTP worker left before it started");
+    return UnfinishedException.notStarted("the last HTTP worker left before the work began");
   }
 
   /**

@@ -35,7 +35,7 @@ final class EventLoopWatchdog {
   /** The interval of {@link #tick}: twice within the limit. */
   static final Duration TICK_INTERVAL = Duration.ofMillis(25);
 
-  private static final String CALLBACK = "a callback of a stage";
+  private static final String CALLBACK = "a CompletionStage callback";
   private static final long LATE_NANOS = TICK_INTERVAL.toNanos();
   private static final long LOG_INTERVAL_NANOS = Duration.ofSeconds(1).toNanos();
   private static final long REMEMBERED_NANOS = Duration.ofMinutes(1).toNanos();

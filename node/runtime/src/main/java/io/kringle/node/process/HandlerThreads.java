@@ -58,7 +58,7 @@ final class HandlerThreads {
       try {
         application.execute(task);
       } catch (RejectedExecutionException full) {
-        LOG.warn("the callback executor rejected a task; running it on a thread of the node", full);
+        LOG.warn("the callback executor rejected a task; using a node thread instead", full);
         spare.execute(task);
       }
     };

@@ -64,8 +64,7 @@ record NodeActor(
       step.run(stack);
       return over.getAsBoolean() ? onEnd() : Behaviors.same();
     } catch (Throwable brokenInvariant) {
-      LOG.error(
-          "a step of the node failed, so its state can no longer be trusted", brokenInvariant);
+      LOG.error("internal error: the node's state can no longer be trusted", brokenInvariant);
       world.close();
       broken.accept(brokenInvariant);
       return Behaviors.stopped();

@@ -78,7 +78,7 @@ final class ProcessPlatform implements Platform {
         () ->
             new HandlerPool(
                 max, threads, this::onLoopAfter, new InlineHandlers(this::runOnLoop, failures));
-    clock = new LoopClock(handlers().inOrder("a task of the clock"));
+    clock = new LoopClock(handlers().inOrder("a task scheduled on KringleClock"));
     instances = new ProcessNodeFactory(config, runtime);
   }
 

@@ -190,7 +190,7 @@ final class RestartingSupervisor implements Supervisor {
       restarted.run();
     } catch (KringleException failed) {
       if (mayStartAgain()) {
-        LOG.warn("retrying to join another ring: {}", failed.getMessage());
+        LOG.warn("could not join another ring, retrying: {}", failed.getMessage());
         enterAnotherRing(old);
       } else {
         giveUp(failed);
@@ -225,7 +225,7 @@ final class RestartingSupervisor implements Supervisor {
       return;
     }
     var unusedIsNewMember = giveUpDamaged(old, thrown);
-    LOG.warn("restarting the node, {} of {}", restarts.size(), config.restarts());
+    LOG.warn("restarting the node (restart {} of at most {})", restarts.size(), config.restarts());
     restart();
   }
 
@@ -320,6 +320,6 @@ final class RestartingSupervisor implements Supervisor {
       return known;
     }
     return ApiFailures.cannotStart(
-        cause instanceof TimeoutException ? late : "a step of the node failed: " + cause, failed);
+        cause instanceof TimeoutException ? late : "internal node failure: " + cause, failed);
   }
 }

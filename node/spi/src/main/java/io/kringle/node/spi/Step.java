@@ -11,6 +11,6 @@ public interface Step {
 
   /** Describes the step for the log line that reports a slow step. */
   default String description() {
-    return "a step of the node";
+    return "the node's internal work";
   }
 }

@@ -29,7 +29,7 @@ final class AcceptorReplies {
   final class Kept {
     private Result<Message> answer =
         Result.failed(
-            Failure.Kind.OUTCOME_UNKNOWN, "the offer is a duplicate, and its reply was not cached");
+            Failure.Kind.OUTCOME_UNKNOWN, "the anycast was resent, but its reply was not cached");
 
     private int size;
 

@@ -72,11 +72,11 @@ final class AnycastOffers {
     long now = context.world().now();
     Optional<Offered> known = messages.find(offer.id(), now);
     if (offer.bootId() != bootId) {
-      answer.accept(unknown("the node has restarted since it was probed"));
+      answer.accept(unknown("the subscriber's node restarted during the anycast"));
     } else if (known.isPresent()) {
       known.get().offer(offer, answer);
     } else if (messages.isPast(offer.id(), now)) {
-      answer.accept(unknown("the offer is a late duplicate, and its outcome is no longer known"));
+      answer.accept(unknown("the anycast was resent too late to find out its outcome"));
     } else if (messages.hasCapacity(now)) {
       Offered offered = new Offered(order(candidates));
       Duration repeated = Duration.ofMillis(Math.max(0, offer.timeoutMillis()));

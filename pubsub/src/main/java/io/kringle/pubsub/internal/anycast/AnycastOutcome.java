@@ -120,7 +120,7 @@ public final class AnycastOutcome {
           Failure.Kind.UNAVAILABLE,
           "no subscriber could be reached: "
               + unreached
-              + " nodes of the topic's tree did not respond");
+              + " nodes that relay the topic did not respond");
     }
     return Failure.of(
         Failure.Kind.NO_ACCEPTOR, "no acceptor: " + (refused == 0 ? "0 subscribers" : asked("")));

@@ -54,7 +54,7 @@ public final class AnycastRequests {
           Failure.of(
               Failure.Kind.UNAVAILABLE,
               context.self()
-                  + " does not know the current root of topic "
+                  + " does not know which node leads topic "
                   + probe.topic()
                   + "; try again"));
     }

@@ -175,7 +175,7 @@ public final class Subscribers {
         ending.done.accept(
             Result.failed(
                 Failure.Kind.TIMEOUT,
-                "timed out connecting to the root of topic " + source.topic()));
+                "timed out connecting to the leader of topic " + source.topic()));
       }
     }
 

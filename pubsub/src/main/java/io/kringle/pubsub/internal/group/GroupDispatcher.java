@@ -181,7 +181,7 @@ final class GroupDispatcher implements RelaySubscriber {
   }
 
   private void reject(Responder responder) {
-    String reason = context.self() + " is not dispatching for " + name + " now; try again";
+    String reason = context.self() + " does not lead consumer group " + name + " now; try again";
     responder.fail(Failure.of(Failure.Kind.UNAVAILABLE, reason));
   }
 

@@ -37,7 +37,7 @@ final class GroupLedger {
 
   private static final Result<Long> STALE =
       Result.failed(
-          Failure.Kind.UNAVAILABLE, "another dispatcher has committed the group's offset");
+          Failure.Kind.UNAVAILABLE, "another node has committed the consumer group's offset");
 
   private final TopicsContext context;
   private final Id ledger;

@@ -118,7 +118,7 @@ final class GroupMember implements Membership {
     if (waiting != null) {
       end();
       waiting.accept(
-          Result.failed(Failure.Kind.TIMEOUT, "timed out finding the dispatcher of " + name));
+          Result.failed(Failure.Kind.TIMEOUT, "timed out finding the leader of group " + name));
     }
   }
 

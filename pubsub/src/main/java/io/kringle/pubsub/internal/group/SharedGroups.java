@@ -88,7 +88,7 @@ public final class SharedGroups {
       responder.fail(
           Failure.of(
               Failure.Kind.UNAVAILABLE,
-              context.self() + " does not know the dispatcher of " + report.name()));
+              context.self() + " does not know which node leads consumer group " + report.name()));
     }
   }
 
@@ -100,7 +100,7 @@ public final class SharedGroups {
       responder.fail(
           Failure.of(
               Failure.Kind.OVERLOADED,
-              context.self() + " already dispatches for the maximum number of groups"));
+              context.self() + " already leads the maximum number of consumer groups"));
     } else {
       GroupDispatcher dispatcher = new GroupDispatcher(context, topics, report.name());
       dispatchers.put(report.name(), dispatcher);

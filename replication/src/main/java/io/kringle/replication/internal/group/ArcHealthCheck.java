@@ -98,7 +98,7 @@ public final class ArcHealthCheck {
       if (node.hasLostDisk(voter)) {
         problems.add(voter.id().brief() + " has lost its disk");
       } else if (node.isAwaited(voter)) {
-        problems.add(voter.id().brief() + " is stopped and expected back");
+        problems.add(voter.id().brief() + " is stopped and expected to restart");
       } else if (!availability.isReachable(voter)) {
         problems.add(voter.id().brief() + " is dead");
       } else if (availability.isBarred(voter)) {

@@ -32,7 +32,7 @@ final class ClientOperation extends Deadline {
   private static final long LAST_RETRY_NANOS = Duration.ofSeconds(1).toNanos();
 
   private static final Failure NO_LEADER =
-      Failure.of(Failure.Kind.UNAVAILABLE, "no leader with a majority");
+      Failure.of(Failure.Kind.UNAVAILABLE, "no leader with a majority of replicas");
 
   private final OperationClient client;
   private final ReplicationContext node;
@@ -203,7 +203,7 @@ final class ClientOperation extends Deadline {
               Failure.Kind.OUTCOME_UNKNOWN,
               "too many writes to "
                   + id.brief()
-                  + " since the first attempt to tell whether it took effect"));
+                  + " followed this one, so its outcome can no longer be determined"));
     } else {
       sending(applied);
       sent = false;

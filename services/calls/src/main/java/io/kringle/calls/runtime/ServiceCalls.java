@@ -219,7 +219,7 @@ final class ServiceCalls {
       if (left.toMillis() <= 0) {
         endTimedOut();
       } else if (++detours > MAX_DETOURS) {
-        endUnserved("the nodes near its key are stopping");
+        endUnserved("the nodes that could serve the key are stopping");
       } else {
         askAgain.accept(left);
       }
@@ -266,7 +266,7 @@ final class ServiceCalls {
       if (left.toMillis() <= 0) {
         endTimedOut();
       } else if (unconfirmed.contains(other.bootId()) || ++misdirected > MAX_MISDIRECTED) {
-        endInDoubt("the owner of its key keeps changing");
+        endInDoubt("the node that owns the key keeps changing");
       } else {
         askAgain.accept(left);
       }

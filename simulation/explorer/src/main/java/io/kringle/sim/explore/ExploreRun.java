@@ -46,12 +46,12 @@ final class ExploreRun {
       List.of(
           new Figure("seeds", "same as runs", Figure.RUNS.formula()),
           new Figure("failures", "same as violations", Figure.VIOLATIONS.formula()),
-          agreement("p50", 50, "median time from the end of the faults to one ring"),
+          agreement("p50", 50, "median time to agree on one ring after the faults"),
           agreement("p99", 99, "99th percentile of that time"),
           SLOWEST_AGREEMENT,
           new Figure(
               "slowest_seed",
-              "seed with that maximum; -1 if all failed",
+              "seed that took longest to agree on one ring; -1 if all failed",
               all -> all.slowestSeed(AGREEMENT)),
           Figure.MESSAGES,
           new Figure("virtual_s", "virtual time of all runs", all -> VIRTUAL_MILLIS.of(all) / 1e3));

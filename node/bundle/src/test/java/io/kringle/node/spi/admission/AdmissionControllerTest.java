@@ -115,7 +115,8 @@ class AdmissionControllerTest {
       refused += refusal.isPresent() ? 1 : 0;
       refusal.ifPresent(
           reason -> {
-            assertThat(reason.reason()).contains("cpu 2.0 of 2.0 is used", "requests are waiting");
+            assertThat(reason.reason())
+                .contains("cpu usage is 2.0 of a capacity of 2.0", "requests are waiting");
             assertThat(reason.retryAfter()).isBetween(Duration.ofMillis(5), Duration.ofMillis(20));
           });
     }

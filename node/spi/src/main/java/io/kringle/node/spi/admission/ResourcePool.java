@@ -82,7 +82,7 @@ public final class ResourcePool {
             need ->
                 String.format(
                     Locale.ROOT,
-                    "%s %.1f of %.1f is used",
+                    "%s usage is %.1f of a capacity of %.1f",
                     need.resource(),
                     used(need.resource()),
                     declared(need)))
