@@ -11,8 +11,8 @@ import java.nio.charset.StandardCharsets;
 import java.util.Optional;
 
 /**
- * The entries of a near cache, bounded by count, bytes and age. Entries are copied on the way in
- * and out. Eviction uses randomness that does not come from the node's {@code World}.
+ * The entries of a node's local read cache, bounded by count, bytes and age. Entries are copied on
+ * the way in and out. Eviction uses randomness that does not come from the node's {@code World}.
  */
 final class CachedEntries {
   private final Cache<String, KeyValues.Entry> cache;

@@ -17,9 +17,9 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
- * The key-value operations of the protocol layer. A key is 1 to 1 024 bytes of UTF-8, and a value
- * at most {@link StoreConfig#maxValueBytes}. Methods are called within a step of the node, and each
- * callback runs exactly once, within a step.
+ * The internal, callback-based API of the key-value store. A key is 1 to 1 024 bytes of UTF-8, and
+ * a value at most {@link StoreConfig#maxValueBytes}. Methods are called within a step of the node,
+ * and each callback runs exactly once, within a step.
  */
 public interface KeyValues {
 

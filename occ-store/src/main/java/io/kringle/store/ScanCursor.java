@@ -9,7 +9,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 import java.util.Optional;
 
-/** Encodes a scan position, an id and a UTF-8 key, as URL-safe Base64 (RFC 4648, section 5). */
+/** Encodes a key scan's position (id and UTF-8 key) as URL-safe Base64 (RFC 4648, section 5). */
 final class ScanCursor {
   private static final int MAX_LENGTH = 4 * (Id.BYTES + Names.MAX_BYTES) / 3 + 1;
 

@@ -8,7 +8,7 @@ import io.kringle.ring.settings.SettingsReader;
 import java.time.Duration;
 
 /**
- * The settings of the store.
+ * The value size limit and the timeout of the key-value store.
  *
  * @param maxValueBytes the maximum size of a value; 1 to {@link #MAX_VALUE_BYTES}
  * @param timeout the timeout of an operation; 1 ms to 365 d

@@ -4,7 +4,7 @@ import io.kringle.ring.Bytes;
 import java.util.List;
 
 /**
- * The result of a manycast.
+ * The result of a manycast, which sends a message to a given number of a topic's subscribers.
  *
  * @param replies the replies of the acceptors in order of arrival; at most {@code requested}
  * @param refused the number of subscribers that declined

@@ -15,7 +15,7 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
- * The topic operations of the protocol layer: publish, subscribe, consumer groups and anycast. A
+ * The internal, callback-based API of topics: publish, subscribe, consumer groups and anycast. A
  * topic is created on first use; its name is 1 to 1 024 bytes of UTF-8. Methods are called within a
  * step of the node, and each callback runs exactly once, within a step.
  */

@@ -6,10 +6,7 @@ import static io.kringle.ring.SettingRules.requireTime;
 import io.kringle.ring.settings.SettingsReader;
 import java.time.Duration;
 
-/**
- * The topic settings of a node. {@code kringle.topics} in {@code reference.conf} explains the
- * defaults.
- */
+/** A node's topic settings. {@code kringle.topics} in {@code reference.conf} has the defaults. */
 public record TopicsConfig(
     Tree tree, Timeouts timeouts, Limits limits, HistorySize history, Anycasts anycasts) {
   /** The maximum payload of one network message. Larger messages are stored in chunks. */

@@ -1,7 +1,7 @@
 package io.kringle.pubsub;
 
 /**
- * Topic gauges of a node (the first five components), and its counters since the start.
+ * A node's publish/subscribe metrics: five gauges, then counters since the node started.
  *
  * @param topics topics that the node takes part in
  * @param children children across all topics

@@ -12,8 +12,8 @@ import javax.net.ssl.SSLSocketFactory;
 import javax.net.ssl.TrustManager;
 
 /**
- * A stub TLS context for plain HTTP. Without it, the JDK's HTTP client loads all trusted
- * certificates when it is created, which takes a third of the time of a short command.
+ * A stub TLS context for plain HTTP. It keeps the JDK's HTTP client from loading all trusted
+ * certificates, which takes a third of the time of a short command.
  */
 final class NoTlsContext extends SSLContext {
   NoTlsContext() {

@@ -5,7 +5,7 @@ import io.kringle.cli.support.SecretFileReader;
 import java.nio.file.Path;
 import java.util.Optional;
 
-/** Finds the access token of a command. Error messages never contain the token. */
+/** Finds the access token to send to a node. Error messages never contain the token. */
 public final class TokenResolver {
   public static final String VARIABLE = "KRINGLE_TOKEN";
 

@@ -24,8 +24,8 @@ import java.util.function.LongConsumer;
 import java.util.stream.IntStream;
 
 /**
- * Runs the steps of the demo. Each step verifies its result, and throws a {@link DemoFailure} if
- * the result is incorrect.
+ * Runs the demo, a scripted tour of the features. Each step verifies its result, and throws a
+ * {@link DemoFailure} if the result is incorrect.
  */
 final class Demo {
   private static final int NODES = 5;

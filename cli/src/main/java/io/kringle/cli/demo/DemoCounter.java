@@ -10,7 +10,7 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 
-/** A counter in a record, incremented with optimistic concurrency control. Thread-safe. */
+/** The demo's shared counter, incremented with optimistic concurrency control. Thread-safe. */
 final class DemoCounter {
   private static final String PATH = "/v1/kv/{key}";
   private static final int MAX_ATTEMPTS = 500;

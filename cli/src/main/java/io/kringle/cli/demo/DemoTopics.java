@@ -10,7 +10,7 @@ import java.util.Queue;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 
-/** Runs the demo's step for topics: a message to all subscribers, then anycasts to one each. */
+/** Demonstrates topics: sends a message to all subscribers, then messages to just one each. */
 final class DemoTopics {
   static final int ANYCASTS = 100;
 

@@ -7,8 +7,8 @@ import java.util.List;
 import java.util.Locale;
 
 /**
- * Provides sample records that every JVM has: the Unicode characters with a name of their own.
- * Characters that are named only by block and number, such as ideographs, are omitted.
+ * Provides the demo's sample data: the named Unicode characters, which every JVM has. Characters
+ * that are named only by block and number, such as ideographs, are omitted.
  */
 final class UnicodeRecords {
   /** The general categories (Unicode Standard, table 4-4), indexed by {@link Character#getType}. */

@@ -2,7 +2,7 @@ package io.kringle.cli.load;
 
 import java.util.concurrent.atomic.AtomicLong;
 
-/** Counts the rows of a load by their state. Thread-safe. */
+/** Counts the rows of a bulk load by state, for progress reports. Thread-safe. */
 public final class LoadCounts {
   final AtomicLong read = new AtomicLong();
   final AtomicLong stored = new AtomicLong();

@@ -5,7 +5,7 @@ import io.kringle.http.model.RingJson;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Formats an arc for a terminal: range, term, leader, members with their log lag, and health. */
+/** Formats an arc's status for a terminal: range, term, leader, replica lag and health. */
 final class ArcFormatter {
   private static final int SHORT_ID_LENGTH = 8;
   private static final int INDENT = 6;

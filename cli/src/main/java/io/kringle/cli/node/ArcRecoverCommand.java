@@ -13,7 +13,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** Recovers an arc from one replica after a majority of its members is permanently lost. */
+/** Recovers an arc from one replica after a majority of its replicas is permanently lost. */
 @Command(
     name = "recover",
     description = {

@@ -29,8 +29,8 @@ import javax.net.ssl.SSLSocket;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Issues certificates to invited machines. A client sends one line over TLS, with the secret and
- * optionally a name, and reads the response to its end.
+ * Issues node certificates to machines that were invited to join the ring. A client sends one line
+ * over TLS, with the secret and optionally a name, and reads the response to its end.
  *
  * <p>Each connection has its own thread, within the limits of {@link PendingConnections}.
  * Certificates are issued one at a time, and the invitation is checked again for each.

@@ -16,7 +16,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import javax.net.ssl.SSLSocket;
 
-/** Fetches a certificate from an {@link EnrollmentServer}. */
+/** Fetches a new node's certificate from the server that issued its invitation. */
 final class InvitationClient {
   /** Covers the whole exchange, so that a server cannot hold the client by sending slowly. */
   private static final Duration TIMEOUT = Duration.ofSeconds(20);

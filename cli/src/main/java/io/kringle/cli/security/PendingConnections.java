@@ -16,7 +16,7 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Limits the connections of an {@link EnrollmentServer} that have not sent their request yet.
+ * Protects the server that issues certificates from clients that connect and send nothing.
  * Thread-safe.
  *
  * <p>Bounds: {@value #MAX_PER_ADDRESS} per address (a /64 of IPv6), {@value #MAX_CONNECTIONS} in

@@ -11,7 +11,7 @@ import java.util.Locale;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** The figures of a simulation. Each figure is added once, and rendered as JSON or as text. */
+/** The measurements that a simulation prints, each added once and rendered as JSON or text. */
 final class SimReport {
   private final List<Row> rows = new ArrayList<>();
   private final long startNanos = System.nanoTime();

@@ -37,7 +37,7 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Option;
 
-/** Runs a {@link Workload} for a range of seeds, and reports its figures and violations. */
+/** Runs a simulation test once per random seed, and reports statistics and failed checks. */
 @Command(mixinStandardHelpOptions = true)
 final class WorkloadCommand extends SimulationCommand<RunConfig> {
   private static final Pattern RANGE = Pattern.compile("([0-9]{1,18})\\.\\.([0-9]{1,18})");

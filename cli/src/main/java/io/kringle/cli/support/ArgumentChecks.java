@@ -2,7 +2,7 @@ package io.kringle.cli.support;
 
 import java.util.function.Supplier;
 
-/** Validates arguments. Each failure is a usage error that names the argument. */
+/** Validates command-line arguments. Each failure is a usage error that names the argument. */
 public final class ArgumentChecks {
   private ArgumentChecks() {}
 

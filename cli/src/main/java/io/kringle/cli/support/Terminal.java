@@ -1,8 +1,8 @@
 package io.kringle.cli.support;
 
 /**
- * Writes raw output and detects terminals. The launcher script sets system properties for that,
- * since Java cannot test a single stream.
+ * Writes raw bytes to the output, and detects whether a stream is a terminal. The launcher script
+ * sets system properties for that, since Java cannot test a single stream.
  */
 public final class Terminal {
   private Terminal() {}

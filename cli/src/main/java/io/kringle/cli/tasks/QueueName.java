@@ -2,7 +2,7 @@ package io.kringle.cli.tasks;
 
 import picocli.CommandLine.Parameters;
 
-/** The first argument of most commands for tasks, queues and schedules. */
+/** The queue name that most task, queue and schedule commands take as their first argument. */
 final class QueueName {
   static final String PATH = "/v1/queues/{queue}";
 

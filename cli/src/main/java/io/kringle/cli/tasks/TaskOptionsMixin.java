@@ -5,7 +5,7 @@ import java.util.Optional;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** The options of every task, including the tasks that a schedule adds. */
+/** The command-line options of a new task, shared by the task and schedule commands. */
 final class TaskOptionsMixin {
   @Option(
       names = "--tenant",

@@ -11,7 +11,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** Lists or republishes the dead letters of a consumer group. */
+/** Lists or republishes the messages that a consumer group failed to handle (dead letters). */
 @Command(
     name = "dead-letters",
     description = {

@@ -6,8 +6,8 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Acknowledges the printed messages of a stream cumulatively, with one request in flight. The node
- * redelivers messages that are unacknowledged when the stream ends. Thread-safe.
+ * Acknowledges printed topic messages cumulatively, one request at a time. The node redelivers
+ * messages that are unacknowledged when the stream ends. Thread-safe.
  */
 final class StreamAcknowledger {
   private static final Executor AFTER_BACKOFF =

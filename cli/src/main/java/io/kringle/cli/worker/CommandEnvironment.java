@@ -4,10 +4,7 @@ import io.kringle.cli.client.TokenResolver;
 import java.util.HashMap;
 import java.util.Map;
 
-/**
- * Prepares the environment of a worker's command: that of the user who started the worker, without
- * the access token.
- */
+/** Builds the environment of a worker's program: the user's own, minus the access token. */
 final class CommandEnvironment {
   /**
    * The {@code kringle} script saves each variable that it may overwrite under this prefix: {@code

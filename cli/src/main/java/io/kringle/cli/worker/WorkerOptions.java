@@ -6,7 +6,7 @@ import java.util.Optional;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** The arguments that {@code serve} and {@code task work} share. */
+/** The arguments shared by the commands that run a program for each service call or task. */
 public final class WorkerOptions {
   @Parameters(index = "0", paramLabel = "NAME", description = "The name of the service or queue.")
   String name = "";

@@ -35,9 +35,9 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
- * Handles {@code /v1/kv:batch}. Each operation has its own result, with the status that it would
- * have had as a separate request. A malformed or unauthorized operation rejects the whole batch
- * before anything runs.
+ * Handles HTTP requests with many store operations ({@code /v1/kv:batch}). Each operation has its
+ * own result, with the status that it would have had as a separate request. A malformed or
+ * unauthorized operation rejects the whole batch before anything runs.
  */
 final class BatchHandler {
   private static final int MAX_OPERATIONS = 4_096;

@@ -26,7 +26,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.LongFunction;
 
-/** Handles reads, writes and scans of records. The version of a record is its entity tag. */
+/** Serves HTTP reads, writes and scans of records. A record's version is its entity tag. */
 final class RecordHandlers {
   /** Denies a stored web page the rights of this node's origin. */
   private static final String SANDBOX = "default-src 'none'; sandbox";

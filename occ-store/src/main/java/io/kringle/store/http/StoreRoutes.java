@@ -12,7 +12,7 @@ import io.kringle.http.route.RouteProvider;
 import io.kringle.http.route.Scope;
 import java.util.List;
 
-/** Declares the routes of the store. */
+/** Declares the HTTP endpoints of the key-value store. */
 public final class StoreRoutes implements RouteProvider {
   private static final String KEY = "/v1/kv/{key...}";
 

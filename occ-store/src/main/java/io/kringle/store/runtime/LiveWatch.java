@@ -26,8 +26,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Implements {@link StoreWatch}. After a restart of the node, the listener receives a reset of all
- * keys, followed by all existing entries.
+ * Notifies an application's listener of changes to watched keys. After a restart of the node, the
+ * listener receives a reset of all keys, followed by all existing entries.
  */
 final class LiveWatch implements StoreWatch {
   private static final Logger LOG = LoggerFactory.getLogger(LiveWatch.class);

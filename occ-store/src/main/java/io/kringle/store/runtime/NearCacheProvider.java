@@ -8,8 +8,8 @@ import java.util.Optional;
 import java.util.function.Function;
 
 /**
- * Provides the near cache of the node's current stack, and creates a new cache after a restart.
- * Used in steps of the node only.
+ * Provides the node's local read cache, and creates a new one after a restart. Used on the node's
+ * event loop only.
  */
 final class NearCacheProvider implements Function<ProtocolStack, KeyValues> {
   private final NearCacheOptions options;

@@ -8,7 +8,7 @@ import io.kringle.store.KeyValues;
 import io.kringle.store.NearCache;
 import io.kringle.store.Store;
 
-/** The key-value store as a layer of a node. */
+/** Holds a node's key-value store; it is created anew each time the node starts. */
 public record StoreLayer(World world, Store store) implements Layer {
   /** Returns the store of a node. */
   public static KeyValues store(ProtocolStack stack) {

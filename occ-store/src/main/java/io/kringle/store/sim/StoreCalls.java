@@ -39,8 +39,8 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
- * Issues the single-key operations of one client, and records them in the history. Each written
- * value is unique, and shows whether it has a time to live.
+ * Issues and records the single-key operations of one simulated client. Each written value is
+ * unique, and shows whether it has a time to live.
  */
 final class StoreCalls {
   private static final UpdateOptions UPDATE = UpdateOptions.DEFAULT.withAttempts(5);

@@ -12,7 +12,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** Checks a complete history for linearizability and lost writes. */
+/** Checks the recorded operations of a simulation for linearizability and lost writes. */
 final class StoreChecker {
   private static final int MAX_STEPS = 500_000;
 

@@ -13,8 +13,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Issues random operations, one at a time. Half of them go to a home node, so that this node gets
- * requests right after a restart. The rest go to any healthy node.
+ * A simulated client that issues random store operations, one at a time. Half of them go to a home
+ * node, so that this node gets requests right after a restart. The rest go to any healthy node.
  */
 final class StoreClient {
   private static final Duration MIN_REST = Duration.ofMillis(1);

@@ -17,8 +17,8 @@ import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 
 /**
- * Records the requests of all clients and their responses. A client whose node dies gets no
- * response.
+ * Records the requests and responses of simulated clients, to be checked later. A client whose node
+ * dies gets no response.
  */
 final class StoreHistory {
   /** The expected maximum latency while a majority of every arc is reachable. */

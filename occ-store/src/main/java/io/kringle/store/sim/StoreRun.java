@@ -27,7 +27,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * Runs one seed of {@link StoreWorkload}.
+ * Runs one simulation of the store under faults, determined by a random seed.
  *
  * <ol>
  *   <li>The ring forms without faults.

@@ -20,8 +20,9 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Scans all records repeatedly, one page at a time. A page counts as a read of every key in its
- * range; an unlisted key has no value. Pages are contiguous, so a scan reads each key once.
+ * Simulates a client that repeatedly scans all records by page. A page counts as a read of every
+ * key in its range; an unlisted key has no value. Pages are contiguous, so a scan reads each key
+ * once.
  */
 final class StoreScanner {
   private static final Comparator<Scan.Position> ORDER =

@@ -19,8 +19,8 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * Watches all records at one node, and starts again at another node if that node dies. Checks that
- * the versions of each key ascend, and that the final state is correct.
+ * A simulated client that watches all records, and moves to another node if its node dies. Checks
+ * that the versions of each key ascend, and that the final state is correct.
  */
 final class StoreWatcher {
   private static final Duration POLL_INTERVAL = Duration.ofMillis(500);

@@ -16,9 +16,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Forwards the messages of a subscription to an event stream. A message counts as handled when the
- * connection has sent it or, with acknowledgements, when the client has acknowledged it. The buffer
- * of the subscription therefore bounds the backlog of a slow client.
+ * Forwards a topic's messages to an HTTP client as server-sent events. A message counts as handled
+ * when the connection has sent it or, with acknowledgements, when the client has acknowledged it.
+ * The buffer of the subscription therefore bounds the backlog of a slow client.
  */
 final class EventSubscriber implements TopicHandler {
   /** A stream with more bytes in its queue declines anycasts. */

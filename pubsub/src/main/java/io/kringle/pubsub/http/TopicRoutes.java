@@ -36,7 +36,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 
-/** The routes of topics, dead letters and broadcasts. */
+/** The HTTP endpoints for topics, dead letters and broadcasts. */
 public final class TopicRoutes implements RouteProvider {
   private static final String TOPIC = "/v1/topics/{topic}";
   private static final String DEAD_LETTERS = TOPIC + "/groups/{group}/dead-letters";

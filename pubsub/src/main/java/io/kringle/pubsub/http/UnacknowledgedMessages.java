@@ -9,8 +9,8 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * The messages that a stream has sent and its client has not acknowledged yet, in the order of
- * sending. Thread-safe.
+ * The topic messages that an HTTP subscriber has not acknowledged yet, in the order of sending.
+ * Thread-safe.
  */
 final class UnacknowledgedMessages {
   private final int max;

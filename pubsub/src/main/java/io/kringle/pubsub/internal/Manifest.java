@@ -11,7 +11,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The ledger item that stands for a chunked message. It is appended after all chunks are stored.
+ * Stands in a topic's log for a large message that is stored in chunks. It is appended after all
+ * chunks are stored.
  *
  * @param size the size of the message in bytes
  * @param chunks the sequence numbers of its chunks in the chunk ledger, in order

@@ -19,10 +19,10 @@ import java.util.Queue;
 import java.util.function.Consumer;
 
 /**
- * Splits and reassembles messages that are too large for one ledger item. The chunks go to a
- * separate ledger, and then a {@link Manifest} goes to the topic's ledger, so the message has one
- * sequence number. If the publisher dies before writing the manifest, subscribers never see the
- * message. If a chunk is no longer retained, the message is reported as missed.
+ * Splits and reassembles messages too large for one entry of a ledger (a replicated log). The
+ * chunks go to a separate ledger, and then a {@link Manifest} goes to the topic's ledger, so the
+ * message has one sequence number. If the publisher dies before writing the manifest, subscribers
+ * never see the message. If a chunk is no longer retained, the message is reported as missed.
  *
  * <p>The chunk ledger has the same byte and age limits as the topic. Its id is the hash of the
  * topic's name prefixed with a byte that never occurs in UTF-8, so it cannot collide with a topic.

@@ -1,8 +1,6 @@
 package io.kringle.pubsub.internal;
 
-import io.kringle.pubsub.TopicsStats;
-
-/** The mutable counters behind {@link TopicsStats}. */
+/** Counts publish/subscribe events on one node, for its metrics. */
 public final class TopicsCounters {
   public long numbered;
   public long delivered;

@@ -8,7 +8,7 @@ import io.kringle.ring.Peer;
 import io.kringle.ring.Ranges;
 import java.util.List;
 
-/** The messages between the dispatcher of a consumer group and its members. */
+/** The messages between a consumer group's members and the node that dispatches to them. */
 public sealed interface GroupMessage extends Message {
 
   /**

@@ -3,7 +3,7 @@ package io.kringle.pubsub.messages;
 import io.kringle.ring.Bytes;
 import io.kringle.ring.Ranges;
 
-/** A published message with its sequence number, which starts at 1. */
+/** A published message with its position in the topic, counted from 1. */
 public record NumberedMessage(long sequence, Bytes payload) {
   /** The position of a node that has not started to receive a topic. */
   public static final long UNSET = -1;

@@ -7,7 +7,7 @@ import io.kringle.ring.Message;
 import io.kringle.ring.Peer;
 import io.kringle.ring.Ranges;
 
-/** The messages of the broadcast and flooding protocols. */
+/** The network messages that spread a broadcast to every node, by id range or by flooding. */
 public sealed interface RingWideMessage extends Message {
   /** An upper bound on the size of a ring, which keeps sums of counts from overflowing. */
   int MAX_NODES = 1 << 24;

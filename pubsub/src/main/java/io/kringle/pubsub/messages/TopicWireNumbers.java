@@ -3,7 +3,7 @@ package io.kringle.pubsub.messages;
 import io.kringle.pubsub.GroupName;
 import io.kringle.ring.Schema;
 
-/** Assigns the wire numbers of this package's messages: 200 to 249. */
+/** Assigns the ids that identify publish/subscribe message types on the wire: 200 to 249. */
 public final class TopicWireNumbers {
   private TopicWireNumbers() {}
 

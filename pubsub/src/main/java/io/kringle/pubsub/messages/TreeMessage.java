@@ -10,7 +10,7 @@ import io.kringle.ring.Ranges;
 import java.util.ArrayList;
 import java.util.List;
 
-/** The messages between the nodes of a topic's tree. */
+/** The network messages between the nodes of a topic's multicast tree. */
 public sealed interface TreeMessage extends Message {
 
   /** An upper bound on the subscribers of a topic, which keeps sums from overflowing. */

@@ -30,7 +30,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Implements broadcast and flooding on one node.
+ * Implements one node's part in sending a message to all nodes, by id range or by flooding.
  *
  * <p>Invariant: the listener receives a message at most once. Its id is remembered for as long as a
  * copy is expected. While 65 536 ids are remembered, a new broadcast is forwarded but not

@@ -59,7 +59,7 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 
 /**
- * Implements topics on one node, with multicast trees of reversed routes as in Scribe (Castro,
+ * Implements publish/subscribe on one node, with a multicast tree per topic as in Scribe (Castro,
  * Druschel, Kermarrec, Rowstron 2002).
  *
  * <p>Publishing appends to the topic's {@link Ledgers ledger}, whose leader is the root of the

@@ -25,8 +25,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Implements {@link GroupMembership}. The member rejoins after a restart of the node;
- * unacknowledged messages are then redelivered to it or to another member.
+ * Delivers an application's share of the messages of a consumer group. The member rejoins after a
+ * restart of the node; unacknowledged messages are then redelivered to it or to another member.
  */
 final class LiveMembership implements GroupMembership {
   private static final Logger LOG = LoggerFactory.getLogger(LiveMembership.class);

@@ -27,8 +27,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Implements {@link TopicSubscription}. After a restart of the node it resubscribes, and resumes at
- * the first unacknowledged message. No message is delivered twice.
+ * Delivers a topic's messages to one subscriber of the application. After a restart of the node it
+ * resubscribes, and resumes at the first unacknowledged message. No message is delivered twice.
  */
 final class LiveSubscription implements TopicSubscription {
   private static final Logger LOG = LoggerFactory.getLogger(LiveSubscription.class);

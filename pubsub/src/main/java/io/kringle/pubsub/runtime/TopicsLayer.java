@@ -14,7 +14,7 @@ import io.kringle.pubsub.protocol.Topics;
 import io.kringle.ring.Message;
 import io.kringle.ring.Peer;
 
-/** Topics and broadcasts as a layer of a node. */
+/** Holds a node's topic and broadcast protocols; it is created anew each time the node starts. */
 public record TopicsLayer(Topics topics, Broadcasts broadcasts) implements Layer {
   /** Returns the topics of a node. */
   public static TopicOperations topics(ProtocolStack stack) {

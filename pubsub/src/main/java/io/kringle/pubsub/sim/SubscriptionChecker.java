@@ -19,9 +19,9 @@ import java.util.Set;
 import java.util.function.Consumer;
 
 /**
- * Checks one subscription on one node instance. The subscription must receive every sequence number
- * from its first, once and in order. It may miss messages that are no longer retained, if it is
- * notified.
+ * Checks the messages that one simulated subscription receives until its node stops. The
+ * subscription must receive every sequence number from its first, once and in order. It may miss
+ * messages that are no longer retained, if it is notified.
  */
 final class SubscriptionChecker implements Subscriber {
   private static final Duration MIN_WORK = Duration.ofMillis(1);

@@ -14,10 +14,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/**
- * Manages the subscribers of all topics, and one consumer group for each topic that retains all
- * messages.
- */
+/** Manages simulated subscribers, and a consumer group per topic that retains all messages. */
 final class TopicConsumers {
   private static final int MEMBERS = 3;
   private static final Duration POLL_INTERVAL = Duration.ofSeconds(1);

@@ -21,9 +21,9 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Sends occasional broadcasts, and checks them. No node instance may receive one twice, and no
- * sender may count more receivers than there were. A final broadcast must reach and count all
- * nodes.
+ * Sends occasional broadcasts in a simulation, and checks their delivery. No node instance may
+ * receive one twice, and no sender may count more receivers than there were. A final broadcast must
+ * reach and count all nodes.
  */
 final class TopicsBroadcasts {
   private static final Duration MEAN = Duration.ofSeconds(4);

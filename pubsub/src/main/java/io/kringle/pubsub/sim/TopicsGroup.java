@@ -12,10 +12,10 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /**
- * Checks a consumer group. Its members must acknowledge every message published after the first
- * member was confirmed. A message is redelivered only if its acknowledgement did not arrive.
- * {@linkplain io.kringle.sim.faults.FaultKind#POISON Poison} messages, and no others, must be
- * dead-lettered once.
+ * Checks the deliveries to a simulated consumer group. Its members must acknowledge every message
+ * published after the first member was confirmed. A message is redelivered only if its
+ * acknowledgement did not arrive. {@linkplain io.kringle.sim.faults.FaultKind#POISON Poison}
+ * messages, and no others, must be dead-lettered once.
  */
 final class TopicsGroup {
   private final TopicsChecker checker;

@@ -20,8 +20,8 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
- * Simulates a group member that rejoins at a random node after a crash or after leaving. It
- * acknowledges immediately, later or never, and rejects some messages.
+ * Simulates a member of a consumer group that rejoins at a random node after it crashes or leaves.
+ * It acknowledges immediately, later or never, and rejects some messages.
  */
 final class TopicsMember {
   private static final Duration MIN_POLL_INTERVAL = Duration.ofMillis(50);

@@ -19,7 +19,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
 
-/** Publishes and anycasts messages from random nodes at random times. */
+/** Simulates clients that publish and anycast messages from random nodes at random times. */
 final class TopicsPublisher {
   private static final double OFFERS = 0.2;
   private static final double IS_IDEMPOTENT = 0.2;

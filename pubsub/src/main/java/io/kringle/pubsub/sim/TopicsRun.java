@@ -30,7 +30,7 @@ import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
 
 /**
- * Runs one seed of {@link TopicsWorkload}. {@link SubscriptionChecker} checks the deliveries.
+ * Runs one seeded simulation of topics. {@link SubscriptionChecker} checks the deliveries.
  *
  * <ol>
  *   <li>The ring forms without faults, and every second topic gets a low retention limit.

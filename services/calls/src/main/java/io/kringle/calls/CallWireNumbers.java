@@ -2,7 +2,7 @@ package io.kringle.calls;
 
 import io.kringle.ring.Schema;
 
-/** Assigns the message numbers of service calls. */
+/** Assigns the ids that identify the message types of service calls on the wire. */
 public final class CallWireNumbers {
   private CallWireNumbers() {}
 

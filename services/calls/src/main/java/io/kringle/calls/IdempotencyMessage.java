@@ -7,8 +7,8 @@ import io.kringle.ring.Message;
 import io.kringle.ring.UnknownFields;
 
 /**
- * The messages between a node that handles a deduplicated request and the leader of the request's
- * key. A message may arrive several times, and at several leaders.
+ * The messages by which a node that handles a service request has the key's leader deduplicate it.
+ * A message may arrive several times, and at several leaders.
  */
 public sealed interface IdempotencyMessage extends Message {
   /**

@@ -11,7 +11,7 @@ import java.time.Duration;
 import java.util.function.Consumer;
 
 /**
- * Runs one deduplicated request on the handling node. It asks the key's leader for permission,
+ * Handles a service request unless it is a duplicate. It asks the key's leader for permission,
  * sends heartbeats while the handler runs, and stores the response before returning it.
  */
 public final class IdempotentRequest {

@@ -30,7 +30,7 @@ import java.util.function.BiPredicate;
 import java.util.function.Consumer;
 
 /**
- * Holds the deduplication state of one key on its leader, for one term.
+ * Tracks one key's service requests and responses to detect duplicates, for one leader term.
  *
  * <p>Invariants: a request has one token at a time, and only the response with that token counts. A
  * stored response never changes.

@@ -10,7 +10,7 @@ import io.kringle.ring.Message;
 import io.kringle.ring.Result;
 import java.util.function.Consumer;
 
-/** Implements {@link IdempotencyStore}, both for local requests and as the leader of their keys. */
+/** Deduplicates service requests by storing their responses at the leader of their key. */
 public final class RingIdempotencyStore implements IdempotencyStore, ItemCollections.Handler {
   private final CollectionContext node;
   private final LedCollections<ResponseCollection> led;

@@ -1,6 +1,6 @@
 package io.kringle.tasks;
 
-/** An operation on many tasks of a queue; see {@link io.kringle.KringleQueue} for each. */
+/** An operation on many tasks of a queue at once, such as a purge. */
 public enum BulkAction {
   /** Retries the dead tasks. */
   RETRY_DEAD,

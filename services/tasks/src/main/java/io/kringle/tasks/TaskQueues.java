@@ -16,7 +16,7 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
- * The task queue operations of the protocol layer. A committed task gets exactly one outcome: it
+ * The internal, callback-based API of task queues. A committed task gets exactly one outcome: it
  * runs until an attempt succeeds or all have failed, unless it is cancelled or expires. Each
  * attempt is committed before it starts, so an attempt that crashes its process still counts.
  *

@@ -4,7 +4,7 @@ import io.kringle.QueueStatus;
 import java.util.List;
 
 /**
- * Task statistics of one node.
+ * The task queue metrics of one node.
  *
  * @param queues the partitions that this node leads, summed per queue and sorted by name
  * @param done the number of attempts that succeeded on this node

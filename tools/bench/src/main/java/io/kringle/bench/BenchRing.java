@@ -20,8 +20,8 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
- * Runs a ring with one node in this process, one child process for each other node, and three
- * replicas of all data. Node ids are evenly spaced slots, so every run divides the keys alike.
+ * Runs a benchmark's ring: one node in this process, the others in child processes, and three
+ * replicas of all data. Node ids are evenly spaced, so every run divides the keys alike.
  */
 final class BenchRing implements AutoCloseable {
   static final int COPIES = 3;

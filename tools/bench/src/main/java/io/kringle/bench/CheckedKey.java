@@ -10,9 +10,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Writes and reads one key in turn, one operation at a time, and checks each result. Each read
- * checks that the last acknowledged write is still there. Failures are retried, so that no write is
- * replaced before it was read.
+ * Detects lost writes by alternately writing and reading one key. Each read checks that the last
+ * acknowledged write is still there. Failures are retried, so that no write is replaced before it
+ * was read.
  */
 final class CheckedKey {
   private static final Executor SOON =

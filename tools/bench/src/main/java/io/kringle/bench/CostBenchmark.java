@@ -27,9 +27,9 @@ import java.util.SplittableRandom;
 import java.util.function.Consumer;
 
 /**
- * Measures the cost of an operation over all nodes, in counts that do not depend on the machine:
- * messages between nodes, their bytes, and the bytes that are allocated for it. Three nodes with
- * three copies of each record run in the simulator, which costs the same from run to run.
+ * Counts the network messages, their bytes and the allocated bytes that one operation costs on all
+ * nodes, independently of the machine. Three nodes with three copies of each record run in the
+ * simulator, which costs the same from run to run.
  */
 public final class CostBenchmark {
   private static final int NODES = 3;

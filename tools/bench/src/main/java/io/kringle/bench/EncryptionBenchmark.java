@@ -11,9 +11,9 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 
 /**
- * Measures the cost of encryption between nodes: two rings of three processes with the records in
- * memory, one of them encrypted, answer the same requests in turn. Prints rounds, their medians,
- * and whether the targets are met: at 64 in flight 0.8 of the rate, at 1 in flight 15 µs more.
+ * Measures the cost of encryption by comparing an encrypted and a plain ring, each of three
+ * processes with records in memory. Prints rounds, medians, and whether the targets are met: 0.8 of
+ * the plain rate with 64 concurrent requests, and 15 µs more latency with one.
  */
 public final class EncryptionBenchmark {
   private static final int KEYS = 10_000;

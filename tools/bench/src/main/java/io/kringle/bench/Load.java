@@ -10,7 +10,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.function.Supplier;
 
 /**
- * Generates closed-loop load: a fixed number of requests in flight until the time is over.
+ * Generates closed-loop load: keeps a fixed number of requests in flight for a given time.
  * Responses are counted on one thread.
  */
 final class Load {

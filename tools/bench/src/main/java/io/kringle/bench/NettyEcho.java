@@ -21,8 +21,8 @@ import java.net.InetSocketAddress;
 import java.util.function.Supplier;
 
 /**
- * The baseline: a plain Netty server that echoes length-prefixed frames of 100 bytes, with one
- * flush per read.
+ * A plain Netty echo server, the baseline for service calls. Its frames are length-prefixed and
+ * hold 100 bytes; it flushes once per read.
  */
 final class NettyEcho {
   private static final int MAX_FRAME = 1 << 20;

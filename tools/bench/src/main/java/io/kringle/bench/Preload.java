@@ -4,7 +4,7 @@ import io.kringle.KringleStore;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
 
-/** Preloads records before a measurement. */
+/** Fills the store with records before a measurement. */
 final class Preload {
   private static final int IN_FLIGHT = 64;
 

@@ -2,7 +2,7 @@ package io.kringle.bench;
 
 import java.util.concurrent.CompletionStage;
 
-/** Blocks on asynchronous results. */
+/** Waits for asynchronous results, so that benchmarks can be written sequentially. */
 final class Stages {
   private Stages() {}
 

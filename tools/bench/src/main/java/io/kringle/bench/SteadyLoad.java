@@ -7,8 +7,8 @@ import java.util.SplittableRandom;
 import java.util.concurrent.CompletionStage;
 
 /**
- * Generates a fixed rate of operations, whether or not earlier ones were answered: reads and writes
- * in equal parts, of keys drawn at random. Latencies count from when an operation was due.
+ * Reads and writes random keys in equal parts at a fixed rate, without waiting for responses.
+ * Latencies count from when an operation was due.
  */
 final class SteadyLoad implements AutoCloseable {
   private final KringleStore store;

@@ -12,10 +12,10 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 
 /**
- * Measures the throughput of the store, through the Java API of one of three nodes in three
- * processes, with three copies: reads, writes and conditional updates (by default of 100-byte
- * values under 10 000 keys), one after the other, for each durability. Prints rounds in turn and
- * their medians, and the ratio of each median rate to that of {@code memory} in the same run.
+ * Measures the store's throughput of reads, writes and conditional updates for each durability. It
+ * uses the Java API of one of three nodes in three processes, with three replicas and by default
+ * 100-byte values under 10 000 keys. Prints rounds in turn and their medians, and the ratio of each
+ * median rate to that of {@code memory} in the same run.
  */
 public final class StoreBenchmark {
 

@@ -6,8 +6,8 @@ import io.kringle.ring.Message;
 import io.kringle.ring.Result;
 
 /**
- * Caches the replies to accepted anycasts for repeated offers. For a reply over 64 KiB, or beyond
- * 16 MiB in total, only the fact that there was a reply is kept.
+ * Caches subscribers' replies to anycast messages, to answer a retransmission. For a reply over 64
+ * KiB, or beyond 16 MiB in total, only the fact that there was a reply is kept.
  */
 final class AcceptorReplies {
   private static final int MAX_REPLY_BYTES = 64 << 10;

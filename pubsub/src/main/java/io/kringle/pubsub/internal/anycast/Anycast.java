@@ -22,9 +22,10 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
- * Drives one anycast or manycast at its origin. It first <em>probes</em> a node, which has no side
- * effects, so that dead nodes can be skipped. It then <em>offers</em> the message to the node's
- * subscribers. A {@link TreeWalk} chooses the next node.
+ * Runs on the sending node to find one subscriber (anycast) or several (manycast) to accept a
+ * message. It first <em>probes</em> a node, which has no side effects, so that dead nodes can be
+ * skipped. It then <em>offers</em> the message to the node's subscribers. A {@link TreeWalk}
+ * chooses the next node.
  *
  * <p>Invariant: accepted, unknown and pending offers together never exceed the requested number. An
  * unanswered offer counts as possibly accepted for good, unless the message is idempotent.

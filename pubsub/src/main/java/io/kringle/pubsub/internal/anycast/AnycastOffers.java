@@ -30,8 +30,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Offers anycasts to the local subscribers, one at a time until one accepts. The least busy
- * subscribers come first, and ties rotate.
+ * Offers an anycast message to this node's subscribers in turn, until one accepts it. The least
+ * busy subscribers come first, and ties rotate.
  *
  * <p>Invariants:
  *

@@ -8,7 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Accumulates the responses to an anycast or manycast, and derives its result. */
+/** Collects subscribers' responses to an anycast or manycast, and derives the sender's result. */
 public final class AnycastOutcome {
   private final String topic;
   private final int wanted;

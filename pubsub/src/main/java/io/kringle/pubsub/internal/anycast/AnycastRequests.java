@@ -18,7 +18,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 
-/** Handles the probes and offers that the origin of an anycast sends to this node. */
+/** Answers a node that is looking for a subscriber to accept its anycast message. */
 public final class AnycastRequests {
   private final TopicsContext context;
   private final TopicTable topics;

@@ -14,10 +14,10 @@ import java.util.Set;
 import java.util.function.Function;
 
 /**
- * Walks a topic's tree best-first: prefers the probed node with the least busy subscribers, and
- * then the nearest. Like Scribe, whose routes converge locally, it starts at this node, and goes to
- * the root only if it finds no idle subscriber. A few of the nearest nodes are probed in parallel
- * before the first offer (the power of few choices, Mitzenmacher 2001).
+ * Searches a topic's multicast tree for a subscriber to accept a message, preferring the least busy
+ * and then the nearest node. Like Scribe, whose routes converge locally, it starts at this node,
+ * and goes to the root only if it finds no idle subscriber. A few of the nearest nodes are probed
+ * in parallel before the first offer (the power of few choices, Mitzenmacher 2001).
  */
 final class NearFirstWalk implements TreeWalk {
   private static final int PROBE_CONCURRENCY = 4;

@@ -5,7 +5,7 @@ import io.kringle.ring.Peer;
 import java.util.List;
 import java.util.Optional;
 
-/** Determines the order in which an anycast probes the nodes of a tree and offers to them. */
+/** Chooses which node to ask next in the search for a subscriber to accept an anycast message. */
 interface TreeWalk {
 
   /** Records the response to a probe. Each subscriber counts once. */

@@ -16,7 +16,7 @@ import java.util.List;
 import java.util.function.Consumer;
 
 /**
- * Forwards one broadcast to the shares of this node's id range, and sums up their responses.
+ * Forwards a broadcast to nodes that each cover a share of an id range, and sums their responses.
  *
  * <p>If the node of a share does not respond, the share goes to the new owner of that node's id,
  * which covers as much of it as it can. Each share gets three quarters of the remaining time.

@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The ledger page that a cursor is currently reading, if any.
+ * The page of stored messages that a lagging subscriber is currently reading, if any.
  *
  * <p>Invariant: a page kept across steps has its bytes reserved at the {@link PageFetcher}.
  */

@@ -8,8 +8,8 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * Holds the chunked message that a cursor is waiting for. The message is requested only when it can
- * be delivered, so it is held for at most one step.
+ * Fetches a large message that is stored in chunks, for the subscriber that needs it next. The
+ * message is requested only when it can be delivered, so it is held for at most one step.
  */
 final class Reassembler {
   private static final Duration RETRY_DELAY = Duration.ofMillis(500);

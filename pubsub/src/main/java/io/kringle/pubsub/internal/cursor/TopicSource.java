@@ -8,7 +8,7 @@ import io.kringle.ring.Result;
 import java.util.Optional;
 import java.util.function.Consumer;
 
-/** Gives the local subscribers of a topic access to its messages, in memory and in the ledger. */
+/** Gives a node's subscribers access to a topic's messages, both cached and stored. */
 public record TopicSource(TopicsContext context, String topic, Id key, TopicLog log) {
 
   long last() {

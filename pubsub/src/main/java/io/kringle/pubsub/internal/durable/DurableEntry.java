@@ -8,7 +8,7 @@ import io.kringle.ring.Ranges;
 import java.util.Optional;
 
 /**
- * An entry in the ledger of a durable subscription.
+ * A log entry that records the progress or a new holder of a durable subscription.
  *
  * @param term the sequence number of the entry by which the writer acquired the subscription;
  *     {@link #ACQUIRE} for this entry itself

@@ -11,7 +11,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * The progress of a consumer group, as stored in its ledger.
+ * The stored record of which messages a consumer group has acknowledged.
  *
  * @param low all messages up to this sequence number are acknowledged or set aside
  * @param done the acknowledged messages above {@code low}; at most {@link #WINDOW}

@@ -16,7 +16,7 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
- * Publishes the messages that no member of a group could handle, unchanged, to {@link
+ * Publishes messages that a consumer group failed to handle, unchanged, to {@link
  * GroupName#deadLetters} before the group's offset passes them. If the dispatcher dies in between,
  * its successor publishes under the same key. A dead letter thus appears at least once, and exactly
  * once while the key is remembered.

@@ -20,7 +20,7 @@ import java.util.TreeSet;
 import java.util.function.Consumer;
 
 /**
- * Tracks the offset of a consumer group, and commits it to the group's ledger.
+ * Tracks the offset of a consumer group, and commits it to the group's ledger (a replicated log).
  *
  * <p>Each commit is conditional on the last entry that the writer knows. If the condition fails,
  * another node has become the dispatcher, and this writer commits and confirms nothing further.

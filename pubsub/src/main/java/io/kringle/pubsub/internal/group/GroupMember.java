@@ -34,7 +34,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs one member of a consumer group on its node, and reports its results to the dispatcher.
+ * Runs one consumer of a consumer group, and reports its results to the group's dispatching node.
  *
  * <p>Invariants:
  *

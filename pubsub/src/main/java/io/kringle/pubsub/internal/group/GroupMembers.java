@@ -17,7 +17,7 @@ import java.util.TreeMap;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
-/** The dispatcher's view of a group's members and their in-flight messages. */
+/** Tracks a consumer group's members and their unacknowledged messages, for dispatching. */
 final class GroupMembers {
   private final TopicsContext context;
 

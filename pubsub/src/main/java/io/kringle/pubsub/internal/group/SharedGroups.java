@@ -24,8 +24,8 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
- * Manages the consumer groups on one node: the local members, and the dispatchers of the groups
- * whose ledgers this node leads. {@link TopicsConfig.Limits} bounds both.
+ * Manages one node's part in consumer groups: its local consumers, and the dispatchers of the
+ * groups that it leads. {@link TopicsConfig.Limits} bounds both.
  *
  * <p>Invariant: exactly one timer runs while there are dispatchers.
  */

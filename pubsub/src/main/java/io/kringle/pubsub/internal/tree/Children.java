@@ -10,8 +10,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * The children of a node in one topic's tree, with their subscriber counts; at most {@link
- * TopicsConfig.Tree#fanOut}.
+ * The nodes to which this node forwards a topic's messages, with their subscriber counts; at most
+ * {@link TopicsConfig.Tree#fanOut} nodes.
  */
 public final class Children {
   private static final int SILENT_REFRESHES = 3;

@@ -8,7 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Batches the messages of a topic that one step forwards to a node's children, in order.
+ * Batches a topic's messages, in order, for this node's children in the multicast tree.
  *
  * <p>Invariant: the queue is empty between steps.
  */

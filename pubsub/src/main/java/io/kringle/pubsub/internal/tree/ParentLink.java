@@ -13,7 +13,7 @@ import java.util.function.IntSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Maintains a node's link to its parent in a topic's tree: joins, confirmation and refreshes.
+ * Keeps a node attached to its parent in a topic's multicast tree.
  *
  * <p>A node is connected once a connected parent confirms it, starting from the root. The parent
  * also sends its path to the root, so cycles are detected quickly. Scribe relies on routes that

@@ -15,9 +15,9 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Moves a topic's messages through one node of its tree: from the parent, or from the ledger at the
- * root, to the children and local subscribers, in order and once. Missing messages are fetched from
- * the ancestors; the root has every retained message.
+ * Passes a topic's messages to local subscribers and to child nodes in the multicast tree, in order
+ * and once. They come from the parent or, at the root, from the ledger. Missing messages are
+ * fetched from the ancestors; the root has every retained message.
  */
 final class TopicFlow {
   /** The maximum payload of a fetch response with more than one message. */

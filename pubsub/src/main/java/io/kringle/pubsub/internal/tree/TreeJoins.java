@@ -11,8 +11,8 @@ import io.kringle.routing.Routing;
 import java.util.Optional;
 
 /**
- * Intercepts joins on their route to a topic's root. The first node on the route adopts the joining
- * node as a child.
+ * Handles requests to join a topic's multicast tree on their route to the tree's root. The first
+ * node on the route adopts the joining node as a child.
  */
 public final class TreeJoins {
   private final TopicsContext context;

@@ -12,7 +12,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/** Records when each message was accepted and delivered, and which nodes forwarded it. */
+/** Records when each simulated message was accepted and delivered, and who forwarded it. */
 final class TreesLog implements Simulation.Watcher {
   private static final double NANOS_OF_A_MILLI = 1e6;
 

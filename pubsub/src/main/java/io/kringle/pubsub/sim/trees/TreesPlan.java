@@ -5,7 +5,7 @@ import java.nio.file.Path;
 import java.util.Optional;
 
 /**
- * The parameters of a {@link TreesSimulation}.
+ * The parameters of a simulation that measures the multicast trees of topics.
  *
  * @param subscribers the number of subscribing nodes per topic
  * @param messages the number of messages per topic

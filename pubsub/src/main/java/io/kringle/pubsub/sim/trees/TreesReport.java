@@ -3,7 +3,7 @@ package io.kringle.pubsub.sim.trees;
 import io.kringle.sim.Distribution;
 
 /**
- * The results of a {@link TreesSimulation}.
+ * The latency and the forwarding load measured in a simulation of topics' multicast trees.
  *
  * @param repeated the deliveries that were duplicated or reordered
  * @param deliveries the latencies in milliseconds, from acceptance at the root

@@ -24,7 +24,7 @@ import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.function.LongConsumer;
 
-/** A fault-free ring of complete nodes, for a {@link TreesSimulation}. */
+/** A simulated, fault-free ring in which the multicast trees of topics are measured. */
 final class TreesRing {
   private static final Duration POLL_INTERVAL = Duration.ofSeconds(5);
   private static final int CONTACT_POINTS = 3;

@@ -20,7 +20,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 
-/** The routes that call a service, and that let an HTTP client serve one. */
+/** The HTTP endpoints for calling a service, and for providing one from an HTTP client. */
 public final class CallRoutes implements RouteProvider {
   private static final int MAX_KEY_LENGTH = 256;
 

@@ -25,9 +25,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
-/**
- * The services that HTTP clients serve on this node. Several clients may share one. Thread-safe.
- */
+/** The services that HTTP clients provide here; clients may share one. Thread-safe. */
 final class ClientServices {
   /** Bounds calls that have no deadline, or that continue after their caller has given up. */
   private static final Duration MAX_TIMEOUT = Duration.ofHours(1);

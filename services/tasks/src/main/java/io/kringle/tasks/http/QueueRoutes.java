@@ -28,7 +28,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Predicate;
 
-/** The routes that inspect, configure and delete queues. */
+/** The HTTP endpoints that inspect, configure and delete queues. */
 public final class QueueRoutes implements RouteProvider {
   static final String QUEUE = "/v1/queues/{queue}";
 

@@ -35,7 +35,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.BiFunction;
 import java.util.stream.Stream;
 
-/** The routes of schedules, which enqueue tasks at given times. */
+/** The HTTP endpoints for schedules, which enqueue tasks at given times. */
 public final class ScheduleRoutes implements RouteProvider {
   private static final String SCHEDULE = QUEUE + "/schedules/{schedule}";
 

@@ -49,7 +49,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 
-/** The routes that enqueue, inspect and run tasks. */
+/** The HTTP endpoints that enqueue, inspect and run tasks. */
 public final class TaskRoutes implements RouteProvider {
   private static final String TASKS = QUEUE + "/tasks";
   private static final Duration MIN_TIMEOUT = Duration.ofMillis(1);

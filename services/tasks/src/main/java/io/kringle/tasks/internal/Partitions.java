@@ -8,7 +8,7 @@ import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 
 /**
- * Maps queues and task ids to partitions. Each partition is an item collection with its own leader.
+ * Locates the partitions of a task queue. Each partition is an item collection with its own leader.
  * The first one also holds the layout and the schedules. A task id starts with its partition.
  */
 public final class Partitions {

@@ -8,7 +8,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneId;
 
-/** Computes the occurrences of a schedule, in milliseconds of the clock that it follows. */
+/** Computes when a recurring task is due, in milliseconds of its schedule's clock. */
 public sealed interface Recurrence permits Recurrence.Every, Recurrence.Once, CronRecurrence {
   /** Returns the first occurrence after the previous one or the start time; 0 if there is none. */
   long next(long after);

@@ -12,8 +12,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The items stored in a queue's partitions. Items that a leader changes or moves keep their {@link
- * UnknownFields}; the others are written once.
+ * The records that a queue partition stores, such as unfinished tasks. Items that a leader changes
+ * or moves keep their {@link UnknownFields}; the others are written once.
  */
 public sealed interface TaskItem extends Message {
 

@@ -2,7 +2,7 @@ package io.kringle.tasks.messages;
 
 import io.kringle.ring.Schema;
 
-/** Assigns the wire numbers of task messages and items: 350 to 389, and 400 to 449. */
+/** Assigns the type ids of task queues' messages and stored items: 350 to 389, and 400 to 449. */
 public final class TaskWireNumbers {
   private TaskWireNumbers() {}
 

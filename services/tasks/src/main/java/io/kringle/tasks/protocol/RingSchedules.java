@@ -22,7 +22,7 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
-/** Implements {@link Schedules} by requests to a queue's first partition, which stores them. */
+/** Manages the schedules of recurring tasks, which a queue's first partition stores. */
 final class RingSchedules implements Schedules {
   private final CollectionContext node;
   private final PartitionClient requests;

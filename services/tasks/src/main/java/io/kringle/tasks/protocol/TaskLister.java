@@ -10,7 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
 
-/** Collects one page of tasks from consecutive partitions. */
+/** Collects one page of a queue's task listing, reading its partitions in order. */
 final class TaskLister {
   private final PartitionClient requests;
   private final String queue;

@@ -12,7 +12,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 
-/** Implements {@link KringleSchedules} for one queue. */
+/** Implements the public API for the recurring tasks of one queue. */
 record LiveSchedules<T>(CallQueue calls, String queue, PayloadType<T> types)
     implements KringleSchedules<T> {
 

@@ -11,7 +11,7 @@ import java.util.Map;
 import java.util.function.BinaryOperator;
 import java.util.function.ToDoubleFunction;
 
-/** Maintains the gauges of the queues of which this node leads a partition. */
+/** Maintains the metrics of each queue that has a partition led by this node. */
 final class QueueMeters {
   /** The maximum number of queues with their own label; the rest share {@link #OVERFLOW_LABEL}. */
   static final int MAX_LABELS = 200;

@@ -9,11 +9,10 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Reserves resources from {@link AdmissionController} for the tasks of one queue, one task at a
- * time. The reservation belongs to the queue, not to a task: a waiting task soon returns to its
- * queue so that another node can run it, and the queue still gets its turn here. A pending
- * reservation blocks later requests, so the queue keeps it only while tasks keep arriving. Used on
- * the event loop.
+ * Reserves node resources, such as CPU, for the tasks of one queue, one task at a time. The
+ * reservation belongs to the queue, not to a task: a waiting task soon returns to its queue so that
+ * another node can run it, and the queue still gets its turn here. A pending reservation blocks
+ * later requests, so the queue keeps it only while tasks keep arriving. Used on the event loop.
  */
 final class TaskAdmission {
   /** The interval at which a waiting queue checks whether it still has a task. */

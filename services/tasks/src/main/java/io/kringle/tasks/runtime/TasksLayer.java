@@ -8,7 +8,7 @@ import io.kringle.tasks.TasksStats;
 import io.kringle.tasks.protocol.Tasks;
 import java.util.List;
 
-/** The task queues as a layer of a node. */
+/** Holds a node's task queue protocol; it is created anew each time the node starts. */
 public record TasksLayer(Tasks tasks) implements Layer {
   /** Returns the task queues of a node. */
   public static TaskQueues tasks(ProtocolStack stack) {

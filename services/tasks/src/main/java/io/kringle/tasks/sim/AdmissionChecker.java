@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
-/** Records the calls of an {@link AdmissionRun}, and checks their outcomes. */
+/** Records the service calls of an overload simulation, and checks their outcomes. */
 final class AdmissionChecker {
   private final List<Entry> calls = new ArrayList<>();
 

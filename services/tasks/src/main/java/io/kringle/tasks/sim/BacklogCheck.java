@@ -24,9 +24,9 @@ import java.util.Set;
 import java.util.function.Consumer;
 
 /**
- * Checks what a default queue promises as a whole, in a healed ring with a backlog and one slow
- * worker: tasks start in the order of their acknowledgements, priorities get their weights, tenants
- * take turns, and a rate limit is reached but not exceeded.
+ * Checks a default queue's order and fairness, with a backlog and one slow worker, after simulated
+ * faults end. Tasks start in the order of their acknowledgements, priorities get their weights,
+ * tenants take turns, and a rate limit is reached but not exceeded.
  */
 final class BacklogCheck {
   private static final Duration TIMEOUT = Duration.ofSeconds(60);

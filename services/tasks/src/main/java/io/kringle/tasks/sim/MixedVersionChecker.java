@@ -20,9 +20,9 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /**
- * Simulates a ring with two releases, by wrapping a node's item collections. Newer nodes write an
- * extra field, and an item of a new type among the tasks. All nodes must run those tasks and keep
- * that item. Older nodes must preserve the field when they change or move an item.
+ * Simulates a ring whose nodes run two releases, to check that stored tasks stay compatible. Newer
+ * nodes write an extra field, and an item of a new type among the tasks. All nodes must run those
+ * tasks and keep that item. Older nodes must preserve the field when they change or move an item.
  */
 final class MixedVersionChecker extends ForwardingCollections {
   /** Sorts before all tasks of the default priority, where a new leader starts its scan. */

@@ -19,7 +19,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
-/** Defines two schedules, and checks the tasks that they enqueue. */
+/** Defines two schedules in a simulation, and checks the recurring tasks that they enqueue. */
 final class ScheduleChecker {
   private static final String BODY_PREFIX = "of schedule ";
 

@@ -7,10 +7,7 @@ import io.kringle.sim.workload.Workload;
 import io.kringle.sim.workload.WorkloadOption;
 import java.util.List;
 
-/**
- * Checks task queues and admission control under faults; see {@link TasksRun} and {@link
- * AdmissionRun}.
- */
+/** Checks task queues and admission control under simulated faults. */
 public final class ServicesWorkload implements Workload {
   /** Called by {@link java.util.ServiceLoader}. */
   public ServicesWorkload() {}

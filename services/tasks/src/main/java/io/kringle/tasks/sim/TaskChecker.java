@@ -21,7 +21,7 @@ import java.util.Set;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 
-/** Records the tasks and attempts of a queue, and checks the queue's guarantees. */
+/** Records a simulated queue's tasks and their runs, and checks the queue's guarantees. */
 final class TaskChecker {
   static final Figure ADDED = Figure.total("added", "acknowledged tasks");
   static final Figure ATTEMPTS = Figure.total("attempts", "attempts that started");

@@ -35,7 +35,7 @@ import java.util.Set;
 import java.util.function.Consumer;
 
 /**
- * Runs the task part of one seed of {@link ServicesWorkload}.
+ * Runs one simulation of task queues under faults, determined by a random seed.
  *
  * <ol>
  *   <li>The ring forms without faults.

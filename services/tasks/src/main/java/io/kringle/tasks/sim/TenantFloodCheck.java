@@ -21,9 +21,9 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
- * Checks the waiting times in a healed ring. While one tenant floods a queue, the task of another
- * tenant must start within 15 dispatches per tenant. While a worker has a free slot, no due task
- * may wait longer than a leader change plus one second.
+ * Checks that tasks do not wait too long once the simulated faults have ended. While one tenant
+ * floods a queue, the task of another tenant must start within 15 dispatches per tenant. While a
+ * worker has a free slot, no due task may wait longer than a leader change plus one second.
  */
 final class TenantFloodCheck implements TaskQueues.Performer {
   private static final String QUEUE = "flood";

@@ -17,8 +17,8 @@ import java.util.stream.LongStream;
 import java.util.stream.Stream;
 
 /**
- * Measures the throughput of a queue: tasks of 100 bytes that do nothing, enqueued by one of three
- * processes and run by all of them, until the last outcome is recorded.
+ * Measures the throughput of a third-party task queue. One of three processes enqueues no-op tasks
+ * of 100 bytes, and all run them, until the last outcome is recorded.
  */
 public final class AnchorBenchmark {
   private static final int OTHERS = 2;

@@ -4,7 +4,7 @@ import java.time.Duration;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.locks.LockSupport;
 
-/** A service that handles one request for each processor at a time, as in Kringle's benchmark. */
+/** A simulated service for overload benchmarks that handles one request per CPU at a time. */
 interface BusyService extends AutoCloseable {
   int AT_ONCE = Runtime.getRuntime().availableProcessors();
   Duration TAKES = Duration.ofMillis(5);

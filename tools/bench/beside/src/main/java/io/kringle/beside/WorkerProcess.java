@@ -11,10 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
-/**
- * Another process that works on the queue, with the options and the class path of this one. It ends
- * when its input does.
- */
+/** A child JVM that runs queue tasks until its input ends. Inherits our options and class path. */
 final class WorkerProcess implements AutoCloseable {
   private static final int COUNT = 'c';
   private static final int TAKE = 't';

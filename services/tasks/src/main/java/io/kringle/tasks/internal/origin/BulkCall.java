@@ -10,8 +10,8 @@ import java.time.Duration;
 import java.util.function.Consumer;
 
 /**
- * Starts a bulk job in one partition after the other, and polls each until it is complete. A
- * deletion is sent to the first partition only, which passes it on.
+ * Runs a queue-wide job, such as a purge, in one partition after another, polling each to its end.
+ * A deletion is sent to the first partition only, which passes it on.
  *
  * <p>A job starts only directly after the job whose number the request names. So a request that is
  * duplicated or delayed cannot remove tasks that were added after the call returned.

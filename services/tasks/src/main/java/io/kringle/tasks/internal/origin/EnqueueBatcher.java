@@ -15,7 +15,7 @@ import java.util.Deque;
 import java.util.List;
 
 /**
- * Batches this node's new tasks for one partition. One request is in flight at a time, and tasks
+ * Batches new tasks bound for one queue partition. One request is in flight at a time, and tasks
  * that arrive meanwhile form the next. The leader can thus deduplicate requests by their number.
  */
 final class EnqueueBatcher {

@@ -19,7 +19,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 
-/** Enqueues this node's tasks, with at most {@value #MAX_IN_FLIGHT} in flight. */
+/** Enqueues this node's tasks, with at most {@link #MAX_IN_FLIGHT} tasks unacknowledged. */
 public final class Producer {
   private static final int MAX_IN_FLIGHT = 65_536;
 

@@ -4,7 +4,7 @@ import io.kringle.ring.Failure;
 import java.util.Optional;
 
 /**
- * Groups the tasks of one enqueue call. After one has failed, no later task is sent to its
+ * Keeps the tasks of one enqueue call in order. After one has failed, no later task is sent to its
  * partition, because it would overtake the retry of the failed task.
  */
 final class Submission {

@@ -21,8 +21,9 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Collects state transitions of tasks into one log entry: success, failure, cancellation, expiry,
- * and the retry or removal of dead tasks. Memory changes only if the leader accepts the entry.
+ * Collects state changes of tasks into one replicated write: success, failure, cancellation,
+ * expiry, and the retry or removal of dead tasks. Memory changes only if the leader accepts the
+ * entry.
  */
 final class CompletionBatch {
 

@@ -7,8 +7,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Retries or removes the tasks that were dead when a job started. A task that dies again meanwhile
- * is later than the cutoff, so the job ends.
+ * Retries or removes the dead (permanently failed) tasks that a queue partition had when the job
+ * started. A task that dies again meanwhile is later than the cutoff, so the job ends.
  */
 final class DeadTaskJob implements BulkJobs.Batches {
   private static final int BATCH_SIZE = 256;

@@ -13,8 +13,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Removes everything from a partition. The first partition also deletes the others and finishes
- * last, so the queue cannot be created again while any of them has old tasks.
+ * Empties one partition of a queue that is being deleted. The first partition also deletes the
+ * others and finishes last, so the queue cannot be created again while any of them has old tasks.
  *
  * <p>The metadata and the job remain as a tombstone. They keep the generation that fences producers
  * with the old layout, and the sequence numbers that prevent the reuse of task ids and the replay

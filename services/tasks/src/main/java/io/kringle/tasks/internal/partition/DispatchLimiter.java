@@ -7,9 +7,9 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Applies the concurrency and rate limits of a partition to one change. The rate limit is a sliding
- * window over a log of starts. The log is written in the same change as the claims, so a new leader
- * continues from it.
+ * Decides how many tasks may start under a queue partition's concurrency and rate limits. The rate
+ * limit is a sliding window over a log of starts. The log is written in the same change as the
+ * claims, so a new leader continues from it.
  *
  * <p>The log has about {@value #BUCKETS} entries at most. Each entry counts until one period after
  * its last start, so no window ever exceeds the rate, and a start is late by at most 1/{@value

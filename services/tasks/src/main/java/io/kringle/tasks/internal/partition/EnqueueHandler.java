@@ -21,8 +21,8 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
- * Adds new tasks to a partition exactly once. A producer sends one request at a time, and the last
- * response of its session is stored, so any later leader also recognizes a duplicate.
+ * Adds new tasks to a queue partition exactly once. A producer sends one request at a time, and the
+ * last response of its session is stored, so any later leader also recognizes a duplicate.
  */
 final class EnqueueHandler {
   /** The time after which no copy of a request can still be in transit. */

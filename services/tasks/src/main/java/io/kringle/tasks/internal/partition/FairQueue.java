@@ -11,7 +11,7 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Chooses the next task of a partition by weighted round-robin. Priorities 0 to 3 are served in the
+ * Picks a queue partition's next task by weighted round-robin. Priorities 0 to 3 are served in the
  * ratio 8:4:2:1, tenants of one priority take turns, and a tenant's tasks go by due time.
  *
  * <p>With {@code c} tenants in a priority, a tenant's first due task thus waits for at most 15 · c

@@ -12,9 +12,9 @@ import java.util.Locale;
 import java.util.Optional;
 
 /**
- * Runs the tasks of each lane one at a time. Only a lane's head is queued or running; its followers
- * are stored in arrival order, where no worker can get them. The change that ends the head promotes
- * the next task.
+ * Runs tasks that share an ordering key (a lane) one at a time. Only a lane's head is queued or
+ * running; its followers are stored in arrival order, where no worker can get them. The change that
+ * ends the head promotes the next task.
  *
  * <p>A change ends at most one task of a lane: the head, or a follower that is cancelled alone.
  */

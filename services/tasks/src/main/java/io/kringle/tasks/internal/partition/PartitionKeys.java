@@ -6,8 +6,8 @@ import java.util.HexFormat;
 import java.util.Optional;
 
 /**
- * Defines the item keys of a partition. An open task's key is {@link #TASK} plus its hexadecimal
- * <em>position</em>, which sorts by tenant queue and then by due time:
+ * Defines the keys under which a queue partition stores its data. An open task's key is {@link
+ * #TASK} plus its hexadecimal <em>position</em>, which sorts by tenant queue and then by due time:
  *
  * <pre>priority (1 digit) tenant (8) due (12) sequence (8)</pre>
  *

@@ -20,7 +20,7 @@ import java.util.TreeSet;
 import java.util.function.Consumer;
 
 /**
- * The state of a partition in one term: its items, waiting tasks and running attempts. {@link
+ * A leader's view of its queue partition: stored items, waiting tasks and running attempts. {@link
  * EnqueueHandler}, {@link TaskDispatcher} and {@link TaskCompleter} make the decisions.
  *
  * <p>Invariant: an open task is stored at its position, and is either in {@link #attempts} or in

@@ -10,7 +10,7 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Removes the waiting tasks that were added before a job started, in key order.
+ * Purges a queue partition: removes the waiting tasks added before the purge began, in key order.
  *
  * <p>No attempt starts during a purge, but one that ends may put a task behind the cursor: its own,
  * or the next of its lane. The scan is repeated until that has not happened.

@@ -12,9 +12,9 @@ import java.util.Set;
 import java.util.function.BiFunction;
 
 /**
- * Limits the retention of one kind of finished task, either outcomes or dead tasks, to {@code
- * tasks.retention} and {@code tasks.max-retained} per partition. Evicted tasks are removed as part
- * of later changes.
+ * Evicts either the outcomes or the dead tasks of a queue partition when they exceed {@code
+ * tasks.retention} or {@code tasks.max-retained}. Evicted tasks are removed as part of later
+ * changes.
  */
 final class RetentionQueue {
   /** Oldest first. */

@@ -24,8 +24,8 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
- * Enqueues the tasks of a partition's schedules when they are due. One change adds the task and
- * advances its schedule, so no occurrence is lost or duplicated after a crash.
+ * Enqueues recurring tasks when their schedules are due. One change adds the task and advances its
+ * schedule, so no occurrence is lost or duplicated after a crash.
  */
 final class Scheduler {
   private static final int MAX_SCHEDULES = 4_000;

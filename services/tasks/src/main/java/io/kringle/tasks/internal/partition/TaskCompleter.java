@@ -11,9 +11,9 @@ import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 
 /**
- * Records the result of each attempt, and then completes the task, schedules a retry or marks it
- * dead. It also cancels and expires tasks. A result counts only with the token of the current
- * attempt, so a task has exactly one outcome.
+ * Records the result of each attempt to run a task, and then completes the task, schedules a retry
+ * or marks it dead. It also cancels and expires tasks. A result counts only with the token of the
+ * current attempt, so a task has exactly one outcome.
  */
 final class TaskCompleter {
   static final String EXPIRED_REASON = "the task did not start in time";

@@ -14,7 +14,7 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** Reports the status of a partition's tasks, and the reasons why they are waiting. */
+/** Reports the status of the tasks in a queue partition, and why they are waiting. */
 final class TaskQueries {
   /** Appended to a key, gives a lower bound for the keys after it. */
   private static final String NEXT = "0";

@@ -6,7 +6,7 @@ import io.kringle.tasks.TaskQueues;
 import io.kringle.tasks.TaskQueues.Outcome;
 import java.util.function.BiConsumer;
 
-/** An attempt assigned to this node. It may wait for capacity; its timeout starts when it runs. */
+/** One run of a task on this node. It may wait for capacity; its timeout starts when it runs. */
 final class Attempt {
   final TaskQueues.Run run;
   private final World world;

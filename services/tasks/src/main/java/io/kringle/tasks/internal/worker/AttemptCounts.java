@@ -2,7 +2,7 @@ package io.kringle.tasks.internal.worker;
 
 import io.kringle.tasks.TaskQueues.Outcome;
 
-/** Counts the outcomes of this node's attempts across all queues. Timeouts count as failures. */
+/** Counts this node's successful and failed task runs in all queues. Timeouts count as failures. */
 public final class AttemptCounts {
   private long done;
   private long failed;

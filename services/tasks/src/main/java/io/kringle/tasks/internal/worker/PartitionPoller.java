@@ -17,8 +17,8 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Polls one partition for tasks, and reports their results. One poll and one report are in flight
- * at a time, except for the final poll when the worker stops.
+ * Polls one partition of a queue for tasks to run, and reports their results. One poll and one
+ * report are in flight at a time, except for the final poll when the worker stops.
  *
  * <p>Invariant: every assigned attempt is in {@link #held} until its result is committed or it is
  * revoked. The leader thus resends no attempt that is here, and a duplicate starts only once.

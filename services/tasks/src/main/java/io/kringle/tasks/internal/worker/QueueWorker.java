@@ -12,9 +12,10 @@ import java.util.Deque;
 import java.util.List;
 
 /**
- * One worker of a queue on this node. It requests a task only for a free slot and never prefetches,
- * so tasks start in the order in which the leader dispatches them. Of several partitions with due
- * tasks, the one that was served least recently gets the next slots, so none starves.
+ * Fetches a queue's tasks for one worker. It requests a task only for a free slot and never
+ * prefetches, so tasks start in the order in which the leader dispatches them. Of several
+ * partitions with due tasks, the one that was served least recently gets the next slots, so none
+ * starves.
  *
  * <p>Invariants: at most {@code concurrency} attempts run, and requests in flight offer only slots
  * that are free. An attempt waits here only if the node lacks capacity or its response was lost.
