@@ -9,10 +9,10 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
- * Stores a node's replicas in three sorted tables, which atomic batches change. Metadata is keyed
- * by arc number, the log by arc number and index, and records by id and key. A committed batch is
- * readable immediately, even before it is durable. Batches become durable atomically, in commit
- * order.
+ * Stores a node's replicas in three sorted tables, which are changed in atomic batches. Metadata is
+ * keyed by arc number, the log by arc number and index, and records by id and key. A committed
+ * batch is readable immediately, even before it is durable. Batches become durable atomically, in
+ * commit order.
  *
  * <p>Reads block the node, so they must take microseconds, as from a memtable or a block cache.
  */

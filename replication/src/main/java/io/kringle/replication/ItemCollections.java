@@ -12,9 +12,9 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
- * Replicated item collections. A collection holds small items in key order, and is replicated by
- * the arc of its id. One log entry changes several items atomically; a removed item leaves no
- * tombstone.
+ * Replicated sorted maps, in which features such as task queues keep their state. A collection
+ * holds small items in key order, and is replicated by the arc of its id. One log entry changes
+ * several items atomically; a removed item leaves no tombstone.
  *
  * <p>Only the leader changes a collection. Other nodes send a {@link #request} to the leader's
  * {@link Handler}. A handler's in-memory state is valid for one {@link LeaderTerm}; a later term

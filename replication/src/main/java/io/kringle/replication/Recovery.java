@@ -4,7 +4,7 @@ import io.kringle.ring.Peer;
 import java.util.List;
 
 /**
- * The report on a forced recovery of an arc that may have lost its majority permanently.
+ * The report on forcing an arc back into service when its Raft majority may be lost for good.
  *
  * @param arc the status of the local replica
  * @param lastIndex index of its last log entry; later entries of other members would be lost

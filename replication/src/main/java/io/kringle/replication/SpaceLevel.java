@@ -1,6 +1,6 @@
 package io.kringle.replication;
 
-/** The level of free space in a storage, which decides the writes that it accepts. */
+/** How full a node's storage is, which decides what kinds of write it still accepts. */
 public enum SpaceLevel {
   /** All writes. */
   OK,

@@ -1,6 +1,6 @@
 package io.kringle.replication;
 
-/** The space that a storage has left, measured against the limit that applies to it. Immutable. */
+/** How much space a node's storage has left before it reaches its limit. Immutable. */
 public sealed interface StorageSpace {
   /** Returns which writes the storage accepts. */
   SpaceLevel level();

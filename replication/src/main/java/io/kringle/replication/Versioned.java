@@ -4,7 +4,7 @@ import io.kringle.ring.Bytes;
 import java.util.Optional;
 
 /**
- * The result of reading a record.
+ * The result of reading a key: its value and its version.
  *
  * @param version 1, 2, 3, …; 0 if the record was never written
  * @param value empty if the record was never written, or is deleted

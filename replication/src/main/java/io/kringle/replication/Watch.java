@@ -2,7 +2,7 @@ package io.kringle.replication;
 
 import java.util.OptionalLong;
 
-/** An open watch on a key or prefix. Use it only within steps of its node. */
+/** A subscription to changes of a key or prefix. Use it only on its node's event loop. */
 public interface Watch {
 
   /** Stops the delivery of events. Idempotent. */

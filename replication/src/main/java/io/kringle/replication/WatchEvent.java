@@ -4,7 +4,7 @@ import io.kringle.ring.Arc;
 import io.kringle.ring.Bytes;
 import java.util.Optional;
 
-/** An event that a watch delivers. */
+/** A notification to a caller that watches a key or prefix for changes. */
 public sealed interface WatchEvent {
 
   /**

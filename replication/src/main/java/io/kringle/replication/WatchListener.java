@@ -2,7 +2,7 @@ package io.kringle.replication;
 
 import java.util.List;
 
-/** Receives the events of a watch, in steps of its node, and only after the watch is open. */
+/** Receives changes of watched keys, on the node's event loop, once the watch is open. */
 @FunctionalInterface
 public interface WatchListener {
 

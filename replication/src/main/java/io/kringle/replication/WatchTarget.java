@@ -1,7 +1,7 @@
 package io.kringle.replication;
 
 /**
- * Selects the keys and events of a watch.
+ * Specifies which keys a caller watches for changes, and which events it receives.
  *
  * @param text a key or a prefix; the empty prefix matches all keys
  * @param isPrefix whether {@code text} is a prefix

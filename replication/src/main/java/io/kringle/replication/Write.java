@@ -8,7 +8,7 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * A write to one record.
+ * A request to change one record of the key-value store.
  *
  * @param key 1 to 1 024 bytes of UTF-8
  * @param condition the precondition of the write

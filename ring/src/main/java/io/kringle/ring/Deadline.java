@@ -1,6 +1,6 @@
 package io.kringle.ring;
 
-/** A cancellable timeout, scheduled in at most one {@link Deadlines}. Not thread-safe. */
+/** A cancellable timeout on a shared timer, in at most one {@link Deadlines}. Not thread-safe. */
 public abstract class Deadline {
   static final int NO_SLOT = -1;
 

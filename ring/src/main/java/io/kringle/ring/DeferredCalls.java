@@ -5,7 +5,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Runs callbacks in a later step, so that no caller is called back before its call returns.
+ * Runs callbacks later on the event loop, so that no caller is called back before its call returns.
  * Callbacks that accumulate run together, in order, on one timer.
  */
 public final class DeferredCalls {

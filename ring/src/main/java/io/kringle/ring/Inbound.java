@@ -1,6 +1,6 @@
 package io.kringle.ring;
 
-/** Receives the network events of a node. Each call is one step. */
+/** Receives a node's incoming messages and other network events, one call at a time. */
 public interface Inbound {
 
   /**

@@ -1,6 +1,6 @@
 package io.kringle.ring;
 
-/** Checks invariants of protocol state. */
+/** Assertions that detect bugs by checking the internal state of a protocol. */
 public final class Invariant {
 
   private Invariant() {}

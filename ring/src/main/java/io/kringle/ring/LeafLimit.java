@@ -6,8 +6,8 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * Limits the leaves per subnet, so that many nodes of one subnet cannot displace all other
- * neighbours of a node.
+ * Limits how many of a node's ring neighbours (leaves) may be in one subnet, so that one party
+ * cannot displace all others.
  *
  * <p>Invariants:
  *

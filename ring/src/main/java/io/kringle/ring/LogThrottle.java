@@ -3,7 +3,7 @@ package io.kringle.ring;
 import java.time.Duration;
 import java.util.function.Consumer;
 
-/** Limits log lines that untrusted input can cause to one per interval. Not thread-safe. */
+/** Logs at most one line per interval, so that peers cannot flood the log. Not thread-safe. */
 public final class LogThrottle {
   private final long intervalNanos;
   private final Consumer<String> out;

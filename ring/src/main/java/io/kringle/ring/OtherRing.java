@@ -1,7 +1,7 @@
 package io.kringle.ring;
 
 /**
- * Describes a different ring, as reported by one of its nodes.
+ * Describes a separate cluster that this node has come across, as one of its nodes reports it.
  *
  * @param provisional whether that ring was started because no seed responded, and stores no data.
  *     Its nodes abandon it for a seed's ring that is not provisional or has a lower id

@@ -3,7 +3,7 @@ package io.kringle.ring;
 import java.util.Optional;
 
 /**
- * Receives membership changes, within the step that makes them: the {@code update} upcall of the
+ * Is notified synchronously when a node's ring neighbours change: the {@code update} upcall of the
  * common overlay API.
  */
 public interface RingListener {

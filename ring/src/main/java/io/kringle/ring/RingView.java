@@ -3,7 +3,7 @@ package io.kringle.ring;
 import java.util.List;
 import java.util.Optional;
 
-/** The view of the ring for higher layers. Called within a step of the node, never concurrently. */
+/** Tells higher layers about this node's ring neighbours. Called only on its event loop. */
 public interface RingView {
 
   Peer self();

@@ -7,9 +7,9 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /**
- * Maps message types to their wire numbers. Numbers are never used again for something else. Each
- * layer adds its own: the ring 1–49, routing 50–99, replication 100–199 and 300–349, topics
- * 200–249, the node 250–299; tests and applications from 1 000 on.
+ * Maps message types to the numbers that identify them on the wire. Numbers are never used again
+ * for something else. Each layer adds its own: the ring 1–49, routing 50–99, replication 100–199
+ * and 300–349, topics 200–249, the node 250–299; tests and applications from 1 000 on.
  */
 public final class Schema {
   private final TreeMap<Integer, Class<? extends Record>> types = new TreeMap<>();

@@ -13,8 +13,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Batches the acknowledgements of received hops into one message per peer. The acknowledgement of a
- * request that came directly from its origin is delayed, so that the reply can carry it.
+ * Acknowledges received routed messages, in one batch per peer. The acknowledgement of a request
+ * that came directly from its origin is delayed, so that the reply can carry it.
  */
 final class Acknowledgements {
   /** A batch of this size is sent immediately. */

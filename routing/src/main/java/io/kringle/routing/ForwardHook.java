@@ -4,7 +4,7 @@ import io.kringle.ring.Id;
 import io.kringle.ring.Message;
 import io.kringle.ring.Peer;
 
-/** Intercepts messages at each node on their path. */
+/** Intercepts a routed message at each node on the way to the owner of its key. */
 @FunctionalInterface
 public interface ForwardHook<M extends Message> {
 

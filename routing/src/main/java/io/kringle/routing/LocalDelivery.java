@@ -16,7 +16,7 @@ import io.kringle.routing.messages.RoutingMessage.Reply;
 import java.util.Optional;
 import java.util.function.Predicate;
 
-/** Delivers a message to its handler once, and sends the reply directly to the origin. */
+/** Delivers a routed message to its handler once, and replies directly to the original sender. */
 final class LocalDelivery {
   private static final int MAX_FAILURE_TEXT = 1_000;
 

@@ -3,7 +3,7 @@ package io.kringle.routing;
 import io.kringle.ring.Failure;
 import io.kringle.ring.Message;
 
-/** Replies to one request. Only the first call has an effect. */
+/** Lets a message handler reply to one request. Only the first call has an effect. */
 public interface Responder {
 
   void reply(Message message);

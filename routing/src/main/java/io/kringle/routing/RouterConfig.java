@@ -10,7 +10,7 @@ import io.kringle.ring.settings.SettingsReader;
 import java.time.Duration;
 
 /**
- * Settings of a router.
+ * Settings for how a node routes messages to the owners of their keys.
  *
  * @param maxBodyBytes the maximum encoded size of an application message; a larger request fails
  *     with {@code TOO_LARGE}

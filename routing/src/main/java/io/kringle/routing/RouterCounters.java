@@ -1,6 +1,6 @@
 package io.kringle.routing;
 
-/** The counters behind {@link RouterStats}. */
+/** The mutable counters for a node's statistics on message routing. */
 final class RouterCounters {
   long routed;
   long delivered;

@@ -1,7 +1,7 @@
 package io.kringle.routing;
 
 /**
- * Statistics of a router since its start.
+ * Statistics of a node's message routing since its start.
  *
  * @param routed messages and requests that originated here; retries do not count
  * @param delivered messages and requests passed to a local handler

@@ -16,7 +16,7 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tracks sent hops until each is acknowledged, refused, timed out or disconnected.
+ * Tracks forwarded messages until the next node acknowledges, refuses, times out or disconnects.
  *
  * <p>Invariant: each hop has a deadline.
  */

@@ -11,8 +11,8 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The registry of handlers and hooks by message type. Learns the type of each wire number when it
- * first decodes one, so messages without a local handler or hook are not decoded.
+ * Holds the handlers and interceptors of routed messages, by type. Learns the type of each wire
+ * number when it first decodes one, so messages without a local handler or hook are not decoded.
  */
 final class Upcalls {
   private static final int VARINT_BITS = 7;

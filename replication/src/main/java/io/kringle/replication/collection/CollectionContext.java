@@ -6,7 +6,7 @@ import io.kringle.ring.RingView;
 import io.kringle.ring.World;
 import java.time.Duration;
 
-/** The node services that a feature built on item collections needs. */
+/** The parts of a node needed by a feature that keeps its state in replicated collections. */
 public record CollectionContext(
     World world, Codec codec, RingView ring, ItemCollections collections) {
 

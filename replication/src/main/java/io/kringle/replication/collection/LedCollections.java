@@ -12,8 +12,8 @@ import java.util.function.BiFunction;
 import java.util.function.Predicate;
 
 /**
- * Caches the in-memory state of the item collections that this node leads, one object per
- * collection and term.
+ * Caches in-memory state for the replicated collections that this node leads, one object per
+ * collection and Raft term.
  *
  * @param <T> the state of one collection
  */

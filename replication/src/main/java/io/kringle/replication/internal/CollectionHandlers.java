@@ -8,7 +8,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/** The collection handlers of one node, at most one for each {@link ItemCollections.Kind}. */
+/** Holds this node's request handlers for replicated collections, at most one per kind. */
 public final class CollectionHandlers {
   private final Map<ItemCollections.Kind, ItemCollections.Handler> byKind =
       new TreeMap<>(Comparator.comparingInt(ItemCollections.Kind::number));

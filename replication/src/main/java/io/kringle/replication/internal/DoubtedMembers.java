@@ -7,7 +7,7 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 
 /**
- * Tracks the members that report a disk with lost writes, and therefore do not vote. Health and
+ * Tracks the Raft peers that report that their disk has lost writes, and so do not vote. Health and
  * recovery use this; elections and commits do not depend on it.
  *
  * <p>Holds only members of this node's groups, each for ten seconds after its last report.

@@ -11,7 +11,7 @@ import java.util.Set;
 import java.util.function.Consumer;
 
 /**
- * Writes the pending changes of all local replicas in one batch at the end of a turn, so that one
+ * Writes the pending changes of all local replicas in one batch per event-loop turn, so that one
  * fsync covers them. The replicas send while the disk works (Ongaro 2014, section 10.2.1).
  */
 public final class Journal {

@@ -5,9 +5,7 @@ import io.kringle.ring.Id;
 import java.util.ArrayList;
 import java.util.List;
 
-/**
- * Notifies all listeners of ledgers, in the order of registration, and adds up their subscribers.
- */
+/** Notifies the listeners of append-only logs in registration order, and sums their subscribers. */
 final class LedgerListeners implements Ledgers.Listener {
   private final List<Ledgers.Listener> listeners = new ArrayList<>();
 

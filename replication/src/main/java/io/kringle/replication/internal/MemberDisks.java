@@ -16,8 +16,8 @@ import java.util.TreeMap;
 import java.util.function.BiPredicate;
 
 /**
- * Remembers the storage sequence number of each other member, to detect a member that restarts with
- * less. Updates take effect immediately, and are persisted within half a second.
+ * Remembers how many write batches each Raft peer has stored, to detect a peer that restarts with
+ * fewer. Updates take effect immediately, and are persisted within half a second.
  *
  * <p>Invariant: it holds only the members of this node's groups as of the last save.
  */

@@ -10,8 +10,8 @@ import java.util.TreeMap;
 import java.util.function.Predicate;
 
 /**
- * Tracks which members of this node's groups are alive, according to the ring. The ring forgets a
- * dead node after seconds, but a group depends on a member until it is replaced. So this class
+ * Tracks which nodes of this node's Raft groups are alive, according to the ring. The ring forgets
+ * a dead node after seconds, but a group depends on a member until it is replaced. So this class
  * remembers dead nodes for as long as they are members.
  *
  * <p>Invariant: {@code dead} holds peers that failed or left and were not seen since; after {@link

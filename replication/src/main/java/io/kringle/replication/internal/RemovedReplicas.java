@@ -13,9 +13,9 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * Remembers the replicas that this node has removed, each with the configuration that removed it.
- * Otherwise a former leader that missed the removal could add this node again, and the two might
- * form a majority of an old configuration beside the current group.
+ * Remembers the replicas that this node has deleted, each with the Raft configuration that removed
+ * the node. Otherwise a former leader that missed the removal could add this node again, and the
+ * two might form a majority of an old configuration beside the current group.
  *
  * <p>Invariant: only a leader with a newer configuration than the removal creates a new replica of
  * the arc. Beyond {@value #MAX_REMOVALS} removals, the oldest is forgotten.

@@ -1,8 +1,6 @@
 package io.kringle.replication.internal;
 
-import io.kringle.replication.ReplicationStats;
-
-/** Counts events since the start of the node, for {@link ReplicationStats}. */
+/** Counts replication events since the start of the node, for its metrics. */
 public final class ReplicationCounters {
   public long elections;
   public long applied;

@@ -13,8 +13,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * A message between the origin of an operation and the leader of its key. This type holds leader
- * lookups and rejections; records, ledgers, collections and watches have their own subtypes.
+ * A message between a node that requests an operation and the leader for its key. This type holds
+ * leader lookups and rejections; records, ledgers, collections and watches have their own subtypes.
  */
 public interface ClientMessage extends Message {
   /**

@@ -4,7 +4,7 @@ import io.kringle.ring.Bytes;
 import io.kringle.ring.Id;
 import io.kringle.routing.SentOnce;
 
-/** A request to, or reply from, the handler of an item collection. */
+/** A request to the leader of a replicated collection, or its reply. */
 public sealed interface CollectionMessage extends ClientMessage {
   /** Carries a request, which the handler must deduplicate; {@code held} marks a long poll. */
   record CollectionRequest(Id collection, Bytes request, boolean held)

@@ -11,8 +11,8 @@ import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
 
 /**
- * The range and membership of an arc's Raft group. Each change is one log entry, and increments the
- * generation.
+ * Defines an arc's Raft group: its range of ids, and the nodes that belong to it. Each change is
+ * one log entry, and increments the generation.
  *
  * <p>Invariant: no id occurs twice among voters and learners, so a node with a new disk is never a
  * member beside its former self.

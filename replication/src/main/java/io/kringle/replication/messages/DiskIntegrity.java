@@ -1,6 +1,6 @@
 package io.kringle.replication.messages;
 
-/** The result of a node's check of its own disk since its start. */
+/** What a node has found out since its start about whether its disk has lost writes. */
 public enum DiskIntegrity {
   /** Too few members have replied. */
   UNSURE,

@@ -5,7 +5,7 @@ import io.kringle.ring.Added;
 import io.kringle.ring.Ranges;
 import java.util.List;
 
-/** A message about a node's disk, rather than about an arc. */
+/** A message by which nodes detect that the disk of one of them has lost writes. */
 public sealed interface DiskMessage extends ReplicationMessage {
   @Override
   default long arc() {

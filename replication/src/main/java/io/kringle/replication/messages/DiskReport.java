@@ -1,6 +1,5 @@
 package io.kringle.replication.messages;
 
-import io.kringle.replication.ArcStorage;
 import io.kringle.ring.Added;
 import io.kringle.ring.Id;
 import io.kringle.ring.Message;
@@ -8,7 +7,7 @@ import io.kringle.ring.Ranges;
 import java.util.List;
 import java.util.Optional;
 
-/** The highest {@link ArcStorage#sequence} that a member has reported, with its latest boot id. */
+/** The highest write batch number that a Raft peer has reported, with its latest boot id. */
 public record DiskReport(Id id, long incarnation, long bootId, long sequence) {
   public DiskReport {
     Ranges.notNegative("a sequence number", sequence);

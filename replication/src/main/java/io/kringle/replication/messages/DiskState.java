@@ -4,7 +4,7 @@ import io.kringle.replication.ArcStorage;
 import io.kringle.ring.Ranges;
 
 /**
- * The progress of a node's storage, which accompanies every promise.
+ * A node's count of stored write batches, sent with votes and acknowledgements to reveal data loss.
  *
  * @param bootId drawn at random at each start
  * @param start the {@link ArcStorage#sequence} at the start

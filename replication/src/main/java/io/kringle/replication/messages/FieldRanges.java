@@ -10,9 +10,9 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Validates the fields of messages in their constructors, so that an invalid value costs its sender
- * the connection or the reply, and reaches no log. Stored data is not validated this way: applying
- * any entry has a defined result.
+ * Validates the fields of messages in their constructors, so that no invalid value reaches a Raft
+ * log. The sender of such a value loses the connection or gets no reply. Stored data is not
+ * validated this way: applying any entry has a defined result.
  */
 public final class FieldRanges {
   /** The first characters that take two and three bytes in UTF-8 (RFC 3629, section 3). */

@@ -3,7 +3,7 @@ package io.kringle.replication.messages;
 import io.kringle.Retention;
 
 /**
- * The header of a ledger, stored before its items.
+ * The metadata of a ledger (an append-only log), stored before its items.
  *
  * @param first number of the oldest retained item; {@code last + 1} if there is none
  * @param last number of the newest item; 0 if none was ever appended

@@ -4,8 +4,8 @@ import io.kringle.ring.Bytes;
 import java.util.List;
 
 /**
- * A batch of ledger items that one log entry appended. It is stored under its first item, and
- * trimmed as a whole.
+ * The items that one Raft log entry appended to a ledger (an append-only log). It is stored under
+ * its first item, and trimmed as a whole.
  *
  * @param first number of the first item
  * @param ops one operation id per payload

@@ -9,7 +9,7 @@ import io.kringle.routing.SentOnce;
 import java.util.ArrayList;
 import java.util.List;
 
-/** A request or reply of an operation on a ledger. */
+/** A request or reply of an operation on a ledger (a replicated append-only log). */
 public sealed interface LedgerMessage extends ClientMessage {
   /**
    * Appends consecutive items to a ledger. The reply is {@link RecordMessage.WriteAllReply}, or a

@@ -8,7 +8,7 @@ import io.kringle.ring.Ranges;
 import java.util.List;
 import java.util.Optional;
 
-/** A message about a member's absence from, or removal from, a replica group. */
+/** A message about a node's absence or removal from a Raft group. */
 public sealed interface MemberMessage extends ReplicationMessage {
   /** Asks whether the sender is still a member, or which arc now covers the id {@code from}. */
   record StaleCheck(long arc, long generation, long term, @Added Optional<Id> from)

@@ -4,7 +4,7 @@ import io.kringle.ring.Message;
 import io.kringle.ring.Ranges;
 
 /**
- * Describes a completed split of an arc, for members that missed it.
+ * Describes a completed split of an arc, for replicas that missed it.
  *
  * @param index of its log entry, whose term is {@code term}
  * @param half the first configuration of the new arc

@@ -15,7 +15,7 @@ import io.kringle.spi.MediaType;
 import java.util.List;
 import java.util.Optional;
 
-/** A request or reply of an operation on records. */
+/** A request to read or write key-value records, or its reply. */
 public sealed interface RecordMessage extends ClientMessage {
   /** The maximum number of UTF-8 bytes per {@code char}. */
   int MAX_UTF_8 = 3;

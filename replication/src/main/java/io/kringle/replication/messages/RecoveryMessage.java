@@ -4,7 +4,7 @@ import io.kringle.ring.Id;
 import io.kringle.ring.Ranges;
 import java.util.List;
 
-/** A message of the forced recovery of an arc without a majority. */
+/** A message for forcing an arc back into service after it has lost its Raft majority. */
 public sealed interface RecoveryMessage extends ReplicationMessage {
   /** Requests the receiver's replicas in a range, before a recovery. */
   record Survey(long arc, long generation, long term, long number, Id from, Id to)

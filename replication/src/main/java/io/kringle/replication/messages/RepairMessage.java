@@ -5,7 +5,7 @@ import io.kringle.ring.Ranges;
 import java.util.List;
 import java.util.Optional;
 
-/** A message of anti-entropy, by which members compare and repair their records. */
+/** A message by which replicas compare and repair their records (anti-entropy). */
 public sealed interface RepairMessage extends ReplicationMessage {
   /** Reports a member's digests as of an audit entry, one per part of the arc. */
   record AuditReport(long arc, long generation, long term, long round, List<Long> digests)

@@ -12,8 +12,8 @@ import io.kringle.ring.Arc;
 import io.kringle.ring.Schema;
 
 /**
- * Assigns the wire numbers of replication: 100 to 199, and 300 to 349. The ring registers {@code
- * Peer} and {@code Endpoint}.
+ * Assigns the numbers that identify replication's message types on the wire: 100 to 199, and 300 to
+ * 349. The ring registers {@code Peer} and {@code Endpoint}.
  */
 public final class ReplicationWireNumbers {
 

@@ -8,7 +8,7 @@ import io.kringle.ring.Ranges;
 import java.util.List;
 import java.util.Optional;
 
-/** A message of a snapshot transfer, to a member that cannot catch up from the log. */
+/** A message that transfers a snapshot to a replica that cannot catch up from the Raft log. */
 public sealed interface SnapshotMessage extends ReplicationMessage {
   /**
    * Offers a snapshot to a member.

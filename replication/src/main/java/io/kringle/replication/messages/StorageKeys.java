@@ -9,9 +9,9 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Builds storage keys. A record is stored at the hash of its key; a ledger or collection is stored
- * with its items at its own id, under reserved keys. Reserved keys start with the noncharacter
- * U+10FFFF, which no record key does.
+ * Builds the keys under which a replica keeps its data in storage. A record is stored at the hash
+ * of its key; a ledger or collection is stored with its items at its own id, under reserved keys.
+ * Reserved keys start with the noncharacter U+10FFFF, which no record key does.
  */
 public final class StorageKeys {
   private static final String LEDGER = Names.RESERVED;

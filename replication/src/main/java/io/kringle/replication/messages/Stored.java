@@ -3,7 +3,7 @@ package io.kringle.replication.messages;
 import io.kringle.ring.Bytes;
 import io.kringle.ring.Message;
 
-/** A value in the records table: a record, a ledger's head or items, or a collection item. */
+/** A value that a replica stores: a record, or part of an append-only log or of a collection. */
 public sealed interface Stored extends Message
     permits StoredState, LedgerHead, LedgerItems, Stored.CollectionItem {
   /** Returns the log index of the last change; all entries up to it have taken effect. */

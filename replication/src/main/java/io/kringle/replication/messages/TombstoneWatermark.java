@@ -3,8 +3,8 @@ package io.kringle.replication.messages;
 import io.kringle.ring.Message;
 
 /**
- * Summarizes an arc's collected tombstones, so that no version is reused, and a write that one of
- * them may have remembered is rejected.
+ * Summarizes the deleted records whose tombstones an arc has purged. So no version is reused, and a
+ * retried write that may have been applied to one is rejected.
  *
  * @param index the highest log index that any of them remembered
  * @param version the highest version that any of them had

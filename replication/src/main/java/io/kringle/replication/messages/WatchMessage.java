@@ -10,7 +10,7 @@ import io.kringle.spi.MediaType;
 import java.util.List;
 import java.util.Optional;
 
-/** A request or reply of a watch; see ADR 7. */
+/** A request for the changes of watched keys, or its reply; see ADR 7. */
 public sealed interface WatchMessage extends ClientMessage {
   /**
    * Polls the leader of {@code at} for the changes from {@code at} to {@code to}, within its arc.

@@ -8,7 +8,7 @@ import io.kringle.ring.Id;
 import io.kringle.ring.MalformedMessageException;
 import java.util.List;
 
-/** Rates how well a node's groups can survive the loss of its replicas, by the worst group. */
+/** Rates whether all Raft groups of a node could survive the loss of that node. */
 public enum Redundancy {
   /** The node is the only voter of an arc, so its data has no copy. */
   ALONE,

@@ -69,9 +69,9 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
- * Runs the replication protocol of one node: a Raft group for each arc, which follows the changes
- * of the ring in safe single steps. The ring says which node should own an arc; the arc's group
- * decides which node leads it.
+ * Replicates a node's data, with one Raft group per arc. The groups follow changes of the ring in
+ * safe single steps. The ring says which node should own an arc; the arc's group decides which node
+ * leads it.
  *
  * <p>Like every protocol, it runs one step at a time. The replicas of one node never overlap. Every
  * promise to another node, and every reply to a caller, is durable first.

@@ -13,9 +13,9 @@ import javax.net.ssl.SSLPeerUnverifiedException;
 import javax.net.ssl.SSLSession;
 
 /**
- * A token with which new machines obtain certificates from the holder of a ring key. The holder
- * authenticates first, with the ring's own certificate. Each machine then proves its invitation
- * with the secret, and its key with its certificate.
+ * A token with which new machines obtain certificates from the ring's certificate authority, the
+ * holder of a ring key. The holder authenticates first, with the ring's own certificate. Each
+ * machine then proves its invitation with the secret, and its key with its certificate.
  *
  * @param at where the holder listens
  * @param ring SHA-256 of the ring's certificate, in URL-safe Base64

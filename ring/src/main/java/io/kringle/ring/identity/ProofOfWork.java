@@ -13,9 +13,9 @@ import java.util.Optional;
 import java.util.function.LongConsumer;
 
 /**
- * The proof of work that a public ring requires for node ids. An id is the first 160 bits of
- * SHA-256 over a public key and a nonce. It is valid if SHA-256 over that whole hash begins with
- * enough zero bits.
+ * Makes node ids costly to generate, in a public ring that anyone may join. An id is the first 160
+ * bits of SHA-256 over a public key and a nonce. It is valid if SHA-256 over that whole hash begins
+ * with enough zero bits.
  *
  * <p>So generating an id is expensive, and using it is not: a node that wants a particular position
  * pays for every id that it discards.

@@ -13,8 +13,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * A signed statement by a ring key that revokes all certificates of a node key. Each revocation has
- * its own signature, so that any two sets can be merged.
+ * A statement that revokes all certificates of one node's key, signed by the ring's certificate
+ * authority. Each revocation has its own signature, so that any two sets can be merged.
  *
  * @param key the node's public key, in the form of {@link SigningKey#text}
  * @param at the time of the revocation

@@ -9,7 +9,7 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * Stores the known revocations by the ring key that has signed them. Thread-safe.
+ * Stores the known certificate revocations by the authority that signed them. Thread-safe.
  *
  * <p>A revocation covers the certificates of its signer and of older ring keys. During a rotation
  * the new key thus revokes a node entirely, and a stolen old key cannot revoke new certificates.

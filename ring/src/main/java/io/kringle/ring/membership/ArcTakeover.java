@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Decides whether this node inherits the id of a departed leaf, as the closest remaining node. When
+ * Decides whether this node is the closest to a departed neighbour, and so inherits its id. When
  * several neighbours die together, the first heir may be dead too; then this node decides again.
  *
  * <p>Invariant: {@code left} holds the departed peers with another heir, oldest first, for as long

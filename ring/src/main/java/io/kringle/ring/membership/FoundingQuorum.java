@@ -12,8 +12,8 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Decides which node creates the ring when several start with the same seeds and find no ring: the
- * seed with the lowest id, once enough seeds are waiting. The others join it.
+ * Decides which node creates the ring when several start with the same seed nodes and find none.
+ * The seed with the lowest id does, once enough seeds are waiting. The others join it.
  *
  * <p>A seed counts as waiting if it has said so recently. Two nodes both create a ring only if they
  * do not see each other, or one was counted late. Both rings are then empty, and one is abandoned

@@ -16,7 +16,7 @@ import java.util.Optional;
 import java.util.function.Supplier;
 
 /**
- * Searches for missed nodes when a neighbour is improbably far away.
+ * Searches for overlooked nodes when the nearest known ring neighbour is improbably far away.
  *
  * <p>When all leaves of one side die together, a node asks its remaining leaves for the next peers
  * around the circle. It may then adopt a neighbour although live nodes lie in between. If those

@@ -12,8 +12,9 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Exchanges leaf sets in probes and their replies. Hearsay is never trusted: this node probes each
- * mentioned peer that would be a leaf, and each leaf that a peer should know but does not.
+ * Exchanges neighbour lists (leaf sets) in liveness probes. Hearsay is never trusted: this node
+ * probes each mentioned peer that would be a leaf, and each leaf that a peer should know but does
+ * not.
  */
 final class Gossip {
   /** Changes within this time are batched. */

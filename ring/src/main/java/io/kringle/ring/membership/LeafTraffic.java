@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Sends membership messages, and tracks the last message to and from each leaf.
+ * Sends membership messages, and tracks when each ring neighbour was last contacted and heard from.
  *
  * <p>Invariant: after {@link #forgetNonLeaves}, neither map is larger than the leaf set.
  */

@@ -5,7 +5,7 @@ import io.kringle.ring.Peer;
 import io.kringle.ring.World;
 import java.util.List;
 
-/** Adds and drops leaves as peers respond, leave or die, and notifies the neighbours. */
+/** Updates the set of ring neighbours as peers respond, leave or die, and notifies them. */
 final class LeafUpdater {
   private final World world;
   private final LeafTraffic traffic;

@@ -10,7 +10,7 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
- * Holds the current leaf set, and notifies listeners after each change.
+ * Holds this node's current ring neighbours (its leaf set), and notifies listeners of changes.
  *
  * <p>Invariant: each leaf has sent a {@link RingMessage.Probe} or {@link RingMessage.ProbeReply}
  * itself, and has not been found dead since.

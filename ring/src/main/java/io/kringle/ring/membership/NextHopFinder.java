@@ -5,9 +5,7 @@ import io.kringle.ring.Peer;
 import java.util.Optional;
 import java.util.function.Predicate;
 
-/**
- * Finds the next hop towards an id. The ring knows only its leaves; routing knows shorter paths.
- */
+/** Finds the next node on the way to an id, among the ring neighbours or by a routing table. */
 @FunctionalInterface
 public interface NextHopFinder {
 

@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Tracks the seeds that belong to another ring, which means that one deployment has split into two.
+ * Tracks the seed nodes that belong to another ring, a sign that one deployment has split into two.
  * A seed is dropped when it appears in this ring, or after an hour without news.
  *
  * <p>Invariant: at most one entry per seed.

@@ -12,8 +12,8 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * A ranked cache of the peers that a node reached recently and often, through which it rejoins
- * after losing all its leaves. Not thread-safe; other threads get a {@link #snapshot}.
+ * Remembers the peers that a node reached recently and often, so that it can rejoin after losing
+ * all its neighbours (leaves). Not thread-safe; other threads get a {@link #snapshot}.
  *
  * <p>A peer's heat is its number of contacts, which decays by half every {@value #HALF_LIFE}
  * contacts with any peer. A failure halves the heat. When the cache is full, the coldest peer is

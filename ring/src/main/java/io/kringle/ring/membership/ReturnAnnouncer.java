@@ -14,10 +14,10 @@ import java.util.Optional;
 import java.util.function.Supplier;
 
 /**
- * Announces this node to its former leaves after either side may have wrongly declared the other
- * dead: when its event loop stalled for as long as a probe lasts, or when it lost all leaves within
- * a short time. Probes each of those leaves once a second, until the leaf responds or no longer
- * remembers this node as dead. The leaves never probe a node that they have found dead.
+ * Tells former neighbours (leaves) that this node is alive, when either side may wrongly think the
+ * other dead. It runs after the event loop stalled for as long as a probe lasts, or all leaves were
+ * lost in a short time. Probes each of those leaves once a second, until the leaf responds or no
+ * longer remembers this node as dead. The leaves never probe a node that they have found dead.
  *
  * <p>Invariants: {@code recentLosses} holds at most one leaf set's worth of peers, and {@code
  * unannounced} two; a timer runs while {@code unannounced} is not empty.

@@ -9,8 +9,8 @@ import io.kringle.ring.settings.SettingsReader;
 import java.time.Duration;
 
 /**
- * Membership settings. All nodes of a ring should agree on {@code leafSetSize} and {@code
- * heartbeat}.
+ * Settings for how a node joins the ring and monitors its neighbours. All nodes of a ring should
+ * agree on {@code leafSetSize} and {@code heartbeat}.
  *
  * @param leafSetSize Pastry's l: the leaves of both sides together; even, 2 to 64
  * @param heartbeat the maximum interval between two messages to the predecessor

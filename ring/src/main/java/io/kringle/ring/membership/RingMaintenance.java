@@ -8,7 +8,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Starts and stops the periodic tasks of an active node. */
+/** Starts and stops the periodic membership tasks of a node that has joined the ring. */
 final class RingMaintenance {
   private static final Duration HOUR = Duration.ofHours(1);
 

@@ -8,8 +8,8 @@ import io.kringle.ring.Ranges;
 import java.util.List;
 
 /**
- * The messages of the membership protocol. A node sends {@link Probe} and {@link ProbeReply} only
- * once it knows its position, so either proves that the sender is a live member.
+ * The messages for joining, leaving and monitoring the ring. A node sends {@link Probe} and {@link
+ * ProbeReply} only once it knows its position, so either proves that the sender is a live member.
  */
 public sealed interface RingMessage extends Message {
   /** The maximum number of peers per message; several times the largest leaf set. */

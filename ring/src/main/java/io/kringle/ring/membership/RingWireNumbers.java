@@ -5,7 +5,7 @@ import io.kringle.ring.Peer;
 import io.kringle.ring.Schema;
 import io.kringle.ring.SignedPeer;
 
-/** Registers the wire numbers 1 to 49: membership messages, and records that all layers use. */
+/** Assigns the type numbers 1 to 49 to membership messages, and to records that all layers use. */
 public final class RingWireNumbers {
   private RingWireNumbers() {}
 

@@ -6,9 +6,7 @@ import io.kringle.ring.Peer;
 import io.kringle.ring.tcp.Greeting.Hello;
 import java.util.Optional;
 
-/**
- * Connects one connection to its transport, which knows all connections. Called on the event loop.
- */
+/** Reports the events of one TCP connection to the transport. Called on the event loop. */
 interface ConnectionListener {
 
   void accepted(Connection connection);

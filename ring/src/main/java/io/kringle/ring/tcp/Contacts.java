@@ -8,8 +8,8 @@ import java.util.Optional;
 import java.util.function.Function;
 
 /**
- * Queues messages for endpoints whose node is not known yet. A contact exists while its dial is in
- * progress; its messages then move to the link of the node that answers.
+ * Queues messages for addresses whose node is not identified yet. A contact exists while its dial
+ * is in progress; its messages then move to the link of the node that answers.
  */
 final class Contacts {
   private final TransportContext context;

@@ -13,8 +13,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 
 /**
- * Decides between two processes that claim the same id and incarnation at different addresses:
- * either they run on copies of one data directory, or the node has moved. The newcomer's handshake
+ * Decides which of two processes at different addresses may use the same node id and incarnation.
+ * Either they run on copies of one data directory, or the node has moved. The newcomer's handshake
  * waits while this node probes the known process. If that responds within {@link
  * TcpConfig.Timeouts#duplicateCheck}, the newcomer is refused; otherwise it is accepted.
  *

@@ -12,7 +12,7 @@ import io.netty.handler.ssl.SslHandler;
 import java.net.InetAddress;
 import java.util.Optional;
 
-/** The authentication state of a connection's peer, checked against the security mode. */
+/** Tracks what a connection's peer has proved about its identity, and whether that is enough. */
 final class PeerProof {
   private static final CertificateVerdict NOT_ADMITTED =
       new Unproven(

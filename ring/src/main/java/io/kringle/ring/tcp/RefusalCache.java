@@ -7,8 +7,8 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Caches recent permanent refusals and authentication failures. The ring redials a lost peer
- * repeatedly, and that peer would give, and log, the same refusal each time.
+ * Remembers connections that recently were refused for good or failed to authenticate. The ring
+ * redials a lost peer repeatedly, and that peer would give, and log, the same refusal each time.
  *
  * <p>Bounds: an entry lasts for {@link #TTL}, and the last {@value #MAX_ENTRIES} are kept.
  */

@@ -3,7 +3,7 @@ package io.kringle.ring.tcp;
 import io.kringle.ring.Id;
 import java.util.Optional;
 
-/** Supplies a node's ring id for each handshake, on the transport's event loop. */
+/** Tells each handshake which ring this node belongs to, on the transport's event loop. */
 @FunctionalInterface
 public interface RingIdSource {
 

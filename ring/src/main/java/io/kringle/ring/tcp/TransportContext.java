@@ -12,7 +12,7 @@ import io.netty.channel.EventLoop;
 import java.util.Optional;
 
 /**
- * The state that all parts of one transport share.
+ * The state that all parts of one node's TCP transport share.
  *
  * @param session random, chosen when the transport is created
  * @param warnings throttles all warnings that remote programs can cause

@@ -2,7 +2,7 @@ package io.kringle.ring.tcp;
 
 import java.util.Optional;
 
-/** The counters behind {@link TcpStats}. Confined to the event loop. */
+/** The mutable counters for the TCP transport's statistics. Confined to the event loop. */
 final class TransportCounters {
   long framesIn;
   long framesOut;

@@ -10,8 +10,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Method handles that encode the {@linkplain Added added} components at the end of a record: their
- * count, then each with a length prefix. Used by {@link RecordShape}.
+ * Encodes the record components that later releases {@linkplain Added added}, by method handles:
+ * their count, then each with a length prefix. Used by {@link RecordShape}.
  */
 @SuppressWarnings(
     "UnusedMethod") // Justification: the helpers are looked up by name, as method handles.

@@ -3,7 +3,7 @@ package io.kringle.ring.wire;
 import io.kringle.ring.Message;
 import java.util.List;
 
-/** Carries certificate revocations, each a line that the ring key has signed. */
+/** A message that lists revoked certificates, each line signed by the ring's authority. */
 public record CertificatesRevoked(List<String> revocations) implements Message {
   public CertificatesRevoked {
     revocations = List.copyOf(revocations);

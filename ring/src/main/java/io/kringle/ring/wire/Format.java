@@ -6,7 +6,7 @@ import java.lang.invoke.MethodType;
 import java.util.Optional;
 
 /**
- * The wire format of one type.
+ * Describes how values of one Java type are written to and read from the network.
  *
  * @param writer of type (WireOutput, T)void
  * @param reader of type (WireInput)T

@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** Maps every type that a message may contain to its {@link Format}. */
+/** Finds the binary encoding for each Java type that a message may contain. */
 final class Formats {
   private static final int FIRST_ELEMENTS = 64;
   private static final Map<Type, Format> BASIC = basics();

@@ -2,5 +2,5 @@ package io.kringle.ring.wire;
 
 import io.kringle.ring.Message;
 
-/** The reply to a {@link LivenessProbe}. */
+/** Confirms that a node is still alive, when another process claims its identity. */
 public record LivenessReply() implements Message {}

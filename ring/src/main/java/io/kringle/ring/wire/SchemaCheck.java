@@ -10,7 +10,7 @@ import java.util.Deque;
 import java.util.LinkedHashSet;
 import java.util.Set;
 
-/** Verifies that every type in a schema has a wire format, so that errors surface at startup. */
+/** Verifies that every registered message type can be serialized, so errors surface at startup. */
 final class SchemaCheck {
   private final Schema schema;
   private final Set<Class<?>> seen = new LinkedHashSet<>();

@@ -1,6 +1,6 @@
 package io.kringle.ring.wire;
 
-/** Aborts decoding a message that contains an unknown record number. Never leaves the codec. */
+/** Aborts decoding a message that contains an unknown record type. Never leaves the codec. */
 final class UnknownNumberSignal extends RuntimeException {
   private static final long serialVersionUID = 1L;
 

@@ -2,5 +2,5 @@ package io.kringle.ring.wire;
 
 import io.kringle.ring.Message;
 
-/** Reports that a message was ignored because its number is unknown to the receiver. */
+/** Tells the sender that its message was ignored because the receiver does not know the type. */
 public record UnknownType(int number) implements Message {}

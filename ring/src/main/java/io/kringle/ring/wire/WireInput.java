@@ -13,8 +13,8 @@ import java.time.Duration;
 import java.util.Arrays;
 
 /**
- * Reads untrusted bytes. Allocates nothing before the bytes for it have arrived, and throws a
- * {@link MalformedMessageException} for anything that {@link WireOutput} would not write.
+ * Decodes untrusted network bytes. Allocates nothing before the bytes for it have arrived, and
+ * throws a {@link MalformedMessageException} for anything that {@link WireOutput} would not write.
  */
 final class WireInput extends Input {
   private static final int NANOS_PER_SECOND = 1_000_000_000;

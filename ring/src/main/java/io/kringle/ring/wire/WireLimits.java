@@ -1,6 +1,6 @@
 package io.kringle.ring.wire;
 
-/** Limits that both the writer and the reader enforce, so that everything written can be read. */
+/** Limits on messages that encoder and decoder share, so that everything written can be read. */
 final class WireLimits {
   /** The maximum string length, in bytes of UTF-8. */
   static final int MAX_STRING_BYTES = 1024 * 1024;

@@ -9,7 +9,7 @@ import io.kringle.ring.Message;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 
-/** A growing buffer that writes the basic types for {@link WireInput}. */
+/** A growing buffer into which the basic values of an outgoing message are encoded. */
 final class WireOutput extends Output {
   private static final int INITIAL_BYTES = 4 * 1024;
   private static final int KEPT_BYTES = 1024 * 1024;

@@ -2,7 +2,7 @@ package io.kringle.routing.messages;
 
 import io.kringle.ring.Schema;
 
-/** Registers the wire numbers of routing, 50 to 99. The ring registers {@code Peer} itself. */
+/** Assigns the type numbers 50 to 99 to routing messages. The ring registers {@code Peer}. */
 public final class RoutingWireNumbers {
 
   private RoutingWireNumbers() {}

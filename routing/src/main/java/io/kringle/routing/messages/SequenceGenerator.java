@@ -2,7 +2,7 @@ package io.kringle.routing.messages;
 
 import java.util.random.RandomGenerator;
 
-/** Generates sequence numbers from a random start, so that they differ between runs of a node. */
+/** Numbers messages from a random start, so that the numbers differ between runs of a node. */
 public final class SequenceGenerator {
   private static final long STARTS = 1L << 48;
 

@@ -11,8 +11,8 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Tracks which peer reported which address during a search. A signature is verified only just
- * before its peer is queried, since most reported peers never are.
+ * Tracks which peer reported which address during the search for a key's owner. A signature is
+ * verified only just before its peer is queried, since most reported peers never are.
  *
  * <p>An honest node reports only verified addresses. So after one bad signature, everything from
  * that source is ignored: a liar costs a single verification.

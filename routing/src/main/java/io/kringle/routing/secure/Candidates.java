@@ -10,8 +10,8 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * The peers that a search has discovered, nearest to its key first. A peer reported at two
- * addresses counts twice, so that a false address cannot hide the true one.
+ * The peers discovered so far in the search for a key's owner, nearest to the key first. A peer
+ * reported at two addresses counts twice, so that a false address cannot hide the true one.
  */
 public final class Candidates {
   private static final Comparator<Peer> BY_NAME =

@@ -10,7 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.random.RandomGenerator;
 
-/** The peers that this node can report to a search: its leaves and its table entries. */
+/** The neighbours and routing table entries that this node can report to a searching peer. */
 final class KnownPeers {
   /** The number of entries reported for a key. */
   private static final int ENTRIES = 4;

@@ -26,7 +26,7 @@ import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 
 /**
- * Runs the owner searches of secure routing, and answers the searches of other nodes in any mode.
+ * Runs secure routing's searches for a key's owner, and answers those of other nodes in any mode.
  *
  * <p>Invariant: at most {@value #MAX_SEARCHES} keys are searched concurrently, each once, however
  * many callers wait.

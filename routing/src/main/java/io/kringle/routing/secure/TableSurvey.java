@@ -11,9 +11,9 @@ import java.time.Duration;
 import java.util.function.Consumer;
 
 /**
- * Fills the constrained routing table by searching for the point of each cell in turn: quickly
- * once, then slowly to follow churn. The peers that make contact by themselves may be mostly
- * hostile.
+ * Fills the attack-resistant (constrained) routing table by searching for each cell's ideal peer:
+ * quickly once, then slowly to follow churn. The peers that make contact by themselves may be
+ * mostly hostile.
  */
 final class TableSurvey implements RingListener {
   private static final Duration INITIAL_INTERVAL = Duration.ofSeconds(2);

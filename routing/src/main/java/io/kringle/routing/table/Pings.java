@@ -17,8 +17,8 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Pings peers, or requests one of their rows, and measures the round trip. Retries once after a
- * timeout, in case the request was lost.
+ * Pings peers, or requests a row of their routing table, and measures the round trip. Retries once
+ * after a timeout, in case the request was lost.
  *
  * <p>Invariants: at most {@value #MAX_PINGS} are outstanding, all distinct; each has a deadline.
  */

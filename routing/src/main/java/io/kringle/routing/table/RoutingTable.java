@@ -11,9 +11,9 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Pastry's routing table: for each digit, row n holds a node that shares n digits with this node
- * and continues with that digit. A {@link Preference} chooses among candidates, by default by
- * round-trip time.
+ * Pastry's routing table, which holds shortcuts to distant ids. Row n holds, for each digit, a node
+ * whose id shares n digits with this node's and continues with that digit. A {@link Preference}
+ * chooses among candidates, by default by round-trip time.
  *
  * <p>Invariants: each entry is in the row of its shared prefix, and in the column of its next
  * digit; this node is not an entry; {@code subnets} counts the entries.

@@ -19,8 +19,8 @@ import java.util.Optional;
 import java.util.OptionalLong;
 
 /**
- * Exchanges routing table rows. Each entry carries its round-trip time from the sender, and the
- * time since it was last heard from.
+ * Exchanges rows of the routing table with peers, to discover better entries. Each entry carries
+ * its round-trip time from the sender, and the time since it was last heard from.
  *
  * <p>By the triangle inequality, as far as it holds, the round trip to a reported peer lies between
  * the difference and the sum of the two round trips via the sender.

@@ -6,9 +6,9 @@ import io.kringle.ring.Peer;
 import java.util.Optional;
 
 /**
- * Decides when an uncommitted change of voters may be rolled back. A new voter may lose its disk
- * just after it has replied to the leader. The change then never gets its majority, although the
- * previous voters have one.
+ * Decides when an uncommitted change of a Raft group's voters may be rolled back. A new voter may
+ * lose its disk just after it has replied to the leader. The change then never gets its majority,
+ * although the previous voters have one.
  *
  * <p>A rollback is safe because it undoes only one change, which no other change has followed. The
  * two voter sets differ by one node, so their majorities intersect (Ongaro 2014, section 4.1): each

@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Tracks the applied configuration of a group, and the later ones in its log. A member uses the
+ * Tracks a Raft group's applied membership, and the later ones in its log. A member uses the
  * newest, committed or not (Ongaro 2014, section 4.1), and reverts if that entry is truncated.
  *
  * <p>Invariant: indexes and generations ascend; the first configuration is the applied one.

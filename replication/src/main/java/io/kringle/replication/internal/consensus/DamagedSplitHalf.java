@@ -9,10 +9,10 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The half that a committed split takes from a replica, when records in that half are corrupt. The
- * other members have applied the split, so none can supply the earlier records. The replica
- * therefore applies its log up to the split without the half, and starts the half empty, to receive
- * a snapshot like a {@link SkippedArc}.
+ * Lets a replica complete the split of its arc although the half that splits off has corrupt
+ * records. The other members have applied the split, so none can supply the earlier records. The
+ * replica therefore applies its log up to the split without the half, and starts the half empty, to
+ * receive a snapshot like a {@link SkippedArc}.
  *
  * @param split log index of the split
  * @param arc range of the half

@@ -5,8 +5,8 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * Truncates a log when space is low. {@link Compaction} is driven by new entries, so it stops when
- * writes are rejected, and the log would keep its copies of deleted values forever.
+ * Shortens a Raft log when disk space is low. {@link Compaction} is driven by new entries, so it
+ * stops when writes are rejected, and the log would keep its copies of deleted values forever.
  *
  * <p>A member that accepts no data cannot advance past the next value in the log, so it never sees
  * the deletes that would free its space. The leader therefore truncates past such a member after a

@@ -7,7 +7,7 @@ import java.util.Deque;
 import java.util.Optional;
 
 /**
- * Tracks the replication progress of one member at the leader, like etcd's Progress.
+ * The Raft leader's record of how much of the log one follower has, like etcd's Progress.
  *
  * <p>Invariant: match &lt; next; while {@code probing}, at most one message with entries is in
  * flight.

@@ -15,7 +15,7 @@ import java.util.function.Predicate;
 import java.util.function.ToLongFunction;
 
 /**
- * Tracks the progress of all other members at the leader, and evaluates majorities.
+ * Tracks the progress of all followers at the Raft leader, to tell what a majority has confirmed.
  *
  * <p>Invariant: exactly the other members of the newest configuration have a {@link
  * MemberProgress}.

@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
 
-/** Sends the leader's log to the other members, with a window of pipelined messages each. */
+/** Sends the Raft leader's log to each follower, with several messages in flight at a time. */
 final class Replicator {
   private static final int BATCH_BYTES = 256 * 1024;
 

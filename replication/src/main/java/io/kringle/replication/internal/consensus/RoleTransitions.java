@@ -3,7 +3,7 @@ package io.kringle.replication.internal.consensus;
 import io.kringle.ring.Peer;
 import java.util.Optional;
 
-/** The role transitions of a Raft server (Ongaro, Ousterhout 2014, figure 4). */
+/** Switches a Raft server between its roles (Ongaro, Ousterhout 2014, figure 4). */
 public interface RoleTransitions {
   /** Becomes a follower in {@code term}, which is at least the current one (section 5.1). */
   void follow(long term, Optional<Peer> leader);

@@ -2,7 +2,7 @@ package io.kringle.replication.internal.consensus;
 
 import io.kringle.replication.messages.SnapshotMessage;
 
-/** A snapshot transfer to one member, as the leader sees it. */
+/** The Raft leader's handle on a snapshot that it is sending to one follower. */
 public interface SnapshotTransfer {
   void begin();
 

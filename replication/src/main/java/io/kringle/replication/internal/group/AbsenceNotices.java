@@ -8,7 +8,7 @@ import io.kringle.ring.Peer;
 import java.time.Duration;
 import java.util.Optional;
 
-/** Exchanges notices of temporary absence between the members of one group. */
+/** Lets the nodes of a Raft group tell each other that they will be away temporarily. */
 public final class AbsenceNotices {
   private final RaftGroup group;
   private final ReplicationContext node;

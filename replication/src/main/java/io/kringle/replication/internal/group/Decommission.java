@@ -16,7 +16,7 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 
 /**
- * Removes this node from its groups permanently. It repeatedly announces the departure to all
+ * Removes this node from its Raft groups permanently. It repeatedly announces the departure to all
  * members, and the leaders replace it, arc by arc. An announcement expires after the stop timeout,
  * so a cancellation needs no message.
  *

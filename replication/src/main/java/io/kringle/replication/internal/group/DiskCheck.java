@@ -30,8 +30,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Verifies after a restart that this node's disk still has everything that it promised, by asking
- * the other members for the highest storage sequence number they have seen. ADR 14 has the cases.
+ * Verifies after a restart that this node's disk has lost no acknowledged write. It asks its Raft
+ * peers for the highest storage sequence number they have seen. ADR 14 has the cases.
  *
  * <p>Invariants: in an arc that existed at the start, nothing is promised before a majority of its
  * voters, including this node, has replied, by its log or by a later configuration ({@link

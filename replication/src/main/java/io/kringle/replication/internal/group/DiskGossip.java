@@ -13,9 +13,9 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * Spreads the members' storage sequence numbers from the leader to the voters. Followers do not
- * talk to each other, so otherwise only the leader would know what a voter has acknowledged, and an
- * old copy of that voter's disk could form a majority with a third voter while the leader is away.
+ * Tells Raft voters how many write batches the others have stored. Followers do not talk to each
+ * other, so otherwise only the leader would know what a voter has acknowledged, and an old copy of
+ * that voter's disk could form a majority with a third voter while the leader is away.
  *
  * <p>Each voter gets at most one message every ten seconds, and none if nothing has changed.
  */

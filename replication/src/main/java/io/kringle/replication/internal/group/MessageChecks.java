@@ -9,7 +9,7 @@ import io.kringle.ring.Peer;
 import java.util.Optional;
 
 /**
- * Defines the lookup that verifies a message for a local replica.
+ * Defines how to ask other nodes whether a message's sender is in a local replica's Raft group.
  *
  * @param sender a node that the replica does not know
  * @param isUnconfirmed whether the replica's members have not replied for a while

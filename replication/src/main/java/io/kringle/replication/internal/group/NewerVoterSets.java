@@ -18,9 +18,10 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
- * Fetches newer voter sets from other members, for a stalled {@link DiskCheck}. The voters in this
- * node's log may have been replaced and never reply, and the log cannot advance while the node
- * makes no promises. A member's report on voters is as trustworthy as its entries.
+ * Asks Raft peers who the current voters are, when the check for lost writes after a restart
+ * ({@link DiskCheck}) is stalled. The voters in this node's log may have been replaced and never
+ * reply, and the log cannot advance while the node makes no promises. A member's report on voters
+ * is as trustworthy as its entries.
  *
  * <p>Invariant: each arc keeps the reply with the latest configuration; a member is queried about
  * an arc at most once a second.

@@ -5,8 +5,8 @@ import io.kringle.ring.Id;
 import io.kringle.ring.Peer;
 
 /**
- * Defines the lookup that verifies a snapshot offer for an arc without a local replica. Any node
- * that routing reaches belongs to this ring.
+ * Defines how to verify with other nodes a snapshot offer for an arc that has no replica here. Any
+ * node that routing reaches belongs to this ring.
  */
 record OfferChecks(Peer self, Peer sender, SnapshotMessage.InstallSnapshot offer)
     implements ConfigurationLookup.Checks {

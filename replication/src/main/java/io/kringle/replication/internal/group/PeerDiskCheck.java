@@ -12,8 +12,8 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Detects peers whose disks have lost writes, ignores their promises, and tells them how far their
- * storage once was. This is the answering side of {@link DiskCheck}.
+ * Detects peers whose disks have lost writes, ignores their votes and acknowledgements, and tells
+ * them how far their storage once was. This is the answering side of {@link DiskCheck}.
  */
 public final class PeerDiskCheck {
   private final ReplicationContext node;

@@ -14,9 +14,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Prepares a graceful stop after which this node keeps its memberships. It notifies the other
- * members, transfers its leaderships, and waits until each leader confirms an up-to-date majority
- * without it.
+ * Prepares a graceful, temporary stop, during which this node stays in its Raft groups. It notifies
+ * the other members, transfers its leaderships, and waits until each leader confirms an up-to-date
+ * majority without it.
  *
  * <p>It does not wait if the remaining voters cannot be a majority, and only briefly for a leader
  * that does not reply.

@@ -12,7 +12,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * Indexes this node's Raft groups by arc number and by id.
+ * Finds this node's Raft groups by the number of their arc, or by an id within the arc.
  *
  * <p>Invariant: arcs do not overlap, and an arc never changes its first id. So only the last arc
  * that starts at or before an id can contain it.

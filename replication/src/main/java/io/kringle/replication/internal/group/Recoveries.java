@@ -24,9 +24,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Forces the recovery of an arc that has permanently lost its majority: one replica continues
- * alone, in a new lineage ({@link RecoveryFence}). First it surveys all nodes that may have more of
- * the arc. One survey runs at a time.
+ * Forces an arc back into service after it has permanently lost its Raft majority. One replica
+ * continues alone, and shuts the others out ({@link RecoveryFence}). First it surveys all nodes
+ * that may have more of the arc. One survey runs at a time.
  */
 public final class Recoveries {
   private static final Logger LOG = LoggerFactory.getLogger(Recoveries.class);

@@ -14,8 +14,8 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * Fences a recovered arc off from its former members. The two lineages exchange only messages about
- * the fence, and the older lineage yields.
+ * Keeps an arc's former replicas from interfering after its forced recovery. The old and new Raft
+ * groups exchange only messages about this fence, and the old one yields.
  */
 public final class RecoveryFencing {
   private static final long ANNOUNCE_INTERVAL = Duration.ofSeconds(10).toNanos();

@@ -14,7 +14,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/** Evaluates the replies to a recovery survey, and lists the obstacles to the recovery. */
+/** Lists the obstacles to an arc's forced recovery, from what other nodes report about it. */
 public final class RecoverySurvey {
   private final RaftGroup group;
   private final ReplicationContext node;

@@ -8,7 +8,7 @@ import io.kringle.ring.RingListener;
 import java.time.Duration;
 import java.util.List;
 
-/** Passes changes of the ring's membership on to the Raft groups of this node. */
+/** Tells this node's Raft groups when nodes join or leave the ring, or fail. */
 public final class RingObserver implements RingListener {
   private final ReplicationContext node;
   private final RaftGroups groups;

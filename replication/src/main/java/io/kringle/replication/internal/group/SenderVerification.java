@@ -27,9 +27,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Verifies that the sender of a message is a member of the arc. Members of any configuration in the
- * replica's log are accepted. A non-member's message changes nothing; at most it triggers a {@link
- * ConfigurationLookup}, and this node acts on the confirmed result.
+ * Verifies that the sender of a message belongs to the Raft group that it addresses. Members of any
+ * configuration in the replica's log are accepted. A non-member's message changes nothing; at most
+ * it triggers a {@link ConfigurationLookup}, and this node acts on the confirmed result.
  *
  * <p>Invariants: nothing is erased, led or persisted because of a node that is in neither a known
  * nor a confirmed configuration. No message raises the term by more than {@value #MAX_TERM_JUMP},

@@ -6,7 +6,7 @@ import io.kringle.replication.internal.ReplicationContext;
 import io.kringle.ring.Event;
 import java.util.List;
 
-/** Tracks the space of the storage, reports changes, and has replicas free space when it is low. */
+/** Monitors free storage space, reports changes, and makes replicas free some when it is low. */
 public final class SpaceMonitor {
   private final ReplicationContext node;
   private final RaftGroups groups;

@@ -9,9 +9,9 @@ import java.util.List;
 import java.util.function.Consumer;
 
 /**
- * Collects the results of a batch of ledger appends. The caller gets one reply when every item has
- * a result, or the first rejection or drop alone. It then retries the whole batch, and the items
- * that were appended keep their numbers.
+ * Collects the results of a batch of appends to a ledger (an append-only log). The caller gets one
+ * reply when every item has a result, or the first rejection or drop alone. It then retries the
+ * whole batch, and the items that were appended keep their numbers.
  */
 final class AppendReplies {
   private final List<ClientMessage.MutationReply> replies;

@@ -19,8 +19,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs anti-entropy at the leader: it periodically compares the digests of all replicas, and a
- * member that differs from the majority repairs its records. Without differences, an audit costs
+ * Periodically compares hashes of the records of all replicas, at the leader (anti-entropy). A
+ * replica that differs from the majority repairs its records. Without differences, an audit costs
  * one log entry and one message per member.
  */
 final class Auditor implements Audit.Judge {

@@ -28,7 +28,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
 
-/** Serves item collections at the leader: reads items, dispatches requests, proposes changes. */
+/** Serves reads, requests and changes of replicated collections at the Raft leader. */
 final class CollectionService {
   /** The maximum number of unanswered requests; more are rejected. */
   private static final int MAX_OPEN = 65_536;

@@ -9,8 +9,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Builds a page of a ledger. It omits items that are past retention, but still stored because
- * others of their batch are not.
+ * Builds one page of results for a read of a ledger (an append-only log). It omits items that are
+ * past retention, but still stored because others of their batch are not.
  */
 final class LedgerPageBuilder {
   private static final int MAX_BYTES = 256 * 1024;

@@ -10,7 +10,7 @@ import io.kringle.replication.messages.StorageKeys;
 import io.kringle.ring.Id;
 import java.util.Optional;
 
-/** Reads the applied ledgers of one replica. Corrupt items are repaired, never returned. */
+/** Reads append-only logs from the local replica. Corrupt items are repaired, never returned. */
 public final class LedgerReader {
   private final Replica replica;
 

@@ -23,8 +23,8 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
- * Serves ledgers at the leader: deduplicates and appends items, and trims the oldest. It caches the
- * state of at most {@value #MAX_OPEN} ledgers, and rebuilds that state from their items.
+ * Serves append-only logs at the leader: deduplicates and appends items, and trims the oldest. It
+ * caches the state of at most {@value #MAX_OPEN} ledgers, and rebuilds that state from their items.
  */
 final class LedgerService {
   private static final int MAX_OPEN = 1_024;

@@ -20,9 +20,9 @@ import java.util.Optional;
 import java.util.function.Predicate;
 
 /**
- * Moves an arc's group towards the placement that the ring prescribes: the owner as leader, and its
- * nearest neighbours as members. Each step is one log entry that is safe by itself, and the next
- * follows its commit (Ongaro 2014, chapter 4). This class splits arcs; {@code Merger} merges them.
+ * Adapts an arc's Raft group to the ring, so that the arc's owner leads and its nearest neighbours
+ * hold the replicas. Each step is one log entry that is safe by itself, and the next follows its
+ * commit (Ongaro 2014, chapter 4). This class splits arcs; {@code Merger} merges them.
  */
 public final class MembershipChanger implements Leadership.Placement {
   private static final long MAX_SILENCE = Duration.ofSeconds(1).toNanos();

@@ -11,7 +11,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * Computes the desired placement of replicas from the nodes around a point, in clockwise order.
+ * Computes which nodes should hold an arc's replicas, from the nearby nodes in clockwise order.
  * Dead members that are expected back keep their position; leaving nodes are excluded.
  */
 public final class Neighbourhood {

@@ -13,8 +13,8 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Caches a ledger's state at the leader: the operation ids of its last {@value #DEDUP_WINDOW}
- * items, for deduplication, and the sizes of its oldest items, for trimming.
+ * The leader's cache for one ledger (an append-only log). It holds the operation ids of the last
+ * {@value #DEDUP_WINDOW} items, to deduplicate, and the sizes of the oldest, to trim.
  */
 final class OpenLedger {
   private static final int DEDUP_WINDOW = 1_024;

@@ -19,8 +19,8 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /**
- * Finds the records that changed after a log index, for watches. Every record stores the index of
- * its version. Recently changed keys are cached; older changes need a chunked scan.
+ * Finds the records that changed after a Raft log index, for watchers. Every record stores the
+ * index of its version. Recently changed keys are cached; older changes need a chunked scan.
  *
  * <p>Invariants: each key that changed after {@code since} is cached under its latest index; there
  * are at most {@value #MAX_KEYS}.

@@ -15,7 +15,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
 
-/** Reads applied records at the leader, after its leadership is confirmed. */
+/** Reads records from the leader's replica, once it is confirmed to be still the leader. */
 final class RecordReader {
   private final Replica replica;
   private final Leadership leadership;

@@ -24,8 +24,8 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
- * Serves callers at the leader for one term: admits writes, answers reads once leadership is
- * confirmed, and runs expiry, sweeps and audits.
+ * Serves reads and writes of records while this node is an arc's Raft leader, for one term. Reads
+ * wait until leadership is confirmed. It also runs expiry, sweeps and audits.
  */
 public final class RecordService {
   private final Replica replica;

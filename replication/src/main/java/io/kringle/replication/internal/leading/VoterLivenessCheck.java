@@ -8,9 +8,9 @@ import java.time.Duration;
 import java.util.List;
 
 /**
- * Checks that the voters of a membership change are alive, before the change is proposed. A node
- * that replied a moment ago may have lost its disk since. A change that most of its voters cannot
- * accept is neither committed nor rolled back, although the previous voters are alive.
+ * Checks that a Raft group's future voters are alive, before the leader proposes to change them. A
+ * node that replied a moment ago may have lost its disk since. A change that most of its voters
+ * cannot accept is neither committed nor rolled back, although the previous voters are alive.
  *
  * <p>Invariant: at most one check is in flight; it ends with a majority or after {@link #TIMEOUT}.
  */

@@ -17,9 +17,9 @@ import java.util.Set;
 import java.util.function.Consumer;
 
 /**
- * Serves watches at the leader, by long polling. A request without changes is held until a change
- * occurs, or for {@link #HOLD}. The leader keeps no state between two requests of a watch. Beyond
- * the limit for keys or prefixes, a request gets {@code Busy}.
+ * Answers long polls for changes of watched keys, at the leader. A request without changes is held
+ * until a change occurs, or for {@link #HOLD}. The leader keeps no state between two requests of a
+ * watch. Beyond the limit for keys or prefixes, a request gets {@code Busy}.
  *
  * <p>Invariant: each held request is in {@code held}, and in {@code prefixes} or under its key in
  * {@code keys}.

@@ -10,9 +10,9 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * Computes the digests of an arc's records for anti-entropy. The arc is divided into 33 to 64 equal
- * parts, and each digest is the sum of the record hashes in one part. A difference identifies the
- * part to repair.
+ * Hashes an arc's records, so that its replicas can be compared (anti-entropy). The arc is divided
+ * into 33 to 64 equal parts, and each digest is the sum of the record hashes in one part. A
+ * difference identifies the part to repair.
  */
 public final class Digests {
   /** The digest of a part with a corrupt record. */

@@ -16,7 +16,7 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Applies log entries to ledgers, deterministically.
+ * The deterministic state machine that applies Raft log entries to ledgers (append-only logs).
  *
  * <p>As with records, the stored state may be ahead of the log that is replayed over it. A head
  * stores the index of its last change, and a replica with a head has every item that the head

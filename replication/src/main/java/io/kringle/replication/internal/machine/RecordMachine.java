@@ -18,7 +18,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Applies log entries to records, deterministically.
+ * The deterministic state machine that applies Raft log entries to key-value records.
  *
  * <p>After a restart or snapshot, records may be ahead of the log that is replayed over them. Each
  * record stores the index of its last change, and skips entries up to that index. A record that was

@@ -12,7 +12,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.BiConsumer;
 
-/** Buffers the changes for the next batch, and overlays them on reads from storage. */
+/** Buffers changes until the next batch is written to storage, and lets reads see them. */
 public final class WriteBuffer {
   /** The maximum number and size of records that are cached between proposal and apply. */
   private static final int MAX_AHEAD = 1_024;

@@ -15,9 +15,9 @@ import java.util.List;
 import java.util.function.Consumer;
 
 /**
- * Batches this node's appends to one ledger, in order. Items are sent at the end of their turn, but
- * only one request is in flight: any request may be lost, rejected or misdirected, and a second one
- * would then overtake it.
+ * Sends this node's appends to one ledger (an append-only log) in batches, in order. Items are sent
+ * at the end of their turn, but only one request is in flight: any request may be lost, rejected or
+ * misdirected, and a second one would then overtake it.
  *
  * <p>Each batch is one {@link ClientOperation}, which is retried as a whole; the leader skips the
  * items that it has already appended.

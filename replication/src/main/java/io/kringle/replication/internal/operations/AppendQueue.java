@@ -14,9 +14,9 @@ import java.util.Map;
 import java.util.function.Consumer;
 
 /**
- * Queues this node's ledger appends, in one {@link AppendLane} per ledger. The items of one turn
- * form one batch, so a busy node pays the cost of a log entry once, and an idle node waits only for
- * the end of the turn.
+ * Queues this node's appends to ledgers (append-only logs), in one {@link AppendLane} each. The
+ * items of one turn form one batch, so a busy node pays the cost of a log entry once, and an idle
+ * node waits only for the end of the turn.
  *
  * <p>Invariant: between steps, each lane with new items is in {@link #touched}, and the end of the
  * turn is scheduled exactly while there is such a lane.

@@ -18,9 +18,9 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
- * Executes a multi-key call. Each leader gets its keys in one {@link BatchPart}, and an unknown
- * leader is looked up once per arc. A request that no leader has answered continues alone, as a
- * {@link ClientOperation} with the same operation id.
+ * Reads or writes many keys in one call, grouped by their leaders. Each leader gets its keys in one
+ * {@link BatchPart}, and an unknown leader is looked up once per arc. A request that no leader has
+ * answered continues alone, as a {@link ClientOperation} with the same operation id.
  *
  * <p>Invariant: until it has a result, each request is in exactly one place: a part, a list that
  * waits for a leader lookup, or its own operation.

@@ -14,7 +14,7 @@ import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
 
-/** Sends one leader its share of a {@link BatchOperation}, one chunk after the other. */
+/** Sends one leader its share of a multi-key read or write, one chunk after the other. */
 final class BatchPart {
   /** The maximum number of requests in a chunk. */
   static final int CHUNK = 256;

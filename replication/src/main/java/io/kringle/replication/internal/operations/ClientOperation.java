@@ -19,7 +19,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 
-/** Executes one operation: finds the leader, and retries until a reply or the deadline. */
+/** Sends one request to the leader for its key, and retries until a reply or the deadline. */
 final class ClientOperation extends Deadline {
   private static final long MIN_BACK_OFF_MILLIS = 10;
   private static final int MAX_DOUBLINGS = 4;

@@ -21,7 +21,7 @@ import java.util.OptionalLong;
 import java.util.TreeMap;
 
 /**
- * Runs one watch at its origin: long-polls the leaders of all watched arcs, and delivers their
+ * Watches a key or prefix for a local caller: long-polls the leaders of its arcs, and delivers the
  * changes. The log indexes are kept here, so any leader can answer the next poll.
  *
  * <p>Invariants: the ranges cover the watched ids exactly once; each range has one poll in flight,

@@ -21,9 +21,9 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 
 /**
- * Executes operations at their origin, with a shared leader cache. An operation goes to the leader
- * in one hop; only the leader lookup is routed. So a rejection proves that a write was not started,
- * which a message that may have taken two routes could not prove.
+ * Sends this node's reads and writes to the leaders for their keys, which it caches. An operation
+ * goes to the leader in one hop; only the leader lookup is routed. So a rejection proves that a
+ * write was not started, which a message that may have taken two routes could not prove.
  */
 public final class OperationClient {
   private static final int MAX_OPERATIONS = 65_536;

@@ -13,9 +13,9 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
- * Assembles one page of a scan from successive leaders. A page is full at the limit or at {@value
- * #MAX_BYTES} bytes, unless it is the last. It ends early if that takes too long or the next arc is
- * unavailable, and fails only if it has made no progress.
+ * Assembles one page of a scan of the store, by asking the leaders of successive arcs. A page is
+ * full at the limit or at {@value #MAX_BYTES} bytes, unless it is the last. It ends early if that
+ * takes too long or the next arc is unavailable, and fails only if it has made no progress.
  */
 final class PageCollector {
   /** The size of keys and values at which a page is full; one record may exceed it. */

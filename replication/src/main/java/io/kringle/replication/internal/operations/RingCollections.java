@@ -18,7 +18,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 
-/** Implements {@link ItemCollections} for one node. */
+/** Gives callers on this node access to replicated collections, wherever they are stored. */
 public final class RingCollections implements ItemCollections {
   private final ReplicationContext node;
   private final OperationClient client;

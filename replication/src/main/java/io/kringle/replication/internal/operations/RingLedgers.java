@@ -19,7 +19,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 
-/** Implements {@link Ledgers} for one node. */
+/** Lets callers on this node use replicated append-only logs, wherever they are stored. */
 public final class RingLedgers implements Ledgers {
   private final ReplicationContext node;
   private final OperationClient client;

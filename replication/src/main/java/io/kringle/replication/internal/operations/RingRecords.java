@@ -29,7 +29,7 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
-/** Implements {@link Records} for one node: validates each call, then executes it. */
+/** Validates and executes this node's reads and writes of replicated key-value records. */
 public final class RingRecords implements Records {
   private final ReplicationContext node;
   private final OperationClient client;

@@ -7,8 +7,8 @@ import java.util.LinkedHashSet;
 import java.util.Set;
 
 /**
- * Numbers this node's writes since its start. Each write tells the leader which earlier writes have
- * ended, so that records remember only writes that may be retried.
+ * Numbers this node's writes, to identify retries. Each write tells the leader which earlier writes
+ * have ended, so that records remember only writes that may be retried.
  *
  * <p>Invariant: {@code inFlight} is ascending, and has each counter whose caller still waits.
  */

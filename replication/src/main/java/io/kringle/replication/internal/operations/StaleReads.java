@@ -18,7 +18,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 
-/** Executes stale reads at any replica: the local one, the owner's, or one from a hint. */
+/** Serves reads that accept stale data, from the local replica, the owner's or a suggested one. */
 final class StaleReads {
   private static final int MAX_IN_FLIGHT = 16_384;
   private static final Duration ATTEMPT_TIMEOUT = Duration.ofMillis(500);

@@ -7,7 +7,7 @@ import io.kringle.replication.internal.ReplicationContext;
 import io.kringle.ring.Failure;
 import io.kringle.ring.Result;
 
-/** Opens the watches of this node, and limits their number. */
+/** Opens this node's watches (subscriptions to key changes), and limits their number. */
 public final class WatchClient {
   public static final int MAX_WATCHES = 1_024;
   public static final int MAX_PREFIXES = 64;

@@ -8,7 +8,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 
 /**
- * Tracks the progress of a watch on a range of ids that one leader serves.
+ * Tracks which changes a watcher has received from one leader's range of ids.
  *
  * <p>Invariants: all changes up to {@code index} were delivered, and for the ids before {@code
  * done} all changes up to {@code target}; without a target, {@code done} is the start of the range.

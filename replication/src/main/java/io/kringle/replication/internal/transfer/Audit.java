@@ -14,9 +14,9 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Runs anti-entropy at a replica: reads all records as of an audit entry, in chunks, and sends
- * their digests to the leader. All replicas read at the same log index, so any difference is a
- * fault: bit rot, or a bug.
+ * Hashes a replica's records as of one log index, in chunks, so that the leader can compare the
+ * replicas (anti-entropy). All replicas read at the same log index, so any difference is a fault:
+ * bit rot, or a bug.
  */
 public final class Audit {
   private static final int CHUNK_BYTES = 64 * 1024;

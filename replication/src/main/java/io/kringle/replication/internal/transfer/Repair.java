@@ -24,7 +24,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Replaces corrupt or divergent records with those of another member.
+ * Replaces a replica's corrupt or divergent records with copies from another replica.
  *
  * <p>Meanwhile the replica applies nothing, does not lead and does not campaign. It still appends
  * and votes, which does not depend on records. As it stands still, it can copy the records of any
