@@ -31,7 +31,6 @@ import picocli.CommandLine.ParseResult;
 public final class Main {
   private Main() {}
 
-  /** Runs one command and ends the process with its exit code. */
   public static void main(String... arguments) {
     CommandLogging.choose(arguments.length > 0 && arguments[0].equals("sim"));
     StandardOutput.install();
@@ -89,7 +88,6 @@ public final class Main {
     return failure instanceof CommandFailure commandFailure ? commandFailure.exit() : Exit.FAILED;
   }
 
-  /** Creates the parser with all commands. */
   static CommandLine line(PrintWriter out, PrintWriter err) {
     return line(out, err, Commands.ALL);
   }

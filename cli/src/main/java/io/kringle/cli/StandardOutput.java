@@ -22,7 +22,6 @@ final class StandardOutput extends OutputStream {
     this.out = out;
   }
 
-  /** Replaces {@code System.out}. */
   static void install() {
     System.setOut(print(new FileOutputStream(FileDescriptor.out)));
   }

@@ -13,7 +13,6 @@ import picocli.CommandLine.UnmatchedArgumentException;
 final class UsageErrors {
   private UsageErrors() {}
 
-  /** Prints the error and returns the exit code. */
   static int report(ParameterException error, String message) {
     CommandLine line = error.getCommandLine();
     PrintWriter err = line.getErr();

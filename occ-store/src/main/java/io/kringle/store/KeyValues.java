@@ -114,7 +114,6 @@ public interface KeyValues {
    */
   Result<Watch> watch(WatchTarget what, WatchListener listener);
 
-  /** Finds the replicas that store a key. */
   void locate(String key, Consumer<Result<ArcStatus>> done);
 
   /** Computes a new value from the current one. May run several times, and must not block. */

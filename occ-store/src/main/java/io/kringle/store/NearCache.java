@@ -248,7 +248,6 @@ public final class NearCache implements KeyValues {
     store.locate(key, done);
   }
 
-  /** Returns the number of cached entries. */
   public long count() {
     return entries.count();
   }

@@ -39,7 +39,6 @@ public interface TopicOperations {
       SubscribeOptions options,
       Consumer<Result<Subscription>> done);
 
-  /** Subscribes to new messages with the default options. */
   default void subscribe(String topic, Subscriber subscriber, Consumer<Result<Subscription>> done) {
     subscribe(topic, subscriber, SubscribeOptions.DEFAULT, done);
   }

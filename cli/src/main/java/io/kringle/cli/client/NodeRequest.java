@@ -52,7 +52,6 @@ public final class NodeRequest {
     this.path = path;
   }
 
-  /** Returns the address of the node. */
   public URI node() {
     return base;
   }
@@ -102,7 +101,6 @@ public final class NodeRequest {
     return body(text.getBytes(StandardCharsets.UTF_8));
   }
 
-  /** Sets the body to a record of the HTTP API. */
   public NodeRequest json(Object document) {
     return header("Content-Type", Optional.of("application/json")).body(HttpJson.write(document));
   }
@@ -124,7 +122,6 @@ public final class NodeRequest {
     return exchange().requireSuccess();
   }
 
-  /** Sends the request and binds the JSON of a successful response. */
   public <T> T read(Class<T> type) {
     return send().as(type);
   }

@@ -40,7 +40,6 @@ public final class NodeResponse {
     return Long.parseLong(head.headers().firstValue("ETag").orElse("0").replace("\"", ""));
   }
 
-  /** Binds the body to a record of the HTTP API. */
   public <T> T as(Class<T> type) {
     try {
       return HttpJson.read(body, type);

@@ -84,7 +84,6 @@ final class DemoRing implements AutoCloseable {
     return directory.resolve(name + ".log");
   }
 
-  /** Returns the state of each process and the end of its log, for a failed demo. */
   synchronized List<String> diagnostics() {
     List<String> report = new ArrayList<>();
     try (Stream<Path> files = Files.list(directory)) {
@@ -115,7 +114,6 @@ final class DemoRing implements AutoCloseable {
     return Objects.requireNonNull(processes.get(name), name);
   }
 
-  /** Returns the name of the node with this id. */
   synchronized String nameOf(String id) {
     return live().stream()
         .filter(name -> process(name).id().equals(id))

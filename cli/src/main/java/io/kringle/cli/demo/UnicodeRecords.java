@@ -20,7 +20,6 @@ final class UnicodeRecords {
 
   private UnicodeRecords() {}
 
-  /** Returns the records in the order of their code points. */
   static List<Row> all() {
     List<Row> rows = new ArrayList<>();
     for (int point = 0; point <= Character.MAX_CODE_POINT; point++) {

@@ -51,10 +51,7 @@ public final class BulkLoader implements LoadBatch.Listener {
   private final ArrayDeque<LoadBatch.Row> waiting = new ArrayDeque<>();
 
   private long waitingBytes;
-
-  /** The keys of the batches in flight. */
   private final Set<String> keysInFlight = new HashSet<>();
-
   private int inFlight;
   private @Nullable Throwable firstFailure;
 
@@ -170,7 +167,6 @@ public final class BulkLoader implements LoadBatch.Listener {
         target.isOrdered() ? reason : "key '" + TerminalEscapes.text(row.key()) + "': " + reason);
   }
 
-  /** Records a row that could not be parsed. */
   public void refuse(long line, String reason) {
     counts.read.incrementAndGet();
     recordRefusal(line, reason);

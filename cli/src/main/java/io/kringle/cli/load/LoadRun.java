@@ -37,7 +37,6 @@ public final class LoadRun {
     void feed(BulkLoader loader) throws IOException, InterruptedException;
   }
 
-  /** Loads all rows and returns the exit code. */
   public int load(Feeder feeder, BooleanSupplier wantsSummary)
       throws IOException, InterruptedException {
     NodeClient client = node.client();

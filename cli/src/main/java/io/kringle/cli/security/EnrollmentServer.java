@@ -180,7 +180,6 @@ public final class EnrollmentServer implements AutoCloseable {
         System.nanoTime(), "no certificate for " + socket.getRemoteSocketAddress() + ": " + reason);
   }
 
-  /** Reads up to a line feed or the end of the stream. */
   static String readLine(InputStream in, int maxBytes) throws IOException {
     StringBuilder line = new StringBuilder();
     for (int next = in.read(); next >= 0 && next != '\n'; next = in.read()) {

@@ -18,7 +18,6 @@ final class SimReport {
 
   private record Row(String key, @Nullable Object value, String description) {}
 
-  /** Adds a number, a string, a list or a nested report. */
   SimReport add(String key, @Nullable Object value, String description) {
     rows.add(new Row(key, value, description));
     return this;

@@ -79,7 +79,6 @@ abstract class SimulationCommand<S> implements Callable<Integer> {
     return String.join(" ", words);
   }
 
-  /** Runs one phase of a simulation with a progress bar. */
   static void phase(String label, long total, Consumer<LongConsumer> phase) {
     Progress progress = Progress.of(label, total);
     phase.accept(progress);

@@ -25,10 +25,8 @@ interface RowReader extends AutoCloseable {
   /** The first byte of gzip data (RFC 1952), with which no text starts. */
   int GZIP = 0x1F;
 
-  /** The maximum number of empty lines to skip when detecting the format. */
   int MAX_EMPTY_LINES = 1 << 10;
 
-  /** The maximum number of field names in an error message. */
   int MAX_LISTED_FIELDS = 20;
 
   /** Returns the next row, or empty at the end of the input. */

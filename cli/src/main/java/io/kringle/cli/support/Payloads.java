@@ -9,7 +9,6 @@ import java.util.Optional;
 public final class Payloads {
   private Payloads() {}
 
-  /** Reads the value of a record or the body of a call. */
   public static byte[] read(Optional<String> argument) {
     return read(argument, "value", NodeConfig.MAX_VALUE_BYTES);
   }

@@ -35,12 +35,10 @@ public final class Progress implements LongConsumer {
     this.terminal = terminal;
   }
 
-  /** Shows progress towards a known total on standard error. */
   public static Progress of(String label, long total) {
     return onStandardError(label, done -> (double) done / total);
   }
 
-  /** Shows a count without a total on standard error. */
   public static Progress of(String label) {
     return onStandardError(label, done -> Double.NaN);
   }
@@ -64,7 +62,6 @@ public final class Progress implements LongConsumer {
     draw(System.nanoTime(), "  " + text + "\n");
   }
 
-  /** Draws the final state. */
   public synchronized void finish() {
     draw(System.nanoTime(), "\n");
   }

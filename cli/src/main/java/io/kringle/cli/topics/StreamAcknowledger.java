@@ -26,7 +26,6 @@ final class StreamAcknowledger {
     this.client = client;
   }
 
-  /** Switches to a new stream. */
   synchronized void reset(String newPath) {
     path = newPath;
     printed = "";

@@ -51,7 +51,6 @@ final class CommandRun {
       this.errorTail = errorTail;
     }
 
-    /** Returns the message, followed by the end of the command's standard error. */
     String reason() {
       return getMessage() + (errorTail.isEmpty() ? "" : ": " + errorTail);
     }

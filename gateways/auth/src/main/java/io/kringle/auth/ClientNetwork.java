@@ -12,7 +12,6 @@ import java.util.HexFormat;
 public record ClientNetwork(String prefix) {
   private static final int MAX_PREFIX_BYTES = 8;
 
-  /** Returns the network of an address. */
   public static ClientNetwork of(InetAddress address) {
     byte[] bytes = address.getAddress();
     return new ClientNetwork(

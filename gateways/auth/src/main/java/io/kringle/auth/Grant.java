@@ -28,7 +28,6 @@ public record Grant(
     List<String> keys,
     List<String> topics,
     Optional<Instant> expires) {
-  /** The prefix of all names. */
   public static final List<String> ALL = List.of("");
 
   /** Permits everything, on a node that requires no tokens. */
@@ -48,26 +47,22 @@ public record Grant(
     topics = List.copyOf(topics);
   }
 
-  /** Returns whether the caller has a role. */
   public boolean has(Role role) {
     return roles.contains(role) || roles.contains(Role.ADMIN);
   }
 
-  /** Checks a role. */
   public Optional<String> denial(Role role) {
     return has(role)
         ? Optional.empty()
         : Optional.of("the token '" + name + "' lacks the role " + role);
   }
 
-  /** Checks a role for a key, or for all keys with a prefix. */
   public Optional<String> keyDenial(Role role, String key) {
     return ReservedKeys.contain(key)
         ? Optional.of("keys that begin with " + ReservedKeys.PREFIX + " are reserved")
         : denial(role).or(() -> prefixDenial("keys", keys, key));
   }
 
-  /** Checks a role for a queue or a service. */
   public Optional<String> nameDenial(Role role, String queueOrService) {
     return denial(role).or(() -> prefixDenial("topics", topics, queueOrService));
   }

@@ -2,7 +2,6 @@ package io.kringle.auth;
 
 /** Identifies the keys of internal records, which front ends hide from their clients. */
 public final class ReservedKeys {
-  /** The prefix of all reserved keys. */
   public static final String PREFIX = ".kringle/";
 
   private ReservedKeys() {}

@@ -20,12 +20,10 @@ public enum Role {
   /** Includes all other roles, and administers the ring. */
   ADMIN;
 
-  /** Returns the role with a lower-case name. */
   public static Optional<Role> of(String name) {
     return Stream.of(values()).filter(role -> role.toString().equals(name)).findFirst();
   }
 
-  /** Lists the names of all roles, for messages. */
   public static String names() {
     return Stream.of(values()).map(Role::toString).collect(Collectors.joining(", "));
   }

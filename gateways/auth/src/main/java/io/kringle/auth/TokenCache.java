@@ -16,10 +16,7 @@ import java.util.function.LongSupplier;
  */
 final class TokenCache {
   static final Duration TTL = Duration.ofSeconds(3);
-
-  /** The timeout of a lookup. */
   static final Duration TIMEOUT = Duration.ofSeconds(3);
-
   private static final int MAX_SIZE = 10_000;
 
   private final Function<String, CompletionStage<Optional<IssuedToken>>> ring;

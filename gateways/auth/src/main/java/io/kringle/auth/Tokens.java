@@ -24,7 +24,6 @@ public final class Tokens {
   private final TokenCache recent;
   private final SecureRandom random = new SecureRandom();
 
-  /** Creates an instance on a store. */
   public Tokens(KringleStore store) {
     this.store = store;
     recent = new TokenCache(this::read, System::nanoTime);

@@ -134,7 +134,6 @@ final class BrowserRules {
         : Optional.empty();
   }
 
-  /** Adds the headers that browsers need. */
   Response addHeaders(HttpRequest request, Response response) {
     harden(response);
     List<String> origin = request.headers().getAll(ORIGIN);

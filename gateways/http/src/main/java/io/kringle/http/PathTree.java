@@ -64,7 +64,6 @@ final class PathTree {
     }
   }
 
-  /** Returns the routes that match a path, one per method. */
   List<Route> find(RequestPath path) {
     PathTree node = this;
     for (int at = 0; at < path.size() && !PathTemplate.isRest(node.segment); at++) {

@@ -44,7 +44,6 @@ record ServerLimits(int connections, Duration idle, Duration responseTimeout, lo
         (long) (gateway.queueShare() * Runtime.getRuntime().maxMemory()));
   }
 
-  /** Returns the longest timeout that a client may request. */
   Duration maxTimeout() {
     return responseTimeout.minus(MARGIN);
   }

@@ -50,7 +50,6 @@ record LiveStore(
     Handlers handlers,
     Handlers watchers)
     implements KringleStore {
-  /** The page size of {@link #forEach}. */
   private static final int PAGE = 500;
 
   @Override

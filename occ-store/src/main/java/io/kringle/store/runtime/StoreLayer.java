@@ -10,7 +10,6 @@ import io.kringle.store.Store;
 
 /** Holds a node's key-value store; it is created anew each time the node starts. */
 public record StoreLayer(World world, Store store) implements Layer {
-  /** Returns the store of a node. */
   public static KeyValues store(ProtocolStack stack) {
     return stack.layer(StoreLayer.class).store;
   }

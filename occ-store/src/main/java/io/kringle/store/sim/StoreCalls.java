@@ -65,7 +65,6 @@ final class StoreCalls {
     return versions.getOrDefault(key, 0L);
   }
 
-  /** Returns whether the value has a time to live. */
   static boolean isLimited(String value) {
     return value.contains(LIMITED);
   }

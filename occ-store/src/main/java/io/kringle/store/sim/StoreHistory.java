@@ -175,7 +175,6 @@ final class StoreHistory {
     List.copyOf(open).forEach(request -> request.end(Answer.UNKNOWN, request.ifUnanswered));
   }
 
-  /** Records a violation that does not depend on the values. */
   void violation(String what) {
     violation = violation.or(() -> Optional.of(what));
   }

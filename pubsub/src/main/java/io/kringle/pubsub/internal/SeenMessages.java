@@ -26,8 +26,6 @@ public final class SeenMessages<V> {
   private final int capacity;
   private final Consumer<V> forgotten;
   private final Map<MessageId, Entry<V>> entries = new HashMap<>();
-
-  /** The entries in order of expiry. */
   private final TreeSet<Entry<V>> byEnd = new TreeSet<>(Entry.ORDER);
 
   /** Expired ids, oldest first; at most {@code capacity}. */

@@ -181,7 +181,6 @@ public final class Broadcasts implements BroadcastOperations {
     forwarded += new BroadcastRelay(world, ring, routing, spread, isNew, ended).begin(neighbours());
   }
 
-  /** Handles a message sent directly to this node. */
   public void received(Peer from, RingWideMessage message) {
     if (message instanceof Flood flooded) {
       forward(flooded, from);
@@ -190,7 +189,6 @@ public final class Broadcasts implements BroadcastOperations {
     }
   }
 
-  /** Forwards a new message to all neighbours, and returns their number. */
   private int forward(Flood flooded, Peer from) {
     Received message = new Received(flooded.origin(), flooded.payload());
     if (!deliverOnce(flooded.id(), Duration.ZERO, message) || flooded.hopsLeft() < 1) {
@@ -234,7 +232,6 @@ public final class Broadcasts implements BroadcastOperations {
     }
   }
 
-  /** Returns the distinct live peers in the leaf set and the routing table. */
   private List<Peer> neighbours() {
     Map<Id, Peer> neighbours = new LinkedHashMap<>();
     ring.leafSet().peers().forEach(peer -> neighbours.put(peer.id(), peer));

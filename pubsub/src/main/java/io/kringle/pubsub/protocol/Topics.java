@@ -304,7 +304,6 @@ public final class Topics implements TopicOperations {
     }
   }
 
-  /** Handles a message sent directly to this node. */
   public void received(Peer from, TreeMessage message) {
     if (message instanceof Adopt adopt) {
       joins.admit(adopt.join(), adopt.depth());

@@ -24,7 +24,6 @@ import org.slf4j.LoggerFactory;
 
 /** Implements {@link KringleBroadcasts}, with a bounded queue for each listener. */
 final class LiveBroadcasts implements KringleBroadcasts {
-  /** The maximum number of messages queued for a listener. */
   private static final int MAX_WAITING = 1_024;
 
   /** Their maximum total size. A single message may exceed it. */
@@ -88,7 +87,6 @@ final class LiveBroadcasts implements KringleBroadcasts {
     return calls.ask((stack, done) -> TopicsLayer.broadcasts(stack).flood(bytes, hops, done));
   }
 
-  /** Listens to the broadcasts that arrive at a stack. */
   void attach(ProtocolStack stack) {
     TopicsLayer.broadcasts(stack).listen(this::heard);
   }

@@ -208,7 +208,6 @@ record LiveTopics(
     memberships.forEach(LiveMembership::reopen);
   }
 
-  /** Returns the number of subscriptions and memberships. */
   int count() {
     return subscriptions.size() + memberships.size();
   }

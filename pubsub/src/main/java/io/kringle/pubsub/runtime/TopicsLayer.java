@@ -16,12 +16,10 @@ import io.kringle.ring.Peer;
 
 /** Holds a node's topic and broadcast protocols; it is created anew each time the node starts. */
 public record TopicsLayer(Topics topics, Broadcasts broadcasts) implements Layer {
-  /** Returns the topics of a node. */
   public static TopicOperations topics(ProtocolStack stack) {
     return stack.layer(TopicsLayer.class).topics;
   }
 
-  /** Returns the broadcasts of a node. */
   public static BroadcastOperations broadcasts(ProtocolStack stack) {
     return stack.layer(TopicsLayer.class).broadcasts;
   }

@@ -215,7 +215,6 @@ final class SubscriptionChecker implements Subscriber {
     return new String(event.payload().array(), UTF_8);
   }
 
-  /** Checks at the end of the run that no message is missing. */
   void check() {
     if (!isConfirmed()) {
       return;

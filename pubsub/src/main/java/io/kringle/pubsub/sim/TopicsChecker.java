@@ -117,7 +117,6 @@ final class TopicsChecker {
     mayBePublished.merge(publication.text(), 1, Integer::sum);
   }
 
-  /** Records that an attempt definitely failed. */
   void unpublished(Publication publication) {
     mayBePublished.merge(publication.text(), -1, Integer::sum);
   }
@@ -275,7 +274,6 @@ final class TopicsChecker {
     violation = violation.or(() -> Optional.of(what));
   }
 
-  /** Runs the final checks, and returns the first violation. */
   Optional<String> violation() {
     for (Offered each : offers) {
       if (!each.idempotent && each.handled > each.acceptors) {

@@ -154,7 +154,6 @@ final class TopicsPublisher {
     checker.anycastCompleted(offered, isCertain(result), kind == Failure.Kind.NO_ACCEPTOR);
   }
 
-  /** Returns whether the request definitely failed. */
   private static boolean isCertain(Result<?> result) {
     return result.fold(any -> false, failure -> failure.kind() != Failure.Kind.OUTCOME_UNKNOWN);
   }

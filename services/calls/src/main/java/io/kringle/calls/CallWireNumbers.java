@@ -6,7 +6,6 @@ import io.kringle.ring.Schema;
 public final class CallWireNumbers {
   private CallWireNumbers() {}
 
-  /** Registers all messages. */
   public static void register(Schema schema) {
     schema
         .addCarried(390, IdempotencyMessage.Begin.class)

@@ -57,7 +57,6 @@ public final class IdempotentRequest {
     return Duration.ofNanos(Math.max(1, until - node.world().now()));
   }
 
-  /** Asks for permission to handle the request. */
   public void begin() {
     node.collections().longPoll(collection, begin, left(), this::mayBegin);
   }

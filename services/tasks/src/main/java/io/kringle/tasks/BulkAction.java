@@ -2,10 +2,8 @@ package io.kringle.tasks;
 
 /** An operation on many tasks of a queue at once, such as a purge. */
 public enum BulkAction {
-  /** Retries the dead tasks. */
   RETRY_DEAD,
 
-  /** Removes the dead tasks. */
   REMOVE_DEAD,
 
   /** Removes the waiting tasks. */

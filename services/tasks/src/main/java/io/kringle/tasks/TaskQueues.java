@@ -75,7 +75,6 @@ public interface TaskQueues {
    */
   void bulk(String queue, BulkAction action, Consumer<Result<Long>> done);
 
-  /** Returns the status of a queue. */
   void status(String queue, Consumer<Result<QueueStatus>> done);
 
   /** Pauses or resumes a queue; true once all partitions have committed the change. */
@@ -100,7 +99,6 @@ public interface TaskQueues {
     /** Stops requesting tasks. Running tasks continue. */
     void stop();
 
-    /** Returns the number of running tasks. */
     int running();
   }
 

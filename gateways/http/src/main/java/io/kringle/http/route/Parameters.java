@@ -39,7 +39,6 @@ public final class Parameters {
     return parameters;
   }
 
-  /** Rejects a query that has any other parameter. */
   public void requireOnly(List<String> known) {
     for (String name : values.keySet()) {
       if (!known.contains(name)) {
@@ -49,12 +48,10 @@ public final class Parameters {
     }
   }
 
-  /** Returns a parameter as text. */
   public Optional<String> text(String name) {
     return Optional.ofNullable(values.get(name));
   }
 
-  /** Returns whether a parameter is present without a value, or is {@code true}. */
   public boolean flag(String name) {
     return choice(name, "true, false, or empty", Map.of("", true, "true", true, "false", false))
         .orElse(false);
@@ -70,7 +67,6 @@ public final class Parameters {
     return convert(name, "a duration, " + DurationText.EXAMPLES, DurationText::parse);
   }
 
-  /** Returns a duration within inclusive bounds. */
   public Optional<Duration> duration(String name, Duration min, Duration max) {
     Optional<Duration> duration = duration(name);
     if (duration
@@ -81,7 +77,6 @@ public final class Parameters {
     return duration;
   }
 
-  /** Returns a timestamp with an offset. */
   public Optional<Instant> instant(String name) {
     try {
       // Decoding has turned the plus sign of an offset into a space.

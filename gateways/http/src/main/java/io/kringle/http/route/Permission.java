@@ -23,7 +23,6 @@ public record Permission(List<Role> roles, Scope scope) {
     }
   }
 
-  /** Returns whether the route needs no token. */
   public boolean isAnonymous() {
     return roles.isEmpty();
   }

@@ -48,7 +48,6 @@ public final class ProblemException extends RuntimeException {
     return new ProblemException(400, detail);
   }
 
-  /** Converts the failure of a stage. */
   public static ProblemException of(Throwable thrown) {
     Throwable cause = unwrap(thrown);
     if (cause instanceof ProblemException problem) {
@@ -59,7 +58,6 @@ public final class ProblemException extends RuntimeException {
         : new ProblemException(500, "internal error: " + cause.getClass().getSimpleName());
   }
 
-  /** Returns the cause of a {@link CompletionException}, or else the argument. */
   public static Throwable unwrap(Throwable thrown) {
     return thrown instanceof CompletionException && thrown.getCause() != null
         ? thrown.getCause()
@@ -100,7 +98,6 @@ public final class ProblemException extends RuntimeException {
                     : thrown));
   }
 
-  /** Adds a response header, and returns this. */
   public ProblemException header(String name, String value) {
     headers.put(name, value);
     return this;
@@ -113,7 +110,6 @@ public final class ProblemException extends RuntimeException {
         : this;
   }
 
-  /** Returns the problem document. */
   public ProblemJson json() {
     return new ProblemJson(
         type,
@@ -122,7 +118,6 @@ public final class ProblemException extends RuntimeException {
         String.valueOf(getMessage()));
   }
 
-  /** Creates the error response. */
   public Response response() {
     Response response = Response.of(status, "application/problem+json", HttpJson.write(json()));
     headers.forEach(response::header);

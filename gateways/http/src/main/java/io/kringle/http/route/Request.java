@@ -48,17 +48,14 @@ public record Request(
         Grant.NOTHING);
   }
 
-  /** Returns a copy with an authenticated caller. */
   public Request withCaller(Grant grant) {
     return new Request(context, http, body, thread, from, path, query, grant);
   }
 
-  /** Returns the node that serves the request. */
   public Kringle node() {
     return context.frontend().node();
   }
 
-  /** Returns the settings of the gateway. */
   public GatewaySettings settings() {
     return context.settings().gateway();
   }

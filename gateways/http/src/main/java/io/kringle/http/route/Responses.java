@@ -11,7 +11,6 @@ import java.util.function.Supplier;
 public final class Responses {
   private Responses() {}
 
-  /** Returns a response with a JSON document. */
   public static Response json(int status, Object document) {
     return Response.of(status, ContentType.JSON, HttpJson.write(document));
   }
@@ -39,7 +38,6 @@ public final class Responses {
     return found.thenApply(isFound -> isFound ? Response.of(204) : problem(404, detail));
   }
 
-  /** Returns a response with a problem document. */
   public static Response problem(int status, String detail) {
     return new ProblemException(status, detail).response();
   }
@@ -60,7 +58,6 @@ public final class Responses {
     }
   }
 
-  /** Returns the error response for the failure of a stage. */
   public static Response failure(Throwable thrown) {
     return ProblemException.of(thrown).response();
   }

@@ -31,22 +31,18 @@ public final class RouteBuilder {
     permission = new Permission(List.of(role), Scope.requiredBy(this.path).orElse(Scope.RING));
   }
 
-  /** Starts a {@code GET} route. */
   public static RouteBuilder get(String path, Role role, String description) {
     return new RouteBuilder(HttpMethod.GET, path, role, description);
   }
 
-  /** Starts a {@code PUT} route. */
   public static RouteBuilder put(String path, Role role, String description) {
     return new RouteBuilder(HttpMethod.PUT, path, role, description);
   }
 
-  /** Starts a {@code POST} route. */
   public static RouteBuilder post(String path, Role role, String description) {
     return new RouteBuilder(HttpMethod.POST, path, role, description);
   }
 
-  /** Starts a {@code DELETE} route. */
   public static RouteBuilder delete(String path, Role role, String description) {
     return new RouteBuilder(HttpMethod.DELETE, path, role, description);
   }
@@ -92,7 +88,6 @@ public final class RouteBuilder {
     return parameters(List.of(names));
   }
 
-  /** Sets the query parameters from a list. */
   public RouteBuilder parameters(List<String> names) {
     parameters = names;
     return this;
@@ -119,17 +114,14 @@ public final class RouteBuilder {
     CompletionStage<Response> handle(Request request, String first, String second);
   }
 
-  /** Completes a route without path variables. */
   public Route to(Handler0 handler) {
     return build(0, handler::handle);
   }
 
-  /** Completes a route with one path variable. */
   public Route to(Handler1 handler) {
     return build(1, request -> handler.handle(request, path.variable(0, request.path())));
   }
 
-  /** Completes a route with two path variables. */
   public Route to(Handler2 handler) {
     return build(
         2,

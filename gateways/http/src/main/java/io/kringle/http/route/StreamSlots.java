@@ -48,7 +48,6 @@ public final class StreamSlots {
     return open.stream().filter(slot -> slot.gauge.equals(gauge)).count();
   }
 
-  /** Ends every stream. */
   public void shutDown() {
     open.forEach(slot -> slot.end.run());
   }

@@ -191,7 +191,6 @@ final class Exchange {
     isLast = true;
   }
 
-  /** Checks the timeouts. */
   void tick(long now, RequestHandler handler) {
     if (isSending) {
       watchProgress(now);

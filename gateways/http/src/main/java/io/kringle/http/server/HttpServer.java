@@ -112,7 +112,6 @@ public final class HttpServer {
     return connections;
   }
 
-  /** Returns the number of open connections. */
   public int openConnections() {
     return connections.size();
   }

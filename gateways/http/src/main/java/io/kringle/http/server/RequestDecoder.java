@@ -57,7 +57,6 @@ final class RequestDecoder extends HttpRequestDecoder {
     return headStart;
   }
 
-  /** Drops all further input. */
   void discardInput() {
     isDiscarding = true;
   }

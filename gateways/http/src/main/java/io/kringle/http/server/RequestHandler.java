@@ -29,6 +29,5 @@ public interface RequestHandler {
    */
   boolean hasResponseTimeout(HttpRequest head);
 
-  /** Returns the response to a request that has timed out. */
   Response timedOut(HttpRequest head);
 }

@@ -23,7 +23,6 @@ public final class Response {
     this.stream = stream;
   }
 
-  /** Creates a response without a body. */
   public static Response of(int status) {
     return new Response(status, NOTHING, Optional.empty());
   }
@@ -56,12 +55,10 @@ public final class Response {
     return changed;
   }
 
-  /** Returns the value of a header. */
   public Optional<String> header(String name) {
     return Optional.ofNullable(headers.get(name));
   }
 
-  /** Returns the status. */
   public int status() {
     return status;
   }

@@ -22,7 +22,6 @@ public interface ResponseStream {
   @SuppressWarnings("ArrayRecordComponent")
   record Heartbeat(Duration every, byte[] text) {}
 
-  /** Returns the heartbeat. */
   Heartbeat heartbeat();
 
   /**

@@ -14,7 +14,6 @@ public final class EventQueue {
   private Runnable ready = () -> {};
   private boolean isClosed;
 
-  /** Creates a queue with a capacity in events. */
   public EventQueue(int max) {
     this.max = max;
   }
@@ -43,7 +42,6 @@ public final class EventQueue {
     return waiting.remove(event);
   }
 
-  /** Takes the first event. */
   public synchronized Optional<QueuedEvent> poll() {
     return Optional.ofNullable(waiting.poll());
   }
@@ -58,12 +56,10 @@ public final class EventQueue {
     notified.run();
   }
 
-  /** Returns whether the queue is closed and empty. */
   public synchronized boolean isOver() {
     return isClosed && waiting.isEmpty();
   }
 
-  /** Closes the queue, and drops its events. */
   synchronized void discard() {
     isClosed = true;
     waiting.clear();

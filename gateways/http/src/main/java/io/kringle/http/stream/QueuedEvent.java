@@ -16,7 +16,6 @@ import java.util.function.Supplier;
  * @param sent completes when the connection has sent the last chunk
  */
 public record QueuedEvent(Iterable<byte[]> text, int size, CompletableFuture<Void> sent) {
-  /** Wraps encoded events. */
   public static QueuedEvent of(byte[] text) {
     return new QueuedEvent(List.of(text), text.length, new CompletableFuture<>());
   }
@@ -43,12 +42,10 @@ public record QueuedEvent(Iterable<byte[]> text, int size, CompletableFuture<Voi
         new CompletableFuture<>());
   }
 
-  /** Encodes an event with JSON data and no id. */
   public static byte[] json(String type, Object data) {
     return encode("event: " + type, data);
   }
 
-  /** Encodes an event with JSON data. */
   public static byte[] json(long id, String type, Object data) {
     return encode("id: " + id + "\nevent: " + type, data);
   }

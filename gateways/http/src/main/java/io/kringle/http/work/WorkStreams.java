@@ -29,7 +29,6 @@ import java.util.stream.Stream;
  * as long as its stream is open.
  */
 public final class WorkStreams {
-  /** The gauge of open work streams. */
   public static final String GAUGE = "kringle.http.work.streams";
 
   private static final Pattern NEED = Pattern.compile("\\s*([^=\\s]{1,64})\\s*=\\s*(.+)");

@@ -110,7 +110,6 @@ public final class Anycast {
     return deadline - context.world().now() <= 0;
   }
 
-  /** Returns the number of further offers that may be made now. */
   private int open() {
     int taken = outcome.accepted() + offering;
     return request.wanted() - taken - (options.idempotent() ? 0 : outcome.unknown());

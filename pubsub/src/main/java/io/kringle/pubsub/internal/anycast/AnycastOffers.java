@@ -116,9 +116,7 @@ final class AnycastOffers {
 
   /** The state of all offers of one message. */
   private final class Offered {
-    /** The subscribers that have not been tried. */
     private final Deque<Subscribers.Local> left;
-
     private final Map<Integer, Answer> answers = new HashMap<>();
 
     private Offered(Deque<Subscribers.Local> left) {

@@ -110,10 +110,7 @@ final class NearFirstWalk implements TreeWalk {
     private final long bootId;
     private final int subscribers;
     private final long distance;
-
-    /** The number of subscribers that have not received an offer. */
     private int left;
-
     private int inFlight;
 
     private Ready(ProbeResponse onProbed, long distance) {

@@ -36,7 +36,6 @@ final class DeliveryWindow {
     }
   }
 
-  /** Removes the acknowledged prefix. */
   void settle() {
     PendingDelivery oldest = first;
     while (oldest != null && oldest.isDone()) {

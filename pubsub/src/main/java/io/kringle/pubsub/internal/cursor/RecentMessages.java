@@ -31,10 +31,7 @@ public final class RecentMessages {
   private long recent;
 
   private long old;
-
-  /** The total bytes ever added. */
   private long end;
-
   private long bytes;
 
   private long base;
@@ -127,7 +124,6 @@ public final class RecentMessages {
     return Optional.ofNullable(find(sequence)).map(Kept::message);
   }
 
-  /** Returns the total bytes of a buffered message and all later ones. */
   long bytesFrom(long sequence) {
     Kept from = find(sequence);
     return from == null ? 0 : end - from.end() + from.size();

@@ -52,8 +52,6 @@ final class TopicCursor {
   private final DeliveryWindow outstanding = new DeliveryWindow();
   private final OpenPage page;
   private final Reassembler reassembler;
-
-  /** The sequence number of the next message to deliver. */
   private long next;
 
   /** The first missed sequence number that has not been reported, or {@link #NONE}. */

@@ -54,7 +54,6 @@ public final class DurableSubscriptions {
     held.remove(durable.ledger(), durable);
   }
 
-  /** Notifies a node, possibly this one, of a takeover. */
   void notifyHolder(Peer peer, TakenOver notice) {
     if (context.isSelf(peer.id())) {
       takenOver(notice);

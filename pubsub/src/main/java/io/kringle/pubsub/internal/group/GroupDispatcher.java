@@ -332,7 +332,6 @@ final class GroupDispatcher implements RelaySubscriber {
     }
   }
 
-  /** Returns the maximum time for which a member may be silent. */
   private Duration lease() {
     return context.config().tree().beat().multipliedBy(4);
   }

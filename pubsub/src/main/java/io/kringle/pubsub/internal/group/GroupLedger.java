@@ -96,12 +96,10 @@ final class GroupLedger {
     advance();
   }
 
-  /** Sets the retention of a new ledger. */
   void create(Consumer<Result<Retention>> created) {
     context.retain(ledger, RETENTION, created);
   }
 
-  /** Sets the offset of a new group. */
   void begin(long after) {
     low = after;
     isDirty = true;

@@ -43,7 +43,6 @@ final class GroupMembers {
     return new Key(report.node().id(), report.member());
   }
 
-  /** Adds or refreshes the member that sent a report. */
   Member heard(MemberReport report) {
     Key key = key(report);
     Member member = members.computeIfAbsent(key, unused -> new Member(key));
@@ -100,7 +99,6 @@ final class GroupMembers {
     return silent;
   }
 
-  /** Calls the action for each message whose acknowledgement has timed out. */
   void overdue(BiConsumer<Member, Long> action) {
     long now = context.world().now();
     for (Member member : List.copyOf(members.values())) {

@@ -21,8 +21,6 @@ final class PendingMessages {
   private final GroupLedger ledger;
   private final GroupMembers members;
   private final TreeMap<Long, Pending> messages = new TreeMap<>();
-
-  /** The payload bytes of the messages that are set aside and in memory. */
   private int asideBytes;
 
   /** An unacknowledged message. */
@@ -61,7 +59,6 @@ final class PendingMessages {
     this.members = members;
   }
 
-  /** Returns a copy of the messages, in the order of the topic. */
   List<Pending> all() {
     return List.copyOf(messages.values());
   }

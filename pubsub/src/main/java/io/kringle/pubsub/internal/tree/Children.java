@@ -53,7 +53,6 @@ public final class Children {
     return sum;
   }
 
-  /** Adds or refreshes a child. */
   void heard(Peer peer, int below) {
     Child child = children.computeIfAbsent(peer.id(), id -> new Child(peer));
     child.peer = peer;
@@ -74,7 +73,6 @@ public final class Children {
     }
   }
 
-  /** Removes the children that are dead or have timed out. */
   void dropLost() {
     long limit = SILENT_REFRESHES * context.config().tree().refresh().toNanos();
     long now = context.world().now();

@@ -52,7 +52,6 @@ final class ForwardQueue {
     }
   }
 
-  /** Sends a non-empty list of consecutive messages. */
   private void send(List<NumberedMessage> messages) {
     NumberedMessage first = messages.get(0);
     MessageBatch message =

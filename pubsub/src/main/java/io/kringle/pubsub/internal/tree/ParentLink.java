@@ -43,8 +43,6 @@ final class ParentLink {
 
   private long lastSeen;
   private long refreshAt;
-
-  /** The subscriber count last reported to the parent. */
   private int reportedBelow;
 
   ParentLink(TopicsContext context, String topic, Id key, IntSupplier below) {
@@ -83,7 +81,6 @@ final class ParentLink {
     }
   }
 
-  /** Drops the parent and stops joining. */
   void forget() {
     stopJoining();
     parent = null;
@@ -136,7 +133,6 @@ final class ParentLink {
     }
   }
 
-  /** Returns whether the parent is dead or has timed out. */
   boolean isLost() {
     return parent != null
         && (context.ring().isFailed(parent.id())

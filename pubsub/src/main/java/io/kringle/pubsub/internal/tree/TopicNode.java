@@ -267,7 +267,6 @@ public final class TopicNode {
     leaveIfUnneeded();
   }
 
-  /** Handles a neighbour that has died or left. */
   void departed(Peer peer) {
     children.remove(peer.id());
     if (up.isParent(peer)) {
@@ -276,7 +275,6 @@ public final class TopicNode {
     leaveIfUnneeded();
   }
 
-  /** Checks all timeouts. */
   void tick() {
     log.history().age();
     children.dropLost();

@@ -19,7 +19,6 @@ public record TreesPlan(
   private static final int MAX_SUBSCRIPTIONS = 1_000_000;
   private static final int MAX_DELIVERIES = 10_000_000;
 
-  /** Checks the ranges. */
   public TreesPlan {
     CountLimits.check("--nodes", nodes, MAX_NODES);
     CountLimits.check("--topics", topics, MAX_TOPICS);
@@ -29,12 +28,10 @@ public record TreesPlan(
     CountLimits.check("deliveries", (long) topics * subscribers * messages, MAX_DELIVERIES);
   }
 
-  /** Returns the total number of subscriptions. */
   public long subscriptions() {
     return (long) topics * subscribers;
   }
 
-  /** Returns the expected number of deliveries. */
   public long deliveries() {
     return subscriptions() * messages;
   }

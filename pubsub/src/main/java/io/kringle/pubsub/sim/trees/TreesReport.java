@@ -30,7 +30,6 @@ public record TreesReport(
   private static final int MAX_COPIES = 16;
   private static final double MAX_TREES = 5;
 
-  /** Returns the number of expected deliveries that did not happen. */
   public long missing() {
     return plan.deliveries() - delivered;
   }

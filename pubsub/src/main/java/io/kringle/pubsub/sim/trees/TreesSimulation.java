@@ -56,7 +56,6 @@ public final class TreesSimulation {
     simulation.watch(log);
   }
 
-  /** Returns the parameters. */
   public TreesPlan plan() {
     return plan;
   }
@@ -146,7 +145,6 @@ public final class TreesSimulation {
     progress.accept(log.delivered());
   }
 
-  /** Returns the results. */
   public TreesReport report() {
     List<TopicsStats> stats =
         ring.nodes().stream().map(node -> node.layer(TopicsLayer.class).topics().stats()).toList();

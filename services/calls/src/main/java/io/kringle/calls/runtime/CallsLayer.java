@@ -6,7 +6,6 @@ import io.kringle.node.spi.ProtocolStack;
 
 /** Holds the store that deduplicates a node's service requests. */
 public record CallsLayer(IdempotencyStore replies) implements Layer {
-  /** Returns the idempotency store of a node. */
   public static IdempotencyStore replies(ProtocolStack stack) {
     return stack.layer(CallsLayer.class).replies;
   }

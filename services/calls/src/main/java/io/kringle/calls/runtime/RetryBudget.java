@@ -30,7 +30,6 @@ final class RetryBudget {
     further = registry.counter("kringle.service.retries");
   }
 
-  /** Records a first attempt. */
   void earn(String service) {
     saved.putNewest(service, Math.min(MAX_SAVED, saved.find(service).orElse(AT_FIRST) + 1));
     first.increment();

@@ -112,7 +112,6 @@ final class ServiceDispatcher {
     return inFlight.stop();
   }
 
-  /** Handles the requests that arrive at a stack. */
   void attach(ProtocolStack stack) {
     asking.forEach(Answer::release);
     asking.clear();
@@ -158,7 +157,6 @@ final class ServiceDispatcher {
     return new CallMessage.ServiceStopping(stack.ring().self(), bootId, others(stack, key));
   }
 
-  /** Returns the other nodes that are closest to a key, the closest first. */
   private static List<Peer> others(ProtocolStack stack, Id key) {
     return stack.ring().leafSet().closest(key, OTHERS + 1).stream()
         .filter(node -> !node.equals(stack.ring().self()))

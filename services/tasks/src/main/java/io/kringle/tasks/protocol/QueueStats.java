@@ -42,7 +42,6 @@ final class QueueStats {
         reason(partitions, waiting, oldest, nodes));
   }
 
-  /** Aggregates the partitions that this node leads, by queue. */
   static TasksStats stats(Collection<PartitionLeader> partitions, AttemptCounts attempts) {
     Map<String, List<TaskCounts>> queues = new TreeMap<>();
     Set<String> warnings = new TreeSet<>();

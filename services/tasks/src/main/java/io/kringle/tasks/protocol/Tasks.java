@@ -48,10 +48,7 @@ import java.util.function.Function;
  */
 public final class Tasks implements TaskQueues {
   private static final int MAX_LISTED_QUEUES = 200;
-
-  /** The maximum time that a stopping node spends on reporting its results. */
   private static final Duration STOP_TIMEOUT = Duration.ofSeconds(1);
-
   private static final Duration POLL_INTERVAL = Duration.ofMillis(5);
 
   private final CollectionContext node;

@@ -29,7 +29,6 @@ import java.util.stream.Collectors;
 
 /** Implements {@link KringleTasks}, and tracks this node's workers across restarts. */
 final class LiveTasks implements KringleTasks, FeatureRuntime {
-  /** The timeout for collecting the names of the queues from all nodes. */
   private static final Duration LIST_TIMEOUT = Duration.ofSeconds(5);
 
   private final CallQueue calls;
@@ -99,7 +98,6 @@ final class LiveTasks implements KringleTasks, FeatureRuntime {
     return calls.ask((stack, done) -> TasksLayer.tasks(stack).status(queue, done));
   }
 
-  /** Starts a worker on a queue. */
   Registration begin(
       String queue, int concurrency, List<ResourceRequest> needs, LiveWorker.Handler handler) {
     int fitting = Math.min(concurrency, admission.fitting(needs));

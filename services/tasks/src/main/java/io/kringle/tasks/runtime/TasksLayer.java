@@ -10,7 +10,6 @@ import java.util.List;
 
 /** Holds a node's task queue protocol; it is created anew each time the node starts. */
 public record TasksLayer(Tasks tasks) implements Layer {
-  /** Returns the task queues of a node. */
   public static TaskQueues tasks(ProtocolStack stack) {
     return stack.layer(TasksLayer.class).tasks;
   }

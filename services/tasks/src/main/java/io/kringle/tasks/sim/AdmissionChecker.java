@@ -34,7 +34,6 @@ final class AdmissionChecker {
     }
   }
 
-  /** Records a call, and returns its number. */
   int called(String node, String owner) {
     calls.add(new Entry(node, owner));
     return calls.size() - 1;

@@ -79,7 +79,6 @@ final class AdmissionRun {
     random = new SeededRandom(seed);
   }
 
-  /** Runs the simulation, and returns the first violation. */
   Optional<String> violation() {
     try (SimulatedRing<Kringle> ring =
         SimulatedRing.builder()

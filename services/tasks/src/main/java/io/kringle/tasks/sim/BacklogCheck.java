@@ -51,7 +51,6 @@ final class BacklogCheck {
     this.ring = ring;
   }
 
-  /** Runs the checks, and returns the first violation. */
   Optional<String> violation() {
     return order().or(this::fairness).or(this::rate).filter(found -> !isInconclusive);
   }

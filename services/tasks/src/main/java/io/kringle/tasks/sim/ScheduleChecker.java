@@ -34,10 +34,7 @@ final class ScheduleChecker {
   private final TaskChecker checker;
   private final String queue;
   private final Set<String> defined = new HashSet<>();
-
-  /** The task id for each scheduled time. */
   private final Map<Long, String> byTime = new HashMap<>();
-
   private boolean areClocksRight = true;
 
   private long lastAdded;
@@ -58,7 +55,6 @@ final class ScheduleChecker {
     return areClocksRight;
   }
 
-  /** Defines the schedules that are not yet acknowledged. */
   void define(StackNode node) {
     put(node, OFTEN, Schedule.every(PERIOD.toSeconds() + "s"));
     put(node, BY_DATE, Schedule.cron("* * * * *", "Europe/Berlin"));

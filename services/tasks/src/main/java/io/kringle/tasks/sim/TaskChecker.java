@@ -38,10 +38,7 @@ final class TaskChecker {
   private final LongSupplier now;
   private final Measurements measured;
   private final Map<String, Added> added = new LinkedHashMap<>();
-
-  /** The attempts by task id. */
   private final Map<String, List<Attempt>> attempts = new HashMap<>();
-
   private final Set<String> keysDone = new HashSet<>();
 
   private Optional<String> violation = Optional.empty();
@@ -204,7 +201,6 @@ final class TaskChecker {
     return maxConcurrency;
   }
 
-  /** Returns the acknowledged tasks that have no known outcome. */
   List<Added> open() {
     return added.values().stream().filter(task -> task.id.isPresent() && !task.hasOutcome).toList();
   }

@@ -97,10 +97,7 @@ final class TasksRun {
   private final TaskChecker checker;
   private final ScheduleChecker schedules;
   private final IdempotencyChecker calls;
-
-  /** The node instances that already have a worker. */
   private final Set<StackNode> working = new HashSet<>();
-
   private final Set<Long> revoked = new HashSet<>();
   private int partitions = 1;
   private boolean isQuiet;
@@ -200,7 +197,6 @@ final class TasksRun {
     return harness.unsettled(MAX_HEALING).or(() -> new TenantFloodCheck(context, ring).violation());
   }
 
-  /** Periodically starts a worker on each new or restarted node. */
   private void startWorkers() {
     for (SimulatedProcess<StackNode> process : ring.active()) {
       StackNode node = process.runningNode();

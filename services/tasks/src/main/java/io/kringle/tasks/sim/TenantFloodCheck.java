@@ -65,7 +65,6 @@ final class TenantFloodCheck implements TaskQueues.Performer {
     this.worker = ring.anyAwakeNode();
   }
 
-  /** Runs the check, and returns the first violation. */
   Optional<String> violation() {
     add(TASKS, "large", Duration.ZERO);
     add(1, SMALL, Duration.ZERO);
@@ -93,7 +92,6 @@ final class TenantFloodCheck implements TaskQueues.Performer {
         : Optional.empty();
   }
 
-  /** Enqueues tasks of one priority, and waits for the responses. */
   private void add(int count, String tenant, Duration delay) {
     TaskOptions options =
         TaskOptions.DEFAULT.tenant(tenant).priority(random.between(0, LAST_PRIORITY)).after(delay);

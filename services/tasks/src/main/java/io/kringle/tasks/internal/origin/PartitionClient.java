@@ -22,7 +22,6 @@ public final class PartitionClient {
     this.node = node;
   }
 
-  /** Sends a request to one partition, and expects a response of the given type. */
   public <R extends TaskMessage> void request(
       String queue, int partition, TaskMessage request, Class<R> type, Consumer<Result<R>> done) {
     node.collections()
@@ -44,7 +43,6 @@ public final class PartitionClient {
         : Result.failed(Failure.Kind.REFUSED, "unexpected response from the queue: " + reply);
   }
 
-  /** Reads the layout of a queue from its first partition. */
   public void layout(String queue, Consumer<Result<TaskItem.Layout>> done) {
     request(
         queue,

@@ -22,8 +22,6 @@ import java.util.function.Consumer;
 /** Enqueues this node's tasks, with at most {@link #MAX_IN_FLIGHT} tasks unacknowledged. */
 public final class Producer {
   private static final int MAX_IN_FLIGHT = 65_536;
-
-  /** Above this number of producers, the idle ones are dropped. */
   private static final int MAX_IDLE_PRODUCERS = 1_024;
 
   /** Partitions count whole milliseconds, and no task may start a fraction of one early. */
@@ -83,7 +81,6 @@ public final class Producer {
     }
   }
 
-  /** Returns the failure for a body that exceeds the maximum. */
   public static Optional<Failure> checkSize(Bytes body) {
     return body.size() <= TaskQueues.MAX_BODY_BYTES
         ? Optional.empty()
@@ -130,7 +127,6 @@ public final class Producer {
         .add(new QueueProducer.Pending(task, submission, ended));
   }
 
-  /** Converts a task to its wire form. */
   public static TaskMessage.NewTask task(Bytes body, TaskOptions options) {
     return new TaskMessage.NewTask(
         body,

@@ -48,7 +48,6 @@ final class DispatchLimiter {
     return maxStarts != Integer.MAX_VALUE;
   }
 
-  /** Returns the number of attempts that may start now. */
   int available() {
     int started = log.stream().mapToInt(TaskItem.Starts::count).sum();
     return Math.max(0, Math.min(maxRunning - partition.attempts.size(), maxStarts - started));

@@ -36,7 +36,6 @@ final class FairQueue {
     }
   }
 
-  /** Records that the collection has tasks from this position on. */
   void discovered(String position) {
     enter(position, Optional.of(position));
   }
@@ -125,7 +124,6 @@ final class FairQueue {
     return source.untilDue(position) <= 0;
   }
 
-  /** Returns the number of tenant queues. */
   int size() {
     return byName.size();
   }

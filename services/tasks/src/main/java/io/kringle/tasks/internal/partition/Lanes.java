@@ -101,7 +101,6 @@ final class Lanes {
         .flatMap(key -> items.find(OpenTask.class, key).map(task -> new Found<>(key, task)));
   }
 
-  /** Removes a follower. */
   static void remove(WriteBatch draft, Found<OpenTask> task) {
     draft.remove(task.key());
     draft.remove(PartitionKeys.FOLLOWER_POINTER + task.item().id());

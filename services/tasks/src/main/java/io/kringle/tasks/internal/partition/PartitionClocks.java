@@ -59,7 +59,6 @@ public final class PartitionClocks {
       return metadata.at(now(), ahead);
     }
 
-    /** Returns the latest stored or proposed metadata. */
     TaskItem.Metadata stored() {
       return stored;
     }

@@ -73,7 +73,6 @@ final class PartitionKeys {
     return task.unique().map(key -> UNIQUE + Id.ofKey(scope + key));
   }
 
-  /** Returns the name of the tenant queue that contains a position. */
   static String tenantQueue(String position) {
     return position.substring(0, QUEUE_NAME_LENGTH);
   }

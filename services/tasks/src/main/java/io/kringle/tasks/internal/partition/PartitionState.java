@@ -37,10 +37,7 @@ final class PartitionState implements TenantQueue.Source {
   final FairQueue fairQueue = new FairQueue(this);
   final RunTimeEstimate runTime = new RunTimeEstimate();
   final Lanes lanes;
-
-  /** The running attempts, by task id. */
   final Map<String, Attempt> attempts = new LinkedHashMap<>();
-
   private final Set<String> claimed = new TreeSet<>();
 
   /** Counts the changes that requeue an existing task; a {@link PurgeJob} watches it. */
@@ -216,7 +213,6 @@ final class PartitionState implements TenantQueue.Source {
             : task.expires() - now());
   }
 
-  /** Records a proposed or committed attempt. */
   void begun(Attempt attempt) {
     attempts.put(attempt.task().id(), attempt);
     claimed.add(attempt.position());
@@ -303,7 +299,6 @@ final class PartitionState implements TenantQueue.Source {
     return isDeleting;
   }
 
-  /** Returns whether no attempt may start now. */
   boolean isSuspended() {
     return metadata.isPaused() || isDeleting || isRunning(BulkAction.PURGE);
   }

@@ -22,8 +22,6 @@ final class PurgeJob implements BulkJobs.Batches {
 
   private final PartitionState partition;
   private final long cutoff;
-
-  /** The key at which the scan continues. */
   private String cursor = PartitionKeys.TASK;
 
   /** The last key that was removed from a lane; reading from there skips deleted entries. */

@@ -89,7 +89,6 @@ final class Scheduler {
         .min(Long::compare);
   }
 
-  /** Enqueues the tasks that are due. */
   void tick() {
     held.clear();
     for (Entry known : List.copyOf(byName.values())) {
@@ -279,7 +278,6 @@ final class Scheduler {
     change(item, times, () -> new TaskMessage.SchedulePage(List.of(info(item, times))), reply);
   }
 
-  /** Removes, pauses or resumes a schedule. */
   void update(TaskMessage.UpdateSchedule request, Consumer<Message> reply) {
     Optional<Entry> known = Optional.ofNullable(byName.get(request.name()));
     Message response = new TaskMessage.Ack(known.isPresent());

@@ -31,8 +31,6 @@ final class TaskDispatcher {
   private static final int MAX_BATCH_BYTES = 512 * 1024;
 
   private final PartitionState partition;
-
-  /** The workers, by session. */
   private final Map<Long, Worker> workers = new LinkedHashMap<>();
 
   TaskDispatcher(PartitionState partition) {
@@ -308,7 +306,6 @@ final class TaskDispatcher {
     return lost;
   }
 
-  /** Returns whether the worker's lease has expired or its node has restarted. */
   private boolean isGone(Worker worker, long now) {
     return now - worker.lastSeen > partition.config.workerLease().toNanos()
         || workers.values().stream().anyMatch(worker::isBefore);

@@ -36,7 +36,6 @@ final class TenantQueue {
 
   /** Provides the stored tasks. */
   interface Source {
-    /** Reads up to {@code max} tasks of one tenant queue, starting at a position. */
     List<CollectionView.Found<TaskItem.OpenTask>> read(String from, int max);
 
     /** Returns whether the task at a position is running, and so stored but not waiting. */

@@ -75,7 +75,6 @@ final class PartitionPoller {
     this.session = session;
   }
 
-  /** Returns whether a request may be sent now. */
   boolean isReady() {
     return pollsInFlight == 0 && returning == 0 && !isBackingOff;
   }

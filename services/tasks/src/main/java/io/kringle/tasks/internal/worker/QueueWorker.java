@@ -71,7 +71,6 @@ public final class QueueWorker implements TaskQueues.Work {
     }
   }
 
-  /** Returns whether this worker takes new tasks from a partition. */
   boolean uses(int partition) {
     return !isStopped && partition < partitions;
   }
