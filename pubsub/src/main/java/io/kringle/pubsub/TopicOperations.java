@@ -3,6 +3,7 @@ package io.kringle.pubsub;
 import io.kringle.AnycastOptions;
 import io.kringle.GroupOptions;
 import io.kringle.KringleTopics;
+import io.kringle.ManycastReplies;
 import io.kringle.MissedMessages;
 import io.kringle.PublishResult;
 import io.kringle.Retention;
@@ -106,15 +107,16 @@ public interface TopicOperations {
    * unless the message is idempotent.
    *
    * @param acceptors 1 to 1 024
-   * @param done receives the replies, even if there are too few; a failure only if no subscriber
-   *     received an offer
+   * @param done receives the replies in order of arrival, even if there are too few; a failure only
+   *     if no subscriber received an offer. The result is not exhausted after a timeout, or if part
+   *     of the tree was unreachable
    */
   void manycast(
       String topic,
       Bytes payload,
       int acceptors,
       AnycastOptions options,
-      Consumer<Result<ManycastResult>> done);
+      Consumer<Result<ManycastReplies>> done);
 
   /**
    * Joins a consumer group, which delivers each message of a topic to one of its members.

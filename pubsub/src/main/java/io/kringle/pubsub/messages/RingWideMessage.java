@@ -1,6 +1,6 @@
 package io.kringle.pubsub.messages;
 
-import io.kringle.pubsub.BroadcastOperations;
+import io.kringle.KringleBroadcasts;
 import io.kringle.ring.Bytes;
 import io.kringle.ring.Id;
 import io.kringle.ring.Message;
@@ -23,7 +23,7 @@ public sealed interface RingWideMessage extends Message {
       implements RingWideMessage {
     public BroadcastRequest {
       Ranges.count("hops", hops);
-      Ranges.within("timeoutMillis", timeoutMillis, 0, BroadcastOperations.MAX_TIMEOUT.toMillis());
+      Ranges.within("timeoutMillis", timeoutMillis, 0, KringleBroadcasts.MAX_TIMEOUT.toMillis());
     }
   }
 

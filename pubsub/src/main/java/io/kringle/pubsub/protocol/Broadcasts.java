@@ -1,7 +1,7 @@
 package io.kringle.pubsub.protocol;
 
 import io.kringle.BroadcastReach;
-import io.kringle.pubsub.BroadcastOperations;
+import io.kringle.KringleBroadcasts;
 import io.kringle.pubsub.BroadcastStats;
 import io.kringle.pubsub.internal.SeenMessages;
 import io.kringle.pubsub.internal.broadcast.BroadcastRelay;
@@ -30,7 +30,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Implements one node's part in sending a message to all nodes, by id range or by flooding.
+ * Sends messages to every node of the ring, independently of topics. Messages are not stored, so a
+ * node that is disconnected or joins during a broadcast may miss it.
  *
  * <p>Invariant: the listener receives a message at most once. Its id is remembered for as long as a
  * copy is expected. While 65 536 ids are remembered, a new broadcast is forwarded but not
@@ -39,9 +40,9 @@ import org.slf4j.LoggerFactory;
  * <p>Payloads that await responses take at most 64 MiB. A broadcast beyond that is rejected, which
  * makes its sender's count a lower bound.
  *
- * <p>Not thread-safe; called within steps of the node. Callbacks run in a later step.
+ * <p>Not thread-safe; called within steps of the node. Each callback runs once, in a later step.
  */
-public final class Broadcasts implements BroadcastOperations {
+public final class Broadcasts {
   private static final Logger LOG = LoggerFactory.getLogger(Broadcasts.class);
 
   private static final int MAX_SEEN_IDS = 65_536;
@@ -77,14 +78,22 @@ public final class Broadcasts implements BroadcastOperations {
         BroadcastRequest.class, (delivery, spread, responder) -> onRequest(spread, responder));
   }
 
-  @Override
+  /** Sets the single listener for the messages that this node receives. */
   public void listen(Consumer<Received> handler) {
     listener = Optional.of(handler);
   }
 
-  @Override
+  /**
+   * Sends a message to every node, including this one, along a tree that divides the id space. A
+   * stable ring needs one message per node, and as many hops as routing does.
+   *
+   * @param timeout the maximum wait for delivery reports; positive, at most {@link
+   *     KringleBroadcasts#MAX_TIMEOUT}
+   * @param done receives the reach, or {@code TOO_LARGE}, {@code OVERLOADED} or {@code INVALID}
+   */
   public void broadcast(Bytes payload, Duration timeout, Consumer<Result<BroadcastReach>> done) {
-    boolean inRange = timeout.toMillis() > 0 && timeout.compareTo(MAX_TIMEOUT) <= 0;
+    boolean inRange =
+        timeout.toMillis() > 0 && timeout.compareTo(KringleBroadcasts.MAX_TIMEOUT) <= 0;
     Optional<Failure> refusal =
         inRange
             ? refusal(payload)
@@ -92,7 +101,7 @@ public final class Broadcasts implements BroadcastOperations {
                 Failure.of(
                     Failure.Kind.INVALID,
                     "the timeout of a broadcast must be between 1 ms and "
-                        + MAX_TIMEOUT
+                        + KringleBroadcasts.MAX_TIMEOUT
                         + ", was "
                         + timeout));
     if (refusal.isPresent()) {
@@ -113,15 +122,22 @@ public final class Broadcasts implements BroadcastOperations {
                                 reached.nodes(), reached.exact(), reached.depth())))));
   }
 
-  @Override
+  /**
+   * Floods a message, which also works in a damaged ring: each node forwards a new message to all
+   * its neighbours. This costs one message per neighbour of each node, and receivers are not
+   * counted.
+   *
+   * @param hops the maximum number of hops; 1 to {@link KringleBroadcasts#MAX_HOPS}
+   * @param done receives the number of neighbours sent to, or a failure as for {@link #broadcast}
+   */
   public void flood(Bytes payload, int hops, Consumer<Result<Integer>> done) {
     Optional<Failure> refusal =
-        hops >= 1 && hops <= MAX_HOPS
+        hops >= 1 && hops <= KringleBroadcasts.MAX_HOPS
             ? refusal(payload)
             : Optional.of(
                 Failure.of(
                     Failure.Kind.INVALID,
-                    "hops must be between 1 and " + MAX_HOPS + ", was " + hops));
+                    "hops must be between 1 and " + KringleBroadcasts.MAX_HOPS + ", was " + hops));
     if (refusal.isPresent()) {
       later(() -> done.accept(Result.failed(refusal.get())));
       return;
@@ -194,7 +210,7 @@ public final class Broadcasts implements BroadcastOperations {
     if (!deliverOnce(flooded.id(), Duration.ZERO, message) || flooded.hopsLeft() < 1) {
       return 0;
     }
-    int hopsLeft = Math.min(MAX_HOPS, flooded.hopsLeft()) - 1;
+    int hopsLeft = Math.min(KringleBroadcasts.MAX_HOPS, flooded.hopsLeft()) - 1;
     Flood next = new Flood(flooded.id(), flooded.origin(), hopsLeft, flooded.payload());
     int sent = 0;
     for (Peer neighbour : neighbours()) {
@@ -217,7 +233,10 @@ public final class Broadcasts implements BroadcastOperations {
       dropped++;
       return false;
     }
-    Duration max = within.compareTo(MAX_TIMEOUT) < 0 ? within : MAX_TIMEOUT;
+    Duration max =
+        within.compareTo(KringleBroadcasts.MAX_TIMEOUT) < 0
+            ? within
+            : KringleBroadcasts.MAX_TIMEOUT;
     known.add(id, true, max.plus(LATE_COPY_WINDOW), now);
     received++;
     listener.ifPresent(handler -> later(() -> notifyListener(handler, message)));
@@ -251,4 +270,7 @@ public final class Broadcasts implements BroadcastOperations {
       throw new IllegalStateException(bytesWaiting + " bytes of broadcasts are in flight");
     }
   }
+
+  /** A received broadcast and the node that sent it. */
+  public record Received(Peer origin, Bytes payload) {}
 }

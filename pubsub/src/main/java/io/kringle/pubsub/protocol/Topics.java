@@ -2,12 +2,12 @@ package io.kringle.pubsub.protocol;
 
 import io.kringle.AnycastOptions;
 import io.kringle.GroupOptions;
+import io.kringle.ManycastReplies;
 import io.kringle.Names;
 import io.kringle.PublishResult;
 import io.kringle.Retention;
 import io.kringle.SubscribeOptions;
 import io.kringle.pubsub.GroupName;
-import io.kringle.pubsub.ManycastResult;
 import io.kringle.pubsub.TopicOperations;
 import io.kringle.pubsub.TopicsConfig;
 import io.kringle.pubsub.TopicsStats;
@@ -214,9 +214,9 @@ public final class Topics implements TopicOperations {
       Bytes payload,
       int acceptors,
       AnycastOptions options,
-      Consumer<Result<ManycastResult>> done) {
+      Consumer<Result<ManycastReplies>> done) {
     if (acceptors < 1 || acceptors > MAX_ACCEPTORS) {
-      Result<ManycastResult> failed =
+      Result<ManycastReplies> failed =
           Result.failed(
               Failure.Kind.INVALID,
               "acceptors must be between 1 and " + MAX_ACCEPTORS + ", was " + acceptors);

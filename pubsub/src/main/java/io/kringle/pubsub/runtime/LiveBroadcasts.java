@@ -8,7 +8,7 @@ import io.kringle.node.spi.Arguments;
 import io.kringle.node.spi.CallQueue;
 import io.kringle.node.spi.Handlers;
 import io.kringle.node.spi.ProtocolStack;
-import io.kringle.pubsub.BroadcastOperations;
+import io.kringle.pubsub.protocol.Broadcasts;
 import io.kringle.ring.Bytes;
 import java.time.Duration;
 import java.util.List;
@@ -91,7 +91,7 @@ final class LiveBroadcasts implements KringleBroadcasts {
     TopicsLayer.broadcasts(stack).listen(this::heard);
   }
 
-  private void heard(BroadcastOperations.Received heard) {
+  private void heard(Broadcasts.Received heard) {
     if (listeners.all.isEmpty()) {
       return;
     }

@@ -17,7 +17,6 @@ import io.kringle.node.spi.Arguments;
 import io.kringle.node.spi.CallQueue;
 import io.kringle.node.spi.Handlers;
 import io.kringle.pubsub.GroupName;
-import io.kringle.pubsub.ManycastResult;
 import io.kringle.pubsub.TopicOperations;
 import io.kringle.ring.Bytes;
 import io.kringle.ring.Id;
@@ -165,12 +164,10 @@ record LiveTopics(
     Arguments.topic(topic);
     Objects.requireNonNull(options, "the options are null");
     Bytes bytes = Bytes.of(Arguments.bytes(payload));
-    return calls
-        .<ManycastResult>ask(
-            "manycast",
-            (stack, done) ->
-                TopicsLayer.topics(stack).manycast(topic, bytes, acceptors, options, done))
-        .thenApply(LiveTopics::replies);
+    return calls.ask(
+        "manycast",
+        (stack, done) ->
+            TopicsLayer.topics(stack).manycast(topic, bytes, acceptors, options, done));
   }
 
   @Override
@@ -214,14 +211,5 @@ record LiveTopics(
 
   static <T> Result<T> refused(String reason) {
     return Result.failed(io.kringle.ring.Failure.Kind.REFUSED, reason);
-  }
-
-  private static ManycastReplies replies(ManycastResult acceptors) {
-    return new ManycastReplies(
-        acceptors.requested(),
-        acceptors.replies().stream().map(Bytes::array).toList(),
-        acceptors.refused(),
-        acceptors.unknown(),
-        acceptors.exhausted());
   }
 }

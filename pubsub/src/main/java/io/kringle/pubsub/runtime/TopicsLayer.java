@@ -3,7 +3,6 @@ package io.kringle.pubsub.runtime;
 import io.kringle.node.spi.Layer;
 import io.kringle.node.spi.MetricsSnapshot;
 import io.kringle.node.spi.ProtocolStack;
-import io.kringle.pubsub.BroadcastOperations;
 import io.kringle.pubsub.BroadcastStats;
 import io.kringle.pubsub.TopicOperations;
 import io.kringle.pubsub.TopicsStats;
@@ -20,7 +19,7 @@ public record TopicsLayer(Topics topics, Broadcasts broadcasts) implements Layer
     return stack.layer(TopicsLayer.class).topics;
   }
 
-  public static BroadcastOperations broadcasts(ProtocolStack stack) {
+  public static Broadcasts broadcasts(ProtocolStack stack) {
     return stack.layer(TopicsLayer.class).broadcasts;
   }
 

@@ -3,7 +3,7 @@ package io.kringle.pubsub.sim;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.kringle.BroadcastReach;
-import io.kringle.pubsub.BroadcastOperations.Received;
+import io.kringle.pubsub.protocol.Broadcasts.Received;
 import io.kringle.pubsub.runtime.TopicsLayer;
 import io.kringle.ring.Bytes;
 import io.kringle.ring.Result;

@@ -5,9 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.kringle.AnycastOptions;
 import io.kringle.BroadcastReach;
 import io.kringle.GroupOptions;
+import io.kringle.ManycastReplies;
 import io.kringle.PublishResult;
 import io.kringle.SubscribeOptions;
-import io.kringle.pubsub.ManycastResult;
 import io.kringle.pubsub.TopicOperations;
 import io.kringle.pubsub.TopicsConfig;
 import io.kringle.pubsub.messages.RingWideMessage;
@@ -241,9 +241,9 @@ public final class Cluster {
       return outcome;
     }
 
-    public Outcome<ManycastResult> manycast(
+    public Outcome<ManycastReplies> manycast(
         String topic, String text, int acceptors, AnycastOptions options) {
-      Outcome<ManycastResult> outcome = new Outcome<>();
+      Outcome<ManycastReplies> outcome = new Outcome<>();
       topics.manycast(topic, Bytes.utf8(text), acceptors, options, outcome);
       return outcome;
     }

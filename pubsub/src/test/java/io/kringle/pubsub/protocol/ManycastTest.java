@@ -4,7 +4,7 @@ import static io.kringle.pubsub.protocol.Cluster.TOPIC;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kringle.AnycastOptions;
-import io.kringle.pubsub.ManycastResult;
+import io.kringle.ManycastReplies;
 import io.kringle.pubsub.protocol.Cluster.Listener;
 import io.kringle.pubsub.protocol.Cluster.Outcome;
 import io.kringle.ring.Bytes;
@@ -52,10 +52,10 @@ class ManycastTest {
       List<Listener> listeners = many(cluster);
       for (int acceptors : new int[] {1, 2, 5, 13}) {
         int before = offers(listeners);
-        Outcome<ManycastResult> outcome =
+        Outcome<ManycastReplies> outcome =
             cluster.nodes.get(11).manycast(TOPIC, "x", acceptors, OPTIONS.withOrder(order));
         cluster.run(5);
-        ManycastResult took = outcome.value();
+        ManycastReplies took = outcome.value();
         assertThat(took.replies()).as(cluster + " " + took).hasSize(acceptors);
         assertThat(took.refused()).isEqualTo(offers(listeners) - before - acceptors);
       }
@@ -67,10 +67,10 @@ class ManycastTest {
   void fewerAreAnAnswerThatSaysSo(AnycastOptions.Order order) {
     Cluster cluster = Cluster.fixed(1, 12);
     List<Listener> listeners = many(cluster);
-    Outcome<ManycastResult> outcome =
+    Outcome<ManycastReplies> outcome =
         cluster.nodes.get(11).manycast(TOPIC, "x", 17, OPTIONS.withOrder(order));
     cluster.run(5);
-    ManycastResult took = outcome.value();
+    ManycastReplies took = outcome.value();
     assertThat(took.replies()).hasSize(13);
     assertThat(took.refused()).isEqualTo(7);
     assertThat(took.exhausted()).isTrue();
@@ -80,16 +80,16 @@ class ManycastTest {
   @Test
   void withoutSubscribersItIsTakenByNone() {
     Cluster cluster = Cluster.fixed(2, 6);
-    Outcome<ManycastResult> outcome = cluster.nodes.get(0).manycast(TOPIC, "x", 2, OPTIONS);
+    Outcome<ManycastReplies> outcome = cluster.nodes.get(0).manycast(TOPIC, "x", 2, OPTIONS);
     cluster.run(5);
-    assertThat(outcome.value()).isEqualTo(new ManycastResult(2, List.of(), 0, 0, true));
+    assertThat(outcome.value()).isEqualTo(new ManycastReplies(2, List.of(), 0, 0, true));
   }
 
   @Test
   void withoutARootItFails() {
     Cluster cluster = Cluster.fixed(3, 6);
     cluster.ledgers.unsettled(true);
-    Outcome<ManycastResult> outcome = cluster.nodes.get(0).manycast(TOPIC, "x", 2, OPTIONS);
+    Outcome<ManycastReplies> outcome = cluster.nodes.get(0).manycast(TOPIC, "x", 2, OPTIONS);
     cluster.run(OPTIONS.timeout().toSeconds() + 1.0);
     assertThat(outcome.result).isInstanceOf(Result.Failed.class);
   }
@@ -99,9 +99,9 @@ class ManycastTest {
     Cluster cluster = Cluster.fixed(4, 6);
     List<Listener> listeners = cluster.subscribeAll();
     listeners.forEach(listener -> listener.decision = decide -> {});
-    Outcome<ManycastResult> outcome = cluster.nodes.get(0).manycast(TOPIC, "x", 2, OPTIONS);
+    Outcome<ManycastReplies> outcome = cluster.nodes.get(0).manycast(TOPIC, "x", 2, OPTIONS);
     cluster.run(20);
-    assertThat(outcome.value()).isEqualTo(new ManycastResult(2, List.of(), 0, 2, false));
+    assertThat(outcome.value()).isEqualTo(new ManycastReplies(2, List.of(), 0, 2, false));
     assertThat(offers(listeners)).isEqualTo(2);
   }
 
@@ -109,7 +109,7 @@ class ManycastTest {
   void anImpossibleNumberOfAcceptorsIsRefused() {
     Cluster cluster = Cluster.fixed(5, 1);
     for (int acceptors : new int[] {0, 1_025}) {
-      Outcome<ManycastResult> outcome =
+      Outcome<ManycastReplies> outcome =
           cluster.nodes.get(0).manycast(TOPIC, "x", acceptors, OPTIONS);
       cluster.run(1);
       assertThat(Objects.requireNonNull(outcome.result).fold(ok -> null, Failure::kind))
@@ -134,7 +134,7 @@ class ManycastTest {
       }
       for (int i = 0; i < 40; i++) {
         String text = "work " + i;
-        Outcome<ManycastResult> outcome =
+        Outcome<ManycastReplies> outcome =
             cluster.nodes.get(i % 12).manycast(TOPIC, text, 4, OPTIONS);
         cluster.run(20);
         long handled =
@@ -142,7 +142,7 @@ class ManycastTest {
                 .flatMap(listener -> listener.texts.stream())
                 .filter(text::equals)
                 .count();
-        ManycastResult took = outcome.value();
+        ManycastReplies took = outcome.value();
         assertThat(handled).as(cluster + " " + took).isLessThanOrEqualTo(4);
         assertThat(handled).isGreaterThanOrEqualTo(took.replies().size());
       }

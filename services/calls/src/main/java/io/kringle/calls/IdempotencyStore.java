@@ -1,7 +1,12 @@
 package io.kringle.calls;
 
 import io.kringle.replication.ItemCollections;
+import io.kringle.replication.collection.CollectionContext;
+import io.kringle.replication.collection.LedCollections;
+import io.kringle.ring.Arc;
 import io.kringle.ring.Bytes;
+import io.kringle.ring.Id;
+import io.kringle.ring.Message;
 import io.kringle.ring.Result;
 import java.time.Duration;
 import java.util.function.Consumer;
@@ -12,12 +17,23 @@ import java.util.function.Consumer;
  *
  * <p>Methods are called within steps of the node. Each callback runs once, in a later step.
  */
-public interface IdempotencyStore {
+public final class IdempotencyStore implements ItemCollections.Handler {
   /** The kind of the collections that hold the responses of one key. The number is persisted. */
-  ItemCollections.Kind KIND = new ItemCollections.Kind(2);
+  public static final ItemCollections.Kind KIND = new ItemCollections.Kind(2);
 
   /** The maximum size of a stored response. For a larger one, only its completion is stored. */
-  int MAX_REPLY_BYTES = 256 * 1024;
+  public static final int MAX_REPLY_BYTES = 256 * 1024;
+
+  private final CollectionContext node;
+  private final LedCollections<ResponseCollection> led;
+
+  /** Creates the store. The caller registers it as the handler of {@link #KIND}. */
+  public IdempotencyStore(CollectionContext node) {
+    this.node = node;
+    this.led =
+        new LedCollections<>(
+            node, (collection, term) -> new ResponseCollection(node, collection, term));
+  }
 
   /**
    * Handles a request unless it has been handled already.
@@ -30,12 +46,38 @@ public interface IdempotencyStore {
    * @param done receives the new or stored response; {@code OUTCOME_UNKNOWN} if the handling node
    *     was lost or the response was too large to store; {@code UNAVAILABLE} if it was not handled
    */
-  void once(
+  public void once(
       String key,
       String name,
       Memory memory,
       Consumer<Consumer<Result<Bytes>>> handler,
-      Consumer<Result<Bytes>> done);
+      Consumer<Result<Bytes>> done) {
+    new IdempotentRequest(node, key, name, memory, handler, done).begin();
+  }
+
+  @Override
+  public void onRequest(Id collection, Message message, Consumer<Message> answer) {
+    if (message instanceof IdempotencyMessage request) {
+      node.collections()
+          .term(collection)
+          .ifPresent(term -> led.of(collection, term).onRequest(request, answer));
+    }
+  }
+
+  @Override
+  public void onLeadershipChanged() {
+    led.changed();
+  }
+
+  @Override
+  public void onItemsFound(Id collection) {
+    node.collections().term(collection).ifPresent(term -> led.of(collection, term).removeExpired());
+  }
+
+  @Override
+  public boolean hasDeadline(Arc range) {
+    return led.hasDeadline(range);
+  }
 
   /**
    * The deduplication policy of a request.
@@ -44,5 +86,5 @@ public interface IdempotencyStore {
    * @param isIdempotent whether another node may handle the request if the first is lost
    * @param within the caller's timeout
    */
-  record Memory(Duration keep, boolean isIdempotent, Duration within) {}
+  public record Memory(Duration keep, boolean isIdempotent, Duration within) {}
 }

@@ -1,6 +1,6 @@
 package io.kringle.pubsub.internal.anycast;
 
-import io.kringle.pubsub.ManycastResult;
+import io.kringle.ManycastReplies;
 import io.kringle.ring.Bytes;
 import io.kringle.ring.Failure;
 import io.kringle.ring.Result;
@@ -132,12 +132,13 @@ public final class AnycastOutcome {
   }
 
   /** Fails only if it is certain that no subscriber received an offer. */
-  public Result<ManycastResult> manycastResult() {
+  public Result<ManycastReplies> manycastResult() {
     Failure reason = obstacle();
     if (reason != null && replies.isEmpty() && unknown == 0 && refused == 0) {
       return Result.failed(reason);
     }
     boolean exhausted = ranOut && unreached == 0 && reason == null;
-    return Result.ok(new ManycastResult(wanted, replies, refused, unknown, exhausted));
+    List<byte[]> arrays = replies.stream().map(Bytes::array).toList();
+    return Result.ok(new ManycastReplies(wanted, arrays, refused, unknown, exhausted));
   }
 }

@@ -1,6 +1,6 @@
 package io.kringle.pubsub.internal.broadcast;
 
-import io.kringle.pubsub.BroadcastOperations;
+import io.kringle.KringleBroadcasts;
 import io.kringle.pubsub.messages.RingWideMessage;
 import io.kringle.pubsub.messages.RingWideMessage.BroadcastRequest;
 import io.kringle.pubsub.messages.RingWideMessage.BroadcastResponse;
@@ -60,7 +60,7 @@ public final class BroadcastRelay {
   public int begin(List<Peer> known) {
     List<BroadcastRanges.Share> shares =
         BroadcastRanges.of(ring.self(), known, spread.from(), spread.to());
-    if (spread.hops() >= BroadcastOperations.MAX_HOPS || isLate()) {
+    if (spread.hops() >= KringleBroadcasts.MAX_HOPS || isLate()) {
       exact &= shares.isEmpty();
       shares = List.of();
     }
@@ -117,7 +117,7 @@ public final class BroadcastRelay {
     if (answer instanceof Result.Ok<Message> ok && ok.value() instanceof BroadcastResponse part) {
       nodes = Math.min(RingWideMessage.MAX_NODES, nodes + part.nodes());
       exact &= part.exact();
-      depth = Math.max(depth, Math.min(part.depth(), BroadcastOperations.MAX_HOPS - 1) + 1);
+      depth = Math.max(depth, Math.min(part.depth(), KringleBroadcasts.MAX_HOPS - 1) + 1);
       partEnded();
     } else {
       otherwise.run();

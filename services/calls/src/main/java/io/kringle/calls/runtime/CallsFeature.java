@@ -4,7 +4,6 @@ import io.kringle.KringleClock;
 import io.kringle.KringleServices;
 import io.kringle.calls.CallWireNumbers;
 import io.kringle.calls.IdempotencyStore;
-import io.kringle.calls.RingIdempotencyStore;
 import io.kringle.node.spi.Feature;
 import io.kringle.node.spi.FeatureRuntime;
 import io.kringle.node.spi.Layer;
@@ -44,8 +43,8 @@ public final class CallsFeature implements Feature {
 
   @Override
   public Layer layer(LayerContext context) {
-    RingIdempotencyStore store =
-        new RingIdempotencyStore(
+    IdempotencyStore store =
+        new IdempotencyStore(
             new CollectionContext(
                 context.world(), context.codec(), context.ring(), context.collections()));
     context.collections().register(IdempotencyStore.KIND, store);

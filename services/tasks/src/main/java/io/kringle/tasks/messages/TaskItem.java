@@ -1,6 +1,7 @@
 package io.kringle.tasks.messages;
 
 import io.kringle.KringleQueue;
+import io.kringle.QueueLimits;
 import io.kringle.TaskState;
 import io.kringle.ring.Added;
 import io.kringle.ring.Bytes;
@@ -8,6 +9,7 @@ import io.kringle.ring.Id;
 import io.kringle.ring.Message;
 import io.kringle.ring.UnknownFields;
 import io.kringle.tasks.BulkAction;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 
@@ -173,7 +175,28 @@ public sealed interface TaskItem extends Message {
 
   /** The concurrency and rate limits of a partition; {@code Integer.MAX_VALUE} means unlimited. */
   record Limits(int maxRunning, int maxStarts, long periodMillis, @Added UnknownFields unknown)
-      implements TaskItem {}
+      implements TaskItem {
+    private static final int ANY = Integer.MAX_VALUE;
+
+    public static Optional<Limits> of(QueueLimits limits) {
+      return limits.equals(QueueLimits.NONE)
+          ? Optional.empty()
+          : Optional.of(
+              new Limits(
+                  limits.running().orElse(ANY),
+                  limits.rate().map(QueueLimits.Rate::count).orElse(ANY),
+                  limits.rate().map(rate -> rate.period().toMillis()).orElse(0L),
+                  UnknownFields.NONE));
+    }
+
+    public QueueLimits toApi() {
+      QueueLimits running =
+          maxRunning == ANY ? QueueLimits.NONE : QueueLimits.NONE.withMaxRunning(maxRunning);
+      return maxStarts == ANY
+          ? running
+          : running.withRate(maxStarts, Duration.ofMillis(periodMillis));
+    }
+  }
 
   /**
    * The latest bulk job of a partition.

@@ -5,6 +5,7 @@ import io.kringle.QueueStatus;
 import io.kringle.tasks.TasksStats;
 import io.kringle.tasks.internal.partition.PartitionLeader;
 import io.kringle.tasks.internal.worker.AttemptCounts;
+import io.kringle.tasks.messages.TaskItem;
 import io.kringle.tasks.messages.TaskMessage.TaskCounts;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -71,7 +72,7 @@ final class QueueStats {
     return partitions.stream()
         .flatMap(each -> each.limits().stream())
         .findFirst()
-        .map(QueueLimitsConverter::toApi)
+        .map(TaskItem.Limits::toApi)
         .orElse(QueueLimits.NONE);
   }
 

@@ -8,7 +8,6 @@ import io.kringle.replication.collection.CollectionContext;
 import io.kringle.ring.Bytes;
 import io.kringle.ring.Failure;
 import io.kringle.ring.Result;
-import io.kringle.tasks.Schedules;
 import io.kringle.tasks.internal.Partitions;
 import io.kringle.tasks.internal.Recurrence;
 import io.kringle.tasks.internal.origin.PartitionClient;
@@ -22,8 +21,13 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
-/** Manages the schedules of recurring tasks, which a queue's first partition stores. */
-final class RingSchedules implements Schedules {
+/**
+ * Manages schedules, which enqueue recurring tasks: at most one per occurrence, and never early.
+ * The first partition of a queue stores its schedules.
+ *
+ * <p>Methods are called within steps of the node. Each callback runs once, in a later step.
+ */
+public final class RingSchedules {
   private final CollectionContext node;
   private final PartitionClient requests;
 
@@ -32,7 +36,7 @@ final class RingSchedules implements Schedules {
     this.requests = requests;
   }
 
-  @Override
+  /** Creates or replaces a schedule; {@code INVALID} if the times are malformed or never occur. */
   public void put(
       String queue,
       String name,
@@ -116,7 +120,6 @@ final class RingSchedules implements Schedules {
     return millis == 0 ? Optional.empty() : Optional.of(Instant.ofEpochMilli(millis));
   }
 
-  @Override
   public void find(String queue, String name, Consumer<Result<Optional<ScheduleStatus>>> done) {
     send(
         queue,
@@ -126,7 +129,7 @@ final class RingSchedules implements Schedules {
         done);
   }
 
-  @Override
+  /** Lists the schedules of a queue, sorted by name. */
   public void list(String queue, Consumer<Result<List<ScheduleStatus>>> done) {
     list(queue, new ArrayList<>(), done);
   }
@@ -149,12 +152,12 @@ final class RingSchedules implements Schedules {
         });
   }
 
-  @Override
+  /** Pauses or resumes a schedule; false if it does not exist. */
   public void pause(String queue, String name, boolean pauses, Consumer<Result<Boolean>> done) {
     update(queue, new TaskMessage.UpdateSchedule(name, false, pauses), done);
   }
 
-  @Override
+  /** Removes a schedule; false if it does not exist. */
   public void remove(String queue, String name, Consumer<Result<Boolean>> done) {
     update(queue, new TaskMessage.UpdateSchedule(name, true, false), done);
   }

@@ -1,8 +1,9 @@
 package io.kringle.tasks.protocol;
 
 import io.kringle.TaskFilter;
+import io.kringle.TaskStatus;
+import io.kringle.ring.Bytes;
 import io.kringle.ring.Result;
-import io.kringle.tasks.TaskQueues;
 import io.kringle.tasks.internal.Partitions;
 import io.kringle.tasks.internal.origin.PartitionClient;
 import io.kringle.tasks.messages.TaskMessage;
@@ -16,15 +17,15 @@ final class TaskLister {
   private final String queue;
   private final TaskFilter kind;
   private final int max;
-  private final Consumer<Result<List<TaskQueues.Status>>> done;
-  private final List<TaskQueues.Status> listed = new ArrayList<>();
+  private final Consumer<Result<List<TaskStatus>>> done;
+  private final List<TaskStatus> listed = new ArrayList<>();
 
   TaskLister(
       PartitionClient requests,
       String queue,
       TaskFilter kind,
       int max,
-      Consumer<Result<List<TaskQueues.Status>>> done) {
+      Consumer<Result<List<TaskStatus>>> done) {
     this.requests = requests;
     this.queue = queue;
     this.kind = kind;
@@ -63,14 +64,14 @@ final class TaskLister {
         result -> result.proceed(done, next));
   }
 
-  static TaskQueues.Status status(String id, TaskMessage.TaskInfo task) {
-    return new TaskQueues.Status(
+  static TaskStatus status(String id, TaskMessage.TaskInfo task) {
+    return new TaskStatus(
         id,
         task.state(),
         task.attempt(),
         task.attempts(),
         task.reason(),
-        task.result(),
-        task.body());
+        task.result().map(Bytes::array),
+        task.body().map(Bytes::array));
   }
 }

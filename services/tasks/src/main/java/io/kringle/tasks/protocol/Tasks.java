@@ -1,12 +1,14 @@
 package io.kringle.tasks.protocol;
 
 import io.kringle.EnqueuedTask;
+import io.kringle.KringleQueue;
 import io.kringle.Names;
 import io.kringle.QueueLimits;
 import io.kringle.QueueStatus;
 import io.kringle.TaskFilter;
 import io.kringle.TaskOptions;
 import io.kringle.TaskRequest;
+import io.kringle.TaskStatus;
 import io.kringle.replication.ItemCollections;
 import io.kringle.replication.collection.CollectionContext;
 import io.kringle.replication.collection.LedCollections;
@@ -20,8 +22,7 @@ import io.kringle.ring.Result;
 import io.kringle.ring.RingView;
 import io.kringle.ring.World;
 import io.kringle.tasks.BulkAction;
-import io.kringle.tasks.Schedules;
-import io.kringle.tasks.TaskQueues;
+import io.kringle.tasks.TaskPerformer;
 import io.kringle.tasks.TasksConfig;
 import io.kringle.tasks.TasksStats;
 import io.kringle.tasks.internal.Partitions;
@@ -32,6 +33,7 @@ import io.kringle.tasks.internal.partition.PartitionClocks;
 import io.kringle.tasks.internal.partition.PartitionLeader;
 import io.kringle.tasks.internal.worker.AttemptCounts;
 import io.kringle.tasks.internal.worker.QueueWorker;
+import io.kringle.tasks.messages.TaskItem;
 import io.kringle.tasks.messages.TaskMessage;
 import io.kringle.tasks.messages.TaskMessage.Ack;
 import java.time.Duration;
@@ -44,9 +46,13 @@ import java.util.function.Function;
 /**
  * Implements task queues on one node: its producers, its workers, and the partitions that it leads.
  *
- * <p>Not thread-safe; called within steps of the node.
+ * <p>A committed task gets exactly one outcome: it runs until an attempt succeeds or all have
+ * failed, unless it is cancelled or expires. Each attempt is committed before it starts, so an
+ * attempt that crashes its process still counts.
+ *
+ * <p>Not thread-safe; called within steps of the node. Each callback runs once, in a later step.
  */
-public final class Tasks implements TaskQueues {
+public final class Tasks {
   private static final int MAX_LISTED_QUEUES = 200;
   private static final Duration STOP_TIMEOUT = Duration.ofSeconds(1);
   private static final Duration POLL_INTERVAL = Duration.ofMillis(5);
@@ -113,7 +119,11 @@ public final class Tasks implements TaskQueues {
     }
   }
 
-  @Override
+  /**
+   * Creates a queue with 1 to {@link KringleQueue#MAX_PARTITIONS} partitions.
+   *
+   * @param done true, also if the queue exists with this number; {@code REFUSED} if with another
+   */
   public void create(String queue, int partitions, Consumer<Result<Boolean>> done) {
     if (checkName(queue, done)) {
       requests.request(
@@ -137,7 +147,13 @@ public final class Tasks implements TaskQueues {
             Failure.Kind.REFUSED, conflict.formatted(queue, actual, actual == 1 ? "" : "s"));
   }
 
-  @Override
+  /**
+   * Enqueues a task, and creates the queue on first use.
+   *
+   * @param done receives the task once it is committed; {@code UNAVAILABLE} or {@code OVERLOADED}
+   *     if it was not and will not be enqueued; {@code OUTCOME_UNKNOWN} if it may be; {@code
+   *     INVALID}; or {@code TOO_LARGE}
+   */
   public void enqueue(
       String queue, Bytes body, TaskOptions options, Consumer<Result<EnqueuedTask>> done) {
     if (checkName(queue, done)) {
@@ -148,7 +164,7 @@ public final class Tasks implements TaskQueues {
     }
   }
 
-  @Override
+  /** Enqueues tasks in order, with one result each; see {@link KringleQueue#enqueueAll}. */
   public void enqueueAll(
       String queue,
       List<TaskRequest<Bytes>> tasks,
@@ -171,8 +187,8 @@ public final class Tasks implements TaskQueues {
     node.world().after(Duration.ZERO, () -> done.accept(result));
   }
 
-  @Override
-  public Work work(String queue, int concurrency, Performer performer) {
+  /** Starts a worker on this node that runs at most {@code concurrency} tasks at a time. */
+  public QueueWorker work(String queue, int concurrency, TaskPerformer performer) {
     if (!Names.isName(queue) || concurrency < 1) {
       throw new IllegalArgumentException(
           "a worker needs a valid queue name and a positive concurrency, was "
@@ -207,8 +223,8 @@ public final class Tasks implements TaskQueues {
     }
   }
 
-  @Override
-  public void find(String queue, String id, Consumer<Result<Optional<Status>>> done) {
+  /** Returns the status of a task; empty if it is unknown or no longer retained. */
+  public void find(String queue, String id, Consumer<Result<Optional<TaskStatus>>> done) {
     ask(
         queue,
         id,
@@ -219,9 +235,13 @@ public final class Tasks implements TaskQueues {
         done);
   }
 
-  @Override
+  /** Lists tasks without their results, starting after the given id unless that is empty. */
   public void list(
-      String queue, TaskFilter kind, String after, int max, Consumer<Result<List<Status>>> done) {
+      String queue,
+      TaskFilter kind,
+      String after,
+      int max,
+      Consumer<Result<List<TaskStatus>>> done) {
     if (!checkName(queue, done)) {
       return;
     }
@@ -232,22 +252,26 @@ public final class Tasks implements TaskQueues {
     }
   }
 
-  @Override
+  /** Cancels an open task and notifies its worker; true also if it was cancelled already. */
   public void cancel(String queue, String id, Consumer<Result<Boolean>> done) {
     cancelOrRetry(queue, id, false, done);
   }
 
-  @Override
+  /** Enqueues a dead task again with fresh attempts; true also if the task is still open. */
   public void retry(String queue, String id, Consumer<Result<Boolean>> done) {
     cancelOrRetry(queue, id, true, done);
   }
 
-  @Override
+  /** Removes a dead task; false if there is no dead task with this id. */
   public void removeDead(String queue, String id, Consumer<Result<Boolean>> done) {
     ask(queue, id, TaskMessage.RemoveDead::new, Ack.class, Ack::isApplied, false, done);
   }
 
-  @Override
+  /**
+   * Applies an action to all partitions of a queue.
+   *
+   * @param done the count; {@code OUTCOME_UNKNOWN} if the action may be incomplete
+   */
   public void bulk(String queue, BulkAction action, Consumer<Result<Long>> done) {
     if (checkName(queue, done)) {
       new BulkCall(node, requests, queue, action, done).start();
@@ -291,7 +315,6 @@ public final class Tasks implements TaskQueues {
     }
   }
 
-  @Override
   public void status(String queue, Consumer<Result<QueueStatus>> done) {
     if (checkName(queue, done)) {
       requests.requestAll(
@@ -302,7 +325,7 @@ public final class Tasks implements TaskQueues {
     }
   }
 
-  @Override
+  /** Pauses or resumes a queue; true once all partitions have committed the change. */
   public void pause(String queue, boolean pauses, Consumer<Result<Boolean>> done) {
     if (checkName(queue, done)) {
       requests.requestAll(
@@ -313,28 +336,30 @@ public final class Tasks implements TaskQueues {
     }
   }
 
-  @Override
+  /**
+   * Sets the concurrency and rate limits; true once all partitions have committed them. Running
+   * tasks continue.
+   */
   public void limit(String queue, QueueLimits limits, Consumer<Result<Boolean>> done) {
     if (checkName(queue, done)) {
       requests.requestAll(
           queue,
-          new TaskMessage.SetLimits(queue, QueueLimitsConverter.toItem(limits)),
+          new TaskMessage.SetLimits(queue, TaskItem.Limits.of(limits)),
           Ack.class,
           result -> done.accept(result.map(acks -> true)));
     }
   }
 
-  @Override
-  public Schedules schedules() {
+  public RingSchedules schedules() {
     return schedules;
   }
 
-  @Override
+  /** Returns the statistics of the partitions that this node leads. */
   public TasksStats stats() {
     return QueueStats.stats(leaders.all(), attempts);
   }
 
-  @Override
+  /** Returns the names of up to 200 queues of which this node leads a partition. */
   public List<String> led() {
     return leaders.all().stream()
         .map(PartitionLeader::queue)

@@ -19,7 +19,6 @@ import io.kringle.node.spi.json.PayloadType;
 import io.kringle.ring.Bytes;
 import io.kringle.ring.Result;
 import io.kringle.tasks.BulkAction;
-import io.kringle.tasks.TaskQueues;
 import java.time.Instant;
 import java.util.List;
 import java.util.Objects;
@@ -124,10 +123,7 @@ record LiveQueue<T>(
   @Override
   public CompletionStage<Optional<TaskStatus>> find(String id) {
     Objects.requireNonNull(id, "the id is null");
-    return calls
-        .<Optional<TaskQueues.Status>>ask(
-            (stack, done) -> TasksLayer.tasks(stack).find(name, id, done))
-        .thenApply(found -> found.map(LiveQueue::status));
+    return calls.ask((stack, done) -> TasksLayer.tasks(stack).find(name, id, done));
   }
 
   @Override
@@ -138,21 +134,7 @@ record LiveQueue<T>(
       throw new IllegalArgumentException(
           "the page size must be between 1 and " + MAX_PAGE_SIZE + ", was " + max);
     }
-    return calls
-        .<List<TaskQueues.Status>>ask(
-            (stack, done) -> TasksLayer.tasks(stack).list(name, kind, after, max, done))
-        .thenApply(tasks -> tasks.stream().map(LiveQueue::status).toList());
-  }
-
-  private static TaskStatus status(TaskQueues.Status known) {
-    return new TaskStatus(
-        known.id(),
-        known.state(),
-        known.attempt(),
-        known.attempts(),
-        known.reason(),
-        known.result().map(Bytes::array),
-        known.body().map(Bytes::array));
+    return calls.ask((stack, done) -> TasksLayer.tasks(stack).list(name, kind, after, max, done));
   }
 
   @Override

@@ -1,5 +1,6 @@
 package io.kringle.tasks.runtime;
 
+import io.kringle.KringleQueue;
 import io.kringle.Registration;
 import io.kringle.node.spi.ApiFailures;
 import io.kringle.node.spi.CallQueue;
@@ -7,7 +8,8 @@ import io.kringle.node.spi.Handlers;
 import io.kringle.node.spi.ProtocolStack;
 import io.kringle.node.spi.json.PayloadType;
 import io.kringle.ring.Bytes;
-import io.kringle.tasks.TaskQueues;
+import io.kringle.tasks.TaskPerformer;
+import io.kringle.tasks.internal.worker.QueueWorker;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -46,12 +48,12 @@ final class LiveWorker implements Registration {
   private volatile boolean isClosed;
 
   /** The worker in the current instance of the node; null before the first. */
-  private volatile TaskQueues.@Nullable Work current;
+  private volatile @Nullable QueueWorker current;
 
   /** Runs one task. An exception or a failed stage fails the attempt. */
   @FunctionalInterface
   interface Handler {
-    CompletionStage<Optional<?>> run(TaskQueues.Run run);
+    CompletionStage<Optional<?>> run(TaskPerformer.Run run);
   }
 
   LiveWorker(
@@ -81,7 +83,7 @@ final class LiveWorker implements Registration {
   }
 
   private boolean open(ProtocolStack stack) {
-    TaskQueues.Work work = TasksLayer.tasks(stack).work(queue, concurrency, new Performer(stack));
+    QueueWorker work = TasksLayer.tasks(stack).work(queue, concurrency, new Performer(stack));
     if (isClosed) {
       work.stop();
     }
@@ -99,7 +101,7 @@ final class LiveWorker implements Registration {
     var unused =
         calls.read(
             stack -> {
-              TaskQueues.Work work = current;
+              QueueWorker work = current;
               if (work != null) {
                 work.stop();
               }
@@ -122,7 +124,7 @@ final class LiveWorker implements Registration {
   }
 
   /** Receives the tasks that are dispatched to one instance of the node. */
-  private final class Performer implements TaskQueues.Performer {
+  private final class Performer implements TaskPerformer {
     private final ProtocolStack stack;
 
     /** Releases the resources reserved for the next attempt. */
@@ -148,7 +150,7 @@ final class LiveWorker implements Registration {
     }
 
     @Override
-    public void perform(TaskQueues.Run run, Consumer<TaskQueues.Outcome> done) {
+    public void perform(TaskPerformer.Run run, Consumer<TaskPerformer.Outcome> done) {
       Runnable giveBack = reserved.orElseThrow();
       Attempt attempt = new Attempt(run);
       running.put(run.token(), attempt);
@@ -167,7 +169,7 @@ final class LiveWorker implements Registration {
     }
 
     @Override
-    public void revoked(TaskQueues.Run run) {
+    public void revoked(TaskPerformer.Run run) {
       Attempt attempt = running.get(run.token());
       if (attempt != null) {
         attempt.interrupt();
@@ -177,7 +179,7 @@ final class LiveWorker implements Registration {
 
   /** One attempt of a task. It can be interrupted only while it runs. */
   private final class Attempt {
-    private final TaskQueues.Run run;
+    private final TaskPerformer.Run run;
 
     /** Guarded by this, like the fields below. */
     private @Nullable Thread thread;
@@ -185,16 +187,16 @@ final class LiveWorker implements Registration {
     private boolean isRevoked;
     private CompletableFuture<?> later = CompletableFuture.completedFuture(null);
 
-    Attempt(TaskQueues.Run run) {
+    Attempt(TaskPerformer.Run run) {
       this.run = run;
     }
 
     /** Runs the attempt on this thread, and completes with its outcome. */
     // Justification for the broad catch: whatever the handler throws is why the attempt failed.
     @SuppressWarnings("IllegalCatch")
-    CompletionStage<TaskQueues.Outcome> make() {
+    CompletionStage<TaskPerformer.Outcome> make() {
       if (isClosed || !begin()) {
-        return CompletableFuture.completedFuture(new TaskQueues.Outcome.Returned());
+        return CompletableFuture.completedFuture(new TaskPerformer.Outcome.Returned());
       }
       try {
         CompletionStage<Optional<?>> result =
@@ -209,7 +211,7 @@ final class LiveWorker implements Registration {
     }
 
     /** The interrupt or cancellation of a revoked attempt is no fault of the handler. */
-    private TaskQueues.Outcome failed(Throwable thrown) {
+    private TaskPerformer.Outcome failed(Throwable thrown) {
       if (!isRevoked()) {
         logFailure.accept(thrown);
       }
@@ -254,18 +256,18 @@ final class LiveWorker implements Registration {
   }
 
   /** An oversized result is dropped, but the attempt succeeds: a retry would not help. */
-  private TaskQueues.Outcome done(Optional<?> result) {
+  private TaskPerformer.Outcome done(Optional<?> result) {
     Optional<Bytes> bytes = result.map(LiveWorker::bytes);
-    Optional<Bytes> kept = bytes.filter(all -> all.size() <= TaskQueues.MAX_RESULT_BYTES);
+    Optional<Bytes> kept = bytes.filter(all -> all.size() <= KringleQueue.MAX_RESULT_BYTES);
     if (bytes.isPresent() && kept.isEmpty()) {
       LOG.warn(
           "a task of queue '{}' succeeded, but its result of {} bytes was dropped: the maximum is"
               + " {}",
           queue,
           bytes.get().size(),
-          TaskQueues.MAX_RESULT_BYTES);
+          KringleQueue.MAX_RESULT_BYTES);
     }
-    return new TaskQueues.Outcome.Done(kept);
+    return new TaskPerformer.Outcome.Done(kept);
   }
 
   /** Serializes a result as JSON, except that {@code byte[]} is passed through. */
@@ -273,9 +275,9 @@ final class LiveWorker implements Registration {
     return Bytes.of(result instanceof byte[] bytes ? bytes : RESULTS.write(result));
   }
 
-  private static TaskQueues.Outcome outcomeOf(Throwable thrown) {
+  private static TaskPerformer.Outcome outcomeOf(Throwable thrown) {
     return ApiFailures.unfinished(thrown).filter(work -> !work.hasStarted()).isPresent()
-        ? new TaskQueues.Outcome.Returned()
-        : new TaskQueues.Outcome.Failed(ApiFailures.reason(thrown));
+        ? new TaskPerformer.Outcome.Returned()
+        : new TaskPerformer.Outcome.Failed(ApiFailures.reason(thrown));
   }
 }

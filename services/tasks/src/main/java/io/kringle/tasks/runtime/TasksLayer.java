@@ -3,14 +3,13 @@ package io.kringle.tasks.runtime;
 import io.kringle.node.spi.Layer;
 import io.kringle.node.spi.MetricsSnapshot;
 import io.kringle.node.spi.ProtocolStack;
-import io.kringle.tasks.TaskQueues;
 import io.kringle.tasks.TasksStats;
 import io.kringle.tasks.protocol.Tasks;
 import java.util.List;
 
 /** Holds a node's task queue protocol; it is created anew each time the node starts. */
 public record TasksLayer(Tasks tasks) implements Layer {
-  public static TaskQueues tasks(ProtocolStack stack) {
+  public static Tasks tasks(ProtocolStack stack) {
     return stack.layer(TasksLayer.class).tasks;
   }
 

@@ -10,9 +10,10 @@ import io.kringle.sim.RunContext;
 import io.kringle.sim.SeededRandom;
 import io.kringle.sim.SimulatedCluster;
 import io.kringle.sim.stack.StackNode;
-import io.kringle.tasks.TaskQueues;
-import io.kringle.tasks.TaskQueues.Outcome;
-import io.kringle.tasks.TaskQueues.Run;
+import io.kringle.tasks.TaskPerformer;
+import io.kringle.tasks.TaskPerformer.Outcome;
+import io.kringle.tasks.TaskPerformer.Run;
+import io.kringle.tasks.protocol.Tasks;
 import io.kringle.tasks.runtime.TasksLayer;
 import io.kringle.testkit.Simulation;
 import java.time.Duration;
@@ -55,7 +56,7 @@ final class BacklogCheck {
     return order().or(this::fairness).or(this::rate).filter(found -> !isInconclusive);
   }
 
-  private TaskQueues anyQueues() {
+  private Tasks anyQueues() {
     return ring.anyAwakeNode().layer(TasksLayer.class).tasks();
   }
 
@@ -133,7 +134,7 @@ final class BacklogCheck {
   }
 
   /** Runs one task at a time, and records the bodies of the tasks in the order of their starts. */
-  private final class SlowWorker implements TaskQueues.Performer {
+  private final class SlowWorker implements TaskPerformer {
     final List<String> started = new ArrayList<>();
     private final Set<String> ids = new LinkedHashSet<>();
     private final StackNode node = ring.anyAwakeNode();

@@ -6,7 +6,7 @@ import io.kringle.ring.Bytes;
 import io.kringle.ring.Result;
 import io.kringle.sim.SeededRandom;
 import io.kringle.sim.stack.StackNode;
-import io.kringle.tasks.TaskQueues.Run;
+import io.kringle.tasks.TaskPerformer.Run;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;

@@ -3,12 +3,12 @@ package io.kringle.tasks.sim;
 import io.kringle.Schedule;
 import io.kringle.ScheduleStatus;
 import io.kringle.TaskOptions;
+import io.kringle.TaskStatus;
 import io.kringle.ring.Bytes;
 import io.kringle.ring.Result;
 import io.kringle.sim.stack.StackNode;
-import io.kringle.tasks.Schedules;
-import io.kringle.tasks.TaskQueues;
-import io.kringle.tasks.TaskQueues.Run;
+import io.kringle.tasks.TaskPerformer.Run;
+import io.kringle.tasks.protocol.RingSchedules;
 import io.kringle.tasks.runtime.TasksLayer;
 import io.kringle.testkit.Simulation;
 import java.time.Duration;
@@ -95,7 +95,7 @@ final class ScheduleChecker {
 
   /** Polls the frequent schedule, and returns a violation if it has stalled. */
   Optional<String> stopped(StackNode node) {
-    Schedules schedules = node.layer(TasksLayer.class).tasks().schedules();
+    RingSchedules schedules = node.layer(TasksLayer.class).tasks().schedules();
     schedules.find(queue, OFTEN, result -> statusReceived(node, result));
     boolean goesOn = defined.contains(OFTEN) && simulation.now() - lastAdded < MAX_PAUSE.toNanos();
     return goesOn ? Optional.empty() : Optional.of("a schedule has added nothing for " + MAX_PAUSE);
@@ -112,12 +112,11 @@ final class ScheduleChecker {
           .find(
               queue,
               status.get().lastTask().orElseThrow(),
-              (Result<Optional<TaskQueues.Status>> found) ->
-                  found.map(task -> known(status.get(), task)));
+              (Result<Optional<TaskStatus>> found) -> found.map(task -> known(status.get(), task)));
     }
   }
 
-  private boolean known(ScheduleStatus schedule, Optional<TaskQueues.Status> task) {
+  private boolean known(ScheduleStatus schedule, Optional<TaskStatus> task) {
     if (task.isEmpty()) {
       checker.violation("the queue has no record of the last task of " + schedule);
     }

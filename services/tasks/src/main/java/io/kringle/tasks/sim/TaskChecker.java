@@ -3,11 +3,11 @@ package io.kringle.tasks.sim;
 import io.kringle.EnqueuedTask;
 import io.kringle.TaskOptions;
 import io.kringle.TaskState;
+import io.kringle.TaskStatus;
 import io.kringle.sim.workload.Figure;
 import io.kringle.sim.workload.Measurements;
-import io.kringle.tasks.TaskQueues.Outcome;
-import io.kringle.tasks.TaskQueues.Run;
-import io.kringle.tasks.TaskQueues.Status;
+import io.kringle.tasks.TaskPerformer.Outcome;
+import io.kringle.tasks.TaskPerformer.Run;
 import io.kringle.testkit.Simulation;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -205,11 +205,11 @@ final class TaskChecker {
     return added.values().stream().filter(task -> task.id.isPresent() && !task.hasOutcome).toList();
   }
 
-  void statusReceived(Added task, Optional<Status> status) {
+  void statusReceived(Added task, Optional<TaskStatus> status) {
     if (task.hasOutcome) {
       return;
     }
-    task.said = status.toString();
+    task.said = status.map(TaskChecker::describe).orElse("no status");
     if (status.isEmpty()) {
       measured.add(LOST, 1);
       task.hasOutcome = true;
@@ -221,14 +221,20 @@ final class TaskChecker {
     }
   }
 
-  private void check(Added task, Status status) {
+  private static String describe(TaskStatus status) {
+    return "%s is %s after attempt %d of %d (%s)"
+        .formatted(
+            status.id(), status.state(), status.attempt(), status.maxAttempts(), status.reason());
+  }
+
+  private void check(Added task, TaskStatus status) {
     if (task.isOther) {
       return;
     }
     if (status.state() == TaskState.CANCELLED ? !task.mayBeCancelled : task.isCancelled) {
       violation(
           "%s has an outcome that contradicts the cancel responses: %s"
-              .formatted(task.body, status));
+              .formatted(task.body, task.said));
     } else if (status.state() == TaskState.EXPIRED) {
       checkExpiry(task, status);
     } else if (status.state() != TaskState.CANCELLED) {
@@ -236,7 +242,7 @@ final class TaskChecker {
     }
   }
 
-  private void checkExpiry(Added task, Status status) {
+  private void checkExpiry(Added task, TaskStatus status) {
     boolean hasBegun =
         attempts.getOrDefault(status.id(), List.of()).stream().anyMatch(Attempt::counts);
     if (hasBegun || task.options.expireAfter().isEmpty()) {
@@ -245,7 +251,7 @@ final class TaskChecker {
     }
   }
 
-  private void checkAttempts(Added task, Status status) {
+  private void checkAttempts(Added task, TaskStatus status) {
     boolean isDone = status.state() == TaskState.DONE;
     boolean hasSucceeded =
         attempts.getOrDefault(status.id(), List.of()).stream()
@@ -254,10 +260,10 @@ final class TaskChecker {
     if (isDone && !hasSucceeded) {
       measured.add(LOST, 1);
       violation(
-          "%s is done, but its last attempt did not succeed: %s".formatted(task.body, status));
+          "%s is done, but its last attempt did not succeed: %s".formatted(task.body, task.said));
     }
     if (!isDone && status.attempt() != task.options.maxAttempts()) {
-      violation("%s was dead-lettered with attempts left: %s".formatted(task.body, status));
+      violation("%s was dead-lettered with attempts left: %s".formatted(task.body, task.said));
     }
     if (isDone && !task.options.unique().map(keysDone::add).orElse(true)) {
       violation("two tasks with one unique key are done; the second is " + task.body);

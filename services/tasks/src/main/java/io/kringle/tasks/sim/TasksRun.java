@@ -3,6 +3,7 @@ package io.kringle.tasks.sim;
 import io.kringle.EnqueuedTask;
 import io.kringle.QueueLimits;
 import io.kringle.TaskOptions;
+import io.kringle.TaskStatus;
 import io.kringle.node.Schemas;
 import io.kringle.ring.Bytes;
 import io.kringle.ring.Codec;
@@ -21,9 +22,10 @@ import io.kringle.sim.workload.Measurements;
 import io.kringle.sim.workload.RunConfig;
 import io.kringle.sim.workload.RunResult;
 import io.kringle.sim.workload.WorkloadOption;
-import io.kringle.tasks.TaskQueues;
-import io.kringle.tasks.TaskQueues.Outcome;
-import io.kringle.tasks.TaskQueues.Run;
+import io.kringle.tasks.TaskPerformer;
+import io.kringle.tasks.TaskPerformer.Outcome;
+import io.kringle.tasks.TaskPerformer.Run;
+import io.kringle.tasks.protocol.Tasks;
 import io.kringle.tasks.runtime.TasksLayer;
 import io.kringle.testkit.Simulation;
 import java.time.Duration;
@@ -154,7 +156,7 @@ final class TasksRun {
     return checker.violation().or(() -> unhealed);
   }
 
-  private TaskQueues anyQueues() {
+  private Tasks anyQueues() {
     return ring.anyAwakeNode().layer(TasksLayer.class).tasks();
   }
 
@@ -326,7 +328,7 @@ final class TasksRun {
             .find(
                 QUEUE,
                 task.id.orElseThrow(),
-                (Result<Optional<TaskQueues.Status>> result) ->
+                (Result<Optional<TaskStatus>> result) ->
                     result.map(
                         status -> {
                           checker.statusReceived(task, status);
@@ -346,7 +348,7 @@ final class TasksRun {
   }
 
   /** Runs tasks on one node instance. */
-  private final class Worker implements TaskQueues.Performer {
+  private final class Worker implements TaskPerformer {
     private final SimulatedProcess<StackNode> process;
     private final StackNode instance;
 

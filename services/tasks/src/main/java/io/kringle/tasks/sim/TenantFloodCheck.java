@@ -8,9 +8,9 @@ import io.kringle.sim.RunContext;
 import io.kringle.sim.SeededRandom;
 import io.kringle.sim.SimulatedCluster;
 import io.kringle.sim.stack.StackNode;
-import io.kringle.tasks.TaskQueues;
-import io.kringle.tasks.TaskQueues.Outcome;
-import io.kringle.tasks.TaskQueues.Run;
+import io.kringle.tasks.TaskPerformer;
+import io.kringle.tasks.TaskPerformer.Outcome;
+import io.kringle.tasks.TaskPerformer.Run;
 import io.kringle.tasks.runtime.TasksLayer;
 import io.kringle.testkit.Simulation;
 import java.time.Duration;
@@ -25,7 +25,7 @@ import java.util.function.Consumer;
  * floods a queue, the task of another tenant must start within 15 dispatches per tenant. While a
  * worker has a free slot, no due task may wait longer than a leader change plus one second.
  */
-final class TenantFloodCheck implements TaskQueues.Performer {
+final class TenantFloodCheck implements TaskPerformer {
   private static final String QUEUE = "flood";
   private static final String SMALL = "small";
 

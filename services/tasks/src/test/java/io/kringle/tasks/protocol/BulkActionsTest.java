@@ -12,9 +12,10 @@ import io.kringle.TaskState;
 import io.kringle.ring.Bytes;
 import io.kringle.ring.Result;
 import io.kringle.tasks.BulkAction;
-import io.kringle.tasks.TaskQueues;
-import io.kringle.tasks.TaskQueues.Outcome;
-import io.kringle.tasks.TaskQueues.Run;
+import io.kringle.tasks.TaskPerformer;
+import io.kringle.tasks.TaskPerformer.Outcome;
+import io.kringle.tasks.TaskPerformer.Run;
+import io.kringle.tasks.internal.worker.QueueWorker;
 import io.kringle.tasks.messages.TaskItem;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -36,7 +37,7 @@ class BulkActionsTest {
   private QueueFixture fixture = new QueueFixture(1, 4);
 
   /** Holds attempts until the test ends them. */
-  private final class ManualWorker implements TaskQueues.Performer {
+  private final class ManualWorker implements TaskPerformer {
     final List<Consumer<Outcome>> outcomes = new ArrayList<>();
 
     @Override
@@ -55,7 +56,7 @@ class BulkActionsTest {
     return fixture.cluster.await(fixture.node(0).call(what));
   }
 
-  private TaskQueues tasks() {
+  private Tasks tasks() {
     return fixture.node(0).tasks;
   }
 
@@ -125,7 +126,7 @@ class BulkActionsTest {
   private void makeDead(int count, IntFunction<TaskOptions> options) {
     long before = status().dead();
     add(count, options);
-    TaskQueues.Work work =
+    QueueWorker work =
         fixture.node(1).work(64, fixture.performer(fixture.node(1), QueueFixture::fail));
     while (status().dead() < before + count) {
       fixture.cluster.run(Duration.ofMillis(100));
@@ -195,7 +196,7 @@ class BulkActionsTest {
     assertThat(bodiesRun()).hasSize(700).doesNotHaveDuplicates();
 
     String id = fixture.runs.get(0).id();
-    assertThat(fixture.find(id).body()).contains(fixture.runs.get(0).body());
+    assertThat(fixture.find(id).body().map(Bytes::of)).contains(fixture.runs.get(0).body());
     assertThat(this.<Boolean>call(done -> tasks().removeDead(QUEUE, id, done))).isTrue();
     assertThat(bulkUnderFaults(BulkAction.REMOVE_DEAD)).isEqualTo(699);
     assertThat(status().dead()).isZero();

@@ -3,7 +3,7 @@ package io.kringle.tasks.protocol;
 import io.kringle.EnqueuedTask;
 import io.kringle.TaskOptions;
 import io.kringle.calls.CallWireNumbers;
-import io.kringle.calls.RingIdempotencyStore;
+import io.kringle.calls.IdempotencyStore;
 import io.kringle.replication.collection.CollectionContext;
 import io.kringle.ring.Bytes;
 import io.kringle.ring.Endpoint;
@@ -19,8 +19,9 @@ import io.kringle.ring.Schema;
 import io.kringle.ring.World;
 import io.kringle.ring.settings.SettingsReader;
 import io.kringle.ring.wire.KryoCodec;
-import io.kringle.tasks.TaskQueues;
+import io.kringle.tasks.TaskPerformer;
 import io.kringle.tasks.TasksConfig;
+import io.kringle.tasks.internal.worker.QueueWorker;
 import io.kringle.tasks.messages.TaskWireNumbers;
 import io.kringle.testkit.Simulation;
 import java.time.Duration;
@@ -66,7 +67,7 @@ final class Cluster {
   final class Node {
     final Peer peer;
     Tasks tasks;
-    RingIdempotencyStore replies;
+    IdempotencyStore replies;
     World world;
     boolean isUp;
     private FakeCollections mine;
@@ -83,8 +84,8 @@ final class Cluster {
             mine = new FakeCollections(bare, CODEC, collections);
             tasks = new Tasks(bare, CODEC, new Alone(peer), mine, config);
             replies =
-                new RingIdempotencyStore(new CollectionContext(bare, CODEC, new Alone(peer), mine));
-            mine.register(RingIdempotencyStore.KIND, replies);
+                new IdempotencyStore(new CollectionContext(bare, CODEC, new Alone(peer), mine));
+            mine.register(IdempotencyStore.KIND, replies);
             return new Deaf();
           });
       collections.started(mine);
@@ -107,7 +108,7 @@ final class Cluster {
       return answer;
     }
 
-    TaskQueues.Work work(int concurrency, TaskQueues.Performer performer) {
+    QueueWorker work(int concurrency, TaskPerformer performer) {
       return tasks.work(QUEUE, concurrency, performer);
     }
   }

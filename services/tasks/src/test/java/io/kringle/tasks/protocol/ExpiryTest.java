@@ -6,7 +6,7 @@ import io.kringle.EnqueuedTask;
 import io.kringle.TaskOptions;
 import io.kringle.TaskState;
 import io.kringle.ring.Failure;
-import io.kringle.tasks.TaskQueues.Run;
+import io.kringle.tasks.TaskPerformer.Run;
 import io.kringle.testkit.Simulation;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -7,9 +7,9 @@ import io.kringle.QueueStatus;
 import io.kringle.TaskFilter;
 import io.kringle.TaskOptions;
 import io.kringle.TaskState;
-import io.kringle.tasks.TaskQueues.Outcome;
-import io.kringle.tasks.TaskQueues.Run;
-import io.kringle.tasks.TaskQueues.Status;
+import io.kringle.TaskStatus;
+import io.kringle.tasks.TaskPerformer.Outcome;
+import io.kringle.tasks.TaskPerformer.Run;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -33,11 +33,11 @@ final class LanesTest {
         .await(
             fixture
                 .node(2)
-                .<List<Status>>call(
+                .<List<TaskStatus>>call(
                     done ->
                         fixture.node(2).tasks.list(Cluster.QUEUE, TaskFilter.OPEN, after, 5, done)))
         .stream()
-        .map(Status::id)
+        .map(TaskStatus::id)
         .toList();
   }
 

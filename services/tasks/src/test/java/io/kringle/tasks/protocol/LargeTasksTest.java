@@ -2,11 +2,11 @@ package io.kringle.tasks.protocol;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.kringle.KringleQueue;
 import io.kringle.TaskOptions;
 import io.kringle.ring.Bytes;
-import io.kringle.tasks.TaskQueues;
-import io.kringle.tasks.TaskQueues.Outcome;
-import io.kringle.tasks.TaskQueues.Run;
+import io.kringle.tasks.TaskPerformer.Outcome;
+import io.kringle.tasks.TaskPerformer.Run;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.function.Function;
@@ -16,13 +16,13 @@ import org.junit.jupiter.api.Test;
 /** Tasks of the largest size, many at a time: no message and no change has room for all. */
 final class LargeTasksTest {
   private static final int COUNT = 60;
-  private static final Bytes RESULT = Bytes.of(new byte[TaskQueues.MAX_RESULT_BYTES]);
+  private static final Bytes RESULT = Bytes.of(new byte[KringleQueue.MAX_RESULT_BYTES]);
 
   private final QueueFixture fixture = new QueueFixture(7, 4);
 
   @BeforeEach
   void enqueue() {
-    String body = "x".repeat(TaskQueues.MAX_BODY_BYTES);
+    String body = "x".repeat(KringleQueue.MAX_TASK_BYTES);
     for (int i = 0; i < COUNT; i++) {
       fixture.enqueue(body, TaskOptions.DEFAULT.maxAttempts(2).expireAfter("1h"));
     }

@@ -4,9 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kringle.QueueLimits;
 import io.kringle.TaskOptions;
-import io.kringle.tasks.TaskQueues;
-import io.kringle.tasks.TaskQueues.Outcome;
-import io.kringle.tasks.TaskQueues.Run;
+import io.kringle.tasks.TaskPerformer;
+import io.kringle.tasks.TaskPerformer.Outcome;
+import io.kringle.tasks.TaskPerformer.Run;
+import io.kringle.tasks.internal.worker.QueueWorker;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -106,7 +107,7 @@ final class OrderTest {
     for (String body : List.of("a1", "a2", "a3", "b1", "b2", "b3", "c1", "c2", "c3")) {
       fixture.node(0).enqueue(body, TaskOptions.DEFAULT.tenant(body.substring(0, 1)));
     }
-    TaskQueues.Work starved = fixture.node(1).work(2, withoutCapacity());
+    QueueWorker starved = fixture.node(1).work(2, withoutCapacity());
     fixture.cluster.run(Duration.ofSeconds(5));
     starved.stop();
     fixture.cluster.run(Duration.ofSeconds(1));
@@ -116,8 +117,8 @@ final class OrderTest {
     assertThat(fixture.bodies()).containsExactly("a1", "b1", "c1", "a2", "b2", "c2");
   }
 
-  private TaskQueues.Performer withoutCapacity() {
-    return new TaskQueues.Performer() {
+  private TaskPerformer withoutCapacity() {
+    return new TaskPerformer() {
       @Override
       public boolean reserve(Runnable later) {
         fixture.node(1).world.after(Duration.ofSeconds(1), later);

@@ -7,9 +7,9 @@ import io.kringle.QueueLimits;
 import io.kringle.QueueStatus;
 import io.kringle.TaskFilter;
 import io.kringle.TaskOptions;
+import io.kringle.TaskStatus;
 import io.kringle.ring.Failure;
 import io.kringle.ring.Result;
-import io.kringle.tasks.TaskQueues;
 import io.kringle.tasks.internal.Partitions;
 import java.time.Duration;
 import java.util.List;
@@ -64,7 +64,7 @@ final class PartitionsTest {
     enqueue(2 * PARTITIONS);
     assertThat(status().partitions()).isEqualTo(PARTITIONS);
     assertThat(status().waiting()).isEqualTo(2 * PARTITIONS);
-    List<TaskQueues.Status> listed =
+    List<TaskStatus> listed =
         fixture.cluster.await(
             fixture
                 .node(1)

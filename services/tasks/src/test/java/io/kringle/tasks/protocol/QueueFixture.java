@@ -5,11 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.kringle.EnqueuedTask;
 import io.kringle.QueueLimits;
 import io.kringle.TaskOptions;
+import io.kringle.TaskStatus;
 import io.kringle.ring.Result;
-import io.kringle.tasks.TaskQueues;
-import io.kringle.tasks.TaskQueues.Outcome;
-import io.kringle.tasks.TaskQueues.Run;
-import io.kringle.tasks.TaskQueues.Status;
+import io.kringle.tasks.TaskPerformer;
+import io.kringle.tasks.TaskPerformer.Outcome;
+import io.kringle.tasks.TaskPerformer.Run;
 import io.kringle.tasks.TasksConfig;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -38,13 +38,13 @@ final class QueueFixture {
   }
 
   /** Writes down what it is to run, and how that ends, after a moment; empty: it does not. */
-  TaskQueues.Performer performer(Cluster.Node node, Function<Run, Optional<Outcome>> how) {
+  TaskPerformer performer(Cluster.Node node, Function<Run, Optional<Outcome>> how) {
     return performer(node, how, Duration.ofMillis(1));
   }
 
-  private TaskQueues.Performer performer(
+  private TaskPerformer performer(
       Cluster.Node node, Function<Run, Optional<Outcome>> how, Duration runTime) {
-    return new TaskQueues.Performer() {
+    return new TaskPerformer() {
       @Override
       public void perform(Run run, Consumer<Outcome> done) {
         runs.add(run);
@@ -100,13 +100,13 @@ final class QueueFixture {
     return cluster.await(node(0).enqueue(body, options));
   }
 
-  Status find(String id) {
+  TaskStatus find(String id) {
     return lookUp(id).orElseThrow();
   }
 
-  Optional<Status> lookUp(String id) {
+  Optional<TaskStatus> lookUp(String id) {
     return cluster.await(
-        node(0).<Optional<Status>>call(done -> node(0).tasks.find(Cluster.QUEUE, id, done)));
+        node(0).<Optional<TaskStatus>>call(done -> node(0).tasks.find(Cluster.QUEUE, id, done)));
   }
 
   boolean cancel(String id) {

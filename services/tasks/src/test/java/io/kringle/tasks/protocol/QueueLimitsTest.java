@@ -6,9 +6,9 @@ import io.kringle.EnqueuedTask;
 import io.kringle.QueueLimits;
 import io.kringle.QueueStatus;
 import io.kringle.TaskOptions;
-import io.kringle.tasks.TaskQueues;
-import io.kringle.tasks.TaskQueues.Outcome;
-import io.kringle.tasks.TaskQueues.Run;
+import io.kringle.tasks.TaskPerformer;
+import io.kringle.tasks.TaskPerformer.Outcome;
+import io.kringle.tasks.TaskPerformer.Run;
 import io.kringle.tasks.messages.TaskItem;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -45,7 +45,7 @@ final class QueueLimitsTest {
   private void work(Cluster.Node node) {
     node.work(
         16,
-        new TaskQueues.Performer() {
+        new TaskPerformer() {
           @Override
           public void perform(Run run, Consumer<Outcome> done) {
             fixture.runs.add(run);

@@ -8,14 +8,13 @@ import io.kringle.ScheduleStatus;
 import io.kringle.TaskFilter;
 import io.kringle.TaskOptions;
 import io.kringle.TaskState;
+import io.kringle.TaskStatus;
 import io.kringle.ring.Bytes;
 import io.kringle.ring.Failure;
 import io.kringle.ring.Result;
-import io.kringle.tasks.Schedules;
-import io.kringle.tasks.TaskQueues;
-import io.kringle.tasks.TaskQueues.Outcome;
-import io.kringle.tasks.TaskQueues.Run;
-import io.kringle.tasks.TaskQueues.Status;
+import io.kringle.tasks.TaskPerformer;
+import io.kringle.tasks.TaskPerformer.Outcome;
+import io.kringle.tasks.TaskPerformer.Run;
 import io.kringle.testkit.Simulation;
 import java.time.Duration;
 import java.time.Instant;
@@ -51,7 +50,7 @@ final class SchedulesTest {
   private void work(Cluster.Node node) {
     node.work(
         4,
-        new TaskQueues.Performer() {
+        new TaskPerformer() {
           @Override
           public void perform(Run run, Consumer<Outcome> done) {
             runs.add(run);
@@ -350,7 +349,7 @@ final class SchedulesTest {
         .isEmpty();
   }
 
-  private boolean manage(BiConsumer<Schedules, Consumer<Result<Boolean>>> how) {
+  private boolean manage(BiConsumer<RingSchedules, Consumer<Result<Boolean>>> how) {
     return cluster.await(node().<Boolean>call(done -> how.accept(node().tasks.schedules(), done)));
   }
 
@@ -392,12 +391,12 @@ final class SchedulesTest {
     cluster.run(MINUTE);
     assertThat(runs).isEmpty();
     assertThat(status()).returns("the queue is paused", QueueStatus::reason);
-    List<Status> listed = list(TaskFilter.OPEN);
+    List<TaskStatus> listed = list(TaskFilter.OPEN);
     assertThat(listed)
         .hasSize(250)
         .allMatch(task -> task.reason().equals("the queue is paused"))
         .allMatch(task -> task.state() == TaskState.WAITING)
-        .extracting(Status::id)
+        .extracting(TaskStatus::id)
         .doesNotHaveDuplicates();
     pause(false);
     cluster.run(MINUTE);
@@ -413,16 +412,16 @@ final class SchedulesTest {
     cluster.await(node().<Boolean>call(done -> node().tasks.pause(Cluster.QUEUE, pauses, done)));
   }
 
-  private List<Status> list(TaskFilter kind) {
-    List<Status> all = new ArrayList<>();
+  private List<TaskStatus> list(TaskFilter kind) {
+    List<TaskStatus> all = new ArrayList<>();
     String after = "";
     int got = 60;
     while (got == 60) {
       String last = after;
-      List<Status> page =
+      List<TaskStatus> page =
           cluster.await(
               node()
-                  .<List<Status>>call(
+                  .<List<TaskStatus>>call(
                       done -> node().tasks.list(Cluster.QUEUE, kind, last, 60, done)));
       all.addAll(page);
       got = page.size();

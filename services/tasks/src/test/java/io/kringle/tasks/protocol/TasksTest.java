@@ -7,11 +7,10 @@ import io.kringle.EnqueuedTask;
 import io.kringle.TaskFilter;
 import io.kringle.TaskOptions;
 import io.kringle.TaskState;
-import io.kringle.ring.Bytes;
+import io.kringle.TaskStatus;
 import io.kringle.ring.Failure;
 import io.kringle.ring.Result;
-import io.kringle.tasks.TaskQueues.Run;
-import io.kringle.tasks.TaskQueues.Status;
+import io.kringle.tasks.TaskPerformer.Run;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
@@ -39,15 +38,13 @@ final class TasksTest {
       EnqueuedTask task = answers.get(i).value();
       assertThat(task.isNew()).isTrue();
       assertThat(fixture.find(task.id()))
-          .isEqualTo(
-              new Status(
-                  task.id(),
-                  TaskState.DONE,
-                  1,
-                  10,
-                  "",
-                  Optional.of(Bytes.utf8("task " + i)),
-                  Optional.empty()));
+          .returns(task.id(), TaskStatus::id)
+          .returns(TaskState.DONE, TaskStatus::state)
+          .returns(1, TaskStatus::attempt)
+          .returns(10, TaskStatus::maxAttempts)
+          .returns("", TaskStatus::reason)
+          .returns(Optional.of("task " + i), TaskStatus::result)
+          .returns(Optional.empty(), TaskStatus::body);
     }
   }
 
@@ -79,7 +76,7 @@ final class TasksTest {
     assertThat(fixture.begun.get(1) - fixture.begun.get(0)).isBetween(500_000_000L, 1_200_000_000L);
     assertThat(fixture.begun.get(2) - fixture.begun.get(1))
         .isBetween(1_000_000_000L, 2_200_000_000L);
-    Status status = fixture.find(task.id());
+    TaskStatus status = fixture.find(task.id());
     assertThat(status.state()).isEqualTo(TaskState.DEAD);
     assertThat(status.reason()).isEqualTo("no paper");
 
@@ -222,7 +219,7 @@ final class TasksTest {
     Cluster.Node node = fixture.node(0);
     for (String after : List.of("0-\uffff", "0-zz", "9-0", "0", "0-" + "0".repeat(27))) {
       for (TaskFilter kind : TaskFilter.values()) {
-        Cluster.Answer<List<Status>> answer =
+        Cluster.Answer<List<TaskStatus>> answer =
             node.call(done -> node.tasks.list(Cluster.QUEUE, kind, after, 10, done));
         fixture.cluster.run(Duration.ofSeconds(1));
         assertThat(answer.result().fold(all -> Failure.Kind.CLOSED, Failure::kind))

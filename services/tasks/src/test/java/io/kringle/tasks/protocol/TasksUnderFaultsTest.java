@@ -5,11 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.kringle.EnqueuedTask;
 import io.kringle.TaskOptions;
 import io.kringle.TaskState;
+import io.kringle.TaskStatus;
 import io.kringle.ring.World;
-import io.kringle.tasks.TaskQueues;
-import io.kringle.tasks.TaskQueues.Outcome;
-import io.kringle.tasks.TaskQueues.Run;
-import io.kringle.tasks.TaskQueues.Status;
+import io.kringle.tasks.TaskPerformer;
+import io.kringle.tasks.TaskPerformer.Outcome;
+import io.kringle.tasks.TaskPerformer.Run;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -113,7 +113,7 @@ final class TasksUnderFaultsTest {
     private void work(Cluster.Node node) {
       node.work(
           1 + random.nextInt(8),
-          new TaskQueues.Performer() {
+          new TaskPerformer() {
             @Override
             public void perform(Run run, Consumer<Outcome> done) {
               List<Attempt> before = begun.computeIfAbsent(run.id(), none -> new ArrayList<>());
@@ -184,9 +184,10 @@ final class TasksUnderFaultsTest {
 
     private void check(String body, String id) {
       Cluster.Node node = cluster.nodes.get(0);
-      Status status =
+      TaskStatus status =
           cluster
-              .await(node.<Optional<Status>>call(done -> node.tasks.find(Cluster.QUEUE, id, done)))
+              .await(
+                  node.<Optional<TaskStatus>>call(done -> node.tasks.find(Cluster.QUEUE, id, done)))
               .orElseThrow(() -> new AssertionError(body + " is lost"));
       assertThat(status.state()).as("%s: %s", body, status).isIn(TaskState.DONE, TaskState.DEAD);
       List<Attempt> attempts = begun.getOrDefault(id, List.of());
@@ -197,7 +198,7 @@ final class TasksUnderFaultsTest {
         assertThat(attempts)
             .as("%s: %s", body, status)
             .anyMatch(attempt -> hasEnded(attempt, status.attempt()));
-        assertThat(status.result().orElseThrow().toUtf8()).isEqualTo(body);
+        assertThat(status.result().orElseThrow()).isEqualTo(body);
       } else {
         assertThat(status.attempt()).isEqualTo(ATTEMPTS);
       }

@@ -5,9 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.kringle.EnqueuedTask;
 import io.kringle.TaskOptions;
 import io.kringle.TaskState;
-import io.kringle.tasks.TaskQueues;
-import io.kringle.tasks.TaskQueues.Outcome;
-import io.kringle.tasks.TaskQueues.Run;
+import io.kringle.tasks.TaskPerformer;
+import io.kringle.tasks.TaskPerformer.Outcome;
+import io.kringle.tasks.TaskPerformer.Run;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -26,8 +26,8 @@ final class WorkersTest {
   private int max;
 
   /** Takes a while for each task, and counts how many it has at a time. */
-  private TaskQueues.Performer slow(Cluster.Node node) {
-    return new TaskQueues.Performer() {
+  private TaskPerformer slow(Cluster.Node node) {
+    return new TaskPerformer() {
       @Override
       public void perform(Run run, Consumer<Outcome> done) {
         fixture.runs.add(run);

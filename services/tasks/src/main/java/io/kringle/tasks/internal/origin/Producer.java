@@ -1,6 +1,7 @@
 package io.kringle.tasks.internal.origin;
 
 import io.kringle.EnqueuedTask;
+import io.kringle.KringleQueue;
 import io.kringle.TaskOptions;
 import io.kringle.TaskRequest;
 import io.kringle.replication.collection.CollectionContext;
@@ -8,7 +9,6 @@ import io.kringle.ring.Bytes;
 import io.kringle.ring.Failure;
 import io.kringle.ring.Result;
 import io.kringle.ring.UnknownFields;
-import io.kringle.tasks.TaskQueues;
 import io.kringle.tasks.messages.TaskMessage;
 import java.time.Duration;
 import java.util.HashMap;
@@ -82,7 +82,7 @@ public final class Producer {
   }
 
   public static Optional<Failure> checkSize(Bytes body) {
-    return body.size() <= TaskQueues.MAX_BODY_BYTES
+    return body.size() <= KringleQueue.MAX_TASK_BYTES
         ? Optional.empty()
         : Optional.of(
             Failure.of(
@@ -90,7 +90,7 @@ public final class Producer {
                 "the task has "
                     + body.size()
                     + " bytes; the maximum is "
-                    + TaskQueues.MAX_BODY_BYTES));
+                    + KringleQueue.MAX_TASK_BYTES));
   }
 
   /** Fails the call if its tasks would exceed the maximum. */

@@ -2,13 +2,13 @@ package io.kringle.tasks.internal.worker;
 
 import io.kringle.ring.Timer;
 import io.kringle.ring.World;
-import io.kringle.tasks.TaskQueues;
-import io.kringle.tasks.TaskQueues.Outcome;
+import io.kringle.tasks.TaskPerformer;
+import io.kringle.tasks.TaskPerformer.Outcome;
 import java.util.function.BiConsumer;
 
 /** One run of a task on this node. It may wait for capacity; its timeout starts when it runs. */
 final class Attempt {
-  final TaskQueues.Run run;
+  final TaskPerformer.Run run;
   private final World world;
   private final QueueWorker work;
   private final BiConsumer<Outcome, Long> ended;
@@ -28,7 +28,7 @@ final class Attempt {
    * @param ended receives the outcome and the run time in microseconds, unless the attempt is
    *     revoked
    */
-  Attempt(World world, QueueWorker work, TaskQueues.Run run, BiConsumer<Outcome, Long> ended) {
+  Attempt(World world, QueueWorker work, TaskPerformer.Run run, BiConsumer<Outcome, Long> ended) {
     this.world = world;
     this.work = work;
     this.run = run;

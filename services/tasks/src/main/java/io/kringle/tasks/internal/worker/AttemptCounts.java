@@ -1,6 +1,6 @@
 package io.kringle.tasks.internal.worker;
 
-import io.kringle.tasks.TaskQueues.Outcome;
+import io.kringle.tasks.TaskPerformer.Outcome;
 
 /** Counts this node's successful and failed task runs in all queues. Timeouts count as failures. */
 public final class AttemptCounts {

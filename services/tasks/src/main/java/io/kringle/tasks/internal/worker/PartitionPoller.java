@@ -6,7 +6,7 @@ import io.kringle.ring.Id;
 import io.kringle.ring.Message;
 import io.kringle.ring.Result;
 import io.kringle.ring.Timer;
-import io.kringle.tasks.TaskQueues;
+import io.kringle.tasks.TaskPerformer;
 import io.kringle.tasks.internal.Partitions;
 import io.kringle.tasks.messages.TaskMessage;
 import java.time.Duration;
@@ -173,8 +173,8 @@ final class PartitionPoller {
     if (held.containsKey(task.token())) {
       return;
     }
-    TaskQueues.Run run =
-        new TaskQueues.Run(
+    TaskPerformer.Run run =
+        new TaskPerformer.Run(
             work.queue,
             Partitions.externalId(partition, task.id()),
             task.token(),
@@ -195,9 +195,9 @@ final class PartitionPoller {
     }
   }
 
-  private void ended(TaskMessage.Assignment task, TaskQueues.Outcome outcome, long micros) {
+  private void ended(TaskMessage.Assignment task, TaskPerformer.Outcome outcome, long micros) {
     work.ended(outcome);
-    returning += outcome instanceof TaskQueues.Outcome.Returned ? 1 : 0;
+    returning += outcome instanceof TaskPerformer.Outcome.Returned ? 1 : 0;
     finished.add(finished(task, outcome, micros));
     running--;
     finishSoon();
@@ -226,17 +226,17 @@ final class PartitionPoller {
   }
 
   private static TaskMessage.AttemptResult finished(
-      TaskMessage.Assignment task, TaskQueues.Outcome outcome, long micros) {
+      TaskMessage.Assignment task, TaskPerformer.Outcome outcome, long micros) {
     Optional<String> reason =
-        outcome instanceof TaskQueues.Outcome.Failed failed
+        outcome instanceof TaskPerformer.Outcome.Failed failed
             ? Optional.of(failed.reason())
             : Optional.empty();
     return new TaskMessage.AttemptResult(
         task.id(),
         task.token(),
         reason,
-        outcome instanceof TaskQueues.Outcome.Done done ? done.result() : Optional.empty(),
-        outcome instanceof TaskQueues.Outcome.Returned,
+        outcome instanceof TaskPerformer.Outcome.Done done ? done.result() : Optional.empty(),
+        outcome instanceof TaskPerformer.Outcome.Returned,
         micros);
   }
 

@@ -2,7 +2,7 @@ package io.kringle.tasks.internal.worker;
 
 import io.kringle.replication.collection.CollectionContext;
 import io.kringle.ring.Timer;
-import io.kringle.tasks.TaskQueues;
+import io.kringle.tasks.TaskPerformer;
 import io.kringle.tasks.messages.TaskMessage;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -21,12 +21,12 @@ import java.util.List;
  * that are free. An attempt waits here only if the node lacks capacity or its response was lost.
  * Waiting attempts return to the queue together, so that none overtakes another.
  */
-public final class QueueWorker implements TaskQueues.Work {
+public final class QueueWorker {
   /** After this time a waiting attempt is returned, because another node may be able to run it. */
   private static final Duration MAX_WAIT = Duration.ofMillis(100);
 
   final String queue;
-  final TaskQueues.Performer performer;
+  final TaskPerformer performer;
   private final CollectionContext node;
   private final int concurrency;
   private final long session;
@@ -50,7 +50,7 @@ public final class QueueWorker implements TaskQueues.Work {
       CollectionContext node,
       String queue,
       int concurrency,
-      TaskQueues.Performer performer,
+      TaskPerformer performer,
       long session,
       AttemptCounts counts) {
     this.node = node;
@@ -116,7 +116,7 @@ public final class QueueWorker implements TaskQueues.Work {
     returned.forEach(Attempt::giveBack);
   }
 
-  void ended(TaskQueues.Outcome outcome) {
+  void ended(TaskPerformer.Outcome outcome) {
     counts.add(outcome);
   }
 
@@ -148,12 +148,11 @@ public final class QueueWorker implements TaskQueues.Work {
     poll();
   }
 
-  @Override
   public int running() {
     return running;
   }
 
-  @Override
+  /** Stops requesting tasks. Running tasks continue. */
   public void stop() {
     if (!isStopped) {
       isStopped = true;

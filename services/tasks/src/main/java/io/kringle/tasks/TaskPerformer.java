@@ -1,0 +1,50 @@
+package io.kringle.tasks;
+
+import io.kringle.ring.Bytes;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.function.Consumer;
+
+/** Executes the attempts of a worker. */
+public interface TaskPerformer {
+  /**
+   * Reserves node capacity for the next attempt. On success, {@link #perform} follows in the same
+   * step. On failure, {@code later} runs once, in a later step, when it is time to retry.
+   */
+  default boolean reserve(Runnable later) {
+    return true;
+  }
+
+  /** Starts an attempt, and calls {@code done} once with its outcome, within a step. */
+  void perform(Run run, Consumer<Outcome> done);
+
+  /** Reports that the attempt has lost its task, which was cancelled or runs elsewhere. */
+  void revoked(Run run);
+
+  /**
+   * One attempt at a task.
+   *
+   * @param attempt the number of this attempt, from 1
+   * @param attempts the maximum number of attempts
+   * @param time the scheduled time in epoch milliseconds; 0 if none
+   */
+  record Run(
+      String queue,
+      String id,
+      long token,
+      Bytes body,
+      int attempt,
+      int attempts,
+      long time,
+      Duration timeout) {}
+
+  /** The outcome of an attempt. */
+  sealed interface Outcome {
+    record Done(Optional<Bytes> result) implements Outcome {}
+
+    record Failed(String reason) implements Outcome {}
+
+    /** The attempt never started, and does not count. */
+    record Returned() implements Outcome {}
+  }
+}
