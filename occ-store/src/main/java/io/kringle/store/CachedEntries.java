@@ -52,7 +52,6 @@ final class CachedEntries {
     cache.put(entry.key(), copy(entry));
   }
 
-  /** Removes the cached entry if it is older than the given version. */
   void dropOlder(String key, long version) {
     KeyValues.Entry held = cache.getIfPresent(key);
     if (held != null && held.version() < version) {

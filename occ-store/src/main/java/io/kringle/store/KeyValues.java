@@ -51,7 +51,6 @@ public interface KeyValues {
    */
   void writeAll(List<Write> writes, Consumer<Result<List<Result<WriteOutcome>>>> done);
 
-  /** Writes a value without expiry if the condition holds. */
   default void put(
       String key, Bytes value, WriteCondition condition, Consumer<Result<WriteOutcome>> done) {
     put(key, value, condition, Optional.empty(), done);
@@ -143,7 +142,6 @@ public interface KeyValues {
      */
     void resolve(Entry current, Consumer<Result<Optional<Bytes>>> done);
 
-    /** Adapts a synchronous resolver, which runs in the step. */
     static AsyncResolver inTheStep(Resolver resolver) {
       return (current, done) -> done.accept(resolver.result(current));
     }

@@ -63,17 +63,14 @@ public final class NodeRequest {
     return this;
   }
 
-  /** Adds a query parameter if the value is present. */
   public NodeRequest param(String name, Optional<?> value) {
     return value.isPresent() ? param(name, value.get()) : this;
   }
 
-  /** Adds a boolean query parameter if it is true. */
   public NodeRequest flag(String name, boolean isSet) {
     return isSet ? param(name, true) : this;
   }
 
-  /** Adds a header if the value is present. */
   public NodeRequest header(String name, Optional<String> value) {
     value.ifPresent(text -> builder.header(name, text));
     return this;

@@ -15,7 +15,6 @@ final class DemoFailure extends RuntimeException {
     super(message, null, false, false);
   }
 
-  /** Polls a condition, and fails if it does not hold within the timeout. */
   static void await(BooleanSupplier condition, Supplier<String> message)
       throws InterruptedException {
     long deadline = System.nanoTime() + TIMEOUT.toNanos();

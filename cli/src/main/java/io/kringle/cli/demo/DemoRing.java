@@ -35,7 +35,6 @@ final class DemoRing implements AutoCloseable {
 
   private boolean closed;
 
-  /** Creates an empty ring whose nodes will be started through the class {@code main}. */
   DemoRing(Class<?> main) throws IOException {
     this.main = main.getName();
     directory = Files.createTempDirectory("kringle-demo-");

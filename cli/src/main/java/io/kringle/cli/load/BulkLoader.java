@@ -89,7 +89,6 @@ public final class BulkLoader implements LoadBatch.Listener {
     sendBatches();
   }
 
-  /** Waits until everything is stored or refused. */
   public synchronized void finish() throws InterruptedException {
     while (inFlight > 0 || (firstFailure == null && !waiting.isEmpty())) {
       wait();

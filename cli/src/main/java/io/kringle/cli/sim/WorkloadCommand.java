@@ -89,7 +89,6 @@ final class WorkloadCommand extends SimulationCommand<RunConfig> {
     this.workload = workload;
   }
 
-  /** Returns the subcommand for a workload, with the options that the workload declares. */
   static CommandSpec of(Workload workload) {
     CommandSpec spec = CommandSpec.forAnnotatedObject(new WorkloadCommand(workload));
     spec.name(workload.name())

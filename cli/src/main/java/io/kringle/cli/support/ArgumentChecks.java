@@ -12,7 +12,6 @@ public final class ArgumentChecks {
     }
   }
 
-  /** Requires a value to match a regular expression, which {@code expected} describes. */
   public static void matches(String regex, String name, String expected, String value) {
     if (!value.matches(regex)) {
       throw CommandFailure.usage(

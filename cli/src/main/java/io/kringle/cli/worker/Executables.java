@@ -9,7 +9,6 @@ import java.util.stream.Stream;
 final class Executables {
   private Executables() {}
 
-  /** Throws a usage error if the program certainly cannot be started. */
   static void require(String program) {
     String path = System.getenv("PATH");
     if (File.separatorChar != '/') {

@@ -16,7 +16,6 @@ public final class Authenticator {
   private final Optional<IssuedToken> local;
   private final AuthFailureLimiter failures = new AuthFailureLimiter(System::nanoTime);
 
-  /** Creates an authenticator for the tokens of the ring and the node's local token. */
   public Authenticator(Tokens tokens, Optional<IssuedToken> local) {
     this.tokens = tokens;
     this.local = local;

@@ -32,7 +32,6 @@ final class Token {
     this.hash = hash;
   }
 
-  /** Returns empty if the text is malformed. */
   static Optional<Token> parse(String text) {
     Matcher form = FORM.matcher(text);
     return form.matches() ? Optional.of(new Token(form.group(1), hash(text))) : Optional.empty();

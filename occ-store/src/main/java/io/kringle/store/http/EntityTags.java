@@ -56,7 +56,6 @@ record EntityTags(List<Tag> tags) {
     return tags.isEmpty();
   }
 
-  /** Uses strong comparison: a weak tag matches nothing. */
   boolean hasStrong(String tag) {
     return isAny() || tags.contains(new Tag(tag, false));
   }

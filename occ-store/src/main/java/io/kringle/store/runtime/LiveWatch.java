@@ -84,7 +84,6 @@ final class LiveWatch implements StoreWatch {
                 });
   }
 
-  /** Closes the watch if {@link #close} was called meanwhile. */
   private Watch opened(Watch watch) {
     current = watch;
     if (closed) {

@@ -60,7 +60,6 @@ final class StoreCalls {
     this.history = history;
   }
 
-  /** Returns the last version that this client saw, or 0. */
   long lastVersion(String key) {
     return versions.getOrDefault(key, 0L);
   }

@@ -37,7 +37,6 @@ public record TopicsContext(
     return world.after(delay, task);
   }
 
-  /** Runs a callback in a later step. */
   public void later(Runnable callback) {
     world.after(Duration.ZERO, callback);
   }

@@ -91,7 +91,6 @@ public final class Topics implements TopicOperations {
   private long numbers;
   private int pending;
 
-  /** Creates the protocol and registers it with the ring, the router and the ledgers. */
   public Topics(World world, RingView ring, Routing routing, Ledgers ledgers, TopicsConfig config) {
     this.context =
         new TopicsContext(

@@ -70,7 +70,6 @@ final class LiveMembership implements GroupMembership {
         .thenApply(this::opened);
   }
 
-  /** Leaves the group if {@link #leave} was called meanwhile. */
   private GroupMembership opened(TopicOperations.Membership membership) {
     current = membership;
     if (closed) {

@@ -92,7 +92,6 @@ final class LiveSubscription implements TopicSubscription {
     return subscription;
   }
 
-  /** Cancels the subscription if {@link #cancel} was called meanwhile. */
   private TopicOperations.Subscription opened(TopicOperations.Subscription subscription) {
     current = subscription;
     if (closed) {

@@ -126,7 +126,6 @@ final class TopicsChecker {
     seen(publication.topic(), number, publication.text());
   }
 
-  /** Returns the highest sequence number seen for a topic, or 0. */
   long last(String topic) {
     TreeMap<Long, String> known = topics.getOrDefault(topic, new TreeMap<>());
     return known.isEmpty() ? 0 : known.lastKey();

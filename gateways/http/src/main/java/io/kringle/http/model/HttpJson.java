@@ -53,7 +53,6 @@ public final class HttpJson {
 
   private HttpJson() {}
 
-  /** Serializes a record as UTF-8. */
   public static byte[] write(Object document) {
     try {
       return MAPPER.writeValueAsBytes(document);

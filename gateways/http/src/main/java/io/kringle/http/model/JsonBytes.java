@@ -6,10 +6,8 @@ import java.util.Optional;
 
 /** A byte array in JSON: the field {@code value} if it is UTF-8, otherwise {@code base64}. */
 public record JsonBytes(Optional<String> value, Optional<String> base64) {
-  /** Has neither field. */
   public static final JsonBytes NONE = new JsonBytes(Optional.empty(), Optional.empty());
 
-  /** Encodes a byte array. */
   public static JsonBytes of(byte[] bytes) {
     Optional<String> text = Utf8.decode(bytes);
     return new JsonBytes(
@@ -19,7 +17,6 @@ public record JsonBytes(Optional<String> value, Optional<String> base64) {
             : Optional.of(Base64.getEncoder().encodeToString(bytes)));
   }
 
-  /** Encodes a byte array that may be absent. */
   public static JsonBytes of(Optional<byte[]> bytes) {
     return bytes.map(JsonBytes::of).orElse(NONE);
   }

@@ -15,7 +15,6 @@ public final class RingJson {
 
   /** The response of {@code GET /v1/ring/nodes}. */
   public record Ring(List<Node> nodes, List<Replica> arcs, boolean partial) {
-    /** Converts from the Java API. */
     public static Ring of(RingNodes ring) {
       return new Ring(
           ring.nodes().stream().map(Node::of).toList(), replicas(ring.arcs()), ring.partial());
@@ -31,7 +30,6 @@ public final class RingJson {
       Range arc,
       Leaves leafSet,
       List<Replica> arcs) {
-    /** Converts from the Java API. */
     public static Node of(NodeInfo node) {
       return new Node(
           node.id(),
@@ -94,7 +92,6 @@ public final class RingJson {
       String health,
       List<String> problems,
       OptionalInt hops) {
-    /** Converts from the Java API. */
     public static Location of(KeyLocation location) {
       NodeInfo.Replica arc = location.replica();
       return new Location(
@@ -129,7 +126,6 @@ public final class RingJson {
       List<MemberState> members,
       List<String> obstacles,
       boolean recovered) {
-    /** Converts from the Java API. */
     public static Recovery of(ArcRecovery recovery) {
       NodeInfo.Replica arc = recovery.arc();
       List<MemberState> members =

@@ -23,7 +23,6 @@ public final class TaskJson {
       Optional<String> result,
       Optional<String> body,
       Optional<String> base64) {
-    /** Converts from the Java API. */
     public static Task of(TaskStatus task) {
       JsonBytes result = JsonBytes.of(task.output());
       JsonBytes body = JsonBytes.of(task.body());

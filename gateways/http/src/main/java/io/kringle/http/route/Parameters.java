@@ -62,7 +62,6 @@ public final class Parameters {
     return convert(name, expected, text -> Optional.ofNullable(choices.get(text)));
   }
 
-  /** Returns a duration such as {@code 5s}. */
   public Optional<Duration> duration(String name) {
     return convert(name, "a duration, " + DurationText.EXAMPLES, DurationText::parse);
   }
@@ -104,7 +103,6 @@ public final class Parameters {
     return number(name).map(number -> (int) Math.min(Integer.MAX_VALUE, number));
   }
 
-  /** Returns a number from 1 to {@code max}. */
   public Optional<Integer> count(String name, int max) {
     Optional<Integer> count = count(name);
     if (count.filter(given -> given < 1 || given > max).isPresent()) {

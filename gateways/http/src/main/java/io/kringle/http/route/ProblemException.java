@@ -43,7 +43,6 @@ public final class ProblemException extends RuntimeException {
     retryAfter(Duration.ofSeconds(1));
   }
 
-  /** Creates a problem with status 400. */
   public static ProblemException badRequest(String detail) {
     return new ProblemException(400, detail);
   }

@@ -15,24 +15,20 @@ public final class Responses {
     return Response.of(status, ContentType.JSON, HttpJson.write(document));
   }
 
-  /** Responds with 200 and the result of a stage as JSON. */
   public static CompletionStage<Response> ok(CompletionStage<?> document) {
     return document.thenApply(value -> json(200, value));
   }
 
-  /** Responds with 200 and the result of a stage as JSON, or with 404 if the result is empty. */
   public static <T> CompletionStage<Response> okOr404(
       CompletionStage<Optional<T>> document, String detail) {
     return document.thenApply(
         found -> found.map(value -> json(200, value)).orElseGet(() -> problem(404, detail)));
   }
 
-  /** Responds with 204 when a stage completes. */
   public static CompletionStage<Response> noContent(CompletionStage<?> stage) {
     return stage.thenApply(done -> Response.of(204));
   }
 
-  /** Responds with 204 if a stage yields true, and with 404 otherwise. */
   public static CompletionStage<Response> noContentOr404(
       CompletionStage<Boolean> found, String detail) {
     return found.thenApply(isFound -> isFound ? Response.of(204) : problem(404, detail));

@@ -186,7 +186,6 @@ final class Exchange {
     stream.ifPresent(StreamWriter::wake);
   }
 
-  /** Closes the connection after this exchange. */
   void markLast() {
     isLast = true;
   }
@@ -222,7 +221,6 @@ final class Exchange {
     return buffer == null ? 0 : buffer.totalPendingWriteBytes() - buffer.currentProgress();
   }
 
-  /** Cleans up after the connection has closed. */
   void abort() {
     isAborted = true;
     body.fail("the client closed the connection");

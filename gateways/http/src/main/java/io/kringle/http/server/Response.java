@@ -32,7 +32,6 @@ public final class Response {
     return new Response(status, body, Optional.empty()).header("Content-Type", type);
   }
 
-  /** Creates a 200 response with a streamed body. */
   public static Response of(String type, ResponseStream stream) {
     return new Response(200, NOTHING, Optional.of(stream)).header("Content-Type", type);
   }

@@ -195,7 +195,7 @@ final class AnycastOffers {
       }
     }
 
-    /** Tries no further subscriber once the origin has been callbacks of a timeout. */
+    /** Tries no further subscriber once the origin has been notified of a timeout. */
     private void decided(Result<Bytes> decision) {
       if (decision instanceof Result.Ok<Bytes> accepted) {
         answer.give(Result.ok(new Accepted(offer.topic(), accepted.value(), refused)));

@@ -40,7 +40,6 @@ final class Reassembler {
         && find(item.sequence()).isEmpty();
   }
 
-  /** Returns the size of the message after reassembly. */
   int size(NumberedMessage item) {
     return isManifest(item) ? Manifest.decode(item.payload()).size() : item.payload().size();
   }

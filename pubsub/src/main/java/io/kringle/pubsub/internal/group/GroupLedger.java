@@ -178,7 +178,6 @@ final class GroupLedger {
     }
   }
 
-  /** Commits the current state, and calls back in this step or a later one. */
   void write(boolean isQuiet, Consumer<Result<Long>> callback) {
     if (isStale) {
       callback.accept(STALE);

@@ -87,7 +87,6 @@ final class ParentLink {
     path = List.of();
   }
 
-  /** Notifies the parent, if any, and drops it. */
   void leave() {
     if (parent != null) {
       context.world().send(parent, new Leave(topic));

@@ -44,7 +44,6 @@ public record TreesReport(
     return trees.mean() == 0 ? 0 : trees.max() / trees.mean();
   }
 
-  /** Returns whether everything was delivered once, and all targets were met. */
   public boolean meetsTargets() {
     return missing() == 0
         && repeated == 0

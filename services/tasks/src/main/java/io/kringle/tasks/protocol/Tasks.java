@@ -187,7 +187,6 @@ public final class Tasks {
     node.world().after(Duration.ZERO, () -> done.accept(result));
   }
 
-  /** Starts a worker on this node that runs at most {@code concurrency} tasks at a time. */
   public QueueWorker work(String queue, int concurrency, TaskPerformer performer) {
     if (!Names.isName(queue) || concurrency < 1) {
       throw new IllegalArgumentException(
@@ -327,13 +326,7 @@ public final class Tasks {
 
   /** Pauses or resumes a queue; true once all partitions have committed the change. */
   public void pause(String queue, boolean pauses, Consumer<Result<Boolean>> done) {
-    if (checkName(queue, done)) {
-      requests.requestAll(
-          queue,
-          new TaskMessage.SetPaused(queue, pauses),
-          Ack.class,
-          result -> done.accept(result.map(acks -> true)));
-    }
+    updateAll(queue, new TaskMessage.SetPaused(queue, pauses), done);
   }
 
   /**
@@ -341,12 +334,13 @@ public final class Tasks {
    * tasks continue.
    */
   public void limit(String queue, QueueLimits limits, Consumer<Result<Boolean>> done) {
+    updateAll(queue, new TaskMessage.SetLimits(queue, TaskItem.Limits.of(limits)), done);
+  }
+
+  private void updateAll(String queue, TaskMessage request, Consumer<Result<Boolean>> done) {
     if (checkName(queue, done)) {
       requests.requestAll(
-          queue,
-          new TaskMessage.SetLimits(queue, TaskItem.Limits.of(limits)),
-          Ack.class,
-          result -> done.accept(result.map(acks -> true)));
+          queue, request, Ack.class, result -> done.accept(result.map(acks -> true)));
     }
   }
 
@@ -370,7 +364,6 @@ public final class Tasks {
         .toList();
   }
 
-  /** Throws {@link IllegalStateException} if a partition that is led here is inconsistent. */
   public void checkInvariants() {
     leaders.all().forEach(PartitionLeader::checkInvariants);
   }

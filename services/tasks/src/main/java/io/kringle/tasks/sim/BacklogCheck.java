@@ -119,7 +119,6 @@ final class BacklogCheck {
         .toList();
   }
 
-  /** Adds tasks one after the other, each at a random node. */
   private void add(String queue, String body, TaskOptions options, int count) {
     for (int i = 0; i < count; i++) {
       this.<EnqueuedTask>call(done -> anyQueues().enqueue(queue, Bytes.utf8(body), options, done));

@@ -79,7 +79,6 @@ final class FairQueue {
         .ifPresent(queue -> queue.remove(position));
   }
 
-  /** Removes and returns the next due task, if any. */
   Optional<CollectionView.Found<TaskItem.OpenTask>> next() {
     Optional<CollectionView.Found<TaskItem.OpenTask>> next = withinShares();
     if (next.isEmpty()) {

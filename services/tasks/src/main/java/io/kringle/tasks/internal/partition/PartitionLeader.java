@@ -27,10 +27,7 @@ public final class PartitionLeader implements LedCollections.Led {
   private static final Duration TICK_INTERVAL = Duration.ofMillis(100);
 
   private static final Duration IDLE_TICK_INTERVAL = Duration.ofSeconds(1);
-
-  /** The delay before a rejected change is retried. */
   private static final Duration RETRY_DELAY = Duration.ofMillis(20);
-
   private static final Message DONE = new TaskMessage.Ack(true);
 
   private final PartitionState partition;
@@ -305,7 +302,6 @@ public final class PartitionLeader implements LedCollections.Led {
     dispatcher.end();
   }
 
-  /** Throws {@link IllegalStateException} if the state of the partition is inconsistent. */
   public void checkInvariants() {
     partition.checkInvariants();
   }

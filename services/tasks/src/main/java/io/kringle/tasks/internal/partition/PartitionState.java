@@ -279,7 +279,6 @@ final class PartitionState implements TenantQueue.Source {
     return job;
   }
 
-  /** Reads the job, after a change that may have included it. */
   void reloadJob() {
     job = items.find(TaskItem.Job.class, PartitionKeys.JOB).orElse(TaskItem.Job.NONE);
     if (!isDeleting && isRunning(BulkAction.DELETE)) {

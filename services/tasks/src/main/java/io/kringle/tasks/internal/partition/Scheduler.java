@@ -80,7 +80,6 @@ final class Scheduler {
     return times.isByDate() ? partition.node.world().wallClock() : partition.now();
   }
 
-  /** Returns the milliseconds until the next occurrence, if any. */
   Optional<Long> untilDue() {
     return byName.values().stream()
         .filter(known -> !known.item().isPaused() && known.item().next() != 0)
