@@ -12,7 +12,6 @@ public record ArcHealth(State state, List<String> problems) {
   /** A healthy arc. */
   public static final ArcHealth OK = new ArcHealth(State.OK, List.of());
 
-  /** Copies the list. */
   public ArcHealth {
     problems = List.copyOf(problems);
   }

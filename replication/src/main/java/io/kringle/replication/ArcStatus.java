@@ -36,7 +36,6 @@ public record ArcStatus(
     ArcHealth health,
     @Added long generation)
     implements Message {
-  /** Copies the lists. */
   public ArcStatus {
     members = List.copyOf(members);
     learners = List.copyOf(learners);

@@ -103,7 +103,6 @@ public interface ItemCollections {
   record Kind(int number) {
     private static final int MASK = 0xff;
 
-    /** Checks the range. */
     public Kind {
       if (number < 0 || number > MASK) {
         throw new IllegalArgumentException(
@@ -165,7 +164,6 @@ public interface ItemCollections {
    *     freed
    */
   record Change(List<Item> puts, List<String> removed, boolean addsData) {
-    /** Copies the lists. */
     public Change {
       puts = List.copyOf(puts);
       removed = List.copyOf(removed);

@@ -22,7 +22,6 @@ public record Recovery(
     List<Member> members,
     List<String> obstacles,
     boolean recovered) {
-  /** Copies the lists. */
   public Recovery {
     members = List.copyOf(members);
     obstacles = List.copyOf(obstacles);

@@ -53,7 +53,6 @@ public record ReplicationConfig(
           SettingsReader.REFERENCE.getInt("replicas"),
           Stop.DEFAULT);
 
-  /** Checks the ranges. */
   public ReplicationConfig {
     Ranges.within("replicas", replicas, 1, MAX_REPLICAS);
     requireTime("replace-after", replaceAfter);
@@ -80,7 +79,6 @@ public record ReplicationConfig(
    */
   public record Log(int entries, int bytes) {
 
-    /** Checks the ranges. */
     public Log {
       requirePositive("entries", entries);
       requirePositive("bytes", bytes);
@@ -96,7 +94,6 @@ public record ReplicationConfig(
    */
   public record Transfer(long bytesPerSecond, int chunkBytes, int concurrency) {
 
-    /** Checks the ranges. */
     public Transfer {
       requirePositive("bytes-per-second", bytesPerSecond);
       requirePositive("chunk-bytes", chunkBytes);
@@ -122,7 +119,6 @@ public record ReplicationConfig(
             SettingsReader.REFERENCE.getDuration("stop-timeout"),
             SettingsReader.REFERENCE.getDuration("keep-place"));
 
-    /** Checks the ranges. */
     public Stop {
       require(!within.isNegative(), "within", "must not be negative", within);
       require(

@@ -50,7 +50,6 @@ public record Scan(Position from, String prefix, int limit) {
 
   /** A page of records; {@code next} is the position of the next page, or empty. */
   public record Page(List<Listed> records, Optional<Position> next) {
-    /** Copies the list. */
     public Page {
       records = List.copyOf(records);
     }

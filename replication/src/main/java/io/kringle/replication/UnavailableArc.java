@@ -24,7 +24,6 @@ public record UnavailableArc(long number, Arc arc, Duration duration, List<Membe
   /** The state of a {@linkplain Member#isBarred barred} member, for health reports. */
   public static final String BARRED = "may not vote, as its disk is an old copy or has lost writes";
 
-  /** Copies the list. */
   public UnavailableArc {
     members = List.copyOf(members);
   }

@@ -2,6 +2,7 @@ package io.kringle.storage;
 
 import java.util.List;
 
+/** Closes native RocksDB objects. */
 final class Handles {
   private Handles() {}
 

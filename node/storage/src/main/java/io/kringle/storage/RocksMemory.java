@@ -19,7 +19,6 @@ public record RocksMemory(long cacheBytes, long memtableBytes) {
   public static final RocksMemory DEFAULT =
       SettingsReader.defaults("store.rocksdb.", RocksMemory.class);
 
-  /** Checks the ranges. */
   public RocksMemory {
     require(
         cacheBytes >= MIN_BYTES && cacheBytes <= MAX_CACHE,

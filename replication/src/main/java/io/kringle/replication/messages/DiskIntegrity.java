@@ -1,6 +1,6 @@
 package io.kringle.replication.messages;
 
-/** What a node has found out since its start about whether its disk has lost writes. */
+/** Tells whether a restarted node has verified that its disk lost no writes. */
 public enum DiskIntegrity {
   /** Too few members have replied. */
   UNSURE,

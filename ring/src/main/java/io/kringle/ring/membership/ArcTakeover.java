@@ -10,8 +10,9 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Decides whether this node is the closest to a departed neighbour, and so inherits its id. When
- * several neighbours die together, the first heir may be dead too; then this node decides again.
+ * Decides whether this node takes over the keys of a departed neighbour, as the closest survivor.
+ * When several neighbours die together, the first heir may be dead too; then this node decides
+ * again.
  *
  * <p>Invariant: {@code left} holds the departed peers with another heir, oldest first, for as long
  * as it takes to detect that the heir died at the same time. If the heir dies later, only its own

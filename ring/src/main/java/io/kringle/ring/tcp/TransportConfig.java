@@ -15,7 +15,6 @@ public record TransportConfig(
   private static final int MIN_QUEUED = 2 << 20;
   private static final int MIN_CONNECTIONS = 16;
 
-  /** Validates the ranges. */
   public TransportConfig {
     boolean inRange = queueShare > 0 && queueShare <= MAX_SHARE;
     SettingRules.require(

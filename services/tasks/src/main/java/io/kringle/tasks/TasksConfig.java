@@ -18,7 +18,6 @@ public record TasksConfig(
   private static final Duration MAX_LEASE = Duration.ofHours(1);
   private static final int MAX_RETAINED = 100_000;
 
-  /** Validates the ranges. */
   public TasksConfig {
     SettingRules.require(
         workerLease.compareTo(MIN_LEASE) >= 0 && workerLease.compareTo(MAX_LEASE) <= 0,
@@ -38,7 +37,6 @@ public record TasksConfig(
     /** The largest shift that cannot overflow the longest initial delay. */
     private static final int MAX_DOUBLINGS = 27;
 
-    /** Validates the ranges. */
     public Backoff {
       SettingRules.requireTime("initial", initial);
       SettingRules.requireTime("max", max);

@@ -19,7 +19,6 @@ public record DirectoryCopy(
     SimulatedDisk.Copy records,
     List<RememberedPeers.Remembered> peers,
     List<ArcStatus> arcs) {
-  /** Copies the lists. */
   public DirectoryCopy {
     peers = List.copyOf(peers);
     arcs = List.copyOf(arcs);

@@ -66,7 +66,7 @@ public final class AskBenchmark {
     EventLoopGroup group = TcpTransport.eventLoops(1);
     System.out.println(Machine.describe());
     try (Kringle node = Kringle.builder().startAndWait();
-        OtherProcess other = OtherProcess.start(AskBenchmark.class, node.endpoint())) {
+        OtherProcess other = OtherProcess.start(AskBenchmark.class.getName(), node.endpoint())) {
       String[] portAndId = other.firstLine().split(" ", -1);
       int port = Integer.parseInt(portAndId[0]);
       return new AskBenchmark(group, port, node, portAndId[1]).compare();

@@ -87,7 +87,7 @@ final class BenchRing implements AutoCloseable {
     measure(role, durability, COPIES, COPIES, measurement);
   }
 
-  private static KringleBuilder builder(
+  static KringleBuilder builder(
       Durability durability, Path directory, int slot, int slots, String security) {
     KringleBuilder builder =
         Kringle.builder()
@@ -100,26 +100,13 @@ final class BenchRing implements AutoCloseable {
         : builder.data(directory.resolve("node-" + slot));
   }
 
-  /** Runs a node in a child process, with the arguments that {@link #add} passes. */
-  public static void main(String[] given) throws IOException {
-    Path directory = Path.of(given[1]);
-    int slot = Integer.parseInt(given[2]);
-    KringleBuilder builder =
-        builder(
-            Durability.valueOf(given[0]), directory, slot, Integer.parseInt(given[3]), given[5]);
-    try (Kringle node = builder.seeds(given[4]).startAndWait()) {
-      NodeRole.valueOf(given[6]).start(node, directory, slot);
-      OtherProcess.serveAs(node.id());
-    }
-  }
-
   /** Starts another node and waits until it has joined. Its records arrive later. */
   Other add(int slot) throws IOException {
     Other other =
         new Other(
             slot,
             OtherProcess.start(
-                BenchRing.class,
+                "io.kringle.bench.BenchNode",
                 durability.name(),
                 directory.toString(),
                 Integer.toString(slot),

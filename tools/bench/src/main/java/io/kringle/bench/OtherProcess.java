@@ -25,11 +25,11 @@ final class OtherProcess implements AutoCloseable {
   }
 
   /** Starts {@code main}, and waits for its line. */
-  static OtherProcess start(Class<?> main, String... arguments) throws IOException {
+  static OtherProcess start(String main, String... arguments) throws IOException {
     List<String> command = new ArrayList<>();
     command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
     command.addAll(Machine.javaOptions());
-    command.addAll(List.of("-cp", System.getProperty("java.class.path"), main.getName()));
+    command.addAll(List.of("-cp", System.getProperty("java.class.path"), main));
     command.addAll(List.of(arguments));
     Process process =
         new ProcessBuilder(command).redirectError(ProcessBuilder.Redirect.INHERIT).start();

@@ -80,7 +80,10 @@ public final class TaskBenchmark {
       Load.Measured put, Load.Measured published, Load.Measured enqueued, Load.Measured done) {}
 
   private boolean measure() throws InterruptedException {
-    role(options).start(ring.node(), ring.directory(), 0);
+    if (yardsticks) {
+      TopicBenchmark.subscribe(ring.node());
+    }
+    work(ring.node());
     Rounds.run(options.number("warm-up"), () -> round(WARM_UP_IN_FLIGHT));
     Load.Measured median = Load.Measured.NOTHING;
     List<Integer> levels = options.numbers("in-flight");

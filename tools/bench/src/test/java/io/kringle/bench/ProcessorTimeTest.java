@@ -26,7 +26,7 @@ class ProcessorTimeTest {
   @Test
   void whatAnotherProcessDoesCounts() throws IOException {
     long before = ProcessorTime.nanos();
-    try (OtherProcess busy = OtherProcess.start(Busy.class)) {
+    try (OtherProcess busy = OtherProcess.start(Busy.class.getName())) {
       assertThat(busy.firstLine()).isEqualTo("done");
       assertThat(ProcessorTime.nanos() - before).isGreaterThan(WORK.toNanos() * 9 / 10);
     }

@@ -126,7 +126,6 @@ public record NodeConfig(
 
   /** The maximum concurrency of each kind of handler, without and with virtual threads. */
   public record HandlerLimits(int threads, int virtualThreads) {
-    /** Validates the ranges. */
     public HandlerLimits {
       SettingRules.requirePositive("threads", threads);
       SettingRules.requirePositive("virtual-threads", virtualThreads);
@@ -161,7 +160,6 @@ public record NodeConfig(
       RocksMemory rocksdb) {
     private static final double MAX_MEMORY_SHARE = 0.8;
 
-    /** Validates the ranges. */
     public Storage {
       SettingRules.requireNotNegative("reserve", reserveBytes);
       SettingRules.require(

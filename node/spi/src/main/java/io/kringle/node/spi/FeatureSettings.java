@@ -6,7 +6,6 @@ import java.util.Optional;
 
 /** The settings of all features of a node: one record of each type. */
 public record FeatureSettings(List<Record> all) {
-  /** Copies the list. */
   public FeatureSettings {
     all = List.copyOf(all);
   }

@@ -16,7 +16,7 @@ import java.util.Map;
 import java.util.function.Consumer;
 
 /**
- * The durable subscriptions held on this node, with at most one holder each.
+ * Tracks the durable subscriptions of this node's subscribers; each has one subscriber at most.
  *
  * <p>Each subscription has its own ledger. The id is the hash of topic and name, separated by a
  * byte that never occurs in UTF-8, so it cannot collide with a topic or another subscription.

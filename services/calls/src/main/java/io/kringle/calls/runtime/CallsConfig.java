@@ -9,7 +9,6 @@ import io.kringle.ring.SettingRules;
  * @param requestBytes their maximum total size; at least 1
  */
 public record CallsConfig(int requests, long requestBytes) {
-  /** Validates the ranges. */
   public CallsConfig {
     SettingRules.requirePositive("requests", requests);
     SettingRules.requirePositive("request-bytes", requestBytes);

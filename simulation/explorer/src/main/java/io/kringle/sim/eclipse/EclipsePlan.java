@@ -28,7 +28,6 @@ public record EclipsePlan(
   private static final int MAX_LOOKUPS = 1_000_000;
   private static final double MAX_HOSTILE = 0.9;
 
-  /** Checks the ranges. */
   public EclipsePlan {
     CountLimits.check("--nodes", nodes, MIN_NODES, MAX_NODES);
     CountLimits.check("--newcomers", newcomers, 0, MAX_NEWCOMERS);

@@ -15,7 +15,6 @@ public record PublicRing(int power, int networks) {
 
   private static final int MAX_POWER = 1_000;
 
-  /** Checks the ranges. */
   public PublicRing {
     CountLimits.check("--power", power, MAX_POWER);
     CountLimits.check("--networks", networks, MAX_NETWORKS);

@@ -32,7 +32,6 @@ public record OverlayPlan(
   private static final Duration MAX_DURATION = Duration.ofDays(7);
   private static final Duration MIN_SESSION = Duration.ofSeconds(1);
 
-  /** Checks the ranges. */
   public OverlayPlan {
     CountLimits.check("--nodes", nodes, MAX_NODES);
     CountLimits.check("--lookups", lookups, 0, MAX_LOOKUPS);

@@ -23,7 +23,6 @@ public record RepairPlan(
   /** A split stores every cut link, which makes twelve million at this size. */
   private static final int MAX_NODES = 5_000;
 
-  /** Checks the ranges. */
   public RepairPlan {
     CountLimits.check("--nodes", nodes, MIN_NODES, MAX_NODES);
     CountLimits.check("--crowd", crowd, MAX_NODES);

@@ -1,0 +1,36 @@
+package io.kringle.bench;
+
+import io.kringle.Durability;
+import io.kringle.Kringle;
+import io.kringle.KringleBuilder;
+import java.io.IOException;
+import java.nio.file.Path;
+
+/** Runs a benchmark's node in a child process, with the arguments of {@link BenchRing#add}. */
+final class BenchNode {
+  private BenchNode() {}
+
+  public static void main(String[] given) throws IOException {
+    Path directory = Path.of(given[1]);
+    int slot = Integer.parseInt(given[2]);
+    KringleBuilder builder =
+        BenchRing.builder(
+            Durability.valueOf(given[0]), directory, slot, Integer.parseInt(given[3]), given[5]);
+    try (Kringle node = builder.seeds(given[4]).startAndWait()) {
+      switch (NodeRole.valueOf(given[6])) {
+        case PLAIN -> {}
+        case ECHO -> EncryptionBenchmark.serve(node);
+        case SUBSCRIBER -> TopicBenchmark.subscribe(node);
+        case WORKER -> TaskBenchmark.work(node);
+        case SUBSCRIBING_WORKER -> {
+          TopicBenchmark.subscribe(node);
+          TaskBenchmark.work(node);
+        }
+        case AUDITED_WORKER -> TaskKillBenchmark.work(node, AttemptFile.create(directory, slot));
+        case BUSY_SERVER -> OverloadBenchmark.serve(node, slot);
+      }
+
+      OtherProcess.serveAs(node.id());
+    }
+  }
+}
