@@ -20,7 +20,7 @@ public final class BackOff {
   public BackOff(Duration first, Duration max, RandomGenerator random) {
     if (first.isNegative() || max.compareTo(first) < 0) {
       throw new IllegalArgumentException(
-          "back-off needs 0 <= first <= max, was " + first + " and " + max);
+          "back-off delays must satisfy 0 <= first <= max, was " + first + " and " + max);
     }
     this.random = random;
     this.meanNanos = first.toNanos();

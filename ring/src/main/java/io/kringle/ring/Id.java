@@ -49,7 +49,7 @@ public final class Id implements Comparable<Id> {
     try {
       return fromBytes(((MessageDigest) SHA_1.clone()).digest(bytes), 0);
     } catch (CloneNotSupportedException impossible) {
-      throw new AssertionError("every Java platform copies its SHA-1", impossible);
+      throw new AssertionError("this JVM cannot clone a SHA-1 digest", impossible);
     }
   }
 
@@ -57,7 +57,7 @@ public final class Id implements Comparable<Id> {
     try {
       return MessageDigest.getInstance("SHA-1");
     } catch (NoSuchAlgorithmException impossible) {
-      throw new AssertionError("every Java platform has SHA-1", impossible);
+      throw new AssertionError("this JVM does not support SHA-1", impossible);
     }
   }
 

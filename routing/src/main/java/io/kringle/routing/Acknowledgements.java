@@ -91,7 +91,7 @@ final class Acknowledgements {
 
   void checkInvariants() {
     for (Owed to : owed.values()) {
-      Invariant.holds(to.sequences.size() < BATCH, "a full batch of acknowledgements is sent");
+      Invariant.holds(to.sequences.size() < BATCH, "full acknowledgement batches must be sent");
       Invariant.holds(to.sequences.isEmpty() || flushing || waiting, "acknowledgements are sent");
     }
   }

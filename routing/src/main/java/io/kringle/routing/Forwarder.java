@@ -317,7 +317,7 @@ final class Forwarder {
   void checkInvariants() {
     Invariant.holds(parked.size() <= maxParked, "parked messages are bounded");
     for (Parked rest : parked) {
-      Invariant.holds(rest.isSet(), "a parked message has a deadline");
+      Invariant.holds(rest.isSet(), "a message waiting for a route must have a deadline");
     }
   }
 

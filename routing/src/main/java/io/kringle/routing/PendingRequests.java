@@ -85,8 +85,7 @@ final class PendingRequests {
       Message message = codec.decode(body.array());
       return message instanceof UnknownMessage unknown
           ? Result.failed(
-              Failure.Kind.INVALID,
-              "the response has the unknown message number " + unknown.number())
+              Failure.Kind.INVALID, "the response has the unknown message type " + unknown.number())
           : Result.ok(message);
     } catch (MalformedMessageException malformed) {
       return Result.failed(Failure.Kind.INVALID, LocalDelivery.text(malformed));
@@ -106,9 +105,9 @@ final class PendingRequests {
   }
 
   void checkInvariants() {
-    Invariant.holds(requests.size() <= max, "requests in flight are bounded");
+    Invariant.holds(requests.size() <= max, "pending requests must stay within their limit");
     for (PendingRequest ask : requests.values()) {
-      Invariant.holds(ask.isSet(), "a request waits for its next try or its end");
+      Invariant.holds(ask.isSet(), "a pending request must have a retry or timeout scheduled");
     }
   }
 

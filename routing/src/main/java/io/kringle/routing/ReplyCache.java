@@ -173,9 +173,9 @@ final class ReplyCache {
   /** Does a full count only once per {@code entries.size()} checks, for constant amortized cost. */
   void checkInvariants() {
     Invariant.holds(entries.size() <= limits.ids(), "remembered ids are bounded");
-    Invariant.holds(busy.size() <= limits.ids(), "requests with their handlers are bounded");
+    Invariant.holds(busy.size() <= limits.ids(), "running requests must not exceed the limit");
     Invariant.holds(answers <= limits.count(), "remembered answers are bounded");
-    Invariant.holds(bytes <= limits.bytes(), "bytes of remembered answers are bounded");
+    Invariant.holds(bytes <= limits.bytes(), "cached replies must stay within their byte limit");
     Invariant.holds(answered.size() <= answers + limits.ids(), "the eviction queue is bounded");
     if (++checks > entries.size()) {
       checks = 0;
@@ -193,7 +193,7 @@ final class ReplyCache {
       }
     }
     Invariant.holds(countedAnswers == answers, "answers have remembered ids");
-    Invariant.holds(countedBytes == bytes, "the bytes are counted right");
+    Invariant.holds(countedBytes == bytes, "the reply cache's byte count must match its contents");
   }
 
   private static final class Entry {

@@ -111,7 +111,7 @@ final class UnacknowledgedHops {
   void checkInvariants() {
     Invariant.holds(hops.size() <= max, "unacknowledged hops are bounded");
     for (Sent sent : hops.values()) {
-      Invariant.holds(sent.isSet(), "an unacknowledged hop waits for its timeout");
+      Invariant.holds(sent.isSet(), "a forwarded, unacknowledged message must have a timeout");
     }
   }
 

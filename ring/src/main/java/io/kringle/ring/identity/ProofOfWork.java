@@ -43,7 +43,7 @@ public record ProofOfWork(int bits) {
       }
       if (nonce % ROUND == 0) {
         if (Thread.interrupted()) {
-          throw new InterruptedException("the search for an id was interrupted");
+          throw new InterruptedException("the proof-of-work search for a node id was interrupted");
         }
         tried.accept(nonce);
       }
@@ -113,7 +113,7 @@ public record ProofOfWork(int bits) {
         sha256.update(from);
         sha256.digest(to, 0, to.length);
       } catch (GeneralSecurityException impossible) {
-        throw new IllegalStateException("a SHA-256 has 32 bytes", impossible);
+        throw new IllegalStateException("cannot compute a SHA-256 digest", impossible);
       }
     }
   }

@@ -58,7 +58,7 @@ public final class RememberedPeers {
     public Remembered {
       if (!(heat >= 0) || Double.isInfinite(heat) || failures < 0 || hoursSilent < 0) {
         throw new IllegalArgumentException(
-            "heat %s, failures %d or hours %d are out of range"
+            "a saved peer has an invalid score (%s), failure count (%d) or hours of silence (%d)"
                 .formatted(heat, failures, hoursSilent));
       }
     }

@@ -406,10 +406,10 @@ public final class Ring implements RingView {
     probes.checkInvariants(self);
     for (Peer leaf : leafSet().peers()) {
       if (leaf.id().equals(self.id())) {
-        throw new IllegalStateException(self + " is its own leaf");
+        throw new IllegalStateException(self + " lists itself as a neighbour");
       }
       if (failedPeers.contains(leaf)) {
-        throw new IllegalStateException(self + " has the dead " + leaf + " as a leaf");
+        throw new IllegalStateException(self + " lists the dead node " + leaf + " as a neighbour");
       }
     }
     gapSearch.checkInvariants();

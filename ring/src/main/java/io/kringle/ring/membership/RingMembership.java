@@ -442,10 +442,10 @@ final class RingMembership {
   }
 
   void checkInvariants() {
-    Invariant.holds(!isMember() || ringId.isPresent(), "a member knows its ring");
+    Invariant.holds(!isMember() || ringId.isPresent(), "a joined node must know its ring id");
     Invariant.holds(isMember() || probes.isEmpty(), "only a member probes");
     Invariant.holds(
         joining.isPresent() == (state == State.SEEKING || state == State.ANNOUNCING),
-        "a join search exists exactly while joining");
+        "join state must exist only while the node is joining");
   }
 }

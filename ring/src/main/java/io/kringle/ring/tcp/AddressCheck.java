@@ -26,7 +26,7 @@ final class AddressCheck {
     }
     if (!isSame(named, at)) {
       throw HandshakeException.permanent(
-          "node %s advertises %s, but its connection is with %s: a public ring requires the same address"
+          "node %s advertises %s, but its actual IP address is %s; in a public ring the two must match"
               .formatted(hello.id().brief(), advertised, at.getHostAddress()));
     }
   }

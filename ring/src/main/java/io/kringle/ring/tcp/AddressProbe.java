@@ -64,7 +64,7 @@ final class AddressProbe extends ByteToMessageDecoder {
       proof.verify(channel);
     }
     if (proof.objection().isPresent()) {
-      failed(false, "the program at that address is not authenticated");
+      failed(false, "the process at that address failed authentication");
     } else if (!(greeting instanceof Refusal refusal)) {
       failed(true, "another node answers");
     } else if (refusal.reason().equals(TransportContext.ITSELF)) {

@@ -112,7 +112,7 @@ final class ConnectionQuota {
   private void abortOldestRetiring() {
     for (Connection connection : connections) {
       if (connection.isRetiring()) {
-        connection.fail("too many connections: closed this one without waiting");
+        connection.fail("too many connections: closed a connection that was still shutting down");
         return;
       }
     }

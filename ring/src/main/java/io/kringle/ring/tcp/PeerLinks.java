@@ -179,7 +179,7 @@ final class PeerLinks implements ConnectionListener {
 
   /** Replies with {@link UnknownType}, except to an UnknownType or a GoAway. */
   private void sentUnknown(Peer peer, int number) {
-    log.debug("{} sent the unknown message number {}", peer, number);
+    log.debug("{} sent a message of unknown type {}", peer, number);
     if (number != WireMessages.UNKNOWN_TYPE && number != WireMessages.GO_AWAY) {
       sendOwn(peer, new UnknownType(number));
     }

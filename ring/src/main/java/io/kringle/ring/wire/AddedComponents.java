@@ -63,7 +63,7 @@ final class AddedComponents {
       return MethodHandles.lookup()
           .findStatic(AddedComponents.class, name, MethodType.methodType(result, parameters));
     } catch (ReflectiveOperationException missing) {
-      throw new LinkageError("this class has these helpers", missing);
+      throw new LinkageError("cannot find a helper method of AddedComponents", missing);
     }
   }
 

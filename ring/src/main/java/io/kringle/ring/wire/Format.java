@@ -29,7 +29,7 @@ record Format(MethodHandle writer, MethodHandle reader, Optional<Object> zero) {
           lookup.findVirtual(
               Reader.class, "read", MethodType.methodType(Object.class, WireInput.class));
     } catch (ReflectiveOperationException impossible) {
-      throw new LinkageError("the buffers have these methods", impossible);
+      throw new LinkageError("cannot find the read or write method of a wire format", impossible);
     }
   }
 
@@ -53,7 +53,7 @@ record Format(MethodHandle writer, MethodHandle reader, Optional<Object> zero) {
           lookup.findVirtual(WireInput.class, "take" + name, MethodType.methodType(type)),
           Optional.of(zero));
     } catch (ReflectiveOperationException missing) {
-      throw new LinkageError("the buffers lack put or take for " + type, missing);
+      throw new LinkageError("the wire buffers cannot write or read the type " + type, missing);
     }
   }
 

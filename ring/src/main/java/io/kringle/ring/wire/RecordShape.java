@@ -215,7 +215,7 @@ final class RecordShape extends Serializer<Record> {
       component.getAccessor().setAccessible(true);
       return LOOKUP.unreflect(component.getAccessor());
     } catch (IllegalAccessException impossible) {
-      throw new LinkageError("the buffers have these methods", impossible);
+      throw new LinkageError("cannot access a record accessor", impossible);
     }
   }
 
@@ -229,7 +229,7 @@ final class RecordShape extends Serializer<Record> {
       canonical.setAccessible(true);
       return LOOKUP.unreflectConstructor(canonical);
     } catch (ReflectiveOperationException impossible) {
-      throw new LinkageError("every record has its canonical constructor", impossible);
+      throw new LinkageError("cannot access the record's canonical constructor", impossible);
     }
   }
 }

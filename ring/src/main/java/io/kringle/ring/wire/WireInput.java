@@ -39,7 +39,7 @@ final class WireInput extends Input {
 
   void expectEnd() {
     if (position != limit) {
-      throw new MalformedMessageException(remaining() + " bytes after the end");
+      throw new MalformedMessageException(remaining() + " extra bytes follow the message");
     }
   }
 
@@ -147,7 +147,7 @@ final class WireInput extends Input {
   int takeNumber() {
     int number = readVarInt(true);
     if (number < 1 || number > RecordNumbers.MAX) {
-      throw new MalformedMessageException("no message has the number " + number);
+      throw new MalformedMessageException("message type is out of range: " + number);
     }
     return number;
   }

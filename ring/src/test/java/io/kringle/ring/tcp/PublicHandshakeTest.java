@@ -121,7 +121,7 @@ class PublicHandshakeTest {
     Endpoint elsewhere = new Endpoint("203.0.113.7", 7400);
     assertRefused(
         node(credentials.id(), credentials, Optional.of(elsewhere)),
-        "advertises 203.0.113.7:7400, but its connection is with 127.0.0.1");
+        "advertises 203.0.113.7:7400, but its actual IP address is 127.0.0.1");
   }
 
   @Test

@@ -119,6 +119,6 @@ public final class Backpointers implements RingListener {
     Invariant.holds(holders.size() <= MAX_HOLDERS, "holders are bounded");
     Invariant.holds(
         entrusted.values().stream().allMatch(list -> list.size() <= MAX_HOLDERS),
-        "the successor's holders are bounded");
+        "a neighbour's list of the nodes that route through it must stay within its limit");
   }
 }

@@ -113,7 +113,7 @@ public final class Pings {
     Invariant.holds(bySequence.size() <= MAX_PINGS, "pings are bounded");
     Invariant.holds(bySequence.size() == asked.size(), "outstanding pings are distinct");
     for (PendingPing ping : bySequence.values()) {
-      Invariant.holds(ping.isSet(), "a ping waits for its timeout");
+      Invariant.holds(ping.isSet(), "an unanswered ping must have a timeout");
     }
   }
 

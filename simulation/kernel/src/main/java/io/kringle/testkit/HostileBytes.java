@@ -139,7 +139,7 @@ public final class HostileBytes {
   private int numberOf(Class<?> type) {
     Integer number = numbers.get(type);
     if (number == null) {
-      throw new IllegalStateException("no schema has a number for " + type);
+      throw new IllegalStateException("no wire schema has a type number for " + type);
     }
     return number;
   }
@@ -173,7 +173,7 @@ public final class HostileBytes {
       zigZag(out, number(wild));
       number(out, random.nextInt(NANOS));
     } else {
-      throw new IllegalStateException("no hostile value of a " + type);
+      throw new IllegalStateException("cannot generate a malformed value of type " + type);
     }
   }
 

@@ -25,7 +25,7 @@ public final class StepQueue implements Executor {
   public void runOne() throws InterruptedException {
     Runnable step = steps.poll(2, TimeUnit.MINUTES);
     if (step == null) {
-      throw new AssertionError("nothing to run within 2 minutes");
+      throw new AssertionError("the simulation had no task to run for 2 minutes");
     }
     step.run();
   }

@@ -391,7 +391,7 @@ public final class Replica implements Journal.Writer {
     log.checkInvariants(applied, commit);
     configurations.latest().checkInvariants();
     if (isLeader() && installing) {
-      throw new IllegalStateException(this + " leads while installing a snapshot");
+      throw new IllegalStateException(this + " must not be leader while installing a snapshot");
     }
   }
 

@@ -114,7 +114,7 @@ public final class ArcHealthCheck {
       }
     } else if (!availability.isLed()) {
       isServed = group.replica.isBroken();
-      problems.add(node.self().id().brief() + " knows no established leader");
+      problems.add(node.self().id().brief() + " knows of no active leader");
     }
   }
 

@@ -359,7 +359,7 @@ public final class RaftGroup implements RoleTransitions {
   public void checkInvariants() {
     replica.checkInvariants();
     if (replica.isLeader() != term.isPresent()) {
-      throw new IllegalStateException(this + " has a role that contradicts its leadership state");
+      throw new IllegalStateException(this + " has leader state that contradicts its Raft role");
     }
   }
 

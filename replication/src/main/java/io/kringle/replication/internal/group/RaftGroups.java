@@ -26,7 +26,7 @@ public final class RaftGroups {
 
   public void add(RaftGroup group) {
     if (byArc.putIfAbsent(group.replica.arc, group) != null) {
-      throw new IllegalStateException(group + " has another replica on this node");
+      throw new IllegalStateException(group + " already has a replica on this node");
     }
     byStart.put(group.replica.range().from(), group);
   }
@@ -61,7 +61,7 @@ public final class RaftGroups {
   public void checkInvariants() {
     for (RaftGroup group : byArc.values()) {
       if (byStart.get(group.replica.range().from()) != group) {
-        throw new IllegalStateException(group + " is not found by its first id");
+        throw new IllegalStateException(group + " is missing from the index of key ranges");
       }
     }
     int count = 0;

@@ -153,7 +153,7 @@ public final class Recoveries {
       done.accept(
           Result.failed(
               Failure.Kind.UNAVAILABLE,
-              "the rest of the log cannot be applied, or removes this replica"));
+              "the remaining Raft log entries cannot be applied, or they remove this replica"));
       return;
     }
     Configuration alone =

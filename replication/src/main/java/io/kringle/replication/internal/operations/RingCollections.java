@@ -110,7 +110,7 @@ public final class RingCollections implements ItemCollections {
                 change,
                 isDecided -> callbacks.add(() -> done.accept(isDecided)))
         : Optional.of(
-            Failure.of(Failure.Kind.UNAVAILABLE, "this node does not lead the collection"));
+            Failure.of(Failure.Kind.UNAVAILABLE, "this node is not the leader for the collection"));
   }
 
   @Override

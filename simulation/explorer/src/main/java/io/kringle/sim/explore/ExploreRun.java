@@ -164,7 +164,7 @@ final class ExploreRun {
     simulation.runUntil(() -> lookups.haveArrived(first), MAX_LOOKUP);
     simulation.run(LOOKUP_INTERVAL);
     return ring.disagreement()
-        .map(reason -> "the agreement was lost during the lookups: " + reason)
+        .map(reason -> "the nodes stopped agreeing on one ring during the lookups: " + reason)
         .or(() -> lookups.firstViolation(first, ring.peers()));
   }
 

@@ -51,7 +51,7 @@ final class HistoryJson {
     try {
       return JSON.writeValueAsString(json);
     } catch (JsonProcessingException impossible) {
-      throw new IllegalStateException("a JSON tree is always writable", impossible);
+      throw new IllegalStateException("cannot serialize a JSON tree", impossible);
     }
   }
 
