@@ -42,8 +42,8 @@ final class CallCommand implements Runnable {
       names = "--idempotency-key",
       paramLabel = "NAME",
       description =
-          "Handle only one of the requests with this name and KEY. The service must deduplicate"
-              + " requests.")
+          "An idempotency key: of the calls that have it and the same KEY, only one is "
+              + "handled. The service must deduplicate requests.")
   private Optional<String> idempotencyKey = Optional.empty();
 
   @Override

@@ -36,8 +36,8 @@ final class ServeCommand implements Callable<Integer> {
       names = "--deduplicate",
       paramLabel = "TIME",
       description =
-          "Handle each request once, and store its response for this time, such as 24h. A retry"
-              + " gets the stored response.")
+          "Handle each request only once, and keep its response for this long, such as 24h."
+              + " A retry gets the stored response.")
   private Optional<String> deduplicate = Optional.empty();
 
   @Option(

@@ -22,7 +22,7 @@ final class NoTlsContext extends SSLContext {
 
   private static final class Unsupported extends SSLContextSpi {
     private static UnsupportedOperationException noTls() {
-      return new UnsupportedOperationException("the node address is plain HTTP");
+      return new UnsupportedOperationException("no TLS: the node's address is http://");
     }
 
     @Override

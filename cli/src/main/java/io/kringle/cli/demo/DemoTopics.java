@@ -79,7 +79,7 @@ final class DemoTopics {
     offers.await();
     DemoFailure.await(
         () -> anycasts().size() >= ANYCASTS,
-        () -> "an anycast got a reply, but its acceptor did not receive it");
+        () -> "an anycast got a reply, but the subscriber that accepted it has no record of it");
     List<Received> jobs = anycasts();
     Map<String, Integer> acceptors = new TreeMap<>();
     jobs.forEach(job -> acceptors.merge(job.node(), 1, Integer::sum));

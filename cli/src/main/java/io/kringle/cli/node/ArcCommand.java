@@ -18,7 +18,7 @@ final class ArcCommand implements Runnable {
     list(options);
   }
 
-  @Command(description = "List the arcs with their leader, members and health.")
+  @Command(description = "List the arcs (key ranges) with their leader, replicas and health.")
   void list(@Mixin ClientOptions node) {
     RingJson.Ring ring = node.client().get("/v1/ring/nodes").read(RingJson.Ring.class);
     ring.arcs().forEach(arc -> node.print(arc, ArcFormatter.format(arc)));

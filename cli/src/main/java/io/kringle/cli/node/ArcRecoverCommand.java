@@ -17,8 +17,8 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "recover",
     description = {
-      "Recover an arc from this node's replica after a majority of its members is permanently"
-          + " lost.",
+      "Recover an arc (key range) from this node's replica after a majority of its "
+          + "replicas is permanently lost.",
       "Writes that only the other members had are lost, and those members discard their replicas if"
           + " they return. Without --accept-data-loss, the command only prints its plan and exits"
           + " 2.",
@@ -37,7 +37,7 @@ final class ArcRecoverCommand implements Callable<Integer> {
 
   @Option(
       names = "--accept-incomplete",
-      description = "Recover even if the replica has not received all records yet.")
+      description = "Recover the arc even if this node's replica has not received all records yet.")
   private boolean acceptIncomplete;
 
   @Override

@@ -32,13 +32,13 @@ final class LeaveCommand implements Callable<Integer> {
 
   @Mixin private final ClientOptions node = new ClientOptions();
 
-  @Option(names = "--force", description = "Leave even if too few replicas remain.")
+  @Option(names = "--force", description = "Leave even if too few replicas would remain.")
   private boolean force;
 
   @Option(
       names = "--timeout",
       paramLabel = "TIME",
-      description = "Time after which the node gives up and stays. Default: 10m.")
+      description = "Time after which the node gives up leaving. Default: 10m.")
   private Duration timeout = Duration.ofMinutes(10);
 
   @Option(names = "--cancel", description = "Cancel a leave that is in progress.")

@@ -47,8 +47,8 @@ final class NodeCommand implements Callable<Integer> {
       names = "--expect",
       paramLabel = "N",
       description =
-          "Bootstrap a new ring once N of the seeds are up. All of them need the same --seeds,"
-              + " including their own address.")
+          "Bootstrap a new ring once N of the seeds are up. All seed nodes need the same "
+              + "--seeds, including their own address.")
   private Optional<Integer> expect = Optional.empty();
 
   @Option(

@@ -15,8 +15,8 @@ import picocli.CommandLine.Option;
     name = "admit",
     description = {
       "Issue and print a node certificate.",
-      "Save it as node.crt in the node's data directory. A running node reloads a renewed"
-          + " certificate automatically."
+      "Save the certificate as node.crt in the node's data directory. A running node "
+          + "reloads a renewed certificate automatically."
     })
 final class RingKeyAdmitCommand implements Runnable {
   @Mixin private final RingKeyFile file = new RingKeyFile();

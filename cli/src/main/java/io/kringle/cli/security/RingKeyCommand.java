@@ -18,7 +18,7 @@ import picocli.CommandLine.Parameters;
     name = "ring-key",
     description = {
       "Manage the ring key, which admits nodes to a ring.",
-      "An operator keeps this key; no node needs it. See docs/security.md."
+      "An operator keeps the ring key; no node needs it. See docs/security.md."
     },
     subcommands = {
       RingKeyCommand.Create.class,
@@ -43,8 +43,8 @@ final class RingKeyCommand {
         names = "--replaces",
         paramLabel = "FILE",
         description =
-            "The previous ring key. Its lists are copied, so that nodes keep their ids and names"
-                + " and revoked nodes stay revoked. The key itself may be lost.")
+            "The previous ring key. Its node lists are copied, so that nodes keep their ids "
+                + "and names and revoked nodes stay revoked. The key itself may be lost.")
     private Optional<Path> replaces = Optional.empty();
 
     @Override
@@ -77,8 +77,8 @@ final class RingKeyCommand {
   @Command(
       description = {
         "Print a revocation of a node's key and all its certificates.",
-        "Append it to revoked.txt in the data directory of any node. It reaches all nodes within"
-            + " seconds."
+        "Append the revocation to revoked.txt in the data directory of any node. From "
+            + "there it reaches all nodes within seconds."
       })
   void revoke(
       @Mixin RingKeyFile file,

@@ -63,8 +63,8 @@ final class SimCheckCommand implements Callable<Integer> {
       names = "--versions",
       paramLabel = "step-by-step|ascending",
       description =
-          "How versions grow: by one, restarting after a deletion is forgotten; or by any amount."
-              + " Default: step-by-step.",
+          "How a key's version grows: step-by-step (by one, restarting once a deleted key "
+              + "is forgotten) or ascending (by any amount). Default: step-by-step.",
       converter = Versions.class)
   private Counting versions = Counting.STEP_BY_STEP;
 

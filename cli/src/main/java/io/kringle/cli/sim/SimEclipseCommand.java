@@ -65,9 +65,9 @@ final class SimEclipseCommand extends SimulationCommand<EclipsePlan> {
       names = "--newcomers",
       paramLabel = "N",
       description =
-          "The number of honest nodes, up to 1000, that join during the attack. Each has one honest"
-              + " seed among several. A tenth of the lookups targets their keys. Default:"
-              + " ${DEFAULT-VALUE}.")
+          "The number of honest nodes, up to 1000, that join during the attack. Each knows "
+              + "several seeds, only one of them honest. A tenth of the lookups targets their "
+              + "keys. Default: ${DEFAULT-VALUE}.")
   private int newcomers;
 
   @ArgGroup(exclusive = false)
@@ -78,8 +78,8 @@ final class SimEclipseCommand extends SimulationCommand<EclipsePlan> {
         names = "--public",
         required = true,
         description =
-            "Simulate a public ring: nodes sign their addresses and accept few neighbours from one"
-                + " network, and chosen ids cost work.")
+            "Simulate a public ring: nodes sign their addresses and accept few neighbours "
+                + "from one network, and node ids need a proof of work.")
     private boolean isPublic;
 
     @Option(

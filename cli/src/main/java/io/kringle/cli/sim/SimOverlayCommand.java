@@ -61,14 +61,14 @@ final class SimOverlayCommand extends SimulationCommand<OverlaySimulation> {
       names = "--session",
       paramLabel = "D",
       converter = DurationConverter.class,
-      description = "The mean time until a node vanishes and another joins. Default: nodes stay.")
+      description = "The mean time a node stays before a new one replaces it. Default: nodes stay.")
   private @Nullable Duration session;
 
   @Option(
       names = "--sessions",
       paramLabel = "exponential|pareto",
       description =
-          "The distribution of session lengths; pareto has shape 2. Default: ${DEFAULT-VALUE}.")
+          "How node lifetimes are distributed; pareto has shape 2. Default: ${DEFAULT-VALUE}.")
   private Sessions sessions = Sessions.EXPONENTIAL;
 
   @Option(
@@ -82,7 +82,7 @@ final class SimOverlayCommand extends SimulationCommand<OverlaySimulation> {
   @Option(
       names = "--trace-lookup",
       paramLabel = "NUMBER",
-      description = "Print the messages of this lookup, counted from 0, to standard error.")
+      description = "Print the messages of this lookup (the first is 0) to standard error.")
   private @Nullable Integer tracedLookup;
 
   @Option(

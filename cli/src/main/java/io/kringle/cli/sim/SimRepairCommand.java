@@ -24,10 +24,10 @@ import picocli.CommandLine.Option;
     name = "repair",
     description = {
       "Form a ring, let it settle for three minutes, then inject one large fault.",
-      "crash: half of the nodes vanish. Exits 1 if a lookup fails that starts more than a minute"
-          + " later.",
-      "split: two halves are partitioned for ten minutes. Exits 1 if they are not one ring a minute"
-          + " later.",
+      "crash: half of the nodes vanish. Exits 1 if any lookup fails that starts more "
+          + "than a minute after the crash.",
+      "split: two halves are partitioned for ten minutes. Exits 1 if they have not "
+          + "merged into one ring a minute after the partition ends.",
       "crowd: many nodes join at the same moment. Exits 1 if a join is refused.",
       "Also exits 1 if the nodes do not agree on one ring within ten minutes."
     },
@@ -52,7 +52,7 @@ final class SimRepairCommand extends SimulationCommand<RepairPlan> {
   @Option(
       names = "--crowd",
       paramLabel = "C",
-      description = "The number of nodes that join in a crowd, 1 to 5000. Default: 100.")
+      description = "The number of nodes that join with --fault crowd, 1 to 5000. Default: 100.")
   private @Nullable Integer crowd;
 
   @Override

@@ -13,8 +13,8 @@ import picocli.CommandLine.Option;
 @Command(
     name = "trees",
     description = {
-      "Form a ring, subscribe nodes to topics, publish, and measure the latency from the root of"
-          + " each topic.",
+      "Form a ring, subscribe nodes to topics, publish, and measure the latency from "
+          + "the node that leads each topic to its subscribers.",
       "Exits 1 if a message is missed or delivered twice, or if a target is missed: a mean latency"
           + " of at most 1.7 times that of the direct path, at most 16 copies of a message per"
           + " node, and no node in more than 5 times as many trees as the average."

@@ -55,7 +55,7 @@ final class WorkloadCommand extends SimulationCommand<RunConfig> {
       names = "--seeds",
       required = true,
       paramLabel = "A..B",
-      description = "The seeds to run, both ends included. Each seed is an independent run.")
+      description = "The random seeds, both ends included. Each seed is an independent run.")
   private String seeds = "";
 
   @Option(
@@ -71,7 +71,7 @@ final class WorkloadCommand extends SimulationCommand<RunConfig> {
   @Option(
       names = "--threads",
       paramLabel = "T",
-      description = "The number of seeds that run concurrently. Default: the number of cores.")
+      description = "The number of simulations that run at once. Default: the number of cores.")
   private int threads = Runtime.getRuntime().availableProcessors();
 
   @Option(names = "--log", description = "Print the faults and other events. Needs a single seed.")

@@ -19,8 +19,8 @@ import picocli.CommandLine.Parameters;
     name = "load",
     description = {
       "Store every row of a file: JSON Lines, or CSV with a header line.",
-      "Each row is stored as JSON under the value of its key field; JSON rows are stored verbatim."
-          + " Existing values are overwritten, and the last row of a key wins.",
+      "Each row is stored as JSON, with its key field as the key; JSON rows are stored "
+          + "verbatim. Existing values are overwritten, and the last row of a key wins.",
       "Rows that cannot be stored are reported with their line numbers, and the command exits 1. If"
           + " the node is unavailable for a minute, the command stops and exits 5.",
       "An interrupted load prints how many rows it stored. It cannot be resumed: a new run starts"

@@ -40,8 +40,8 @@ final class QueueCommand {
   @Command(
       description = {
         "Create a queue with several partitions, for more throughput.",
-        "Order, fairness and limits then apply per partition. A queue that is used without being"
-            + " created has one partition."
+        "Task order, fairness between tenants and limits apply to each partition "
+            + "separately. A queue that is used without being created has one partition."
       })
   void create(
       @Mixin ClientOptions node,

@@ -51,7 +51,7 @@ final class SchedulePutCommand implements Runnable {
   @Option(
       names = "--missed",
       paramLabel = "N",
-      description = "Catch up on at most N missed runs, in order; 0 to 100. Default: 1.")
+      description = "How many missed runs to catch up on, in order: 0 to 100. Default: 1.")
   private Optional<Integer> missed = Optional.empty();
 
   @Option(names = "--overlaps", description = "Add a task even if the previous one has not ended.")

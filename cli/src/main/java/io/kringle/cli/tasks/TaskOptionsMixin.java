@@ -22,7 +22,7 @@ final class TaskOptionsMixin {
   @Option(
       names = "--max-attempts",
       paramLabel = "N",
-      description = "Failed attempts after which the task is dead. Default: 10.")
+      description = "Failed attempts after which retries stop (the task is dead). Default: 10.")
   private Optional<Integer> maxAttempts = Optional.empty();
 
   @Option(
@@ -63,7 +63,7 @@ final class TaskOptionsMixin {
     @Option(
         names = "--lane",
         paramLabel = "NAME",
-        description = "Start the task only after the earlier tasks of this lane have ended.")
+        description = "Name of a lane: a group of tasks that run one at a time, in order.")
     private Optional<String> lane = Optional.empty();
 
     NodeRequest addTo(NodeRequest request) {

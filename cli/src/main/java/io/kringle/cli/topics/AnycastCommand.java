@@ -39,14 +39,14 @@ final class AnycastCommand implements Callable<Integer> {
   @Option(
       names = "--timeout",
       paramLabel = "TIME",
-      description = "Maximum time to search for an acceptor. Default: 5s.")
+      description = "Maximum time to search for an accepting subscriber. Default: 5s.")
   private Duration timeout = Duration.ofSeconds(5);
 
   @Option(
       names = "--idempotent",
       description =
-          "The message may be handled twice: try another subscriber if an acceptor fails or does"
-              + " not reply.")
+          "Try another subscriber if the one that accepted the message fails or does not "
+              + "reply. The message may then be handled twice.")
   private boolean idempotent;
 
   @Option(

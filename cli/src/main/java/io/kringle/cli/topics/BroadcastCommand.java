@@ -26,8 +26,8 @@ final class BroadcastCommand implements Runnable {
       names = "--flood",
       paramLabel = "HOPS",
       description =
-          "Flood all links for at most this many hops, which also works in a damaged ring."
-              + " Receivers are not counted.")
+          "Have each node forward the message to all nodes that it knows, for at most this "
+              + "many hops. This also works in a damaged ring. Receivers are not counted.")
   private Optional<Integer> hops = Optional.empty();
 
   @Override

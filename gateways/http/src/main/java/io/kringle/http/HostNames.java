@@ -53,7 +53,7 @@ final class HostNames {
     try {
       return isOwn(InetAddress.getByAddress(bytes));
     } catch (UnknownHostException e) {
-      throw new IllegalStateException("an address has 4 or 16 bytes", e);
+      throw new IllegalStateException("the IP address is neither 4 nor 16 bytes long", e);
     }
   }
 

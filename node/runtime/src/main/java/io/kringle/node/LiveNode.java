@@ -106,7 +106,7 @@ public final class LiveNode implements Kringle {
               node.tell(
                   stack -> {
                     features.forEach(feature -> feature.attach(stack));
-                    leaving.interrupted("the node has restarted, and stays in the ring");
+                    leaving.interrupted("the node restarted while leaving, and stays in the ring");
                   });
               runSetup();
               startFrontends();

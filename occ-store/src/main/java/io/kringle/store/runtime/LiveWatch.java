@@ -79,7 +79,7 @@ final class LiveWatch implements StoreWatch {
             .thenApply(this::opened)
             .exceptionally(
                 failure -> {
-                  LOG.warn("cannot watch '{}' again: {}", what.text(), failure.getMessage());
+                  LOG.warn("cannot resume watch '{}': {}", what.text(), failure.getMessage());
                   throw new CompletionException(failure);
                 });
   }

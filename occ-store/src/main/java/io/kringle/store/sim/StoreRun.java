@@ -181,7 +181,7 @@ final class StoreRun {
           "an acknowledged write of %s is lost: the final read is %s".formatted(key, last));
     }
     return isLimited(last)
-        ? Optional.of("%s outlives its time to live: %s".formatted(key, last))
+        ? Optional.of("key %s still exists after its TTL: %s".formatted(key, last))
         : Optional.empty();
   }
 

@@ -65,12 +65,12 @@ final class StoreScanner {
       Outcome read = new Read(each.version(), Optional.of(StoreCalls.text(each.value())));
       boolean isNew = listed.put(each.key(), read) == null;
       if (!isNew || !keys.contains(each.key()) || !isWithin(each.key(), scan, page)) {
-        history.violation("%s lists '%s' of %s".formatted(scan, each.key(), page));
+        history.violation("%s returned the wrong key '%s' in %s".formatted(scan, each.key(), page));
       }
     }
     boolean stands = page.next().filter(next -> ORDER.compare(next, scan.from()) <= 0).isPresent();
     if (stands || page.records().size() > scan.limit()) {
-      history.violation("%s is answered by %s".formatted(scan, page));
+      history.violation("%s returned an invalid page: %s".formatted(scan, page));
     }
     from = page.next().orElse(Scan.START);
     List<Observation> observed = new ArrayList<>();

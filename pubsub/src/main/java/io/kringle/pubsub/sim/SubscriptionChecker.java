@@ -147,7 +147,7 @@ final class SubscriptionChecker implements Subscriber {
   public void received(Event event) {
     long number = event.sequence();
     if (over || !isConfirmed()) {
-      checker.violation("message %d reached %s while not subscribed".formatted(number, this));
+      checker.violation("message %d reached unsubscribed %s".formatted(number, this));
       return;
     }
     checker.delivered(place.topic, number, text(event), confirmedAt);
@@ -177,7 +177,7 @@ final class SubscriptionChecker implements Subscriber {
     boolean isRepeated = place.durable && heard.isEmpty() && missed.from() < next;
     if (missed.from() != next && !isRepeated) {
       checker.violation(
-          "%s waits for number %d, and has missed those from %d on"
+          "%s expects message %d next, but was told of a gap that starts at message %d"
               .formatted(this, next, missed.from()));
     }
     if (place.kept.isEmpty()) {

@@ -135,7 +135,7 @@ final class TopicsChecker {
     String before = topics.computeIfAbsent(topic, any -> new TreeMap<>()).put(number, text);
     if (before != null && !before.equals(text)) {
       measured.add(DUPLICATED, 1);
-      violation("%s has '%s' and '%s' under number %d".formatted(topic, before, text, number));
+      violation("%s gave '%s' and '%s' the same number %d".formatted(topic, before, text, number));
     }
     Long other = numbers.put(text, number);
     if (other != null && other != number) {
@@ -143,7 +143,7 @@ final class TopicsChecker {
       violation("%s has '%s' under the numbers %d and %d".formatted(topic, text, other, number));
     }
     if (!byText.containsKey(text)) {
-      violation("%s has '%s', which was never published".formatted(topic, text));
+      violation("topic %s has the message '%s', which was never published".formatted(topic, text));
     }
   }
 
@@ -176,7 +176,7 @@ final class TopicsChecker {
   void beyond(long count, String topic) {
     if (count > 0) {
       measured.add(BEYOND_RETENTION, count);
-      violation("%s has kept %d messages too many".formatted(topic, count));
+      violation("%s exceeds its retention limit by %d messages".formatted(topic, count));
     }
   }
 
@@ -207,7 +207,7 @@ final class TopicsChecker {
     measured.add(DEAD_LETTERS, 1);
     Long number = numbers.get(text);
     if (number == null || !isPoison(text)) {
-      violation("%s dead-lettered '%s', which is not poison".formatted(group, text));
+      violation("%s dead-lettered the healthy message '%s'".formatted(group, text));
     }
     return number == null ? 0 : number;
   }

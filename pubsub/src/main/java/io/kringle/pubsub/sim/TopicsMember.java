@@ -131,7 +131,7 @@ final class TopicsMember {
     public void deliver(Event event, Consumer<Boolean> handled) {
       if (over || membership.isEmpty()) {
         checker.violation(
-            "message %d reached %s while not in the group".formatted(event.sequence(), group));
+            "message %d reached a non-member of group %s".formatted(event.sequence(), group));
       }
       String text = new String(event.payload().array(), UTF_8);
       checker.handed(event.topic(), event.sequence(), text);

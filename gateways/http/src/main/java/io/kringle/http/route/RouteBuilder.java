@@ -65,7 +65,7 @@ public final class RouteBuilder {
 
   private RouteBuilder permission(Permission required) {
     if (Scope.requiredBy(path).isPresent()) {
-      throw new IllegalArgumentException(path + " must check the name in its path");
+      throw new IllegalArgumentException(path + " lacks an access check for the name in it");
     }
     permission = required;
     return this;

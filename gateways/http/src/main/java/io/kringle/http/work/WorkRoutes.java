@@ -28,7 +28,7 @@ public final class WorkRoutes implements RouteProvider {
             .parameters("failed", "returned")
             .statuses(204, 404, 413, 415)
             .to(WorkRoutes::reply),
-        delete("/v1/work/{stream}", WORK, "[closes](#serving) a work stream gracefully")
+        delete("/v1/work/{stream}", WORK, "[closes](#serving) a worker's event stream gracefully")
             .scope(Scope.HANDLER)
             .statuses(204, 404)
             .to(WorkRoutes::retire));
@@ -54,7 +54,7 @@ public final class WorkRoutes implements RouteProvider {
                     session
                         .worker()
                         .fail(
-                            number, UnfinishedException.notStarted("the HTTP worker returned it"));
+                            number, UnfinishedException.notStarted("the HTTP worker declined it"));
               } else {
                 isRecorded = session.worker().complete(number, body);
               }

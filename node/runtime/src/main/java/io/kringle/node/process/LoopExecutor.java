@@ -41,7 +41,7 @@ final class LoopExecutor extends ExecutorServiceConfigurator {
   public ExecutorServiceFactory createExecutorServiceFactory(String id, ThreadFactory threads) {
     EventExecutor loop = LOOPS.get(name);
     if (loop == null) {
-      throw new IllegalStateException("no event loop was offered as " + name);
+      throw new IllegalStateException("no event loop is registered under the name " + name);
     }
     return () -> new Borrowed(loop);
   }

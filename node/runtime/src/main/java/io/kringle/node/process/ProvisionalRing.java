@@ -89,8 +89,8 @@ final class ProvisionalRing implements RingListener {
     if (ring.filter(OtherRing::provisional).isEmpty() && !warnedOf.equals(ring)) {
       warnedOf = ring;
       LOG.warn(
-          "the seed {} is in another ring, and the two rings cannot merge: {}; empty the data"
-              + " directories of one ring's nodes, and restart them",
+          "the seed {} is in another ring, and the two rings cannot merge: {}; choose one "
+              + "of the rings, empty the data directories of its nodes, and restart them",
           seed,
           reason);
     }

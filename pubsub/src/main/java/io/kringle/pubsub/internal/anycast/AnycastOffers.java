@@ -76,7 +76,7 @@ final class AnycastOffers {
     } else if (known.isPresent()) {
       known.get().offer(offer, answer);
     } else if (messages.isPast(offer.id(), now)) {
-      answer.accept(unknown("the anycast was resent too late to find out its outcome"));
+      answer.accept(unknown("the anycast was resent too late: its outcome is unknown"));
     } else if (messages.hasCapacity(now)) {
       Offered offered = new Offered(order(candidates));
       Duration repeated = Duration.ofMillis(Math.max(0, offer.timeoutMillis()));

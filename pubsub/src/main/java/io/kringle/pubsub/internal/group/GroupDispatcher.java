@@ -142,7 +142,7 @@ final class GroupDispatcher implements RelaySubscriber {
 
   @Override
   public void received(Event event) {
-    throw new IllegalStateException("a dispatcher acknowledges messages explicitly");
+    throw new IllegalStateException("unexpected auto-acknowledged message");
   }
 
   @Override

@@ -337,7 +337,7 @@ public final class TopicNode {
     up.checkInvariants();
     flow.checkInvariants();
     if (isRoot && (up.isConnected() || up.isJoining())) {
-      throw new IllegalStateException(name + ": a root with a parent");
+      throw new IllegalStateException(name + ": the topic tree's root has a parent");
     }
     Peer parent = up.parent();
     if (parent != null && children.contains(parent.id())) {

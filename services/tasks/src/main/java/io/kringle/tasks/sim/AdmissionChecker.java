@@ -66,7 +66,7 @@ final class AdmissionChecker {
   void asked(List<Long> times) {
     if (times.stream().anyMatch(each -> each > 1)
         || times.stream().filter(each -> each > 0).count() > 4) {
-      violation("too many refusals of one request, by node: " + times);
+      violation("one request was refused too often; refusals per node: " + times);
     }
   }
 

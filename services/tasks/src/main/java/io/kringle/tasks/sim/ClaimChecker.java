@@ -72,7 +72,7 @@ final class ClaimChecker extends ForwardingCollections {
           heard.getOrDefault(new Worker(collection, claim.node()), new HashMap<>());
       Long last = sessions.get(claim.session());
       if (last != null && sessions.size() == 1 && world.now() - last < LEASE) {
-        checker.violation(claim + " was revoked from a node that was not silent");
+        checker.violation(claim + " was revoked from a node whose lease had not expired");
       }
     }
   }

@@ -73,7 +73,7 @@ final class MixedVersionChecker extends ForwardingCollections {
   @Override
   public Optional<Failure> change(Id collection, Change change, Consumer<Boolean> done) {
     if (change.removed().contains(NEW_KEY)) {
-      checker.violation("a node removed an item of an unknown type");
+      checker.violation("a node deleted an item whose type it does not know");
     }
     if (!isNewer) {
       checkFields(collection, change);

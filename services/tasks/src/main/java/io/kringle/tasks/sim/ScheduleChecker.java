@@ -98,7 +98,7 @@ final class ScheduleChecker {
     RingSchedules schedules = node.layer(TasksLayer.class).tasks().schedules();
     schedules.find(queue, OFTEN, result -> statusReceived(node, result));
     boolean goesOn = defined.contains(OFTEN) && simulation.now() - lastAdded < MAX_PAUSE.toNanos();
-    return goesOn ? Optional.empty() : Optional.of("a schedule has added nothing for " + MAX_PAUSE);
+    return goesOn ? Optional.empty() : Optional.of("a schedule has added no task for " + MAX_PAUSE);
   }
 
   private void statusReceived(StackNode node, Result<Optional<ScheduleStatus>> result) {

@@ -77,7 +77,7 @@ final class TenantFloodCheck implements TaskPerformer {
     simulation.runUntil(() -> begun.size() >= due.size(), TIMEOUT);
     // A new leader restarts the round.
     if (beforeSmall > BOUND && terms.equals(BacklogCheck.terms(ring))) {
-      return Optional.of("the only task of a tenant began after " + beforeSmall + " others");
+      return Optional.of("unfair: a tenant's only task began after " + beforeSmall + " others");
     }
     long late =
         due.entrySet().stream()

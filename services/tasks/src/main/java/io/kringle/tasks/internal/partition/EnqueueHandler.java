@@ -67,7 +67,7 @@ final class EnqueueHandler {
               .orElseGet(
                   () ->
                       new TaskMessage.Rejected(
-                          Failure.Kind.CLOSED, "the request is a late duplicate")));
+                          Failure.Kind.CLOSED, "the enqueue request is a late duplicate")));
       return;
     }
     if (partition.isDeleting()) {

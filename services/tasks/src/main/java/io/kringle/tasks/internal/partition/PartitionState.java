@@ -315,13 +315,13 @@ final class PartitionState implements TenantQueue.Source {
   void checkInvariants() {
     if (claimed.size() != attempts.size()) {
       throw new IllegalStateException(
-          "%d attempts claim %d tasks of queue '%s'"
+          "there are %d running attempts, but %d tasks are marked as running in queue '%s'"
               .formatted(attempts.size(), claimed.size(), metadata.queue()));
     }
     for (Attempt attempt : attempts.values()) {
       if (!claimed.contains(attempt.position()) || fairQueue.isWaiting(attempt.position())) {
         throw new IllegalStateException(
-            "task %s of queue '%s' is running, but can be dispatched again"
+            "task %s of queue '%s' is running, but is not marked as running, or still waits for a worker"
                 .formatted(attempt.task().id(), metadata.queue()));
       }
     }
