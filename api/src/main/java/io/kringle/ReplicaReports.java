@@ -103,7 +103,7 @@ final class ReplicaReports {
     if (leader.isPresent()) {
       problems.add("its leader " + leader.get() + " did not respond");
     } else if (!isMajority && !replica.members().isEmpty()) {
-      problems.add("%d of %d replicas replied".formatted(voters.size(), replica.members().size()));
+      problems.add("%d of %d members responded".formatted(voters.size(), replica.members().size()));
     }
     return with(replica, leader, leader.isPresent() ? DEGRADED : UNAVAILABLE, problems);
   }
