@@ -20,6 +20,7 @@ import picocli.CommandLine.ParseResult;
 @Command(
     name = "kringle",
     description = "A ring of nodes with a replicated store, topics, service calls and task queues.",
+    mixinStandardHelpOptions = true,
     versionProvider = VersionProvider.class,
     synopsisSubcommandLabel = "COMMAND",
     footer = {
