@@ -8,6 +8,7 @@ package io.kringle.ring;
  */
 public record Failure(Kind kind, String message) {
 
+  /** The categories of failure that callers tell apart. */
   public enum Kind {
     /** No response arrived in time; the request may or may not have been handled. */
     TIMEOUT,

@@ -18,7 +18,7 @@ class DemoRingTest {
 
       assertThatThrownBy(() -> ring.startOne("node-2", "no seed"))
           .isInstanceOf(DemoFailure.class)
-          .hasMessageStartingWith("node-2: it ended before it was ready: ")
+          .hasMessageStartingWith("node-2: the process exited before it was ready: ")
           .hasMessageContaining("'no seed'");
       assertThat(ring.diagnostics())
           .anyMatch(line -> line.startsWith("node-1 has ended"))

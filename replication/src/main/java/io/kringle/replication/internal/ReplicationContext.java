@@ -89,6 +89,7 @@ public final class ReplicationContext {
     boolean isGroupMember(Id id, long incarnation);
   }
 
+  /** Sends the messages that promise durable state to another replica. */
   public interface PromiseGate {
     void send(Peer member, ReplicationMessage.Promise promise);
   }

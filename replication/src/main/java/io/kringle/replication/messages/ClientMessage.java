@@ -37,6 +37,7 @@ public interface ClientMessage extends Message {
     Mutation bornAt(long applied);
   }
 
+  /** A response to the node that started an operation. */
   interface Reply extends ClientMessage {}
 
   /** The reply to one write or one appended item. */

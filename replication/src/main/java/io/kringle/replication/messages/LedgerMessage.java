@@ -50,6 +50,7 @@ public sealed interface LedgerMessage extends ClientMessage {
     }
   }
 
+  /** Requests the items of a ledger after a sequence number. */
   record ReadLedger(Id ledger, long after) implements LedgerMessage, SentOnce {
     public ReadLedger {
       Ranges.notNegative("an item number", after);

@@ -28,6 +28,7 @@ public sealed interface RecordMessage extends ClientMessage {
     int bytes();
   }
 
+  /** Requests a linearizable read of one key. */
   record Read(String key) implements ByKey, SentOnce {
     public Read {
       FieldRanges.require(FieldRanges.validateKey(key));

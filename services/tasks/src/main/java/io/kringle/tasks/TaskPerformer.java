@@ -40,8 +40,10 @@ public interface TaskPerformer {
 
   /** The outcome of an attempt. */
   sealed interface Outcome {
+    /** The attempt succeeded. */
     record Done(Optional<Bytes> result) implements Outcome {}
 
+    /** The attempt failed, and counts against the maximum. */
     record Failed(String reason) implements Outcome {}
 
     /** The attempt never started, and does not count. */

@@ -68,7 +68,7 @@ final class ScenarioRunnerTest {
     "crash a a, a is down",
     "restart a, a is up",
     "trace Vote, there is no message Vote",
-    "trace RequestVote(term), RequestVote has no field term",
+    "trace RequestVote(epoch), RequestVote has no field epoch",
     "advance soon, cannot be parsed to a Duration",
     "ring many seed=1, many",
   })

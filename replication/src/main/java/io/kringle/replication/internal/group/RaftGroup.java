@@ -44,6 +44,7 @@ import java.util.Optional;
  * <p>Invariant: nothing is promised to another node before it is durable.
  */
 public final class RaftGroup implements RoleTransitions {
+  /** Registers the replicas that a Raft group creates. */
   public interface Adoption {
     /** Registers a replica whose metadata is stored, or about to be. */
     RaftGroup adopt(long arc, ArcMeta meta);

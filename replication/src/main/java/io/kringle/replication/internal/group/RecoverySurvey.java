@@ -21,6 +21,7 @@ public final class RecoverySurvey {
   private final Configuration now;
   private final List<Response> answers;
 
+  /** The replicas that one node has reported. */
   public record Response(Peer from, List<RecoveryMessage.ReplicaInfo> replicas) {
     Optional<RecoveryMessage.ReplicaInfo> of(long arc) {
       return replicas.stream().filter(each -> each.arc() == arc).findFirst();

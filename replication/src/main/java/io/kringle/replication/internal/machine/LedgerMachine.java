@@ -28,6 +28,7 @@ public final class LedgerMachine {
   private List<Added> added = new ArrayList<>();
   private Set<Id> kept = new LinkedHashSet<>();
 
+  /** The items that an applied entry has appended to a ledger. */
   public record Added(Id ledger, LedgerItems items) {}
 
   LedgerMachine(WriteBuffer buffer) {

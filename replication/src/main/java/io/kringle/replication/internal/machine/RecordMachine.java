@@ -174,5 +174,6 @@ public final class RecordMachine {
     return touched;
   }
 
+  /** A record that an applied entry has changed. */
   public record Touched(String key, StoredState state) {}
 }

@@ -107,8 +107,10 @@ public sealed interface TaskMessage extends Message {
   /** Confirms that the results are committed. Results of superseded attempts were ignored. */
   record ResultsAck() implements TaskMessage {}
 
+  /** Requests the state of one task. */
   record FindTask(String id) implements TaskMessage {}
 
+  /** The state of a task; empty if the partition does not know it. */
   record FindTaskResponse(Optional<TaskInfo> task) implements TaskMessage {}
 
   /** Cancels a task, or retries a dead one. Answered by {@link Ack}. */
@@ -182,6 +184,7 @@ public sealed interface TaskMessage extends Message {
     }
   }
 
+  /** One page of a list of tasks. */
   record TaskPage(List<TaskInfo> tasks) implements TaskMessage {
     public TaskPage {
       tasks = List.copyOf(tasks);
@@ -205,6 +208,7 @@ public sealed interface TaskMessage extends Message {
   /** Requests a page of the schedules whose names follow this one; an empty page is the last. */
   record ListSchedules(String after) implements TaskMessage {}
 
+  /** One page of a list of schedules. */
   record SchedulePage(List<ScheduleInfo> schedules) implements TaskMessage {
     public SchedulePage {
       schedules = List.copyOf(schedules);
