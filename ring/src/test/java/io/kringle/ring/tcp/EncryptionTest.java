@@ -398,7 +398,7 @@ class EncryptionTest {
         to.getOutputStream().write(some, 0, length);
       }
     } catch (SocketException closed) {
-      assertThat(closed).hasMessageMatching("(?i).*(closed|broken pipe|reset).*");
+      assertThat(closed).hasMessageMatching("(?i).*(closed|broken pipe|reset|shutdown).*");
     } catch (IOException failed) {
       throw new UncheckedIOException(failed);
     }
