@@ -231,20 +231,28 @@ class HandshakeFuzzTest {
   /** Uses a new port each time, since a node does not dial a refusing address again at once. */
   private static void respond(TestNode node, Optional<PeerAuthenticator> tls, byte[] frame)
       throws IOException {
+    Optional<Socket> accepted = Optional.empty();
+    while (accepted.isEmpty()) {
+      accepted = dialledBy(node);
+    }
+    try (Socket socket = accepted.get()) {
+      exchange(socket, tls, false, frame);
+    }
+  }
+
+  /** Returns the node's connection; empty if the system reused a port that the node now skips. */
+  private static Optional<Socket> dialledBy(TestNode node) throws IOException {
     try (ServerSocket server = new ServerSocket(0, 1, LOOPBACK)) {
-      int failures = node.contactFailed.size();
-      node.contact(new Endpoint("127.0.0.1", server.getLocalPort()), new Numbered(1));
+      Endpoint endpoint = new Endpoint("127.0.0.1", server.getLocalPort());
+      node.contact(endpoint, new Numbered(1));
       server.setSoTimeout(100);
       Optional<Socket> accepted = Optional.empty();
-      // The system may reuse a port, which the node then skips.
-      while (accepted.isEmpty() && node.contactFailed.size() == failures) {
+      // The failure of the previous connection may be reported only now, so the endpoint matters.
+      while (accepted.isEmpty()
+          && node.contactFailed.stream().noneMatch(each -> each.endpoint().equals(endpoint))) {
         accepted = accept(server);
       }
-      if (accepted.isPresent()) {
-        try (Socket socket = accepted.get()) {
-          exchange(socket, tls, false, frame);
-        }
-      }
+      return accepted;
     }
   }
 
