@@ -2,6 +2,7 @@ package io.kringle;
 
 import java.time.Duration;
 import java.util.Optional;
+import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -19,7 +20,7 @@ public final class DurationText {
 
   /** Formats a duration in the largest unit, up to hours, that represents it exactly. */
   public static String of(Duration time) {
-    long millis = time.toMillis();
+    long millis = TimeUnit.MILLISECONDS.convert(time);
     if (millis % 1_000 != 0) {
       return millis + "ms";
     }

@@ -1,7 +1,5 @@
 package io.kringle;
 
-import java.util.concurrent.CompletionStage;
-
 /** A handler's membership in a consumer group. See {@link KringleTopics#join}. */
 public interface GroupMembership {
 
@@ -10,5 +8,5 @@ public interface GroupMembership {
    * members. The stage completes when the group has been notified, or when the notification has
    * timed out. Further calls have no effect.
    */
-  CompletionStage<Void> leave();
+  KringleFuture<Void> leave();
 }

@@ -5,28 +5,29 @@ import io.micrometer.core.instrument.MeterRegistry;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.ServiceLoader;
-import java.util.concurrent.CompletionStage;
 
 /**
  * A node of a ring that runs in this process, and the entry point to the API.
  *
  * <pre>{@code
  * try (Kringle node = Kringle.builder().seeds("10.0.0.1:7400").startAndWait()) {
- *   node.store().put("greeting", "hello").toCompletableFuture().join();
+ *   node.store().put("greeting", "hello").await();
  * }
  * }</pre>
  *
  * <p><b>Threads.</b> All methods are thread-safe. Only {@link #close} blocks; all other methods
- * return immediately, and deliver asynchronous results through a {@link CompletionStage}.
+ * return immediately, and deliver asynchronous results through a {@link KringleFuture}, which also
+ * states how errors are reported.
  *
- * <p><b>Stages</b> complete on the node's event loop, or on the {@link
+ * <p><b>Futures</b> complete on the node's event loop, or on the {@link
  * KringleBuilder#callbackExecutor} if one is configured. A callback on the event loop must not
  * block, because it would stall the whole node. A callback added to a stage that is already
  * complete runs immediately on the calling thread. Stages fail with a {@link KringleException}.
  *
- * <p>On an event loop, calling {@code join} or {@code get} on an incomplete stage of a node, or on
- * a stage derived from it, throws {@link IllegalStateException}. The operation itself continues.
- * The node cannot prevent waiting on other objects, such as a latch or the result of {@code
+ * <p>On an event loop, calling {@link KringleFuture#await} throws {@link IllegalStateException}.
+ * Calling {@code join} or {@code get} on an incomplete future of a node, or on one derived from it,
+ * also throws {@link IllegalStateException}. The operation itself continues. The node cannot
+ * prevent waiting on other objects, such as a latch or the result of {@code
  * CompletableFuture.allOf}; the log and {@link #health} then report the blocked event loop.
  *
  * <p><b>Handlers</b> are application code that the node calls: services, subscribers, group
@@ -115,7 +116,7 @@ public interface Kringle extends AutoCloseable {
   KringleClock clock();
 
   /** Describes this node: its address, its neighbours and the replicas that it stores. */
-  CompletionStage<NodeInfo> describe();
+  KringleFuture<NodeInfo> describe();
 
   /**
    * Describes up to 1 000 nodes of the ring, by querying them one at a time in clockwise order.
@@ -123,10 +124,10 @@ public interface Kringle extends AutoCloseable {
    * @param timeout positive; when it expires, the stage completes with the nodes that have
    *     responded so far
    */
-  CompletionStage<RingNodes> nodes(Duration timeout);
+  KringleFuture<RingNodes> nodes(Duration timeout);
 
   /** Returns the nodes that store a key, as reported by the leader of the key's arc. */
-  CompletionStage<KeyLocation> locate(String key);
+  KringleFuture<KeyLocation> locate(String key);
 
   /**
    * Recovers an arc that has permanently lost the majority of its replicas. The local replica
@@ -139,16 +140,16 @@ public interface Kringle extends AutoCloseable {
    * @return the state of the arc and whether it was recovered; fails with {@code INVALID} if this
    *     node has no replica of the arc
    */
-  CompletionStage<ArcRecovery> recover(String arc, RecoveryConsent consent);
+  KringleFuture<ArcRecovery> recover(String arc, RecoveryConsent consent);
 
   /**
    * Returns the health of this node, as served at {@code /healthz}. The stage never fails, even if
    * the node is closed, overloaded or unresponsive.
    */
-  CompletionStage<Health> health();
+  KringleFuture<Health> health();
 
   /** Returns all metrics of this node in the Prometheus text format. */
-  CompletionStage<String> metrics();
+  KringleFuture<String> metrics();
 
   /** Returns a registry for the application's own meters, which {@link #metrics} includes. */
   MeterRegistry meters();
@@ -157,7 +158,7 @@ public interface Kringle extends AutoCloseable {
    * Returns a stage that completes when the node has stopped. The stage fails if the node crashed
    * and could not restart.
    */
-  CompletionStage<Void> ended();
+  KringleFuture<Void> ended();
 
   /**
    * Stops the node gracefully, so that it can rejoin later. The other nodes keep it in its replica
@@ -172,7 +173,7 @@ public interface Kringle extends AutoCloseable {
    * @return a stage that completes when the node has stopped, at the latest a few seconds after 1.5
    *     times {@code kringle.stop-timeout}. Further calls only return an equivalent stage
    */
-  CompletionStage<Void> stop();
+  KringleFuture<Void> stop();
 
   /**
    * Leaves the ring permanently and stops the node. Other nodes first copy this node's records and
@@ -184,7 +185,7 @@ public interface Kringle extends AutoCloseable {
    *     the timeout expired and the node stays; and with {@code CLOSED} if {@link #cancelLeave} was
    *     called
    */
-  default CompletionStage<Void> leave() {
+  default KringleFuture<Void> leave() {
     return leave(false, Duration.ofMinutes(10));
   }
 
@@ -194,7 +195,7 @@ public interface Kringle extends AutoCloseable {
    * @param forced whether to leave even if arcs are then under-replicated or lost
    * @param timeout positive; if it expires, the node stays in the ring
    */
-  CompletionStage<Void> leave(boolean forced, Duration timeout);
+  KringleFuture<Void> leave(boolean forced, Duration timeout);
 
   /**
    * Starts to {@linkplain #leave(boolean, Duration) leave} the ring without waiting for completion.
@@ -202,10 +203,10 @@ public interface Kringle extends AutoCloseable {
    *
    * @return the initial progress; fails with {@code REFUSED} like {@link #leave()}
    */
-  CompletionStage<LeaveProgress> startLeave(boolean forced, Duration timeout);
+  KringleFuture<LeaveProgress> startLeave(boolean forced, Duration timeout);
 
   /** Returns the progress of {@link #leave}. */
-  CompletionStage<LeaveProgress> leaveProgress();
+  KringleFuture<LeaveProgress> leaveProgress();
 
   /**
    * Cancels {@link #leave}, unless the node has already left. The node takes back the arcs that it
@@ -213,7 +214,7 @@ public interface Kringle extends AutoCloseable {
    *
    * @return the progress at the time of cancellation
    */
-  CompletionStage<LeaveProgress> cancelLeave();
+  KringleFuture<LeaveProgress> cancelLeave();
 
   /**
    * Stops the node like {@link #stop}, and blocks until it has stopped.

@@ -65,7 +65,7 @@ public final class KringleActors {
    * Subscribes an actor to a topic. Messages are delivered without backpressure, so the actor's
    * mailbox can grow without bound. Cancel the subscription when the actor terminates.
    */
-  public CompletionStage<TopicSubscription> subscribe(
+  public KringleFuture<TopicSubscription> subscribe(
       String topic, ActorRef<TopicMessage> subscriber) {
     return topics.onLoop().subscribe(topic, subscriber::tell);
   }
@@ -75,7 +75,7 @@ public final class KringleActors {
    * The options limit the number of messages in its mailbox. Cancel the subscription when the actor
    * terminates.
    */
-  public CompletionStage<TopicSubscription> subscribe(
+  public KringleFuture<TopicSubscription> subscribe(
       String topic, ActorRef<TopicDelivery> subscriber, SubscribeOptions options) {
     return topics.onLoop().subscribe(topic, new ActorHandler(subscriber), options);
   }

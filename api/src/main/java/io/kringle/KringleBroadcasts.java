@@ -1,12 +1,16 @@
 package io.kringle;
 
 import java.time.Duration;
-import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 
 /**
  * Sends messages to every node of the ring. All methods are thread-safe; threading and failures are
  * as described for {@link KringleStore}.
+ *
+ * <pre>{@code
+ * node.broadcasts().listen(message -> System.out.println("reload, says " + message.origin()));
+ * node.broadcasts().broadcast("reload".getBytes(UTF_8), Duration.ofSeconds(5)).await();
+ * }</pre>
  *
  * <p>A node receives a broadcast at most once, unless it restarts in between. Broadcasts are not
  * stored, so a node that is disconnected or is just joining may miss one. For reliable delivery,
@@ -44,7 +48,7 @@ public interface KringleBroadcasts {
    *     {@link #MAX_TIMEOUT}
    * @return the number of nodes that received the message
    */
-  CompletionStage<BroadcastReach> broadcast(byte[] payload, Duration timeout);
+  KringleFuture<BroadcastReach> broadcast(byte[] payload, Duration timeout);
 
   /**
    * Sends a message to all neighbours, each of which forwards it to all of its own neighbours.
@@ -54,5 +58,5 @@ public interface KringleBroadcasts {
    * @param hops the maximum number of hops; 1 to {@link #MAX_HOPS}
    * @return the number of neighbours to which this node sent the message
    */
-  CompletionStage<Integer> flood(byte[] payload, int hops);
+  KringleFuture<Integer> flood(byte[] payload, int hops);
 }

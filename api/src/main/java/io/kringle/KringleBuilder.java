@@ -4,13 +4,21 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.concurrent.CompletionException;
-import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 
 /**
  * Configures and starts a node. This class is not thread-safe.
+ *
+ * <pre>{@code
+ * Kringle node =
+ *     Kringle.builder()
+ *         .listen("10.0.0.2:7400")
+ *         .seeds("10.0.0.1:7400")
+ *         .data(Path.of("/var/lib/kringle"))
+ *         .set("store.timeout", Duration.ofSeconds(3))
+ *         .startAndWait();
+ * }</pre>
  *
  * <p>Each setting is taken from the first of these sources that defines it:
  *
@@ -108,7 +116,7 @@ public interface KringleBuilder {
    *
    * @param name the path in {@code reference.conf} without the prefix {@code kringle}, such as
    *     {@code store.timeout}
-   * @param value a string, number, boolean or list
+   * @param value a string, number, boolean, {@link java.time.Duration} or list
    */
   KringleBuilder set(String name, Object value);
 
@@ -155,17 +163,16 @@ public interface KringleBuilder {
    * Starts the node.
    *
    * @return a stage that completes when the node has joined its ring and is serving, or fails with
-   *     {@code CANNOT_START} and a message that gives the reason
-   * @throws IllegalArgumentException if a setting is unknown or out of range, or if a system
-   *     property has the name of a setting
+   *     {@code CANNOT_START} and a message that gives the reason. It fails with {@code INVALID} if
+   *     a setting is unknown or out of range, or if a system property has the name of a setting
    */
-  CompletionStage<Kringle> start();
+  KringleFuture<Kringle> start();
 
   /**
    * Returns the effective settings in HOCON, one per line. A comment on each line names the source
    * of the value.
    *
-   * @throws IllegalArgumentException under the same conditions as {@link #start}
+   * @throws IllegalArgumentException if {@link #start} would fail with {@code INVALID}
    */
   List<String> settings();
 
@@ -173,13 +180,7 @@ public interface KringleBuilder {
    * Starts the node, and blocks until it has joined its ring and is serving.
    *
    * @throws KringleException if the node cannot start
-   * @throws IllegalArgumentException under the same conditions as {@link #start}
+   * @throws IllegalArgumentException if {@link #start} would fail with {@code INVALID}
    */
-  default Kringle startAndWait() {
-    try {
-      return start().toCompletableFuture().join();
-    } catch (CompletionException failed) {
-      throw failed.getCause() instanceof KringleException known ? known : failed;
-    }
-  }
+  Kringle startAndWait();
 }

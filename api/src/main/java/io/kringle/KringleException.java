@@ -7,7 +7,7 @@ import java.util.Optional;
  * Signals that an operation failed. Every failed stage of this API completes with this exception.
  * Programs should inspect {@link #kind}; the message is meant for people.
  */
-public final class KringleException extends RuntimeException {
+public class KringleException extends RuntimeException implements Cloneable {
   private static final long serialVersionUID = 1L;
 
   private final Kind kind;
@@ -83,5 +83,19 @@ public final class KringleException extends RuntimeException {
   /** Returns the category of this failure. */
   public Kind kind() {
     return kind;
+  }
+
+  /**
+   * Returns a copy of this exception with the stack trace of the calling thread. The copy has the
+   * same class, message and cause, so several threads can each throw one failure as their own.
+   */
+  public final KringleException withCurrentStack() {
+    try {
+      KringleException copy = (KringleException) clone();
+      copy.fillInStackTrace();
+      return copy;
+    } catch (CloneNotSupportedException impossible) {
+      throw new AssertionError(impossible);
+    }
   }
 }

@@ -2,7 +2,6 @@ package io.kringle;
 
 import java.time.Duration;
 import java.util.Optional;
-import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 
 /**
@@ -19,14 +18,14 @@ import java.util.function.Function;
 public interface KringleObjects<T> {
 
   /** Reads an object. The result is empty if the key has no value. */
-  CompletionStage<Optional<T>> get(String key);
+  KringleFuture<Optional<T>> get(String key);
 
   /**
    * Writes an object, replacing any current value.
    *
    * @throws IllegalArgumentException if Jackson cannot serialize the object
    */
-  CompletionStage<WriteResult> put(String key, T value);
+  KringleFuture<WriteResult> put(String key, T value);
 
   /**
    * Writes an object that expires. The key is deleted when the time to live has elapsed, unless an
@@ -35,14 +34,14 @@ public interface KringleObjects<T> {
    * @param timeToLive from 1 ms to 100 years
    * @throws IllegalArgumentException if Jackson cannot serialize the object
    */
-  CompletionStage<WriteResult> put(String key, T value, Duration timeToLive);
+  KringleFuture<WriteResult> put(String key, T value, Duration timeToLive);
 
   /**
    * Writes an object if the key has no value.
    *
    * @throws IllegalArgumentException if Jackson cannot serialize the object
    */
-  CompletionStage<WriteResult> putIfAbsent(String key, T value);
+  KringleFuture<WriteResult> putIfAbsent(String key, T value);
 
   /**
    * Writes an object if the key has the expected version.
@@ -50,10 +49,10 @@ public interface KringleObjects<T> {
    * @param version the expected version; 0 for a key that was never written
    * @throws IllegalArgumentException if Jackson cannot serialize the object
    */
-  CompletionStage<WriteResult> putIfVersion(String key, T value, long version);
+  KringleFuture<WriteResult> putIfVersion(String key, T value, long version);
 
   /** Deletes the value of a key. {@link WriteResult#written} is false if the key had no value. */
-  CompletionStage<WriteResult> delete(String key);
+  KringleFuture<WriteResult> delete(String key);
 
   /**
    * Atomically updates an object, like {@link KringleStore#update}. Fields of the stored JSON that
@@ -63,5 +62,5 @@ public interface KringleObjects<T> {
    *     object, or empty to write nothing. It may be called several times and may block
    * @return the object after the update
    */
-  CompletionStage<Optional<T>> update(String key, Function<Optional<T>, Optional<T>> change);
+  KringleFuture<Optional<T>> update(String key, Function<Optional<T>, Optional<T>> change);
 }

@@ -11,9 +11,11 @@ import java.util.function.Consumer;
  * A durable task queue. See {@link KringleTasks} for its guarantees.
  *
  * <pre>{@code
+ * record Mail(String to, String subject) {}
  * KringleQueue<Mail> mails = node.tasks().queue("mails", Mail.class);
- * mails.work(mail -> smtp.send(mail));
- * mails.enqueue(welcome, TaskOptions.in("5m").maxAttempts(3));
+ * mails.work(mail -> System.out.println("sending " + mail));
+ * TaskOptions later = TaskOptions.in(Duration.ofMinutes(5)).maxAttempts(3);
+ * mails.enqueue(new Mail("ada@example.com", "Welcome"), later).await();
  * }</pre>
  *
  * @param <T> the type of the tasks
@@ -53,15 +55,14 @@ public interface KringleQueue<T> {
    * @return a stage that completes when the queue exists with this number of partitions, so the
    *     call is safe to repeat. It fails with {@code REFUSED} if the queue exists with a different
    *     number
-   * @throws IllegalArgumentException if the number is out of range
    */
-  CompletionStage<Void> create(int partitions);
+  KringleFuture<Void> create(int partitions);
 
   /**
    * Enqueues a task with the {@linkplain TaskOptions#DEFAULT default options}. The task is due
    * immediately.
    */
-  default CompletionStage<EnqueuedTask> enqueue(T task) {
+  default KringleFuture<EnqueuedTask> enqueue(T task) {
     return enqueue(task, TaskOptions.DEFAULT);
   }
 
@@ -73,9 +74,8 @@ public interface KringleQueue<T> {
    *     with {@code UNAVAILABLE} or {@code OVERLOADED} if the task was not and will not be
    *     enqueued, and with {@code OUTCOME_UNKNOWN} if the task may have been enqueued. A task with
    *     a {@linkplain TaskOptions#unique unique key} is always safe to enqueue again
-   * @throws IllegalArgumentException if Jackson cannot serialize the task
    */
-  CompletionStage<EnqueuedTask> enqueue(T task, TaskOptions options);
+  KringleFuture<EnqueuedTask> enqueue(T task, TaskOptions options);
 
   /**
    * Enqueues tasks in list order. The call is not atomic, but once a task has failed, no later task
@@ -84,11 +84,10 @@ public interface KringleQueue<T> {
    * the others.
    *
    * @param tasks at most {@value #MAX_BATCH_SIZE}
-   * @return one stage per task, as returned by {@link #enqueue}; all stages complete together
-   * @throws IllegalArgumentException if there are too many tasks or Jackson cannot serialize one of
-   *     them; no task is enqueued in that case
+   * @return one stage per task, as returned by {@link #enqueue}; all stages complete together. If
+   *     there are too many tasks or one cannot be serialized, all fail with {@code INVALID}
    */
-  List<CompletionStage<EnqueuedTask>> enqueueAll(List<TaskRequest<T>> tasks);
+  List<KringleFuture<EnqueuedTask>> enqueueAll(List<TaskRequest<T>> tasks);
 
   /**
    * Returns a view of this queue whose workers reserve the given resources from {@code
@@ -154,7 +153,7 @@ public interface KringleQueue<T> {
    *
    * @return empty if the task is unknown or no longer retained
    */
-  CompletionStage<Optional<TaskStatus>> find(String id);
+  KringleFuture<Optional<TaskStatus>> find(String id);
 
   /**
    * Lists one page of tasks, without their bodies and results.
@@ -163,7 +162,7 @@ public interface KringleQueue<T> {
    * @param limit the page size, 1 to {@value #MAX_PAGE_SIZE}
    * @return the tasks; fewer than {@code limit} only on the last page
    */
-  CompletionStage<List<TaskStatus>> list(TaskFilter filter, String after, int limit);
+  KringleFuture<List<TaskStatus>> list(TaskFilter filter, String after, int limit);
 
   /**
    * Cancels a task that has no outcome yet.
@@ -171,14 +170,14 @@ public interface KringleQueue<T> {
    * @return true if the task was cancelled by this call or earlier; false if it is unknown or has
    *     another outcome
    */
-  CompletionStage<Boolean> cancel(String id);
+  KringleFuture<Boolean> cancel(String id);
 
   /**
    * Enqueues a dead task again and resets its attempts.
    *
    * @return true if the task was dead or has no outcome yet; false otherwise
    */
-  CompletionStage<Boolean> retry(String id);
+  KringleFuture<Boolean> retry(String id);
 
   /**
    * Retries all tasks that are currently dead, in the order in which they died. A task stays dead
@@ -187,17 +186,17 @@ public interface KringleQueue<T> {
    *
    * @return the number of retried tasks; the stage completes and fails like that of {@link #purge}
    */
-  CompletionStage<Long> retryDead();
+  KringleFuture<Long> retryDead();
 
   /** Removes a dead task. Returns false if there is no dead task with this id. */
-  CompletionStage<Boolean> removeDead(String id);
+  KringleFuture<Boolean> removeDead(String id);
 
   /**
    * Removes all tasks that are currently dead.
    *
    * @return the number of removed tasks; the stage completes and fails like that of {@link #purge}
    */
-  CompletionStage<Long> removeDead();
+  KringleFuture<Long> removeDead();
 
   /**
    * Removes all waiting tasks, including delayed tasks and tasks in lanes, and releases their
@@ -212,7 +211,7 @@ public interface KringleQueue<T> {
    * @return the number of removed tasks. After a failure, some tasks may have been removed; the
    *     call is safe to repeat
    */
-  CompletionStage<Long> purge();
+  KringleFuture<Long> purge();
 
   /**
    * Deletes the queue with all its tasks, outcomes, unique keys, schedules and limits. Running
@@ -223,16 +222,16 @@ public interface KringleQueue<T> {
    * @return false if the queue did not exist; the stage completes and fails like that of {@link
    *     #purge}
    */
-  CompletionStage<Boolean> delete();
+  KringleFuture<Boolean> delete();
 
   /** Returns the queue's task counts and limits, and the reason why tasks are waiting. */
-  CompletionStage<QueueStatus> status();
+  KringleFuture<QueueStatus> status();
 
   /** Pauses the queue. Running tasks continue; no new task starts until {@link #resume}. */
-  CompletionStage<Void> pause();
+  KringleFuture<Void> pause();
 
   /** Resumes a paused queue. */
-  CompletionStage<Void> resume();
+  KringleFuture<Void> resume();
 
   /**
    * Limits the concurrency and the start rate of tasks across all workers; {@link QueueLimits#NONE}
@@ -242,7 +241,7 @@ public interface KringleQueue<T> {
    * @return a stage that completes when all partitions have stored the limits. After a failure,
    *     some partitions may have stored them
    */
-  CompletionStage<Void> limit(QueueLimits limits);
+  KringleFuture<Void> limit(QueueLimits limits);
 
   /** Returns the schedules of this queue, which enqueue recurring tasks. */
   KringleSchedules<T> schedules();

@@ -2,11 +2,16 @@ package io.kringle;
 
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.CompletionStage;
 
 /**
  * Manages the recurring tasks of a queue. A schedule enqueues a task at recurring times. Schedules
  * are replicated in the ring, and keep running no matter which node leaves.
+ *
+ * <pre>{@code
+ * KringleSchedules<String> schedules = node.tasks().queue("reports", String.class).schedules();
+ * schedules.put("nightly", Schedule.cron("0 3 * * *", "Europe/Berlin"), "sales").await();
+ * schedules.put("frequent", Schedule.every(Duration.ofMinutes(15)), "stock").await();
+ * }</pre>
  *
  * <p><b>Guarantees.</b> Each occurrence of a schedule enqueues at most one task, and never early.
  * Occurrences are skipped only as described in {@link Schedule}. Wall-clock times are those of the
@@ -22,7 +27,7 @@ public interface KringleSchedules<T> {
    * Creates or replaces a schedule whose tasks have the {@linkplain TaskOptions#DEFAULT default
    * options}.
    */
-  default CompletionStage<ScheduleStatus> put(String name, Schedule schedule, T task) {
+  default KringleFuture<ScheduleStatus> put(String name, Schedule schedule, T task) {
     return put(name, schedule, task, TaskOptions.DEFAULT);
   }
 
@@ -35,26 +40,26 @@ public interface KringleSchedules<T> {
    * @return the status of the schedule; fails with {@code INVALID} if the times are malformed or
    *     never occur
    */
-  CompletionStage<ScheduleStatus> put(String name, Schedule schedule, T task, TaskOptions options);
+  KringleFuture<ScheduleStatus> put(String name, Schedule schedule, T task, TaskOptions options);
 
   /** Returns the status of a schedule, or empty if no schedule has this name. */
-  CompletionStage<Optional<ScheduleStatus>> find(String name);
+  KringleFuture<Optional<ScheduleStatus>> find(String name);
 
   /** Returns all schedules of the queue, sorted by name. */
-  CompletionStage<List<ScheduleStatus>> list();
+  KringleFuture<List<ScheduleStatus>> list();
 
   /**
    * Pauses a schedule, which enqueues no tasks until it is resumed. Returns false if the schedule
    * does not exist.
    */
-  CompletionStage<Boolean> pause(String name);
+  KringleFuture<Boolean> pause(String name);
 
   /** Resumes a schedule from its next occurrence. Returns false if the schedule does not exist. */
-  CompletionStage<Boolean> resume(String name);
+  KringleFuture<Boolean> resume(String name);
 
   /**
    * Removes a schedule. Tasks that it has already enqueued are kept. Returns false if the schedule
    * does not exist.
    */
-  CompletionStage<Boolean> remove(String name);
+  KringleFuture<Boolean> remove(String name);
 }

@@ -10,9 +10,12 @@ import java.util.function.Function;
  * record or a class that Jackson can serialize and deserialize. A {@code byte[]} is sent unchanged.
  *
  * <pre>{@code
+ * record Order(String customer, int items) {}
+ * record Quote(long cents) {}
  * KringleService<Order, Quote> quotes = node.services().service("quotes", Order.class, Quote.class);
- * quotes.handle(order -> price(order));
- * quotes.call(order.customer(), order, CallOptions.timeout("2s"));
+ * quotes.handle(order -> new Quote(order.items() * 250L));
+ * CallOptions options = CallOptions.timeout(Duration.ofSeconds(2));
+ * Quote quote = quotes.call("ada", new Order("ada", 3), options).await();
  * }</pre>
  *
  * <p>Nodes may run different versions of a type. Unknown fields are preserved when the received
@@ -110,7 +113,6 @@ public interface KringleService<Q, A> {
    * Sends a request to the node that owns a key.
    *
    * @return the response of the service
-   * @throws IllegalArgumentException if Jackson cannot serialize the request
    */
-  CompletionStage<A> call(String key, Q request, CallOptions options);
+  KringleFuture<A> call(String key, Q request, CallOptions options);
 }

@@ -1,11 +1,16 @@
 package io.kringle;
 
 import java.time.Duration;
-import java.util.concurrent.CompletionStage;
 
 /**
  * Request-response services. A request names a service and a key, and is handled on the node that
  * owns the key.
+ *
+ * <pre>{@code
+ * KringleService<String, String> shout = node.services().service("shout", String.class, String.class);
+ * shout.handle(text -> text.toUpperCase(Locale.ROOT));
+ * String loud = shout.call("any key", "hey", CallOptions.timeout(Duration.ofSeconds(1))).await();
+ * }</pre>
  *
  * <p>All methods are thread-safe and return immediately. A stage fails with a {@link
  * KringleException} of one of these kinds:
@@ -56,7 +61,6 @@ public interface KringleServices {
    * @param id 40 hexadecimal digits
    * @param timeout the maximum time to wait for the response; positive
    * @return the response of the service
-   * @throws IllegalArgumentException if the id is malformed
    */
-  CompletionStage<byte[]> askId(String id, String service, byte[] request, Duration timeout);
+  KringleFuture<byte[]> askId(String id, String service, byte[] request, Duration timeout);
 }

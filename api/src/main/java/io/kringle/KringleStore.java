@@ -16,8 +16,9 @@ import java.util.function.Function;
  *
  * <pre>{@code
  * KringleStore store = node.store();
- * store.putIfAbsent("visits", "0")
- *     .thenCompose(created -> store.updateText("visits", old -> old.map(Visits::increment)));
+ * store.put("greeting", "hello").await();
+ * store.updateText("greeting", text -> text.map(old -> old + ", ring")).await();
+ * String greeting = store.get("greeting").await().text().orElseThrow();
  * }</pre>
  *
  * <p>A key is 1 to 1 024 bytes of UTF-8. A value is at most {@code kringle.store.max-value} bytes
@@ -48,14 +49,14 @@ public interface KringleStore {
    * Reads a key. The entry has no value if the key was deleted or never written. A key that was
    * never written has version 0.
    */
-  CompletionStage<StoreEntry> get(String key);
+  KringleFuture<StoreEntry> get(String key);
 
   /**
    * Reads a key from any replica, without requiring a majority. The result is a value that the key
    * once had, but not necessarily the latest. Fails with {@code UNAVAILABLE} only if no replica
    * responds.
    */
-  CompletionStage<StoreEntry> getStale(String key);
+  KringleFuture<StoreEntry> getStale(String key);
 
   /**
    * Reads one page of the keys that have a value, ordered by key id.
@@ -64,7 +65,7 @@ public interface KringleStore {
    * @param prefix the key prefix; empty for all keys
    * @param limit the maximum number of entries on the page, 1 to 1 000
    */
-  CompletionStage<StorePage> scan(Optional<String> after, String prefix, int limit);
+  KringleFuture<StorePage> scan(Optional<String> after, String prefix, int limit);
 
   /**
    * Performs an action for each key that has the prefix and a value. Keys are read page by page;
@@ -75,7 +76,7 @@ public interface KringleStore {
    * @param action is called sequentially for each entry, and may block
    * @return the number of entries
    */
-  CompletionStage<Long> forEach(String prefix, Consumer<StoreEntry> action);
+  KringleFuture<Long> forEach(String prefix, Consumer<StoreEntry> action);
 
   /**
    * Reads many keys, each like {@link #get}. This sends one request per leader, and is much faster
@@ -86,7 +87,7 @@ public interface KringleStore {
    * @return the results in the order of the keys. The stage itself fails with {@code INVALID} if
    *     there are too many keys, or with {@code OVERLOADED}
    */
-  CompletionStage<List<KeyResult<StoreEntry>>> getAll(Collection<String> keys);
+  KringleFuture<List<KeyResult<StoreEntry>>> getAll(Collection<String> keys);
 
   /**
    * Writes many keys, each like {@link #put(String, byte[])}.
@@ -94,7 +95,7 @@ public interface KringleStore {
    * @param values subject to the limits of {@link #writeAll}
    * @return the results as for {@link #writeAll}, in the iteration order of the map
    */
-  default CompletionStage<List<KeyResult<WriteResult>>> putAll(Map<String, byte[]> values) {
+  default KringleFuture<List<KeyResult<WriteResult>>> putAll(Map<String, byte[]> values) {
     return writeAll(
         values.entrySet().stream()
             .map(each -> StoreWrite.put(each.getKey(), each.getValue()))
@@ -110,15 +111,15 @@ public interface KringleStore {
    * @return the results in the order of the writes. If the stage itself fails, with {@code
    *     INVALID}, {@code TOO_LARGE} or {@code OVERLOADED}, nothing was written
    */
-  CompletionStage<List<KeyResult<WriteResult>>> writeAll(List<StoreWrite> writes);
+  KringleFuture<List<KeyResult<WriteResult>>> writeAll(List<StoreWrite> writes);
 
   /** Writes a value, replacing any current value. */
-  default CompletionStage<WriteResult> put(String key, byte[] value) {
+  default KringleFuture<WriteResult> put(String key, byte[] value) {
     return put(key, value, WriteCondition.NONE, Optional.empty());
   }
 
   /** Writes text as UTF-8, replacing any current value. */
-  default CompletionStage<WriteResult> put(String key, String value) {
+  default KringleFuture<WriteResult> put(String key, String value) {
     return put(key, utf8(value));
   }
 
@@ -128,7 +129,7 @@ public interface KringleStore {
    *
    * @param timeToLive from 1 ms to 100 years
    */
-  default CompletionStage<WriteResult> put(String key, byte[] value, Duration timeToLive) {
+  default KringleFuture<WriteResult> put(String key, byte[] value, Duration timeToLive) {
     return put(key, value, WriteCondition.NONE, Optional.of(timeToLive));
   }
 
@@ -137,22 +138,22 @@ public interface KringleStore {
    *
    * @param timeToLive from 1 ms to 100 years
    */
-  default CompletionStage<WriteResult> put(String key, String value, Duration timeToLive) {
+  default KringleFuture<WriteResult> put(String key, String value, Duration timeToLive) {
     return put(key, utf8(value), timeToLive);
   }
 
   /** Writes a value if the key has no value. */
-  default CompletionStage<WriteResult> putIfAbsent(String key, byte[] value) {
+  default KringleFuture<WriteResult> putIfAbsent(String key, byte[] value) {
     return put(key, value, WriteCondition.ABSENT, Optional.empty());
   }
 
   /** Writes text as UTF-8 if the key has no value. */
-  default CompletionStage<WriteResult> putIfAbsent(String key, String value) {
+  default KringleFuture<WriteResult> putIfAbsent(String key, String value) {
     return putIfAbsent(key, utf8(value));
   }
 
   /** Writes a value if the key already has a value. */
-  default CompletionStage<WriteResult> putIfPresent(String key, byte[] value) {
+  default KringleFuture<WriteResult> putIfPresent(String key, byte[] value) {
     return put(key, value, WriteCondition.PRESENT, Optional.empty());
   }
 
@@ -161,7 +162,7 @@ public interface KringleStore {
    *
    * @param version the expected version; 0 for a key that was never written
    */
-  default CompletionStage<WriteResult> putIfVersion(String key, byte[] value, long version) {
+  default KringleFuture<WriteResult> putIfVersion(String key, byte[] value, long version) {
     return put(key, value, WriteCondition.version(version), Optional.empty());
   }
 
@@ -170,15 +171,15 @@ public interface KringleStore {
    *
    * @param version the expected version; 0 for a key that was never written
    */
-  default CompletionStage<WriteResult> putIfVersion(String key, String value, long version) {
+  default KringleFuture<WriteResult> putIfVersion(String key, String value, long version) {
     return putIfVersion(key, utf8(value), version);
   }
 
   /** Deletes the value of a key. {@link WriteResult#written} is false if the key had no value. */
-  CompletionStage<WriteResult> delete(String key);
+  KringleFuture<WriteResult> delete(String key);
 
   /** Deletes the value of a key if the key has the expected version. */
-  CompletionStage<WriteResult> deleteIfVersion(String key, long version);
+  KringleFuture<WriteResult> deleteIfVersion(String key, long version);
 
   /**
    * Atomically updates a value with optimistic concurrency control. Reads the value, applies {@code
@@ -193,11 +194,10 @@ public interface KringleStore {
    *     or empty to write nothing. It may be called several times and may block
    * @return the entry after the update
    */
-  CompletionStage<StoreEntry> update(
-      String key, Function<Optional<byte[]>, Optional<byte[]>> change);
+  KringleFuture<StoreEntry> update(String key, Function<Optional<byte[]>, Optional<byte[]>> change);
 
   /** Atomically updates a value as UTF-8 text, like {@link #update}. */
-  default CompletionStage<StoreEntry> updateText(
+  default KringleFuture<StoreEntry> updateText(
       String key, Function<Optional<String>, Optional<String>> change) {
     return update(
         key,
@@ -224,7 +224,7 @@ public interface KringleStore {
    * @return a stage that completes when the watch is open; fails with {@code OVERLOADED} if this
    *     node already has 1 024 watches
    */
-  CompletionStage<StoreWatch> watch(String key, Consumer<StoreChange> listener);
+  KringleFuture<StoreWatch> watch(String key, Consumer<StoreChange> listener);
 
   /**
    * Watches all keys with a prefix, like {@link #watch(String, Consumer)}. Changes to different
@@ -232,7 +232,7 @@ public interface KringleStore {
    *
    * @param prefix the key prefix; empty for all keys
    */
-  CompletionStage<StoreWatch> watchPrefix(String prefix, Consumer<StoreChange> listener);
+  KringleFuture<StoreWatch> watchPrefix(String prefix, Consumer<StoreChange> listener);
 
   /**
    * Watches a key or a prefix, and delivers the changes in batches with backpressure. While the
@@ -243,7 +243,7 @@ public interface KringleStore {
    * @param listener receives a batch of changes. The next batch is delivered after the returned
    *     stage has completed
    */
-  CompletionStage<StoreWatch> watch(
+  KringleFuture<StoreWatch> watch(
       String keyOrPrefix,
       boolean isPrefix,
       Function<List<StoreChange>, CompletionStage<?>> listener);
@@ -267,7 +267,7 @@ public interface KringleStore {
    * @param condition the precondition on the key; if it does not hold, nothing is written
    * @param timeToLive from 1 ms to 100 years; empty for no expiry
    */
-  default CompletionStage<WriteResult> put(
+  default KringleFuture<WriteResult> put(
       String key, byte[] value, WriteCondition condition, Optional<Duration> timeToLive) {
     return put(key, value, condition, timeToLive, Optional.empty());
   }
@@ -281,9 +281,8 @@ public interface KringleStore {
    * @param timeToLive from 1 ms to 100 years; empty for no expiry
    * @param contentType 1 to 255 characters without control characters, such as {@code text/csv;
    *     charset=utf-8}; empty for none
-   * @throws IllegalArgumentException if the content type is malformed
    */
-  CompletionStage<WriteResult> put(
+  KringleFuture<WriteResult> put(
       String key,
       byte[] value,
       WriteCondition condition,

@@ -1,11 +1,16 @@
 package io.kringle;
 
 import java.util.List;
-import java.util.concurrent.CompletionStage;
 
 /**
  * Durable task queues. A task is stored on a majority of replicas until it completes, and is
  * retried if the node that runs it fails.
+ *
+ * <pre>{@code
+ * KringleQueue<String> thumbnails = node.tasks().queue("thumbnails", String.class);
+ * thumbnails.work(image -> System.out.println("scaling " + image));
+ * thumbnails.enqueue("lake.png").await();
+ * }</pre>
  *
  * <p>All methods are thread-safe and return immediately. Stages fail as described for {@link
  * KringleStore}.
@@ -27,5 +32,5 @@ public interface KringleTasks {
   <T> KringleQueue<T> queue(String name, Class<T> type);
 
   /** Returns the status of every queue in the ring that has tasks or schedules, sorted by name. */
-  CompletionStage<List<QueueStatus>> queues();
+  KringleFuture<List<QueueStatus>> queues();
 }

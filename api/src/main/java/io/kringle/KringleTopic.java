@@ -1,6 +1,5 @@
 package io.kringle;
 
-import java.util.concurrent.CompletionStage;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 
@@ -8,6 +7,13 @@ import java.util.function.Consumer;
  * A topic with typed messages. Messages are sent as JSON, so the type must be a record or a class
  * that Jackson can serialize and deserialize. A {@code byte[]} is sent unchanged. Different
  * versions of a type interoperate as described for {@link KringleService}.
+ *
+ * <pre>{@code
+ * record Shipped(String order, Instant at) {}
+ * KringleTopic<Shipped> shipments = node.topics().topic("shipments", Shipped.class);
+ * shipments.subscribe(shipped -> System.out.println(shipped.order())).await();
+ * shipments.publish(new Shipped("order-17", Instant.now())).await();
+ * }</pre>
  *
  * <p>Threading, guarantees and failures are as described for {@link KringleTopics}. A message that
  * cannot be deserialized counts as a failure of its handler: a plain subscriber skips the message
@@ -17,23 +23,17 @@ import java.util.function.Consumer;
  */
 public interface KringleTopic<M> {
 
-  /**
-   * Publishes a message, like {@link KringleTopics#publish(String, byte[])}.
-   *
-   * @throws IllegalArgumentException if Jackson cannot serialize the message
-   */
-  CompletionStage<PublishResult> publish(M message);
+  /** Publishes a message, like {@link KringleTopics#publish(String, byte[])}. */
+  KringleFuture<PublishResult> publish(M message);
 
   /**
    * Publishes a message unless the topic already has a message with the same key, like {@link
    * KringleTopics#publishOnce}.
-   *
-   * @throws IllegalArgumentException if Jackson cannot serialize the message
    */
-  CompletionStage<PublishResult> publishOnce(String key, M message);
+  KringleFuture<PublishResult> publishOnce(String key, M message);
 
   /** Subscribes to new messages of the topic. */
-  default CompletionStage<TopicSubscription> subscribe(Consumer<M> handler) {
+  default KringleFuture<TopicSubscription> subscribe(Consumer<M> handler) {
     return subscribe((message, received) -> handler.accept(message), SubscribeOptions.DEFAULT);
   }
 
@@ -42,7 +42,7 @@ public interface KringleTopic<M> {
    *
    * @param handler receives each message and its metadata
    */
-  CompletionStage<TopicSubscription> subscribe(
+  KringleFuture<TopicSubscription> subscribe(
       BiConsumer<M, TopicMessage> handler, SubscribeOptions options);
 
   /**
@@ -51,6 +51,6 @@ public interface KringleTopic<M> {
    *
    * @param handler receives each message assigned to this member, and its metadata
    */
-  CompletionStage<GroupMembership> join(
+  KringleFuture<GroupMembership> join(
       String group, BiConsumer<M, TopicMessage> handler, GroupOptions options);
 }

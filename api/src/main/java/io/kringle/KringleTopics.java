@@ -4,7 +4,6 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Flow;
 
 /**
@@ -14,8 +13,8 @@ import java.util.concurrent.Flow;
  *
  * <pre>{@code
  * KringleTopics topics = node.topics();
- * topics.subscribe("news", message -> System.out.println(message.text()))
- *     .thenCompose(subscription -> topics.publish("news", "hello"));
+ * topics.subscribe("news", message -> System.out.println(message.text())).await();
+ * topics.publish("news", "hello").await();
  * }</pre>
  *
  * <p>Published messages have sequence numbers, and are stored on a majority of the topic's
@@ -47,7 +46,7 @@ public interface KringleTopics {
    * Subscribes to new messages of a topic. The handler receives all messages published after the
    * stage has completed.
    */
-  default CompletionStage<TopicSubscription> subscribe(String topic, TopicHandler handler) {
+  default KringleFuture<TopicSubscription> subscribe(String topic, TopicHandler handler) {
     return subscribe(topic, handler, SubscribeOptions.DEFAULT);
   }
 
@@ -61,7 +60,7 @@ public interface KringleTopics {
    *     afterwards is missed. It fails with {@code TIMEOUT} if the topic's leader did not respond
    *     in time
    */
-  CompletionStage<TopicSubscription> subscribe(
+  KringleFuture<TopicSubscription> subscribe(
       String topic, TopicHandler handler, SubscribeOptions options);
 
   /**
@@ -89,7 +88,7 @@ public interface KringleTopics {
    * @return a stage that completes once the group is certain to receive all messages published
    *     afterwards. It fails with {@code TIMEOUT} if the group's dispatcher did not respond in time
    */
-  CompletionStage<GroupMembership> join(
+  KringleFuture<GroupMembership> join(
       String topic, String group, TopicHandler handler, GroupOptions options);
 
   /**
@@ -101,7 +100,7 @@ public interface KringleTopics {
    *     It fails with {@code UNAVAILABLE} if the message was not and will not be published, and
    *     with {@code OUTCOME_UNKNOWN} if the message may have been published
    */
-  CompletionStage<PublishResult> publish(String topic, byte[] payload);
+  KringleFuture<PublishResult> publish(String topic, byte[] payload);
 
   /**
    * Publishes a message unless the topic already has a message with the same key. A publish with an
@@ -115,7 +114,7 @@ public interface KringleTopics {
    * @param payload the content, which is not compared with that of the earlier message
    * @return the result for the message with this key, whether new or earlier
    */
-  CompletionStage<PublishResult> publishOnce(String topic, String key, byte[] payload);
+  KringleFuture<PublishResult> publishOnce(String topic, String key, byte[] payload);
 
   /**
    * Returns the name of a group's dead-letter topic, which holds the messages that no member could
@@ -131,7 +130,7 @@ public interface KringleTopics {
    * @param after the sequence number of the dead letter after which to start; 0 to start with the
    *     oldest
    */
-  CompletionStage<List<TopicMessage>> deadLetters(String topic, String group, long after);
+  KringleFuture<List<TopicMessage>> deadLetters(String topic, String group, long after);
 
   /**
    * Publishes a dead letter to its original topic again, where all subscribers and groups receive
@@ -141,10 +140,10 @@ public interface KringleTopics {
    * @param number the sequence number of the dead letter
    * @return empty if no dead letter has this number
    */
-  CompletionStage<Optional<PublishResult>> republish(String topic, String group, long number);
+  KringleFuture<Optional<PublishResult>> republish(String topic, String group, long number);
 
   /** Publishes text as UTF-8. */
-  default CompletionStage<PublishResult> publish(String topic, String text) {
+  default KringleFuture<PublishResult> publish(String topic, String text) {
     return publish(topic, text.getBytes(StandardCharsets.UTF_8));
   }
 
@@ -154,7 +153,7 @@ public interface KringleTopics {
    *
    * @param timeout positive, at most {@link AnycastOptions#MAX_TIMEOUT}
    */
-  default CompletionStage<byte[]> anycast(String topic, byte[] payload, Duration timeout) {
+  default KringleFuture<byte[]> anycast(String topic, byte[] payload, Duration timeout) {
     return anycast(topic, payload, AnycastOptions.DEFAULT.withTimeout(timeout));
   }
 
@@ -172,7 +171,7 @@ public interface KringleTopics {
    *       <li>{@code UNAVAILABLE} if the message could not be offered to any subscriber.
    *     </ul>
    */
-  CompletionStage<byte[]> anycast(String topic, byte[] payload, AnycastOptions options);
+  KringleFuture<byte[]> anycast(String topic, byte[] payload, AnycastOptions options);
 
   /**
    * Sends a message to several subscribers that accept it. Otherwise like {@link #anycast(String,
@@ -183,7 +182,7 @@ public interface KringleTopics {
    * @return the replies, even if fewer subscribers accepted. The stage fails only if the message
    *     was offered to no subscriber
    */
-  CompletionStage<ManycastReplies> manycast(
+  KringleFuture<ManycastReplies> manycast(
       String topic, byte[] payload, int acceptors, AnycastOptions options);
 
   /**
@@ -202,7 +201,7 @@ public interface KringleTopics {
    * Sets the retention of a topic, which limits the messages available to subscribers that start
    * from an earlier position or reconnect. Default: {@link Retention#DEFAULT}.
    */
-  CompletionStage<Retention> setRetention(String topic, Retention retention);
+  KringleFuture<Retention> setRetention(String topic, Retention retention);
 
   /**
    * Deletes a durable subscription and its committed offset. Its current subscriber is notified
@@ -210,5 +209,5 @@ public interface KringleTopics {
    *
    * @return whether the subscription existed
    */
-  CompletionStage<Boolean> deleteSubscription(String topic, String name);
+  KringleFuture<Boolean> deleteSubscription(String topic, String name);
 }

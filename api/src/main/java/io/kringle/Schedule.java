@@ -1,5 +1,6 @@
 package io.kringle;
 
+import java.time.Duration;
 import java.time.Instant;
 
 /**
@@ -42,7 +43,12 @@ public record Schedule(String times, int missed, boolean overlaps) {
     return new Schedule(line + " " + zone, 1, false);
   }
 
-  /** Returns a schedule with a fixed interval of at least one second, such as {@code 15m}. */
+  /** Returns a schedule with a fixed interval of at least one second. */
+  public static Schedule every(Duration period) {
+    return every(DurationText.of(period));
+  }
+
+  /** Like {@link #every(Duration)}, for text from a configuration file, such as {@code 15m}. */
   public static Schedule every(String period) {
     return new Schedule("every " + period, 1, false);
   }

@@ -1,7 +1,5 @@
 package io.kringle;
 
-import java.util.concurrent.CompletionStage;
-
 /** A handle to an open watch on the store. */
 public interface StoreWatch {
 
@@ -9,5 +7,5 @@ public interface StoreWatch {
    * Closes the watch. The listener is not called after the stage has completed. Further calls have
    * no effect.
    */
-  CompletionStage<Void> close();
+  KringleFuture<Void> close();
 }

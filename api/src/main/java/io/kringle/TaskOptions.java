@@ -108,7 +108,12 @@ public record TaskOptions(
     }
   }
 
-  /** Returns the default options with the given delay, such as {@code 5m}. */
+  /** Returns the default options with the given delay. */
+  public static TaskOptions in(Duration delay) {
+    return DEFAULT.after(delay);
+  }
+
+  /** Like {@link #in(Duration)}, for text such as {@code 5m}. */
   public static TaskOptions in(String delay) {
     return DEFAULT.after(time(delay));
   }
@@ -173,18 +178,28 @@ public record TaskOptions(
         delay, at, unique, tenant, priority, newAttempts, timeout, expireAfter, lane);
   }
 
-  /** Returns a copy with the given timeout per attempt, such as {@code 30s}. Default: 5 minutes. */
+  /** Like {@link #timeout(Duration)}, for text such as {@code 30s}. */
   public TaskOptions timeout(String time) {
+    return timeout(time(time));
+  }
+
+  /** Like {@link #expireAfter(Duration)}, for text such as {@code 1h}. */
+  public TaskOptions expireAfter(String text) {
+    return expireAfter(time(text));
+  }
+
+  /** Returns a copy with the given timeout per attempt. Default: 5 minutes. */
+  public TaskOptions timeout(Duration time) {
     return new TaskOptions(
-        delay, at, unique, tenant, priority, maxAttempts, time(time), expireAfter, lane);
+        delay, at, unique, tenant, priority, maxAttempts, time, expireAfter, lane);
   }
 
   /**
    * Returns a copy whose task expires if it has not started within the given time after it is due.
    */
-  public TaskOptions expireAfter(String time) {
+  public TaskOptions expireAfter(Duration time) {
     return new TaskOptions(
-        delay, at, unique, tenant, priority, maxAttempts, timeout, Optional.of(time(time)), lane);
+        delay, at, unique, tenant, priority, maxAttempts, timeout, Optional.of(time), lane);
   }
 
   /** Returns a copy whose task runs after all tasks previously enqueued in the given lane. */

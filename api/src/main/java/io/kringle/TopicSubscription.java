@@ -1,7 +1,5 @@
 package io.kringle;
 
-import java.util.concurrent.CompletionStage;
-
 /** A handle to a subscription to a topic. */
 public interface TopicSubscription {
 
@@ -15,5 +13,5 @@ public interface TopicSubscription {
    * Cancels the subscription. The handler is not called after the stage has completed. Further
    * calls have no effect.
    */
-  CompletionStage<Void> cancel();
+  KringleFuture<Void> cancel();
 }

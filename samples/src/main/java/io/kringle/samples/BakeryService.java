@@ -3,7 +3,7 @@ package io.kringle.samples;
 import io.kringle.CallOptions;
 import io.kringle.Kringle;
 import io.kringle.KringleService;
-import java.util.concurrent.CompletionStage;
+import java.time.Duration;
 
 /** Shows a service with typed requests and responses. One node handles all orders of a table. */
 public final class BakeryService {
@@ -28,9 +28,9 @@ public final class BakeryService {
     try (Kringle node = Kringle.builder().beforeJoin(BakeryService::handleOrders).startAndWait()) {
       KringleService<Order, Receipt> orders =
           node.services().service("orders", Order.class, Receipt.class);
-      CompletionStage<Receipt> receipt =
-          orders.call("table 4", new Order(3), CallOptions.timeout("2s"));
-      System.out.println(receipt.toCompletableFuture().join());
+      Receipt receipt =
+          orders.call("table 4", new Order(3), CallOptions.timeout(Duration.ofSeconds(2))).await();
+      System.out.println(receipt);
     }
   }
 }

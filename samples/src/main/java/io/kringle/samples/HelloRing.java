@@ -3,6 +3,7 @@ package io.kringle.samples;
 import io.kringle.CallOptions;
 import io.kringle.Kringle;
 import io.kringle.KringleService;
+import java.time.Duration;
 import java.util.Locale;
 
 /** Shows the store, a topic and a service on a ring of one node. */
@@ -12,23 +13,17 @@ public final class HelloRing {
   /** Runs the example. */
   public static void main(String[] arguments) {
     try (Kringle node = Kringle.builder().startAndWait()) {
-      node.store().put("greeting", "hello").toCompletableFuture().join();
-      node.store()
-          .updateText("greeting", text -> text.map(old -> old + ", ring"))
-          .toCompletableFuture()
-          .join();
+      node.store().put("greeting", "hello").await();
+      node.store().updateText("greeting", text -> text.map(old -> old + ", ring")).await();
 
-      node.topics()
-          .subscribe("news", message -> System.out.println(message.text()))
-          .toCompletableFuture()
-          .join();
-      node.topics().publish("news", "fresh kringles").toCompletableFuture().join();
+      node.topics().subscribe("news", message -> System.out.println(message.text())).await();
+      node.topics().publish("news", "fresh kringles").await();
 
       KringleService<String, String> shout =
           node.services().service("shout", String.class, String.class);
       shout.handle(text -> text.toUpperCase(Locale.ROOT) + "!");
       System.out.println(
-          shout.call("any key", "hey", CallOptions.timeout("1s")).toCompletableFuture().join());
+          shout.call("any key", "hey", CallOptions.timeout(Duration.ofSeconds(1))).await());
     }
   }
 }

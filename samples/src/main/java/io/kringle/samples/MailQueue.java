@@ -30,7 +30,8 @@ public final class MailQueue {
 
   /** Enqueues a welcome mail with a delay of one second, at most once per customer. */
   public CompletionStage<EnqueuedTask> welcome(String customer) {
-    return mails.enqueue(new Mail(customer), TaskOptions.in("1s").unique("welcome " + customer));
+    return mails.enqueue(
+        new Mail(customer), TaskOptions.in(Duration.ofSeconds(1)).unique("welcome " + customer));
   }
 
   /** Schedules the nightly report. Any node may call this, any number of times. */

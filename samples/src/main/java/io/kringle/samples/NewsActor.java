@@ -24,8 +24,8 @@ public final class NewsActor {
     try (Kringle node = Kringle.builder().startAndWait()) {
       // An actor system is also the reference to its root actor.
       ActorSystem<TopicMessage> reader = ActorSystem.create(reader(), "news");
-      node.actors(reader).subscribe("news", reader).toCompletableFuture().join();
-      node.topics().publish("news", "fresh kringles").toCompletableFuture().join();
+      node.actors(reader).subscribe("news", reader).await();
+      node.topics().publish("news", "fresh kringles").await();
       reader.getWhenTerminated().toCompletableFuture().join();
     }
   }

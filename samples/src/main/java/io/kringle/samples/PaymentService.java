@@ -28,9 +28,11 @@ public final class PaymentService {
       for (int i = 0; i < 2; i++) {
         Receipt receipt =
             payments
-                .call("ann", new Order(12), CallOptions.timeout("2s").idempotencyKey("order 17"))
-                .toCompletableFuture()
-                .join();
+                .call(
+                    "ann",
+                    new Order(12),
+                    CallOptions.timeout(Duration.ofSeconds(2)).idempotencyKey("order 17"))
+                .await();
         System.out.println(receipt);
       }
     }

@@ -5,6 +5,7 @@ import io.kringle.CallOptions;
 import io.kringle.Kringle;
 import io.kringle.KringleService;
 import io.kringle.ResourceRequest;
+import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BiFunction;
@@ -35,7 +36,7 @@ public final class ThumbnailService {
 
   /** Requests a thumbnail from any node with free capacity. */
   public CompletionStage<Image> of(Image image) {
-    return thumbnails.call(image.name(), image, CallOptions.timeout("5s"));
+    return thumbnails.call(image.name(), image, CallOptions.timeout(Duration.ofSeconds(5)));
   }
 
   /** Starts a ring of one node and resizes an image. */

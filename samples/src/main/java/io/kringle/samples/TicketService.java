@@ -3,6 +3,7 @@ package io.kringle.samples;
 import io.kringle.CallOptions;
 import io.kringle.Kringle;
 import io.kringle.KringleService;
+import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 
@@ -24,7 +25,7 @@ public final class TicketService {
 
   /** Requests the next number from the node that owns the queue name. */
   public CompletionStage<Integer> next(String queue) {
-    return tickets.call(queue, queue, CallOptions.timeout("10s"));
+    return tickets.call(queue, queue, CallOptions.timeout(Duration.ofSeconds(10)));
   }
 
   private CompletionStage<Integer> increment(String queue) {

@@ -32,13 +32,10 @@ public final class TopicChat {
       throws IOException {
     try (Kringle node =
         Kringle.builder().seeds(seed.stream().toArray(String[]::new)).startAndWait()) {
-      node.topics()
-          .subscribe(ROOM, message -> System.out.println(message.text()))
-          .toCompletableFuture()
-          .join();
+      node.topics().subscribe(ROOM, message -> System.out.println(message.text())).await();
       System.out.println("others join with: TopicChat NICKNAME " + node.endpoint());
       for (String line = typed.readLine(); line != null; line = typed.readLine()) {
-        node.topics().publish(ROOM, nickname + ": " + line).toCompletableFuture().join();
+        node.topics().publish(ROOM, nickname + ": " + line).await();
       }
     }
   }

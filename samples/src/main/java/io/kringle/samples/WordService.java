@@ -3,6 +3,7 @@ package io.kringle.samples;
 import io.kringle.CallOptions;
 import io.kringle.Kringle;
 import io.kringle.KringleService;
+import java.time.Duration;
 import java.util.Locale;
 
 /**
@@ -22,7 +23,7 @@ public final class WordService {
       register(second);
       for (String word : words) {
         System.out.println(
-            shout.call(word, word, CallOptions.timeout("5s")).toCompletableFuture().join());
+            shout.call(word, word, CallOptions.timeout(Duration.ofSeconds(5))).await());
       }
     }
   }

@@ -18,10 +18,9 @@ class EncryptedRingTest {
   void nodesThatRequireTlsFormARing(@TempDir Path one, @TempDir Path two) {
     try (Kringle first = encrypted(one).startAndWait();
         Kringle second = encrypted(two).seeds(first.endpoint()).startAndWait()) {
-      first.store().put("recipe", "secret").toCompletableFuture().join();
+      first.store().put("recipe", "secret").await();
 
-      assertThat(second.store().get("recipe").toCompletableFuture().join().text())
-          .contains("secret");
+      assertThat(second.store().get("recipe").await().text()).contains("secret");
     }
   }
 }

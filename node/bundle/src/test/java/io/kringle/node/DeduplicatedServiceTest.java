@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.kringle.CallOptions;
 import io.kringle.Kringle;
 import io.kringle.KringleException;
+import io.kringle.KringleFuture;
 import io.kringle.KringleService;
 import io.kringle.Registration;
 import io.kringle.ResourceRequest;
@@ -13,7 +14,6 @@ import io.kringle.testkit.Await;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
@@ -52,7 +52,7 @@ class DeduplicatedServiceTest {
               }
               return handled.incrementAndGet();
             });
-    List<CompletionStage<Integer>> calls =
+    List<KringleFuture<Integer>> calls =
         IntStream.range(0, 40)
             .mapToObj(i -> service("charge").call("ann", "10", CALL.idempotencyKey("order 1")))
             .toList();
@@ -93,7 +93,7 @@ class DeduplicatedServiceTest {
     // A first call with needs takes a round trip more, in which later calls would overtake it.
     service("first").needs(ResourceRequest.cpu(1)).handle(amount -> 0);
     Await.join(service("first").call("ann", "10", CALL));
-    List<CompletionStage<Integer>> calls =
+    List<KringleFuture<Integer>> calls =
         IntStream.range(0, 200)
             .mapToObj(i -> service("heavy").call("ann", "10", CALL.idempotencyKey("order 1")))
             .toList();

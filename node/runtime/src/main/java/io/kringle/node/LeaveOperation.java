@@ -2,6 +2,7 @@ package io.kringle.node;
 
 import io.kringle.KringleClock;
 import io.kringle.KringleException;
+import io.kringle.KringleFuture;
 import io.kringle.LeaveProgress;
 import io.kringle.node.spi.ApiFailures;
 import io.kringle.node.spi.CallQueue;
@@ -14,7 +15,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 
 /**
@@ -61,7 +61,7 @@ final class LeaveOperation {
    * @return the progress at the beginning; fails with {@code REFUSED} if there are obstacles and
    *     {@code forced} is false
    */
-  CompletionStage<LeaveProgress> begin(
+  KringleFuture<LeaveProgress> begin(
       boolean forced, Duration within, CompletableFuture<Void> drained) {
     return calls.<LeaveProgress>ask((stack, done) -> begin(stack, forced, within, drained, done));
   }
@@ -111,7 +111,7 @@ final class LeaveOperation {
     }
   }
 
-  CompletionStage<LeaveProgress> progress() {
+  KringleFuture<LeaveProgress> progress() {
     return calls.read(this::progress);
   }
 
@@ -125,7 +125,7 @@ final class LeaveOperation {
   }
 
   /** Cancels the attempt if the node has not left yet, and returns the progress. */
-  CompletionStage<LeaveProgress> cancel() {
+  KringleFuture<LeaveProgress> cancel() {
     return calls.read(
         stack -> {
           stack.stay();

@@ -6,6 +6,7 @@ import io.kringle.KeyLocation;
 import io.kringle.Kringle;
 import io.kringle.KringleClock;
 import io.kringle.KringleException;
+import io.kringle.KringleFuture;
 import io.kringle.LeaveProgress;
 import io.kringle.NodeInfo;
 import io.kringle.RecoveryConsent;
@@ -210,25 +211,28 @@ public final class LiveNode implements Kringle {
   }
 
   @Override
-  public CompletionStage<NodeInfo> describe() {
+  public KringleFuture<NodeInfo> describe() {
     return calls.read(NodeMessage.NodeDescription::of).thenApply(NodeInfos::of);
   }
 
   @Override
-  public CompletionStage<RingNodes> nodes(Duration timeout) {
-    KringleClock clock = clock();
-    long end = clock.nanos() + Arguments.timeout(timeout).toNanos();
-    return calls.ask(
-        (stack, done) ->
-            RingWalk.from(
-                NodeMessage.NodeDescription.of(stack),
-                stack.routing(),
-                () -> clock.nanos() - end < 0,
-                ring -> done.accept(Result.ok(ring))));
+  public KringleFuture<RingNodes> nodes(Duration timeout) {
+    return calls.validating(
+        () -> {
+          KringleClock clock = clock();
+          long end = clock.nanos() + Arguments.timeout(timeout).toNanos();
+          return calls.ask(
+              (stack, done) ->
+                  RingWalk.from(
+                      NodeMessage.NodeDescription.of(stack),
+                      stack.routing(),
+                      () -> clock.nanos() - end < 0,
+                      ring -> done.accept(Result.ok(ring))));
+        });
   }
 
   @Override
-  public CompletionStage<KeyLocation> locate(String key) {
+  public KringleFuture<KeyLocation> locate(String key) {
     Arguments.key(key);
     return calls.ask(
         (stack, done) ->
@@ -261,30 +265,29 @@ public final class LiveNode implements Kringle {
   }
 
   @Override
-  public CompletionStage<ArcRecovery> recover(String arc, RecoveryConsent consent) {
+  public KringleFuture<ArcRecovery> recover(String arc, RecoveryConsent consent) {
     try {
       long number = Long.parseUnsignedLong(arc, 16);
       return calls
           .<Recovery>ask((stack, done) -> stack.recover(number, consent, done))
           .thenApply(NodeInfos::of);
     } catch (NumberFormatException noNumber) {
-      return calls.expose(
-          CompletableFuture.failedFuture(
-              new KringleException(
-                  KringleException.Kind.INVALID,
-                  "an arc number must have 16 hexadecimal digits, was '" + arc + "'")));
+      return calls.failed(
+          new KringleException(
+              KringleException.Kind.INVALID,
+              "an arc number must have 16 hexadecimal digits, was '" + arc + "'"));
     }
   }
 
   @Override
-  public CompletionStage<Health> health() {
+  public KringleFuture<Health> health() {
     return calls
         .expose(platform.health(calls.probe(ProtocolStack::health)))
         .exceptionally(failure -> HealthCheck.dead(String.valueOf(failure.getMessage())));
   }
 
   @Override
-  public CompletionStage<String> metrics() {
+  public KringleFuture<String> metrics() {
     return calls
         .probe(
             stack -> {
@@ -302,37 +305,41 @@ public final class LiveNode implements Kringle {
   }
 
   @Override
-  public CompletionStage<Void> ended() {
+  public KringleFuture<Void> ended() {
     return calls.expose(stopped.copy());
   }
 
   @Override
-  public CompletionStage<Void> stop() {
+  public KringleFuture<Void> stop() {
     finishWork().thenRun(supervisor::stop);
     return ended();
   }
 
   @Override
-  public CompletionStage<Void> leave(boolean forced, Duration within) {
-    CompletableFuture<Void> drained = new CompletableFuture<>();
-    return leaving
-        .begin(forced, Arguments.timeout(within), drained)
-        .thenCompose(begun -> drained)
-        .thenCompose(left -> ended());
+  public KringleFuture<Void> leave(boolean forced, Duration within) {
+    return calls.validating(
+        () -> {
+          CompletableFuture<Void> drained = new CompletableFuture<>();
+          return leaving
+              .begin(forced, Arguments.timeout(within), drained)
+              .thenCompose(begun -> drained)
+              .thenCompose(left -> ended());
+        });
   }
 
   @Override
-  public CompletionStage<LeaveProgress> startLeave(boolean forced, Duration within) {
-    return leaving.begin(forced, Arguments.timeout(within), new CompletableFuture<>());
+  public KringleFuture<LeaveProgress> startLeave(boolean forced, Duration within) {
+    return calls.validating(
+        () -> leaving.begin(forced, Arguments.timeout(within), new CompletableFuture<>()));
   }
 
   @Override
-  public CompletionStage<LeaveProgress> leaveProgress() {
+  public KringleFuture<LeaveProgress> leaveProgress() {
     return leaving.progress();
   }
 
   @Override
-  public CompletionStage<LeaveProgress> cancelLeave() {
+  public KringleFuture<LeaveProgress> cancelLeave() {
     return leaving.cancel();
   }
 

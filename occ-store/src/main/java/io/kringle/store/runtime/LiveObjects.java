@@ -1,5 +1,6 @@
 package io.kringle.store.runtime;
 
+import io.kringle.KringleFuture;
 import io.kringle.KringleObjects;
 import io.kringle.WriteResult;
 import io.kringle.node.spi.Arguments;
@@ -11,14 +12,13 @@ import io.kringle.store.UpdateOptions;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 
 /** Implements {@link KringleObjects}: stores application objects as JSON. */
 record LiveObjects<T>(LiveStore store, JsonCodec<T> codec) implements KringleObjects<T> {
 
   @Override
-  public CompletionStage<Optional<T>> get(String key) {
+  public KringleFuture<Optional<T>> get(String key) {
     Arguments.key(key);
     return store
         .calls()
@@ -27,33 +27,32 @@ record LiveObjects<T>(LiveStore store, JsonCodec<T> codec) implements KringleObj
   }
 
   @Override
-  public CompletionStage<WriteResult> put(String key, T value) {
+  public KringleFuture<WriteResult> put(String key, T value) {
     return store.put(key, write(value));
   }
 
   @Override
-  public CompletionStage<WriteResult> put(String key, T value, Duration timeToLive) {
+  public KringleFuture<WriteResult> put(String key, T value, Duration timeToLive) {
     return store.put(key, write(value), timeToLive);
   }
 
   @Override
-  public CompletionStage<WriteResult> putIfAbsent(String key, T value) {
+  public KringleFuture<WriteResult> putIfAbsent(String key, T value) {
     return store.putIfAbsent(key, write(value));
   }
 
   @Override
-  public CompletionStage<WriteResult> putIfVersion(String key, T value, long version) {
+  public KringleFuture<WriteResult> putIfVersion(String key, T value, long version) {
     return store.putIfVersion(key, write(value), version);
   }
 
   @Override
-  public CompletionStage<WriteResult> delete(String key) {
+  public KringleFuture<WriteResult> delete(String key) {
     return store.delete(key);
   }
 
   @Override
-  public CompletionStage<Optional<T>> update(
-      String key, Function<Optional<T>, Optional<T>> change) {
+  public KringleFuture<Optional<T>> update(String key, Function<Optional<T>, Optional<T>> change) {
     Arguments.key(key);
     Objects.requireNonNull(change, "the change is null");
     FailureDetails details = new FailureDetails();

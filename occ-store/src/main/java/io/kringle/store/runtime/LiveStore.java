@@ -1,6 +1,7 @@
 package io.kringle.store.runtime;
 
 import io.kringle.KeyResult;
+import io.kringle.KringleFuture;
 import io.kringle.KringleObjects;
 import io.kringle.KringleStore;
 import io.kringle.NearCacheOptions;
@@ -58,7 +59,7 @@ record LiveStore(
   }
 
   @Override
-  public CompletionStage<StoreEntry> get(String key) {
+  public KringleFuture<StoreEntry> get(String key) {
     Arguments.key(key);
     return calls
         .<KeyValues.Entry>ask("get", (stack, done) -> values.apply(stack).get(key, done))
@@ -66,7 +67,7 @@ record LiveStore(
   }
 
   @Override
-  public CompletionStage<StoreEntry> getStale(String key) {
+  public KringleFuture<StoreEntry> getStale(String key) {
     Arguments.key(key);
     return calls
         .<KeyValues.Entry>ask("get_stale", (stack, done) -> values.apply(stack).getStale(key, done))
@@ -74,7 +75,7 @@ record LiveStore(
   }
 
   @Override
-  public CompletionStage<StorePage> scan(Optional<String> after, String prefix, int limit) {
+  public KringleFuture<StorePage> scan(Optional<String> after, String prefix, int limit) {
     Arguments.key(prefix);
     return calls
         .<KeyValues.Page>ask(
@@ -85,8 +86,8 @@ record LiveStore(
   }
 
   @Override
-  public CompletionStage<Long> forEach(String prefix, Consumer<StoreEntry> each) {
-    return walk(Optional.empty(), prefix, each, 0);
+  public KringleFuture<Long> forEach(String prefix, Consumer<StoreEntry> each) {
+    return calls.expose(walk(Optional.empty(), prefix, each, 0));
   }
 
   private CompletionStage<Long> walk(
@@ -104,7 +105,7 @@ record LiveStore(
   }
 
   @Override
-  public CompletionStage<List<KeyResult<StoreEntry>>> getAll(Collection<String> keys) {
+  public KringleFuture<List<KeyResult<StoreEntry>>> getAll(Collection<String> keys) {
     List<String> asked = List.copyOf(keys);
     return calls
         .<List<Result<KeyValues.Entry>>>ask(
@@ -117,16 +118,19 @@ record LiveStore(
   }
 
   @Override
-  public CompletionStage<List<KeyResult<WriteResult>>> writeAll(List<StoreWrite> writes) {
-    List<Write> asked = writes.stream().map(LiveStore::write).toList();
-    return calls
-        .<List<Result<WriteOutcome>>>ask(
-            "write_all", (stack, done) -> StoreLayer.store(stack).writeAll(asked, done))
-        .thenApply(
-            outcomes ->
-                IntStream.range(0, asked.size())
-                    .mapToObj(i -> result(asked.get(i), outcomes.get(i)))
-                    .toList());
+  public KringleFuture<List<KeyResult<WriteResult>>> writeAll(List<StoreWrite> writes) {
+    return calls.validating(
+        () -> {
+          List<Write> asked = writes.stream().map(LiveStore::write).toList();
+          return calls
+              .<List<Result<WriteOutcome>>>ask(
+                  "write_all", (stack, done) -> StoreLayer.store(stack).writeAll(asked, done))
+              .thenApply(
+                  outcomes ->
+                      IntStream.range(0, asked.size())
+                          .mapToObj(i -> result(asked.get(i), outcomes.get(i)))
+                          .toList());
+        });
   }
 
   private static KeyResult<WriteResult> result(Write write, Result<WriteOutcome> outcome) {
@@ -143,17 +147,17 @@ record LiveStore(
   }
 
   @Override
-  public CompletionStage<WriteResult> delete(String key) {
+  public KringleFuture<WriteResult> delete(String key) {
     return delete(key, WriteCondition.PRESENT);
   }
 
   @Override
-  public CompletionStage<WriteResult> deleteIfVersion(String key, long version) {
+  public KringleFuture<WriteResult> deleteIfVersion(String key, long version) {
     return delete(key, WriteCondition.version(version));
   }
 
   @Override
-  public CompletionStage<StoreEntry> update(
+  public KringleFuture<StoreEntry> update(
       String key, Function<Optional<byte[]>, Optional<byte[]>> change) {
     Arguments.key(key);
     Objects.requireNonNull(change, "the change is null");
@@ -205,19 +209,19 @@ record LiveStore(
   }
 
   @Override
-  public CompletionStage<StoreWatch> watch(String key, Consumer<StoreChange> listener) {
+  public KringleFuture<StoreWatch> watch(String key, Consumer<StoreChange> listener) {
     Arguments.key(key);
     return watchEach(WatchTarget.key(key), listener);
   }
 
   @Override
-  public CompletionStage<StoreWatch> watchPrefix(String prefix, Consumer<StoreChange> listener) {
+  public KringleFuture<StoreWatch> watchPrefix(String prefix, Consumer<StoreChange> listener) {
     Arguments.key(prefix);
     return watchEach(WatchTarget.prefix(prefix), listener);
   }
 
   @Override
-  public CompletionStage<StoreWatch> watch(
+  public KringleFuture<StoreWatch> watch(
       String what, boolean isPrefix, Function<List<StoreChange>, CompletionStage<?>> listener) {
     Arguments.key(what);
     Objects.requireNonNull(listener, "the listener is null");
@@ -227,7 +231,7 @@ record LiveStore(
 
   // Justification for the broad catch: one failure must not cost the listener the rest of a batch.
   @SuppressWarnings("IllegalCatch")
-  private CompletionStage<StoreWatch> watchEach(WatchTarget what, Consumer<StoreChange> listener) {
+  private KringleFuture<StoreWatch> watchEach(WatchTarget what, Consumer<StoreChange> listener) {
     Objects.requireNonNull(listener, "the listener is null");
     return watches.open(
         what,
@@ -250,25 +254,28 @@ record LiveStore(
   }
 
   @Override
-  public CompletionStage<WriteResult> put(
+  public KringleFuture<WriteResult> put(
       String key,
       byte[] value,
       WriteCondition condition,
       Optional<Duration> timeToLive,
       Optional<String> contentType) {
-    Write write =
-        new Write(
-            Arguments.key(key),
-            condition,
-            Optional.of(Bytes.of(Arguments.bytes(value))),
-            timeToLive,
-            contentType);
-    return calls
-        .<WriteOutcome>ask("put", (stack, done) -> values.apply(stack).put(write, done))
-        .thenApply(outcome -> result(outcome, true));
+    return calls.validating(
+        () -> {
+          Write write =
+              new Write(
+                  Arguments.key(key),
+                  condition,
+                  Optional.of(Bytes.of(Arguments.bytes(value))),
+                  timeToLive,
+                  contentType);
+          return calls
+              .<WriteOutcome>ask("put", (stack, done) -> values.apply(stack).put(write, done))
+              .thenApply(outcome -> result(outcome, true));
+        });
   }
 
-  private CompletionStage<WriteResult> delete(String key, WriteCondition condition) {
+  private KringleFuture<WriteResult> delete(String key, WriteCondition condition) {
     Arguments.key(key);
     return calls
         .<WriteOutcome>ask(

@@ -1,5 +1,6 @@
 package io.kringle.store.runtime;
 
+import io.kringle.KringleFuture;
 import io.kringle.StoreChange;
 import io.kringle.StoreWatch;
 import io.kringle.node.spi.CallQueue;
@@ -62,7 +63,7 @@ final class LiveWatch implements StoreWatch {
     return "a watcher of '" + what.text() + "'";
   }
 
-  CompletionStage<Watch> open() {
+  KringleFuture<Watch> open() {
     return calls
         .<Watch>ask((stack, done) -> done.accept(StoreLayer.store(stack).watch(what, at(stack))))
         .thenApply(this::opened);
@@ -141,7 +142,7 @@ final class LiveWatch implements StoreWatch {
   }
 
   @Override
-  public CompletionStage<Void> close() {
+  public KringleFuture<Void> close() {
     closed = true;
     whenClosed.accept(this);
     Watch ending = current;

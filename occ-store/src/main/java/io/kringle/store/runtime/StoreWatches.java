@@ -1,5 +1,6 @@
 package io.kringle.store.runtime;
 
+import io.kringle.KringleFuture;
 import io.kringle.StoreChange;
 import io.kringle.StoreWatch;
 import io.kringle.node.spi.CallQueue;
@@ -20,7 +21,7 @@ final class StoreWatches {
     this.calls = calls;
   }
 
-  CompletionStage<StoreWatch> open(
+  KringleFuture<StoreWatch> open(
       WatchTarget what,
       Function<List<StoreChange>, CompletionStage<?>> listener,
       Handlers handlers) {

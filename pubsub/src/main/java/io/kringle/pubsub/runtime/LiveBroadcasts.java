@@ -3,6 +3,7 @@ package io.kringle.pubsub.runtime;
 import io.kringle.BroadcastMessage;
 import io.kringle.BroadcastReach;
 import io.kringle.KringleBroadcasts;
+import io.kringle.KringleFuture;
 import io.kringle.Registration;
 import io.kringle.node.spi.Arguments;
 import io.kringle.node.spi.CallQueue;
@@ -13,7 +14,6 @@ import io.kringle.ring.Bytes;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
-import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -73,16 +73,19 @@ final class LiveBroadcasts implements KringleBroadcasts {
   }
 
   @Override
-  public CompletionStage<BroadcastReach> broadcast(byte[] payload, Duration timeout) {
-    Bytes bytes = Bytes.of(Arguments.bytes(payload));
-    Arguments.timeout(timeout);
-    return calls.ask(
-        "broadcast",
-        (stack, done) -> TopicsLayer.broadcasts(stack).broadcast(bytes, timeout, done));
+  public KringleFuture<BroadcastReach> broadcast(byte[] payload, Duration timeout) {
+    return calls.validating(
+        () -> {
+          Bytes bytes = Bytes.of(Arguments.bytes(payload));
+          Arguments.timeout(timeout);
+          return calls.ask(
+              "broadcast",
+              (stack, done) -> TopicsLayer.broadcasts(stack).broadcast(bytes, timeout, done));
+        });
   }
 
   @Override
-  public CompletionStage<Integer> flood(byte[] payload, int hops) {
+  public KringleFuture<Integer> flood(byte[] payload, int hops) {
     Bytes bytes = Bytes.of(Arguments.bytes(payload));
     return calls.ask((stack, done) -> TopicsLayer.broadcasts(stack).flood(bytes, hops, done));
   }

@@ -3,6 +3,7 @@ package io.kringle.pubsub.runtime;
 import io.kringle.GroupMembership;
 import io.kringle.GroupOptions;
 import io.kringle.KringleException;
+import io.kringle.KringleFuture;
 import io.kringle.TopicHandler;
 import io.kringle.TopicMessage;
 import io.kringle.UnfinishedException;
@@ -62,7 +63,7 @@ final class LiveMembership implements GroupMembership {
     this.over = over;
   }
 
-  CompletionStage<GroupMembership> open() {
+  KringleFuture<GroupMembership> open() {
     return calls
         .<TopicOperations.Membership>ask(
             (stack, done) ->
@@ -103,7 +104,7 @@ final class LiveMembership implements GroupMembership {
   }
 
   @Override
-  public CompletionStage<Void> leave() {
+  public KringleFuture<Void> leave() {
     closed = true;
     over.accept(this);
     TopicOperations.Membership ending = current;

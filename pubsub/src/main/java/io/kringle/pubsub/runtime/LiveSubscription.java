@@ -1,6 +1,7 @@
 package io.kringle.pubsub.runtime;
 
 import io.kringle.KringleException;
+import io.kringle.KringleFuture;
 import io.kringle.MissedMessages;
 import io.kringle.SubscribeOptions;
 import io.kringle.SubscribeOptions.Start;
@@ -69,7 +70,7 @@ final class LiveSubscription implements TopicSubscription {
     this.over = over;
   }
 
-  CompletionStage<TopicOperations.Subscription> open() {
+  KringleFuture<TopicOperations.Subscription> open() {
     return calls.<TopicOperations.Subscription>ask(this::open).thenApply(this::opened);
   }
 
@@ -140,7 +141,7 @@ final class LiveSubscription implements TopicSubscription {
   }
 
   @Override
-  public CompletionStage<Void> cancel() {
+  public KringleFuture<Void> cancel() {
     closed = true;
     over.accept(this);
     TopicOperations.Subscription ending = current;

@@ -2,8 +2,8 @@ package io.kringle.pubsub.runtime;
 
 import io.kringle.GroupMembership;
 import io.kringle.GroupOptions;
+import io.kringle.KringleFuture;
 import io.kringle.KringleTopic;
-import io.kringle.KringleTopics;
 import io.kringle.PublishResult;
 import io.kringle.SubscribeOptions;
 import io.kringle.TopicHandler;
@@ -12,29 +12,28 @@ import io.kringle.TopicSubscription;
 import io.kringle.node.spi.Arguments;
 import io.kringle.node.spi.json.PayloadType;
 import java.util.Objects;
-import java.util.concurrent.CompletionStage;
 import java.util.function.BiConsumer;
 
 /** Implements {@link KringleTopic}: serializes and deserializes the messages of one topic. */
 final class LiveTopic<M> implements KringleTopic<M> {
-  private final KringleTopics topics;
+  private final LiveTopics topics;
   private final String name;
   private final PayloadType<M> messages;
 
-  LiveTopic(KringleTopics topics, String name, Class<M> type) {
+  LiveTopic(LiveTopics topics, String name, Class<M> type) {
     this.topics = topics;
     this.name = Arguments.topic(name);
     this.messages = PayloadType.of(type);
   }
 
   @Override
-  public CompletionStage<PublishResult> publish(M message) {
-    return topics.publish(name, write(message));
+  public KringleFuture<PublishResult> publish(M message) {
+    return topics.calls().validating(() -> topics.publish(name, write(message)));
   }
 
   @Override
-  public CompletionStage<PublishResult> publishOnce(String key, M message) {
-    return topics.publishOnce(name, key, write(message));
+  public KringleFuture<PublishResult> publishOnce(String key, M message) {
+    return topics.calls().validating(() -> topics.publishOnce(name, key, write(message)));
   }
 
   private byte[] write(M message) {
@@ -42,13 +41,13 @@ final class LiveTopic<M> implements KringleTopic<M> {
   }
 
   @Override
-  public CompletionStage<TopicSubscription> subscribe(
+  public KringleFuture<TopicSubscription> subscribe(
       BiConsumer<M, TopicMessage> handler, SubscribeOptions options) {
     return topics.subscribe(name, reading(handler), options);
   }
 
   @Override
-  public CompletionStage<GroupMembership> join(
+  public KringleFuture<GroupMembership> join(
       String group, BiConsumer<M, TopicMessage> handler, GroupOptions options) {
     return topics.join(name, group, reading(handler), options);
   }

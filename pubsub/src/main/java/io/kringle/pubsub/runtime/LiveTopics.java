@@ -3,6 +3,7 @@ package io.kringle.pubsub.runtime;
 import io.kringle.AnycastOptions;
 import io.kringle.GroupMembership;
 import io.kringle.GroupOptions;
+import io.kringle.KringleFuture;
 import io.kringle.KringleTopic;
 import io.kringle.KringleTopics;
 import io.kringle.ManycastReplies;
@@ -53,7 +54,7 @@ record LiveTopics(
   }
 
   @Override
-  public CompletionStage<TopicSubscription> subscribe(
+  public KringleFuture<TopicSubscription> subscribe(
       String topic, TopicHandler handler, SubscribeOptions options) {
     Arguments.topic(topic);
     Objects.requireNonNull(handler, "the handler is null");
@@ -70,7 +71,7 @@ record LiveTopics(
   }
 
   @Override
-  public CompletionStage<GroupMembership> join(
+  public KringleFuture<GroupMembership> join(
       String topic, String group, TopicHandler handler, GroupOptions options) {
     Arguments.topic(topic);
     Objects.requireNonNull(group, "the group is null");
@@ -88,16 +89,16 @@ record LiveTopics(
   }
 
   @Override
-  public CompletionStage<PublishResult> publish(String topic, byte[] payload) {
+  public KringleFuture<PublishResult> publish(String topic, byte[] payload) {
     return publish(topic, Optional.empty(), payload);
   }
 
   @Override
-  public CompletionStage<PublishResult> publishOnce(String topic, String key, byte[] payload) {
+  public KringleFuture<PublishResult> publishOnce(String topic, String key, byte[] payload) {
     return publish(topic, Optional.of(Arguments.key(key)), payload);
   }
 
-  private CompletionStage<PublishResult> publish(
+  private KringleFuture<PublishResult> publish(
       String topic, Optional<String> once, byte[] payload) {
     Arguments.topic(topic);
     Bytes bytes = Bytes.of(Arguments.bytes(payload));
@@ -111,7 +112,7 @@ record LiveTopics(
   }
 
   @Override
-  public CompletionStage<List<TopicMessage>> deadLetters(String topic, String group, long after) {
+  public KringleFuture<List<TopicMessage>> deadLetters(String topic, String group, long after) {
     String dead = deadLetterTopic(topic, group);
     return calls
         .<List<TopicOperations.Event>>ask(
@@ -125,8 +126,7 @@ record LiveTopics(
   }
 
   @Override
-  public CompletionStage<Optional<PublishResult>> republish(
-      String topic, String group, long number) {
+  public KringleFuture<Optional<PublishResult>> republish(String topic, String group, long number) {
     String once = "dead letter " + number + " of " + group;
     return deadLetters(topic, group, number - 1)
         .thenCompose(
@@ -134,7 +134,7 @@ record LiveTopics(
                 found.stream()
                     .filter(one -> one.sequence() == number)
                     .findFirst()
-                    .map(
+                    .<CompletionStage<Optional<PublishResult>>>map(
                         one ->
                             publish(topic, Optional.of(shortened(once)), one.payload())
                                 .thenApply(Optional::of))
@@ -147,7 +147,7 @@ record LiveTopics(
   }
 
   @Override
-  public CompletionStage<byte[]> anycast(String topic, byte[] payload, AnycastOptions options) {
+  public KringleFuture<byte[]> anycast(String topic, byte[] payload, AnycastOptions options) {
     Arguments.topic(topic);
     Objects.requireNonNull(options, "the options are null");
     Bytes bytes = Bytes.of(Arguments.bytes(payload));
@@ -159,7 +159,7 @@ record LiveTopics(
   }
 
   @Override
-  public CompletionStage<ManycastReplies> manycast(
+  public KringleFuture<ManycastReplies> manycast(
       String topic, byte[] payload, int acceptors, AnycastOptions options) {
     Arguments.topic(topic);
     Objects.requireNonNull(options, "the options are null");
@@ -177,7 +177,7 @@ record LiveTopics(
   }
 
   @Override
-  public CompletionStage<Retention> setRetention(String topic, Retention retention) {
+  public KringleFuture<Retention> setRetention(String topic, Retention retention) {
     Arguments.topic(topic);
     Objects.requireNonNull(retention, "the retention is null");
     return calls.ask(
@@ -185,7 +185,7 @@ record LiveTopics(
   }
 
   @Override
-  public CompletionStage<Boolean> deleteSubscription(String topic, String name) {
+  public KringleFuture<Boolean> deleteSubscription(String topic, String name) {
     Arguments.topic(topic);
     Objects.requireNonNull(name, "the name is null");
     return calls.ask(

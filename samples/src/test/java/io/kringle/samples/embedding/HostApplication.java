@@ -1,7 +1,7 @@
 package io.kringle.samples.embedding;
 
 import io.kringle.Kringle;
-import java.util.concurrent.CompletionException;
+import io.kringle.KringleException;
 import org.slf4j.LoggerFactory;
 
 /** An application that embeds a node and then causes an error that Akka logs. */
@@ -13,13 +13,12 @@ public final class HostApplication {
     System.out.println("logs with " + LoggerFactory.getILoggerFactory().getClass().getName());
     try (Kringle node =
         Kringle.builder().listen("127.0.0.1:0").http("127.0.0.1:0").startAndWait()) {
-      node.store().put("greeting", "hello").toCompletableFuture().join();
-      System.out.println(
-          "read " + node.store().get("greeting").toCompletableFuture().join().text().orElse(""));
+      node.store().put("greeting", "hello").await();
+      System.out.println("read " + node.store().get("greeting").await().text().orElse(""));
       String taken = node.httpEndpoint().orElseThrow();
-      Kringle.builder().listen("127.0.0.1:0").http(taken).start().toCompletableFuture().join();
-    } catch (CompletionException refused) {
-      System.out.println("refused " + refused.getCause().getMessage());
+      Kringle.builder().listen("127.0.0.1:0").http(taken).start().await();
+    } catch (KringleException refused) {
+      System.out.println("refused " + refused.getMessage());
     }
   }
 }

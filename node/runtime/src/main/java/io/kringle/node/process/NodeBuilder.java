@@ -3,9 +3,11 @@ package io.kringle.node.process;
 import io.kringle.Kringle;
 import io.kringle.KringleBuilder;
 import io.kringle.KringleException;
+import io.kringle.KringleFuture;
 import io.kringle.node.LiveNode;
 import io.kringle.node.config.NodeConfig;
 import io.kringle.node.config.NodeSettings;
+import io.kringle.node.spi.ApiFailures;
 import io.kringle.node.spi.NodeFuture;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
@@ -13,7 +15,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 
@@ -63,15 +64,21 @@ public final class NodeBuilder implements KringleBuilder {
   }
 
   @Override
-  public CompletionStage<Kringle> start() {
-    return start(read().config(), callbacks, beforeJoin);
+  public KringleFuture<Kringle> start() {
+    NodeConfig config;
+    try {
+      config = read().config();
+    } catch (IllegalArgumentException invalid) {
+      return failed(ApiFailures.invalid(invalid));
+    }
+    return start(config, callbacks, beforeJoin);
   }
 
   /** Checks first, so that a refused wait leaves no node running. */
   @Override
   public Kringle startAndWait() {
     EventLoopThread.checkMayBlock();
-    return KringleBuilder.super.startAndWait();
+    return start(read().config(), callbacks, beforeJoin).await();
   }
 
   @Override
@@ -85,20 +92,26 @@ public final class NodeBuilder implements KringleBuilder {
   }
 
   /** Starts a node with settings that have been read already. */
-  public static CompletionStage<Kringle> start(NodeConfig config, Optional<Executor> callbacks) {
+  public static KringleFuture<Kringle> start(NodeConfig config, Optional<Executor> callbacks) {
     return start(config, callbacks, node -> {});
   }
 
-  private static CompletionStage<Kringle> start(
+  private static KringleFuture<Kringle> start(
       NodeConfig config, Optional<Executor> callbacks, Consumer<Kringle> beforeJoin) {
     try {
       // Leaves the supervisor's thread, on which a callback that closes the node would deadlock.
-      return new LiveNode(config, new ProcessPlatform(config, callbacks))
-          .begin(beforeJoin)
-          .whenCompleteAsync((node, failure) -> {}, HandlerThreads.start());
-    } catch (KringleException refused) {
       return new NodeFuture<Kringle>(EventLoopThread::checkMayBlock)
-          .follow(CompletableFuture.failedFuture(refused));
+          .follow(
+              new LiveNode(config, new ProcessPlatform(config, callbacks))
+                  .begin(beforeJoin)
+                  .whenCompleteAsync((node, failure) -> {}, HandlerThreads.start()));
+    } catch (KringleException refused) {
+      return failed(refused);
     }
+  }
+
+  private static KringleFuture<Kringle> failed(KringleException failure) {
+    return new NodeFuture<Kringle>(EventLoopThread::checkMayBlock)
+        .follow(CompletableFuture.failedFuture(failure));
   }
 }

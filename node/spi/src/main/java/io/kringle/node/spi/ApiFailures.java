@@ -38,6 +38,12 @@ public final class ApiFailures {
             KringleException.Kind.OUTCOME_UNKNOWN, String.valueOf(cause.getMessage()), cause);
   }
 
+  /** Translates the rejection of an argument. */
+  public static KringleException invalid(IllegalArgumentException rejection) {
+    return new KringleException(
+        KringleException.Kind.INVALID, String.valueOf(rejection.getMessage()), rejection);
+  }
+
   private static KringleException.Kind kind(Failure failure) {
     return KringleException.Kind.valueOf(failure.kind().name());
   }

@@ -9,6 +9,9 @@ import java.util.Objects;
  * would look like a violated invariant.
  */
 public final class Arguments {
+  /** Keeps deadlines, which are in nanoseconds, far from overflow. */
+  private static final Duration MAX_TIMEOUT = Duration.ofDays(3_650);
+
   private Arguments() {}
 
   public static String key(String key) {
@@ -27,6 +30,10 @@ public final class Arguments {
     if (timeout.isNegative() || timeout.isZero()) {
       throw new IllegalArgumentException(
           "timeout must be positive, was " + DurationText.of(timeout));
+    }
+    if (timeout.compareTo(MAX_TIMEOUT) > 0) {
+      throw new IllegalArgumentException(
+          "timeout must be at most 10 years, was " + DurationText.of(timeout));
     }
     return timeout;
   }

@@ -1,6 +1,7 @@
 package io.kringle.node.spi;
 
 import io.kringle.KringleException;
+import io.kringle.KringleFuture;
 import io.kringle.ring.Failure;
 import io.kringle.ring.Result;
 import java.util.ArrayList;
@@ -16,6 +17,7 @@ import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -139,23 +141,41 @@ public final class CallQueue {
   }
 
   /** Returns a stage for a method of the Java API, with the outcome of another stage. */
-  public <T> CompletionStage<T> expose(CompletionStage<T> source) {
+  public <T> KringleFuture<T> expose(CompletionStage<T> source) {
     return this.<T>newFuture().follow(source);
   }
 
+  /**
+   * Runs a method of the Java API that validates its arguments on the caller's thread. An {@link
+   * IllegalArgumentException} becomes a future that fails with {@code INVALID}, as {@link
+   * KringleFuture} promises.
+   */
+  public <T> KringleFuture<T> validating(Supplier<KringleFuture<T>> method) {
+    try {
+      return method.get();
+    } catch (IllegalArgumentException invalid) {
+      return failed(ApiFailures.invalid(invalid));
+    }
+  }
+
+  /** Returns a failed future for a method of the Java API. */
+  public <T> KringleFuture<T> failed(KringleException failure) {
+    return expose(CompletableFuture.failedFuture(failure));
+  }
+
   /** Runs an operation in a step of the node. The operation reports its result to a callback. */
-  public <T> CompletionStage<T> ask(BiConsumer<ProtocolStack, Consumer<Result<T>>> request) {
+  public <T> KringleFuture<T> ask(BiConsumer<ProtocolStack, Consumer<Result<T>>> request) {
     return ask(request, limit, ApiFailures::of);
   }
 
   /** Runs an operation, and records its duration in the metrics under the given name. */
-  public <T> CompletionStage<T> ask(
+  public <T> KringleFuture<T> ask(
       String operation, BiConsumer<ProtocolStack, Consumer<Result<T>>> request) {
     return ask(operation, ApiFailures::of, request);
   }
 
   /** Runs and times an operation; {@code exception} translates its failure. */
-  public <T> CompletionStage<T> ask(
+  public <T> KringleFuture<T> ask(
       String operation,
       Function<Failure, KringleException> exception,
       BiConsumer<ProtocolStack, Consumer<Result<T>>> request) {
@@ -172,7 +192,7 @@ public final class CallQueue {
         exception);
   }
 
-  private <T> CompletionStage<T> ask(
+  private <T> KringleFuture<T> ask(
       BiConsumer<ProtocolStack, Consumer<Result<T>>> request,
       int max,
       Function<Failure, KringleException> exception) {
@@ -192,12 +212,12 @@ public final class CallQueue {
   }
 
   /** Evaluates a function in a step of the node. */
-  public <T> CompletionStage<T> read(Function<ProtocolStack, T> request) {
+  public <T> KringleFuture<T> read(Function<ProtocolStack, T> request) {
     return ask((stack, done) -> done.accept(Result.ok(request.apply(stack))));
   }
 
   /** Like {@link #read}, but admitted above the limit. For health and metrics. */
-  public <T> CompletionStage<T> probe(Function<ProtocolStack, T> request) {
+  public <T> KringleFuture<T> probe(Function<ProtocolStack, T> request) {
     return ask(
         (stack, done) -> done.accept(Result.ok(request.apply(stack))),
         limit + RESERVE,
@@ -299,7 +319,7 @@ public final class CallQueue {
 
     private final BiConsumer<ProtocolStack, Consumer<Result<T>>> request;
     private final Function<Failure, KringleException> exception;
-    private final CompletableFuture<T> future = newFuture();
+    private final NodeFuture<T> future = newFuture();
 
     /** The index in {@code entered}. */
     private int index = OVER;

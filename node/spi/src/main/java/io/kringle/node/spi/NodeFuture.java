@@ -1,17 +1,26 @@
 package io.kringle.node.spi;
 
+import io.kringle.DurationText;
+import io.kringle.KringleException;
+import io.kringle.KringleFuture;
+import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.BiConsumer;
+import java.util.function.BiFunction;
+import java.util.function.Consumer;
+import java.util.function.Function;
 
 /**
  * The future that asynchronous API methods return. It refuses to block a thread that its completion
- * may depend on, and so do all stages derived from it. Reading a completed stage does not block,
- * and is allowed on every thread.
+ * may depend on, and so do all stages derived from it. Reading a completed stage with {@code join}
+ * or {@code get} does not block, and is allowed on every thread.
  */
-public final class NodeFuture<T> extends CompletableFuture<T> {
+public final class NodeFuture<T> extends CompletableFuture<T> implements KringleFuture<T> {
   private final Runnable checkMayBlock;
 
   /**
@@ -34,6 +43,55 @@ public final class NodeFuture<T> extends CompletableFuture<T> {
           }
         });
     return this;
+  }
+
+  @Override
+  public T await() {
+    checkMayBlock.run();
+    try {
+      return super.get();
+    } catch (InterruptedException interrupt) {
+      throw interrupted(interrupt);
+    } catch (ExecutionException failed) {
+      throw unwrap(failed);
+    }
+  }
+
+  @Override
+  public T await(Duration timeout) {
+    checkMayBlock.run();
+    try {
+      return super.get(TimeUnit.NANOSECONDS.convert(timeout), TimeUnit.NANOSECONDS);
+    } catch (InterruptedException interrupt) {
+      throw interrupted(interrupt);
+    } catch (ExecutionException failed) {
+      throw unwrap(failed);
+    } catch (TimeoutException expired) {
+      throw new KringleException(
+          KringleException.Kind.TIMEOUT,
+          "no result within " + DurationText.of(timeout) + "; the operation continues",
+          expired);
+    }
+  }
+
+  private static KringleException interrupted(InterruptedException interrupt) {
+    Thread.currentThread().interrupt();
+    return new KringleException(
+        KringleException.Kind.OUTCOME_UNKNOWN,
+        "interrupted while waiting for a result; the operation continues",
+        interrupt);
+  }
+
+  /** A derived stage can also fail with an exception of the application, which keeps its stack. */
+  private static RuntimeException unwrap(ExecutionException failed) {
+    Throwable cause = failed.getCause();
+    if (cause instanceof KringleException known) {
+      return known.withCurrentStack();
+    }
+    if (cause instanceof Error error) {
+      throw error;
+    }
+    return cause instanceof RuntimeException unchecked ? unchecked : new CompletionException(cause);
   }
 
   @Override
@@ -70,5 +128,54 @@ public final class NodeFuture<T> extends CompletableFuture<T> {
     if (!isDone()) {
       checkMayBlock.run();
     }
+  }
+
+  // The casts hold because the JDK creates each derived stage with newIncompleteFuture.
+
+  @Override
+  public <U> NodeFuture<U> thenApply(Function<? super T, ? extends U> function) {
+    return (NodeFuture<U>) super.<U>thenApply(function);
+  }
+
+  @Override
+  public <U> NodeFuture<U> thenCompose(Function<? super T, ? extends CompletionStage<U>> function) {
+    return (NodeFuture<U>) super.<U>thenCompose(function);
+  }
+
+  @Override
+  public NodeFuture<Void> thenAccept(Consumer<? super T> action) {
+    return (NodeFuture<Void>) super.thenAccept(action);
+  }
+
+  @Override
+  public NodeFuture<Void> thenRun(Runnable action) {
+    return (NodeFuture<Void>) super.thenRun(action);
+  }
+
+  @Override
+  public <U, V> NodeFuture<V> thenCombine(
+      CompletionStage<? extends U> other, BiFunction<? super T, ? super U, ? extends V> function) {
+    return (NodeFuture<V>) super.<U, V>thenCombine(other, function);
+  }
+
+  @Override
+  public <U> NodeFuture<U> handle(BiFunction<? super T, Throwable, ? extends U> function) {
+    return (NodeFuture<U>) super.<U>handle(function);
+  }
+
+  @Override
+  public NodeFuture<T> whenComplete(BiConsumer<? super T, ? super Throwable> action) {
+    return (NodeFuture<T>) super.whenComplete(action);
+  }
+
+  @Override
+  public NodeFuture<T> exceptionally(Function<Throwable, ? extends T> function) {
+    return (NodeFuture<T>) super.exceptionally(function);
+  }
+
+  @Override
+  public NodeFuture<T> exceptionallyCompose(
+      Function<Throwable, ? extends CompletionStage<T>> function) {
+    return (NodeFuture<T>) super.exceptionallyCompose(function);
   }
 }

@@ -2,6 +2,7 @@ package io.kringle.calls.runtime;
 
 import io.kringle.CallContext;
 import io.kringle.CallOptions;
+import io.kringle.KringleFuture;
 import io.kringle.KringleService;
 import io.kringle.Registration;
 import io.kringle.ResourceRequest;
@@ -83,8 +84,13 @@ record LiveService<Q, A>(
   }
 
   @Override
-  public CompletionStage<A> call(String key, Q request, CallOptions how) {
-    byte[] bytes = requests.write(Objects.requireNonNull(request, "the request is null"));
-    return services.call(Arguments.key(key), name, bytes, how, answers::read);
+  public KringleFuture<A> call(String key, Q request, CallOptions how) {
+    return services
+        .calls()
+        .validating(
+            () -> {
+              byte[] bytes = requests.write(Objects.requireNonNull(request, "the request is null"));
+              return services.call(Arguments.key(key), name, bytes, how, answers::read);
+            });
   }
 }

@@ -1,6 +1,7 @@
 package io.kringle.calls.runtime;
 
 import io.kringle.CallOptions;
+import io.kringle.KringleFuture;
 import io.kringle.KringleService;
 import io.kringle.KringleServices;
 import io.kringle.Registration;
@@ -67,12 +68,14 @@ record LiveServices(
   }
 
   @Override
-  public CompletionStage<byte[]> askId(
-      String id, String service, byte[] request, Duration timeout) {
-    CallMessage.ServiceRequest message =
-        new CallMessage.ServiceRequest(
-            Objects.requireNonNull(service), Bytes.of(Arguments.bytes(request)));
-    return ask(Id.ofHex(id), stack -> message, timeout, bytes -> bytes);
+  public KringleFuture<byte[]> askId(String id, String service, byte[] request, Duration timeout) {
+    return calls.validating(
+        () -> {
+          CallMessage.ServiceRequest message =
+              new CallMessage.ServiceRequest(
+                  Objects.requireNonNull(service), Bytes.of(Arguments.bytes(request)));
+          return ask(Id.ofHex(id), stack -> message, timeout, bytes -> bytes);
+        });
   }
 
   /**
@@ -80,7 +83,7 @@ record LiveServices(
    *
    * @param answer deserializes the response, or throws {@link MalformedEntityException}
    */
-  <A> CompletionStage<A> call(
+  <A> KringleFuture<A> call(
       String key, String service, byte[] request, CallOptions how, Function<byte[], A> answer) {
     return ask(
         Id.ofKey(key),
@@ -98,14 +101,14 @@ record LiveServices(
         answer);
   }
 
-  private <A> CompletionStage<A> ask(
+  private <A> KringleFuture<A> ask(
       Id id,
       Function<ProtocolStack, CallMessage.ServiceRequest> message,
       Duration timeout,
       Function<byte[], A> answer) {
     Duration within = Arguments.timeout(timeout);
     FailureDetails details = new FailureDetails();
-    CompletionStage<A> answered =
+    KringleFuture<A> answered =
         calls.<A>ask(
             "ask",
             details::exception,

@@ -1,6 +1,7 @@
 package io.kringle.tasks.runtime;
 
 import io.kringle.EnqueuedTask;
+import io.kringle.KringleFuture;
 import io.kringle.KringleQueue;
 import io.kringle.KringleSchedules;
 import io.kringle.QueueLimits;
@@ -43,26 +44,41 @@ record LiveQueue<T>(
   }
 
   @Override
-  public CompletionStage<Void> create(int partitions) {
-    if (partitions < 1 || partitions > MAX_PARTITIONS) {
-      throw new IllegalArgumentException(
-          "partitions must be between 1 and " + MAX_PARTITIONS + ", was " + partitions);
-    }
-    return calls
-        .<Boolean>ask((stack, done) -> TasksLayer.tasks(stack).create(name, partitions, done))
-        .thenAccept(done -> {});
+  public KringleFuture<Void> create(int partitions) {
+    return calls.validating(
+        () -> {
+          if (partitions < 1 || partitions > MAX_PARTITIONS) {
+            throw new IllegalArgumentException(
+                "partitions must be between 1 and " + MAX_PARTITIONS + ", was " + partitions);
+          }
+          return calls
+              .<Boolean>ask((stack, done) -> TasksLayer.tasks(stack).create(name, partitions, done))
+              .thenAccept(done -> {});
+        });
   }
 
   @Override
-  public CompletionStage<EnqueuedTask> enqueue(T task, TaskOptions options) {
-    Bytes body = Bytes.of(types.write(Objects.requireNonNull(task, "the task is null")));
-    Objects.requireNonNull(options, "the options are null");
-    return calls.ask(
-        "enqueue", (stack, done) -> TasksLayer.tasks(stack).enqueue(name, body, options, done));
+  public KringleFuture<EnqueuedTask> enqueue(T task, TaskOptions options) {
+    return calls.validating(
+        () -> {
+          Bytes body = Bytes.of(types.write(Objects.requireNonNull(task, "the task is null")));
+          Objects.requireNonNull(options, "the options are null");
+          return calls.ask(
+              "enqueue",
+              (stack, done) -> TasksLayer.tasks(stack).enqueue(name, body, options, done));
+        });
   }
 
   @Override
-  public List<CompletionStage<EnqueuedTask>> enqueueAll(List<TaskRequest<T>> requests) {
+  public List<KringleFuture<EnqueuedTask>> enqueueAll(List<TaskRequest<T>> requests) {
+    KringleFuture<List<Result<EnqueuedTask>>> results =
+        calls.validating(() -> enqueueBatch(requests));
+    return IntStream.range(0, requests.size())
+        .mapToObj(index -> results.thenApply(all -> valueOf(all.get(index))))
+        .toList();
+  }
+
+  private KringleFuture<List<Result<EnqueuedTask>>> enqueueBatch(List<TaskRequest<T>> requests) {
     if (requests.size() > MAX_BATCH_SIZE) {
       throw new IllegalArgumentException(
           "a batch may have at most " + MAX_BATCH_SIZE + " tasks, was " + requests.size());
@@ -71,12 +87,8 @@ record LiveQueue<T>(
         requests.stream()
             .map(each -> new TaskRequest<>(Bytes.of(types.write(each.task())), each.options()))
             .toList();
-    CompletionStage<List<Result<EnqueuedTask>>> results =
-        calls.ask(
-            "enqueue", (stack, done) -> TasksLayer.tasks(stack).enqueueAll(name, encoded, done));
-    return IntStream.range(0, encoded.size())
-        .mapToObj(index -> results.thenApply(all -> valueOf(all.get(index))))
-        .toList();
+    return calls.ask(
+        "enqueue", (stack, done) -> TasksLayer.tasks(stack).enqueueAll(name, encoded, done));
   }
 
   private static EnqueuedTask valueOf(Result<EnqueuedTask> result) {
@@ -121,45 +133,49 @@ record LiveQueue<T>(
   }
 
   @Override
-  public CompletionStage<Optional<TaskStatus>> find(String id) {
+  public KringleFuture<Optional<TaskStatus>> find(String id) {
     Objects.requireNonNull(id, "the id is null");
     return calls.ask((stack, done) -> TasksLayer.tasks(stack).find(name, id, done));
   }
 
   @Override
-  public CompletionStage<List<TaskStatus>> list(TaskFilter kind, String after, int max) {
-    Objects.requireNonNull(kind, "the filter is null");
-    Objects.requireNonNull(after, "the id is null");
-    if (max < 1 || max > MAX_PAGE_SIZE) {
-      throw new IllegalArgumentException(
-          "the page size must be between 1 and " + MAX_PAGE_SIZE + ", was " + max);
-    }
-    return calls.ask((stack, done) -> TasksLayer.tasks(stack).list(name, kind, after, max, done));
+  public KringleFuture<List<TaskStatus>> list(TaskFilter kind, String after, int max) {
+    return calls.validating(
+        () -> {
+          Objects.requireNonNull(kind, "the filter is null");
+          Objects.requireNonNull(after, "the id is null");
+          if (max < 1 || max > MAX_PAGE_SIZE) {
+            throw new IllegalArgumentException(
+                "the page size must be between 1 and " + MAX_PAGE_SIZE + ", was " + max);
+          }
+          return calls.ask(
+              (stack, done) -> TasksLayer.tasks(stack).list(name, kind, after, max, done));
+        });
   }
 
   @Override
-  public CompletionStage<QueueStatus> status() {
+  public KringleFuture<QueueStatus> status() {
     return tasks.status(name);
   }
 
   @Override
-  public CompletionStage<Void> pause() {
+  public KringleFuture<Void> pause() {
     return pause(true);
   }
 
   @Override
-  public CompletionStage<Void> resume() {
+  public KringleFuture<Void> resume() {
     return pause(false);
   }
 
-  private CompletionStage<Void> pause(boolean pauses) {
+  private KringleFuture<Void> pause(boolean pauses) {
     return calls
         .<Boolean>ask((stack, done) -> TasksLayer.tasks(stack).pause(name, pauses, done))
         .thenAccept(done -> {});
   }
 
   @Override
-  public CompletionStage<Void> limit(QueueLimits limits) {
+  public KringleFuture<Void> limit(QueueLimits limits) {
     Objects.requireNonNull(limits, "the limits are null");
     return calls
         .<Boolean>ask((stack, done) -> TasksLayer.tasks(stack).limit(name, limits, done))
@@ -172,44 +188,44 @@ record LiveQueue<T>(
   }
 
   @Override
-  public CompletionStage<Boolean> cancel(String id) {
+  public KringleFuture<Boolean> cancel(String id) {
     Objects.requireNonNull(id, "the id is null");
     return calls.ask((stack, done) -> TasksLayer.tasks(stack).cancel(name, id, done));
   }
 
   @Override
-  public CompletionStage<Boolean> retry(String id) {
+  public KringleFuture<Boolean> retry(String id) {
     Objects.requireNonNull(id, "the id is null");
     return calls.ask((stack, done) -> TasksLayer.tasks(stack).retry(name, id, done));
   }
 
   @Override
-  public CompletionStage<Boolean> removeDead(String id) {
+  public KringleFuture<Boolean> removeDead(String id) {
     Objects.requireNonNull(id, "the id is null");
     return calls.ask((stack, done) -> TasksLayer.tasks(stack).removeDead(name, id, done));
   }
 
   @Override
-  public CompletionStage<Long> removeDead() {
+  public KringleFuture<Long> removeDead() {
     return bulk(BulkAction.REMOVE_DEAD);
   }
 
   @Override
-  public CompletionStage<Long> retryDead() {
+  public KringleFuture<Long> retryDead() {
     return bulk(BulkAction.RETRY_DEAD);
   }
 
   @Override
-  public CompletionStage<Long> purge() {
+  public KringleFuture<Long> purge() {
     return bulk(BulkAction.PURGE);
   }
 
   @Override
-  public CompletionStage<Boolean> delete() {
+  public KringleFuture<Boolean> delete() {
     return bulk(BulkAction.DELETE).thenApply(queues -> queues > 0);
   }
 
-  private CompletionStage<Long> bulk(BulkAction action) {
+  private KringleFuture<Long> bulk(BulkAction action) {
     return calls.ask((stack, done) -> TasksLayer.tasks(stack).bulk(name, action, done));
   }
 }

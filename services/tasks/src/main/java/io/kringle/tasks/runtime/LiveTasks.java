@@ -2,6 +2,7 @@ package io.kringle.tasks.runtime;
 
 import io.kringle.Kringle;
 import io.kringle.KringleClock;
+import io.kringle.KringleFuture;
 import io.kringle.KringleQueue;
 import io.kringle.KringleTasks;
 import io.kringle.QueueStatus;
@@ -73,7 +74,7 @@ final class LiveTasks implements KringleTasks, FeatureRuntime {
   }
 
   @Override
-  public CompletionStage<List<QueueStatus>> queues() {
+  public KringleFuture<List<QueueStatus>> queues() {
     return node.nodes(LIST_TIMEOUT)
         .thenCompose(
             ring -> {
@@ -94,7 +95,7 @@ final class LiveTasks implements KringleTasks, FeatureRuntime {
     return all;
   }
 
-  CompletionStage<QueueStatus> status(String queue) {
+  KringleFuture<QueueStatus> status(String queue) {
     return calls.ask((stack, done) -> TasksLayer.tasks(stack).status(queue, done));
   }
 

@@ -1,0 +1,79 @@
+package io.kringle;
+
+import java.time.Duration;
+import java.util.concurrent.CompletionStage;
+import java.util.function.BiConsumer;
+import java.util.function.BiFunction;
+import java.util.function.Consumer;
+import java.util.function.Function;
+
+/**
+ * The result of an asynchronous operation. Wait for it with {@link #await}, or compose it like any
+ * {@link CompletionStage}. A future completes exactly once, and is thread-safe.
+ *
+ * <pre>{@code
+ * try {
+ *   node.store().put("greeting", "hello").await();
+ * } catch (KringleException failure) {
+ *   System.err.println(failure.kind() + ": " + failure.getMessage());
+ * }
+ * }</pre>
+ *
+ * <p><b>Errors.</b> A method that returns a future reports every error through the future, as a
+ * {@link KringleException}. That includes an argument that is malformed, out of range or cannot be
+ * serialized ({@code INVALID}) or is too large ({@code TOO_LARGE}). The only exception that such a
+ * method throws is {@link NullPointerException}, for a null argument. Methods that return no
+ * future, such as those that create options and handles, throw {@link IllegalArgumentException}.
+ *
+ * @param <T> the type of the result
+ */
+public interface KringleFuture<T> extends CompletionStage<T> {
+
+  /**
+   * Blocks until the operation has completed, and returns its result. Application threads and
+   * handlers may call this method, also in a simulated ring.
+   *
+   * @throws KringleException if the operation failed. The exception is not wrapped, and has the
+   *     stack trace of this call. If the thread is interrupted, the kind is {@code
+   *     OUTCOME_UNKNOWN}, the interrupt status remains set, and the operation continues
+   * @throws IllegalStateException if called on a node's event loop, even if the future is complete
+   */
+  T await();
+
+  /**
+   * Blocks like {@link #await()}, but at most for the given time.
+   *
+   * @param timeout zero or negative to return only a result that is already available
+   * @throws KringleException of the kind {@code TIMEOUT} if the timeout expires. The operation
+   *     continues, and the future can be awaited again
+   */
+  T await(Duration timeout);
+
+  @Override
+  <U> KringleFuture<U> thenApply(Function<? super T, ? extends U> function);
+
+  @Override
+  <U> KringleFuture<U> thenCompose(Function<? super T, ? extends CompletionStage<U>> function);
+
+  @Override
+  KringleFuture<Void> thenAccept(Consumer<? super T> action);
+
+  @Override
+  KringleFuture<Void> thenRun(Runnable action);
+
+  @Override
+  <U, V> KringleFuture<V> thenCombine(
+      CompletionStage<? extends U> other, BiFunction<? super T, ? super U, ? extends V> function);
+
+  @Override
+  <U> KringleFuture<U> handle(BiFunction<? super T, Throwable, ? extends U> function);
+
+  @Override
+  KringleFuture<T> whenComplete(BiConsumer<? super T, ? super Throwable> action);
+
+  @Override
+  KringleFuture<T> exceptionally(Function<Throwable, ? extends T> function);
+
+  @Override
+  KringleFuture<T> exceptionallyCompose(Function<Throwable, ? extends CompletionStage<T>> function);
+}
