@@ -153,9 +153,7 @@ public interface KringleTopics {
    *
    * @param timeout positive, at most {@link AnycastOptions#MAX_TIMEOUT}
    */
-  default KringleFuture<byte[]> anycast(String topic, byte[] payload, Duration timeout) {
-    return anycast(topic, payload, AnycastOptions.DEFAULT.withTimeout(timeout));
-  }
+  KringleFuture<byte[]> anycast(String topic, byte[] payload, Duration timeout);
 
   /**
    * Sends a message to one subscriber that accepts it. The message is offered to one subscriber at

@@ -22,6 +22,7 @@ import io.kringle.pubsub.TopicOperations;
 import io.kringle.ring.Bytes;
 import io.kringle.ring.Id;
 import io.kringle.ring.Result;
+import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -113,7 +114,13 @@ record LiveTopics(
 
   @Override
   public KringleFuture<List<TopicMessage>> deadLetters(String topic, String group, long after) {
-    String dead = deadLetterTopic(topic, group);
+    return calls.validating(() -> read(deadLetterTopic(topic, group), after));
+  }
+
+  private KringleFuture<List<TopicMessage>> read(String dead, long after) {
+    if (after < 0) {
+      throw new IllegalArgumentException("after must be at least 0, was " + after);
+    }
     return calls
         .<List<TopicOperations.Event>>ask(
             (stack, done) -> TopicsLayer.topics(stack).read(dead, after, done))
@@ -128,7 +135,7 @@ record LiveTopics(
   @Override
   public KringleFuture<Optional<PublishResult>> republish(String topic, String group, long number) {
     String once = "dead letter " + number + " of " + group;
-    return deadLetters(topic, group, number - 1)
+    return deadLetters(topic, group, Math.max(number, 1) - 1)
         .thenCompose(
             found ->
                 found.stream()
@@ -144,6 +151,12 @@ record LiveTopics(
   /** Returns a key that is not too long. */
   private static String shortened(String key) {
     return key.length() <= TopicOperations.MAX_KEY_LENGTH ? key : Id.ofKey(key).toString();
+  }
+
+  @Override
+  public KringleFuture<byte[]> anycast(String topic, byte[] payload, Duration timeout) {
+    return calls.validating(
+        () -> anycast(topic, payload, AnycastOptions.DEFAULT.withTimeout(timeout)));
   }
 
   @Override

@@ -29,8 +29,8 @@ final class EventLoopThread extends FastThreadLocalThread {
       throw new IllegalStateException(
           "cannot wait on the event loop "
               + loop.getName()
-              + ", because that would freeze the node: use thenCompose instead of join or get, or"
-              + " move the callback to another thread with thenApplyAsync or"
+              + ", because that would freeze the node: use thenCompose instead of await, join or"
+              + " get, or move the callback to another thread with thenApplyAsync or"
               + " KringleBuilder.callbackExecutor");
     }
   }
