@@ -1,5 +1,6 @@
 package io.kringle.node;
 
+import io.kringle.KringleException;
 import static io.kringle.testkit.Await.join;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -86,10 +87,12 @@ final class TypedTopicTest {
   }
 
   @Test
-  void nullAndWhatJacksonCannotWriteIsRefusedAtOnce() {
+  void nullThrowsAndAnUnserializableMessageFailsTheFuture() {
     assertThatThrownBy(() -> node.topics().topic("t", Photo.class).publish(null))
         .isInstanceOf(NullPointerException.class);
-    assertThatThrownBy(() -> node.topics().topic("t", Endless.class).publish(new Endless()))
-        .isInstanceOf(IllegalArgumentException.class);
+    assertThatThrownBy(node.topics().topic("t", Endless.class).publish(new Endless())::await)
+        .isInstanceOfSatisfying(
+            KringleException.class,
+            failure -> assertThat(failure.kind()).isEqualTo(KringleException.Kind.INVALID));
   }
 }
