@@ -89,9 +89,8 @@
 
     <!-- Whether tools/lint/pom.xml checks nothing: the profile quick. -->
     <lint.skip>false</lint.skip>
-    <!-- Error Prone's warnings, and its pass over the tests, take minutes; the profile thorough adds them. -->
-    <errorprone.scope>-XepDisableAllWarnings</errorprone.scope>
-    <lint.tests.skip>true</lint.tests.skip>
+    <!-- Error Prone, NullAway and doc lint take minutes; the profile thorough adds them. -->
+    <errorprone.skip>true</errorprone.skip>
 
     <!-- What differs from one JDK to the next: the profiles below fill these in. -->
     <javac.lint.newer/>
@@ -599,7 +598,7 @@
 
   <profiles>
     <!--
-      What most changes break, in a quarter of the time: every module compiles, without Error Prone, and the quick tests
+      What most changes break, in a quarter of the time: every module compiles, and the quick tests
       run. Left out are rings of processes, long simulations, and the checks of sources.
     -->
     <profile>
@@ -630,8 +629,7 @@
       <id>thorough</id>
       <properties>
         <test.excluded/>
-        <errorprone.scope>-XepDisableWarningsInGeneratedCode</errorprone.scope>
-        <lint.tests.skip>false</lint.tests.skip>
+        <errorprone.skip>false</errorprone.skip>
       </properties>
     </profile>
     <!--

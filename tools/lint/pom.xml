@@ -136,7 +136,7 @@
               <goal>compile</goal>
             </goals>
             <configuration>
-              <skipMain>${lint.skip}</skipMain>
+              <skipMain>${errorprone.skip}</skipMain>
               <compileSourceRoots>
                 <compileSourceRoot>${root.dir}</compileSourceRoot>
               </compileSourceRoots>
@@ -152,7 +152,7 @@
                 <arg>-XDcompilePolicy=simple</arg>
                 <arg>--should-stop=ifError=FLOW</arg>
                 <arg>-XDaddTypeAnnotationsToSymbol=true</arg>
-                <arg>-Xplugin:ErrorProne ${errorprone.scope} -Xep:OperatorPrecedence:OFF -Xep:NullAway:ERROR -Xep:RequireExplicitNullMarking:ERROR -XepOpt:NullAway:AnnotatedPackages=io.kringle</arg>
+                <arg>-Xplugin:ErrorProne -Xep:OperatorPrecedence:OFF -Xep:NullAway:ERROR -Xep:RequireExplicitNullMarking:ERROR -XepOpt:NullAway:AnnotatedPackages=io.kringle</arg>
               </compilerArgs>
             </configuration>
           </execution>
@@ -164,7 +164,7 @@
               <goal>testCompile</goal>
             </goals>
             <configuration>
-              <skip>${lint.tests.skip}</skip>
+              <skip>${errorprone.skip}</skip>
               <compileSourceRoots>
                 <compileSourceRoot>${root.dir}</compileSourceRoot>
               </compileSourceRoots>

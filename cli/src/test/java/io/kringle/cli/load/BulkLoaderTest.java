@@ -30,9 +30,11 @@ import java.util.function.IntUnaryOperator;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The loader with a node that answers as the test says. */
+@Tag("long")
 class BulkLoaderTest {
   private final Map<String, String> stored = new ConcurrentHashMap<>();
   private final List<String> order = new CopyOnWriteArrayList<>();

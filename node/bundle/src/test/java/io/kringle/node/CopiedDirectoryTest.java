@@ -14,10 +14,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A data directory that is in use is copied, and a second node started on the copy. */
+@Tag("long")
 class CopiedDirectoryTest {
   @TempDir Path temporary;
   private final List<Kringle> nodes = new ArrayList<>();

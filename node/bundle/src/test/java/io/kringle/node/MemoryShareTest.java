@@ -16,9 +16,11 @@ import io.kringle.testkit.Await;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The memory limit of a node without a data directory. */
+@Tag("long")
 final class MemoryShareTest {
   private static final long LIMIT = (long) (Runtime.getRuntime().maxMemory() * 0.4);
 

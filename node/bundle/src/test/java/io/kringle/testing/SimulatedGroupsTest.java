@@ -10,9 +10,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.TreeSet;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A group on whole nodes: real ledgers lead, lose and find its place. */
+@Tag("long")
 final class SimulatedGroupsTest {
   private static final Duration MINUTE = Duration.ofMinutes(1);
   private static final String TOPIC = "jobs";

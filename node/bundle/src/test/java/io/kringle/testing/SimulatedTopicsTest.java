@@ -11,9 +11,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Topics on whole nodes, while some of these die, sleep and are cut off. */
+@Tag("long")
 final class SimulatedTopicsTest {
   private static final Duration MINUTE = Duration.ofMinutes(1);
   private static final String TOPIC = "news";

@@ -10,9 +10,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicLong;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What subscriptions cost of the heap, once they have caught up and are idle. */
+@Tag("long")
 final class SubscriptionMemoryTest {
   private static final Duration SOON = Duration.ofSeconds(30);
   private static final int TOPICS = 1_000;

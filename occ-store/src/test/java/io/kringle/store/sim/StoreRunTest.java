@@ -21,6 +21,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** The store under faults of every kind, and whether what is checked would notice a bug. */
+@Tag("long")
 class StoreRunTest {
   private static final Set<FaultKind> ALL = EnumSet.allOf(FaultKind.class);
 
@@ -57,7 +58,6 @@ class StoreRunTest {
    * What each of them has found was mended; without what mended it, it failed. A seed is another
    * run whenever protocols or faults change, so what can be told without one has a test of its own.
    */
-  @Tag("long")
   @ParameterizedTest(name = "seed {0}: {1}")
   @CsvSource({
     "26, a member that a snapshot or its removal took past a split was none of the other half",
@@ -102,7 +102,6 @@ class StoreRunTest {
   }
 
   /** Found with fewer kinds of faults, in merges of arcs. */
-  @Tag("long")
   @ParameterizedTest(name = "seed {0}: {1}")
   @CsvSource({
     "200, a late member heard that its arc had been merged and missed an arc split off before",

@@ -11,6 +11,7 @@ import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -18,6 +19,7 @@ import org.junit.jupiter.api.Test;
  * has to say why; where it makes one cheaper, that is kept. {@code mvn test -pl tools/bench -am
  * -Dtest=CostBenchmarkTest -Dkringle.golden=write} writes the file anew.
  */
+@Tag("long")
 class CostBenchmarkTest {
   private static final Path FILE = Checkout.root().resolve("tools/bench/src/test/golden/costs.txt");
 

@@ -5,9 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.kringle.sim.faults.FaultKind;
 import java.util.EnumSet;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Admission holds under faults, and each of its checks can fail. */
+@Tag("long")
 class AdmissionRunTest {
   private final AdmissionChecker log = new AdmissionChecker();
 

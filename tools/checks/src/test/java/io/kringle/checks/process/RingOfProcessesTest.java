@@ -32,6 +32,7 @@ import org.junit.jupiter.api.io.TempDir;
  * test goes on from where the one before has left them.
  */
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+@Tag("long")
 class RingOfProcessesTest {
   private static final List<String> NAMES = List.of("a", "b", "c");
   private static final int KEYS = 300;
@@ -102,7 +103,6 @@ class RingOfProcessesTest {
     assertThat(found).containsExactlyInAnyOrderEntriesOf(acknowledged);
   }
 
-  @Tag("long")
   @Test
   @Order(1)
   void theRingFindsItselfAgainWithoutAnySeed() {
@@ -167,7 +167,6 @@ class RingOfProcessesTest {
     }
   }
 
-  @Tag("long")
   @Test
   @Order(4)
   void aNodeWithoutItsDataIsAStrangerThatDoesNotVoteAsBefore() throws IOException {
@@ -205,7 +204,6 @@ class RingOfProcessesTest {
     }
   }
 
-  @Tag("long")
   @Test
   @Order(5)
   void aNodeThatWasSuspendedIsBackInAllLeafSetsSoonAfter() {
