@@ -1,6 +1,6 @@
 package io.kringle;
 
-/** How safely a replica must have stored a write before it acknowledges the write. */
+/** The level of persistence that a write must reach before a replica acknowledges it. */
 public enum Durability {
   /** Acknowledges a write once it is in memory. All records are lost when the process ends. */
   MEMORY,

@@ -101,9 +101,10 @@ final class ReplicaReports {
         .filter(each -> leader.isEmpty() || !each.isUnavailable())
         .forEach(each -> problems.addAll(each.replica().problems()));
     if (leader.isPresent()) {
-      problems.add("its leader " + leader.get() + " did not respond");
+      problems.add("the arc's leader " + leader.get() + " did not respond");
     } else if (!isMajority && !replica.members().isEmpty()) {
-      problems.add("%d of %d members responded".formatted(voters.size(), replica.members().size()));
+      int all = replica.members().size();
+      problems.add("only %d of the arc's %d replicas responded".formatted(voters.size(), all));
     }
     return with(replica, leader, leader.isPresent() ? DEGRADED : UNAVAILABLE, problems);
   }

@@ -71,8 +71,8 @@ public record TaskOptions(
     expireAfter.ifPresent(time -> check("expireAfter", time, Duration.ofMillis(1)));
     require(
         at.filter(time -> time.isBefore(Instant.EPOCH) || time.isAfter(LATEST)).isEmpty(),
-        "at must be between the years 1970 and 4000");
-    require(at.isEmpty() || delay.isZero(), "delay and at cannot both be set");
+        "the start time (at) must be between the years 1970 and 4000");
+    require(at.isEmpty() || delay.isZero(), "a task cannot have both a delay and a start time");
     checkKey("unique", unique);
     checkKey("lane", lane);
     require(tenant.length() <= MAX_NAME, "tenant must have at most " + MAX_NAME + " characters");

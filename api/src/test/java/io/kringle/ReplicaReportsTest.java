@@ -74,7 +74,7 @@ class ReplicaReportsTest {
 
     assertThat(arc.health()).isEqualTo("unavailable");
     assertThat(arc.leader()).isEmpty();
-    assertThat(arc.problems()).contains("1 of 3 members responded");
+    assertThat(arc.problems()).contains("only 1 of the arc's 3 replicas responded");
   }
 
   @Test
@@ -106,7 +106,7 @@ class ReplicaReportsTest {
             node("c", group(4, 20, "a", members, "ok")));
 
     assertThat(arc.health()).isEqualTo("degraded");
-    assertThat(arc.problems()).containsExactly("its leader a did not respond");
+    assertThat(arc.problems()).containsExactly("the arc's leader a did not respond");
   }
 
   @Test

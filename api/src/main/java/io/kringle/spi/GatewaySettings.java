@@ -51,7 +51,7 @@ public record GatewaySettings(
       require(
           !host.isBlank() && !host.matches(".*[/@\\s].*"),
           "allowed-hosts",
-          "must be names without scheme and path",
+          "must be host names without scheme and path",
           host);
     }
     for (String origin : allowedOrigins) {
@@ -88,7 +88,7 @@ public record GatewaySettings(
     /** Checks that either both files or neither is set. */
     public Tls {
       if (certificates.isPresent() != key.isPresent()) {
-        throw new IllegalArgumentException("certificates and key belong together: set both");
+        throw new IllegalArgumentException("certificates and key must be set together");
       }
     }
   }

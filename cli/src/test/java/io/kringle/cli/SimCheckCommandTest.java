@@ -115,7 +115,7 @@ class SimCheckCommandTest {
   void aStaleReadOfWhatWasNeverWrittenIsNamed() throws IOException {
     String stale = get(40, 1, "b").replace("\"get\"", "\"get_stale\"");
     assertThat(run("sim", "check", file(put(0, "a", written(1)) + stale))).isEqualTo(Exit.FAILED);
-    assertThat(out.toString()).contains("one version, two values");
+    assertThat(out.toString()).contains("one version has two values");
   }
 
   @Test
@@ -127,7 +127,8 @@ class SimCheckCommandTest {
     history.append(get(90, 99, "nobody wrote this"));
     assertThat(run("sim", "check", file(history.toString()), "--steps", "1000"))
         .isEqualTo(Exit.FAILED);
-    assertThat(out.toString()).contains("undecided: no order within 1,000 steps for 'k'");
+    assertThat(out.toString())
+        .contains("undecided: no valid order found within 1,000 steps for 'k'");
   }
 
   @Test
@@ -146,7 +147,7 @@ class SimCheckCommandTest {
         "sim check | Missing required parameter: 'FILE'",
         "sim store --seeds 1..2 --history /nowhere/history | cannot write the history to"
             + " '/nowhere/history'",
-        "sim store --seeds 1..1001 --history /nowhere/history | --history is for at most 1000"
+        "sim store --seeds 1..1001 --history /nowhere/history | --history supports at most 1000"
             + " seeds",
       })
   void whatCannotBeIsRefused(String arguments, String reason) {

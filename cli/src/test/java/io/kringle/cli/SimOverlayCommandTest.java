@@ -190,7 +190,7 @@ class SimOverlayCommandTest {
   @CsvSource(
       delimiter = '|',
       value = {
-        "sim | a simulation is missing",
+        "sim | specify which simulation to run",
         "sim fly | fly",
         "sim overlay | --nodes",
         "sim overlay --nodes 0 | --nodes must be between 1 and",
@@ -200,7 +200,8 @@ class SimOverlayCommandTest {
         "sim overlay --nodes 5 --duration soon | soon",
         "sim overlay --nodes 5 --session 10ms | --session must be at least 1s, was 10ms",
         "sim overlay --nodes 5 --latencies /nowhere/matrix | cannot read" + " /nowhere/matrix",
-        "sim overlay --nodes 5 --sessions pareto | --sessions requires --session",
+        "sim overlay --nodes 5 --sessions pareto | --sessions (the distribution) requires"
+            + " --session",
         "sim overlay --nodes 5 --session 1m --sessions weibull | --sessions",
         "sim overlay --nodes 5 --session 1m --churn /nowhere/churn | cannot be combined",
         "sim overlay --nodes 5 --churn /nowhere/churn | cannot read /nowhere/churn",
@@ -208,8 +209,8 @@ class SimOverlayCommandTest {
         "sim explore --seeds 1 | --seeds must be two numbers",
         "sim explore --seeds 5..1 | --seeds must be A..B",
         "sim explore --seeds 1..2 --nodes 2 | --nodes must be between 3 and 50",
-        "sim explore --seeds 1..2 --log | --log is for a single seed",
-        "sim explore --seeds 1..2 --trace-node node-1 | --trace-node is for a single seed",
+        "sim explore --seeds 1..2 --log | --log requires a single seed",
+        "sim explore --seeds 1..2 --trace-node node-1 | --trace-node requires a single seed",
         "sim overlay --nodes 5 --loss 0.9 | --loss must be between 0 and 0.5",
         "sim overlay --nodes 5 --loss NaN | --loss must be between 0 and 0.5",
       })

@@ -94,7 +94,7 @@ class SimRepairCommandTest {
         "sim repair --fault crash --nodes 1 | --nodes must be between 2 and 5000",
         "sim repair --fault crash --nodes many | many",
         "sim repair --fault crowd --crowd 0 | --crowd must be between 1 and 5000, was 0",
-        "sim repair --fault crash --crowd 5 | --crowd is for --fault crowd",
+        "sim repair --fault crash --crowd 5 | the option --crowd requires --fault crowd",
         "sim repair --fault crash --latencies /nowhere/matrix | cannot read" + " /nowhere/matrix",
       })
   void badUsageExitsWithTwo(String arguments, String culprit) {

@@ -63,7 +63,7 @@ class SimServicesCommandTest {
       delimiter = '|',
       value = {
         "--seeds 1 | --seeds must be two numbers such as 1..100, was 1",
-        "--seeds 1..2 --log | --log is for a single seed",
+        "--seeds 1..2 --log | --log requires a single seed",
         "--seeds 1..2 --nodes 0 | --nodes must be between 1 and 50, was 0",
         "--seeds 1..2 --tasks 2001 | --tasks must be between 1 and 2000, was 2001",
         "--seeds 1..2 --faults fire | crash,disk-loss,join,leave,drain,pause,suspension,drift,loss",

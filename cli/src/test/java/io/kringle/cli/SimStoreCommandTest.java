@@ -67,7 +67,7 @@ class SimStoreCommandTest {
       delimiter = '|',
       value = {
         "--seeds 1 | --seeds must be two numbers such as 1..100, was 1",
-        "--seeds 1..2 --log | --log is for a single seed",
+        "--seeds 1..2 --log | --log requires a single seed",
         "--seeds 1..2 --nodes 0 | --nodes must be between 1 and 50, was 0",
         "--seeds 1..2 --clients 101 | --clients must be between 1 and 100, was 101",
         "--seeds 1..2 --keys 0 | --keys must be between 1 and 1000, was 0",

@@ -75,7 +75,7 @@ class SimTopicsCommandTest {
       delimiter = '|',
       value = {
         "--seeds 1 | --seeds must be two numbers such as 1..100, was 1",
-        "--seeds 1..2 --log | --log is for a single seed",
+        "--seeds 1..2 --log | --log requires a single seed",
         "--seeds 1..2 --nodes 0 | --nodes must be between 1 and 50, was 0",
         "--seeds 1..2 --subscribers 1001 | --subscribers must be between 1 and 1000, was 1001",
         "--seeds 1..2 --topics 0 | --topics must be between 1 and 100, was 0",

@@ -1,6 +1,6 @@
 package io.kringle.replication;
 
-/** How full a node's storage is, which decides what kinds of write it still accepts. */
+/** The fill level of a node's storage, which decides which writes the node still accepts. */
 public enum SpaceLevel {
   /** All writes. */
   OK,

@@ -1,6 +1,6 @@
 package io.kringle.replication;
 
-/** How much space a node's storage has left before it reaches its limit. Immutable. */
+/** The space that a node's storage has left before it reaches its limit. Immutable. */
 public sealed interface StorageSpace {
   /** Returns which writes the storage accepts. */
   SpaceLevel level();

@@ -22,7 +22,8 @@ public record UnavailableArc(long number, Arc arc, Duration duration, List<Membe
   public static final Duration MAX_ELECTION_TIME = Duration.ofSeconds(5);
 
   /** The state of a {@linkplain Member#isBarred barred} member, for health reports. */
-  public static final String BARRED = "may not vote, as its disk is an old copy or has lost writes";
+  public static final String BARRED =
+      "cannot vote in leader elections because its disk has lost writes or is an old copy";
 
   public UnavailableArc {
     members = List.copyOf(members);

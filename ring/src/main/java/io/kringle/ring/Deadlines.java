@@ -136,10 +136,10 @@ public final class Deadlines {
   /** Throws if an invariant is violated. */
   public void checkInvariants() {
     for (int slot = 0; slot < size; slot++) {
-      Invariant.holds(at(slot).slot == slot, "a deadline must store its own position in the heap");
-      Invariant.holds(slot == 0 || !at(slot).isBefore(at(parent(slot))), "the heap is ordered");
+      Invariant.holds(at(slot).slot == slot, "each deadline stores its own position in the heap");
+      Invariant.holds(slot == 0 || !at(slot).isBefore(at(parent(slot))), "deadlines are sorted");
     }
     Invariant.holds(
-        size == 0 || timer != null && timerDue - at(0).due <= 0, "the timer must not fire late");
+        size == 0 || timer != null && timerDue - at(0).due <= 0, "no deadline lacks a timer");
   }
 }

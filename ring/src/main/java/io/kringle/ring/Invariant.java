@@ -5,9 +5,9 @@ public final class Invariant {
 
   private Invariant() {}
 
-  public static void holds(boolean condition, String what) {
+  public static void holds(boolean condition, String expectation) {
     if (!condition) {
-      throw new IllegalStateException("invariant violated: " + what);
+      throw new IllegalStateException("invariant violated: expected that " + expectation);
     }
   }
 }

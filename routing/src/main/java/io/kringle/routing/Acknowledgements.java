@@ -91,8 +91,8 @@ final class Acknowledgements {
 
   void checkInvariants() {
     for (Owed to : owed.values()) {
-      Invariant.holds(to.sequences.size() < BATCH, "full acknowledgement batches must be sent");
-      Invariant.holds(to.sequences.isEmpty() || flushing || waiting, "acknowledgements are sent");
+      Invariant.holds(to.sequences.size() < BATCH, "no full acknowledgement batch is unsent");
+      Invariant.holds(to.sequences.isEmpty() || flushing || waiting, "pending acks will be sent");
     }
   }
 

@@ -39,7 +39,7 @@ final class Forwarder {
   /** More hops than any ring needs; ends routing loops. */
   static final int MAX_HOPS = 32;
 
-  /** How long one node retries a message: several times the time to detect a dead owner. */
+  /** The retry period for a message on one node: several times the time to detect a dead owner. */
   static final Duration TIMEOUT = Duration.ofSeconds(20);
 
   /** The maximum number of nodes that a message bypasses before it is parked and starts over. */
@@ -315,9 +315,9 @@ final class Forwarder {
   }
 
   void checkInvariants() {
-    Invariant.holds(parked.size() <= maxParked, "parked messages are bounded");
+    Invariant.holds(parked.size() <= maxParked, "unroutable messages stay within their limit");
     for (Parked rest : parked) {
-      Invariant.holds(rest.isSet(), "a message waiting for a route must have a deadline");
+      Invariant.holds(rest.isSet(), "a message waiting for a route has a deadline");
     }
   }
 

@@ -89,7 +89,7 @@ final class LocalDelivery {
       responder.fail(
           Failure.of(
               Failure.Kind.NO_SERVICE,
-              "message number " + Upcalls.number(routed.body) + " has no handler here"));
+              "message type " + Upcalls.number(routed.body) + " has no handler here"));
       return;
     }
     counters.delivered++;

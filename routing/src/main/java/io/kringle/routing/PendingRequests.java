@@ -105,9 +105,9 @@ final class PendingRequests {
   }
 
   void checkInvariants() {
-    Invariant.holds(requests.size() <= max, "pending requests must stay within their limit");
+    Invariant.holds(requests.size() <= max, "pending requests stay within their limit");
     for (PendingRequest ask : requests.values()) {
-      Invariant.holds(ask.isSet(), "a pending request must have a retry or timeout scheduled");
+      Invariant.holds(ask.isSet(), "a pending request has a retry or timeout scheduled");
     }
   }
 

@@ -172,10 +172,10 @@ final class ReplyCache {
 
   /** Does a full count only once per {@code entries.size()} checks, for constant amortized cost. */
   void checkInvariants() {
-    Invariant.holds(entries.size() <= limits.ids(), "remembered ids are bounded");
-    Invariant.holds(busy.size() <= limits.ids(), "running requests must not exceed the limit");
-    Invariant.holds(answers <= limits.count(), "remembered answers are bounded");
-    Invariant.holds(bytes <= limits.bytes(), "cached replies must stay within their byte limit");
+    Invariant.holds(entries.size() <= limits.ids(), "cached request ids stay within their limit");
+    Invariant.holds(busy.size() <= limits.ids(), "running requests stay within their limit");
+    Invariant.holds(answers <= limits.count(), "cached replies stay within their count limit");
+    Invariant.holds(bytes <= limits.bytes(), "cached replies stay within their byte limit");
     Invariant.holds(answered.size() <= answers + limits.ids(), "the eviction queue is bounded");
     if (++checks > entries.size()) {
       checks = 0;
@@ -192,8 +192,8 @@ final class ReplyCache {
         countedBytes += bytes(entry.answer);
       }
     }
-    Invariant.holds(countedAnswers == answers, "answers have remembered ids");
-    Invariant.holds(countedBytes == bytes, "the reply cache's byte count must match its contents");
+    Invariant.holds(countedAnswers == answers, "each cached reply has a cached request id");
+    Invariant.holds(countedBytes == bytes, "the reply cache's byte count matches its contents");
   }
 
   private static final class Entry {

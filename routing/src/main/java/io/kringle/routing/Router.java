@@ -170,7 +170,7 @@ public final class Router implements Routing {
       String text = "the request has " + body.size() + " bytes, more than " + config.maxBodyBytes();
       fail(Failure.of(Failure.Kind.TOO_LARGE, text), done);
     } else if (pending.isFull()) {
-      String text = config.maxInFlight() + " requests are in flight";
+      String text = config.maxInFlight() + " requests are already in flight; retry later";
       fail(Failure.of(Failure.Kind.OVERLOADED, text), done);
     } else {
       RoutedMessage routed = RoutedMessage.begin(kind, key, self, sequences.next(), body, request);
@@ -245,7 +245,7 @@ public final class Router implements Routing {
     } else if (message instanceof Ping ping) {
       acknowledgements.owe(from, ping.sequence());
     } else if (!maintenance.received(from, message) && !searches.received(from, message)) {
-      throw new IllegalStateException("no case for " + message);
+      throw new IllegalStateException("unexpected message type: " + message);
     }
   }
 

@@ -109,9 +109,9 @@ final class UnacknowledgedHops {
   }
 
   void checkInvariants() {
-    Invariant.holds(hops.size() <= max, "unacknowledged hops are bounded");
+    Invariant.holds(hops.size() <= max, "unacknowledged messages stay within their limit");
     for (Sent sent : hops.values()) {
-      Invariant.holds(sent.isSet(), "a forwarded, unacknowledged message must have a timeout");
+      Invariant.holds(sent.isSet(), "a forwarded, unacknowledged message has a timeout");
     }
   }
 

@@ -212,8 +212,7 @@ class AskTest {
     asker.router.ask(key, new Tally(1), AskOptions.DEFAULT, answers);
     ring.run(SECOND);
     assertThat(answers.only())
-        .isEqualTo(
-            Result.failed(Failure.Kind.NO_SERVICE, "message number 1001 has no handler here"));
+        .isEqualTo(Result.failed(Failure.Kind.NO_SERVICE, "message type 1001 has no handler here"));
     Answers next = asker.ask(key, "still there?");
     ring.run(SECOND);
     assertThat(next.isOnly("still there?")).isTrue();

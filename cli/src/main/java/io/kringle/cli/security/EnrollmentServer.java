@@ -169,7 +169,7 @@ public final class EnrollmentServer implements AutoCloseable {
       client.getOutputStream().write(response.getBytes(US_ASCII));
       client.shutdownOutput();
     } catch (IOException broken) {
-      logFailure(socket, socket.isClosed() ? "closed before a request" : broken.toString());
+      logFailure(socket, socket.isClosed() ? "the client sent no request" : broken.toString());
     } finally {
       pending.close(socket);
     }

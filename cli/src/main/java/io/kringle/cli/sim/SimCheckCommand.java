@@ -146,7 +146,7 @@ final class SimCheckCommand implements Callable<Integer> {
           + found.contradiction().get();
     }
     return found.verdict() instanceof Undecided undecided
-        ? "undecided: no order within %,d steps for %s"
+        ? "undecided: no valid order found within %,d steps for %s"
             .formatted(steps, place(undecided.key(), found.seed()))
         : "linearizable: %,d operations in %,d runs".formatted(operations(runs), runs.size());
   }

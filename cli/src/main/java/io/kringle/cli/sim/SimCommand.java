@@ -37,6 +37,6 @@ public final class SimCommand implements Runnable {
 
   @Override
   public void run() {
-    throw new ParameterException(spec.commandLine(), "a simulation is missing");
+    throw new ParameterException(spec.commandLine(), "specify which simulation to run");
   }
 }

@@ -64,7 +64,7 @@ final class SimRepairCommand extends SimulationCommand<RepairPlan> {
             .orElseThrow(
                 () -> CommandFailure.usage("--fault must be crash, split or crowd, was " + fault));
     if (crowd != null && kind != RepairFault.CROWD) {
-      throw CommandFailure.usage("--crowd is for --fault crowd");
+      throw CommandFailure.usage("the option --crowd requires --fault crowd");
     }
     int size = crowd == null ? RepairPlan.DEFAULT_CROWD : crowd;
     return new RepairPlan(kind, nodes, size, network.seed, network.latencies());

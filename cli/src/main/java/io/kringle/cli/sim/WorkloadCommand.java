@@ -139,10 +139,10 @@ final class WorkloadCommand extends SimulationCommand<RunConfig> {
     count = (int) (last - first + 1);
     if (count > 1 && (log || tracedNode != null)) {
       throw CommandFailure.usage(
-          (log ? "--log" : "--trace-node") + " is for a single seed, such as --seeds 17..17");
+          (log ? "--log" : "--trace-node") + " requires a single seed, such as --seeds 17..17");
     }
     if (count > MAX_HISTORIES && value(HISTORY, String.class).isPresent()) {
-      throw CommandFailure.usage("--history is for at most " + MAX_HISTORIES + " seeds");
+      throw CommandFailure.usage("--history supports at most " + MAX_HISTORIES + " seeds");
     }
     CountLimits.check("--threads", threads, MAX_THREADS);
     Map<WorkloadOption, Integer> options = new LinkedHashMap<>();

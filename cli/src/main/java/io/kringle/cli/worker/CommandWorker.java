@@ -45,7 +45,7 @@ public final class CommandWorker {
   private final Function<EventStreamReader.Event, Input> parser;
   private final ExecutorService executor;
 
-  /** Has a permit for each slot in which no command runs. */
+  /** One permit for each additional command that may run. */
   private final Semaphore slots;
 
   /** The unfinished runs, by the path to which their result is posted. */

@@ -180,6 +180,6 @@ final class TlsHttpTest {
                 Kringle.builder()
                     .set("http-gateway.tls.key", files.key().toString())
                     .startAndWait())
-        .hasMessageContaining("kringle.http-gateway.tls.certificates and key belong together");
+        .hasMessageContaining("kringle.http-gateway.tls.certificates and key must be set together");
   }
 }

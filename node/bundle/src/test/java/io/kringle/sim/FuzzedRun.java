@@ -34,7 +34,7 @@ public interface FuzzedRun {
     for (int i = 0; i < MAX_RUNS && sent < messages; i++) {
       long seed = SEED + i;
       Fuzz fuzz = fuzzes.apply(seed);
-      assertThat(wrong(seed & Long.MAX_VALUE, fuzz).filter(what -> what.contains("a step failed")))
+      assertThat(wrong(seed & Long.MAX_VALUE, fuzz).filter(what -> what.contains("a node threw")))
           .as("seed %d, after %d messages, the last %s", seed, fuzz.count(), fuzz.last())
           .isEmpty();
       sent += fuzz.count();

@@ -16,10 +16,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 
-/**
- * The environment in which a node runs: the threads, sockets and files of this process, or a
- * simulation.
- */
+/** The environment of a node: real threads, sockets and files, or a simulation of them. */
 public interface Platform {
 
   /** Returns the executor for tasks that must not run at the same time as a step of the node. */

@@ -8,7 +8,7 @@ import io.kringle.store.KeyValues;
 import io.kringle.store.NearCache;
 import io.kringle.store.Store;
 
-/** Holds a node's key-value store; it is created anew each time the node starts. */
+/** Holds a node's key-value store; each start of the node creates a new instance. */
 public record StoreLayer(World world, Store store) implements Layer {
   public static KeyValues store(ProtocolStack stack) {
     return stack.layer(StoreLayer.class).store;

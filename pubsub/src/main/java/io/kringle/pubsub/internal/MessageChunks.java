@@ -202,7 +202,7 @@ public final class MessageChunks {
         || reading > MAX_CONCURRENT_READS
         || waiting.size() > readings.size()) {
       throw new IllegalStateException(
-          publishing + " large messages are being written and " + reading + " read");
+          "invalid count of large messages: " + publishing + " writes, " + reading + " reads");
     }
   }
 }

@@ -71,7 +71,7 @@ public final class PageFetcher {
   public void checkInvariants() {
     if (kept < 0 || kept > MAX_BUFFERED_BYTES || inFlight > MAX_IN_FLIGHT) {
       throw new IllegalStateException(
-          kept + " bytes are buffered, " + inFlight + " reads in flight: out of bounds");
+          "topic read counters are out of range: " + kept + " bytes, " + inFlight + " reads");
     }
   }
 }

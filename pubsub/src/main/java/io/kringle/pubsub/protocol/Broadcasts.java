@@ -267,7 +267,7 @@ public final class Broadcasts {
   public void checkInvariants() {
     known.checkInvariants();
     if (bytesWaiting < 0 || bytesWaiting > MAX_BYTES) {
-      throw new IllegalStateException(bytesWaiting + " bytes of broadcasts: out of bounds");
+      throw new IllegalStateException("invalid count of pending broadcast bytes: " + bytesWaiting);
     }
   }
 

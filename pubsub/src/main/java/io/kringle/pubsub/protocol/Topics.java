@@ -387,7 +387,7 @@ public final class Topics implements TopicOperations {
     requests.checkInvariants();
     groups.checkInvariants();
     if (pending < 0) {
-      throw new IllegalStateException(pending + " anycasts are in flight");
+      throw new IllegalStateException("the count of pending anycasts is negative: " + pending);
     }
   }
 }

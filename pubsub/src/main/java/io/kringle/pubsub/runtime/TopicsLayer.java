@@ -13,7 +13,7 @@ import io.kringle.pubsub.protocol.Topics;
 import io.kringle.ring.Message;
 import io.kringle.ring.Peer;
 
-/** Holds a node's topic and broadcast protocols; it is created anew each time the node starts. */
+/** Holds a node's topic and broadcast protocols; each node start creates a new instance. */
 public record TopicsLayer(Topics topics, Broadcasts broadcasts) implements Layer {
   public static TopicOperations topics(ProtocolStack stack) {
     return stack.layer(TopicsLayer.class).topics;

@@ -147,7 +147,7 @@ final class SubscriptionChecker implements Subscriber {
   public void received(Event event) {
     long number = event.sequence();
     if (over || !isConfirmed()) {
-      checker.violation("message %d reached unsubscribed %s".formatted(number, this));
+      checker.violation("message %d reached %s after it unsubscribed".formatted(number, this));
       return;
     }
     checker.delivered(place.topic, number, text(event), confirmedAt);
@@ -156,7 +156,7 @@ final class SubscriptionChecker implements Subscriber {
     } else if (number < next) {
       checker.reordered(number, toString());
     } else {
-      checker.lost(number - next, this + ", before number " + number);
+      checker.lost(number - next, this + ", before message " + number);
       got(number, number);
     }
   }

@@ -140,7 +140,7 @@ final class TopicsChecker {
     Long other = numbers.put(text, number);
     if (other != null && other != number) {
       measured.add(DUPLICATED, 1);
-      violation("%s has '%s' under the numbers %d and %d".formatted(topic, text, other, number));
+      violation("%s stored '%s' twice, as numbers %d and %d".formatted(topic, text, other, number));
     }
     if (!byText.containsKey(text)) {
       violation("topic %s has the message '%s', which was never published".formatted(topic, text));
@@ -159,18 +159,18 @@ final class TopicsChecker {
   void lost(long count, String subscriber) {
     if (count > 0) {
       measured.add(LOST, count);
-      violation(count + " messages are lost to " + subscriber);
+      violation(count + " messages were never delivered to " + subscriber);
     }
   }
 
   void duplicated(long number, String subscriber) {
     measured.add(DUPLICATED, 1);
-    violation("number " + number + " came again to " + subscriber);
+    violation("message " + number + " was delivered twice to " + subscriber);
   }
 
   void reordered(long number, String subscriber) {
     measured.add(REORDERED, 1);
-    violation("number " + number + " came late to " + subscriber);
+    violation("message " + number + " was delivered out of order to " + subscriber);
   }
 
   void beyond(long count, String topic) {
@@ -190,7 +190,7 @@ final class TopicsChecker {
             .filter(each -> each.topic().equals(topic) && each.at() > confirmedAt)
             .filter(each -> numbers.getOrDefault(each.text(), first) < first)
             .count();
-    lost(early, subscriber + ", confirmed too early");
+    lost(early, subscriber + ", whose subscription was confirmed too early");
   }
 
   void handed(String topic, long number, String text) {
@@ -251,7 +251,7 @@ final class TopicsChecker {
   void handled(String text) {
     Offered offered = offersByText.get(text);
     if (offered == null) {
-      violation("'" + text + "' was never offered");
+      violation("a subscriber received the anycast '" + text + "', which was never sent");
     } else {
       offered.handled++;
       measured.add(

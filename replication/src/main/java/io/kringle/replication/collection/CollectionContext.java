@@ -10,7 +10,7 @@ import java.time.Duration;
 public record CollectionContext(
     World world, Codec codec, RingView ring, ItemCollections collections) {
 
-  /** How long a leader holds back the reply to a long poll. */
+  /** The maximum time that a leader delays the reply to a long poll. */
   public static final Duration HOLD =
       ItemCollections.LONG_POLL_TIMEOUT.minus(Duration.ofMillis(500));
 }

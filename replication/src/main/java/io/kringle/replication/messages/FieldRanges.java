@@ -31,7 +31,7 @@ public final class FieldRanges {
     Ranges.notNegative("a term", term);
     if (generation != 0 && RecoveryFence.lineage(generation) != RecoveryFence.lineage(term)) {
       throw new IllegalArgumentException(
-          "term " + term + " has a different lineage than generation " + generation);
+          "term " + term + " and configuration " + generation + " are from different recoveries");
     }
   }
 

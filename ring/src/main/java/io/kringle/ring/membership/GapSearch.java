@@ -166,6 +166,6 @@ final class GapSearch {
 
   void checkInvariants() {
     Invariant.holds(
-        !running || timer.isPresent() || wideGaps().isEmpty(), "a wide id gap needs a search");
+        !running || timer.isPresent() || wideGaps().isEmpty(), "wide id gaps are searched");
   }
 }

@@ -5,7 +5,7 @@ import io.kringle.ring.Peer;
 import io.kringle.ring.World;
 import java.util.List;
 
-/** Updates the set of ring neighbours as peers respond, leave or die, and notifies them. */
+/** Keeps this node's list of ring neighbours up to date when other nodes join, leave or die. */
 final class LeafUpdater {
   private final World world;
   private final LeafTraffic traffic;

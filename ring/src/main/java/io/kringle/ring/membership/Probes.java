@@ -147,7 +147,7 @@ final class Probes {
   void checkInvariants(Peer self) {
     if (inFlight.size() > CAPACITY
         || inFlight.keySet().stream().anyMatch(peer -> peer.id().equals(self.id()))) {
-      throw new IllegalStateException(self + " probes itself or too many: " + inFlight.keySet());
+      throw new IllegalStateException("too many probes, or a self-probe: " + inFlight.keySet());
     }
   }
 }

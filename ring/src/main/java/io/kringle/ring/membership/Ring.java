@@ -213,7 +213,7 @@ public final class Ring implements RingView {
     } else if (!(message instanceof RingMessage.JoinRefused
         || message instanceof RingMessage.AwaitingQuorum)) {
       // A late refusal, or one in response to a partition search, changes nothing.
-      throw new IllegalStateException("no case for " + message);
+      throw new IllegalStateException("unexpected message type: " + message);
     }
   }
 

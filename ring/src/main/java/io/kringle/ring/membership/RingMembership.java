@@ -48,7 +48,7 @@ final class RingMembership {
   private static final Duration LEAVE_DELAY = Duration.ofMillis(100);
 
   private enum State {
-    /** Has not started to join, or has failed to. */
+    /** The node has not started to join, or joining failed. */
     OUTSIDE,
     /** Sends join requests. */
     SEEKING,
@@ -56,7 +56,7 @@ final class RingMembership {
     ANNOUNCING,
     /** Serves its arc. */
     ACTIVE,
-    /** Has left; final. */
+    /** The node has left the ring. This state is final. */
     LEFT
   }
 
@@ -442,10 +442,10 @@ final class RingMembership {
   }
 
   void checkInvariants() {
-    Invariant.holds(!isMember() || ringId.isPresent(), "a joined node must know its ring id");
-    Invariant.holds(isMember() || probes.isEmpty(), "only a member probes");
+    Invariant.holds(!isMember() || ringId.isPresent(), "a joined node knows its ring id");
+    Invariant.holds(isMember() || probes.isEmpty(), "only a node in a ring sends probes");
     Invariant.holds(
         joining.isPresent() == (state == State.SEEKING || state == State.ANNOUNCING),
-        "join state must exist only while the node is joining");
+        "join state exists only while the node is joining");
   }
 }

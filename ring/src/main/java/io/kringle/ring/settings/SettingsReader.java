@@ -139,7 +139,7 @@ public final class SettingsReader {
     if (type == List.class) {
       return config.getStringList(key);
     }
-    throw new IllegalStateException("kringle." + key + " is a " + type);
+    throw new IllegalStateException("kringle." + key + " has the unsupported type " + type);
   }
 
   private static Object valueOf(RecordComponent component, Object record) {

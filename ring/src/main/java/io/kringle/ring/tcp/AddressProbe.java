@@ -66,7 +66,7 @@ final class AddressProbe extends ByteToMessageDecoder {
     if (proof.objection().isPresent()) {
       failed(false, "the process at that address failed authentication");
     } else if (!(greeting instanceof Refusal refusal)) {
-      failed(true, "another node answers");
+      failed(true, "a different node answers at this address");
     } else if (refusal.reason().equals(TransportContext.ITSELF)) {
       end(Optional.empty());
     } else {

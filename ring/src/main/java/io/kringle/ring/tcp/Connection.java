@@ -144,7 +144,7 @@ final class Connection extends ByteToMessageDecoder {
 
   private Hello hello() {
     if (remote == null) {
-      throw new IllegalStateException("no hello received yet");
+      throw new IllegalStateException("the peer's handshake has not arrived yet");
     }
     return remote;
   }
@@ -287,7 +287,7 @@ final class Connection extends ByteToMessageDecoder {
         && (phase == Phase.OPEN || phase == Phase.RETIRING)) {
       int length = in.getInt(in.readerIndex());
       if (length < 0 || length > context.config().limits().maxFrameBytes()) {
-        fail("announced a frame of " + Integer.toUnsignedString(length) + " bytes");
+        fail("the peer's message is too large: " + Integer.toUnsignedString(length) + " bytes");
       } else if (in.readableBytes() - FrameQueue.HEADER < length) {
         return;
       } else {
@@ -314,7 +314,7 @@ final class Connection extends ByteToMessageDecoder {
       message = context.codec().decodeSent(bytes, 0, length);
     } catch (MalformedMessageException malformed) {
       context.counters().malformed++;
-      fail("sent a malformed message: " + malformed.getMessage());
+      fail("the peer sent a malformed message: " + malformed.getMessage());
       return;
     }
     received(message);
@@ -401,7 +401,7 @@ final class Connection extends ByteToMessageDecoder {
   public void channelInactive(ChannelHandlerContext ctx) throws Exception {
     super.channelInactive(ctx);
     if (isGreeting()) {
-      end = new ConnectionEnd.Broken("closed during the handshake");
+      end = new ConnectionEnd.Broken("connection closed during the handshake");
     }
     phase = Phase.FAILED;
     listener.closed(this);

@@ -100,7 +100,7 @@ final class Handshake {
     }
     int length = in.getUnsignedShort(in.readerIndex() + HEADER - 2);
     if (HEADER + length > MAX_BYTES) {
-      throw new HandshakeException("greeting too large: " + (HEADER + length) + " bytes");
+      throw new HandshakeException("handshake message too large: " + (HEADER + length) + " bytes");
     }
     if (in.readableBytes() < HEADER + length) {
       return Optional.empty();
@@ -120,10 +120,10 @@ final class Handshake {
         case OTHER_RING ->
             new Refusal(
                 true, Optional.of(new OtherRing(readId(in), in.readBoolean())), readReason(in));
-        default -> throw new HandshakeException("unknown kind of greeting: " + kind);
+        default -> throw new HandshakeException("unknown type of handshake message: " + kind);
       };
     } catch (IndexOutOfBoundsException truncated) {
-      throw new HandshakeException("malformed greeting: it is truncated");
+      throw new HandshakeException("the handshake message is truncated");
     } catch (IllegalArgumentException malformed) {
       throw new HandshakeException("malformed greeting: " + malformed.getMessage());
     }

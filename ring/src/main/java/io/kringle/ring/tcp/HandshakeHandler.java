@@ -111,7 +111,7 @@ final class HandshakeHandler {
       refuse(new Refusal(true, objection.get()));
     } else if (!connection.isDialled() && context.isOwn(hello)) {
       sendRefusal(new Refusal(false, TransportContext.ITSELF));
-      connection.markEnded(new ConnectionEnd.Broken("this node has dialled itself"));
+      connection.markEnded(new ConnectionEnd.Broken("this node has connected to itself"));
     } else if (!connection.isDialled() && context.isDuplicate(hello)) {
       refuseDuplicate(hello, context.self().endpoint());
     } else {
@@ -127,7 +127,7 @@ final class HandshakeHandler {
       context.check(hello);
       proof.check(hello, connection.otherEnd());
       if (wanted.isPresent() && !wanted.get().equals(hello.id())) {
-        throw new HandshakeException("another node answers: " + hello.id());
+        throw new HandshakeException("a different node answers at this address: " + hello.id());
       }
     } catch (HandshakeException refused) {
       refuse(new Refusal(refused.isPermanent(), refused.ring(), reason(refused)));

@@ -47,7 +47,7 @@ public record TcpConfig(Endpoint listen, Limits limits, Timeouts timeouts) {
 
     public Limits {
       if (maxFrameBytes < 1 || maxHandshakes < 1 || maxConnections < 1 || maxPerAddress < 1) {
-        throw new IllegalArgumentException("limits must be at least 1");
+        throw new IllegalArgumentException("frame and connection limits must be at least 1");
       }
       if ((long) maxFrameBytes + FrameQueue.HEADER > maxQueuedBytes) {
         throw new IllegalArgumentException(
@@ -106,9 +106,9 @@ public record TcpConfig(Endpoint listen, Limits limits, Timeouts timeouts) {
       require(
           duplicateCheck.compareTo(handshake) < 0,
           "duplicate-check",
-          "must be shorter than handshake",
+          "must be shorter than the handshake timeout",
           duplicateCheck);
-      require(silence.compareTo(ping) > 0, "silence", "must be longer than ping", silence);
+      require(silence.compareTo(ping) > 0, "silence", "must be longer than 'ping'", silence);
     }
 
     Duration shortest() {

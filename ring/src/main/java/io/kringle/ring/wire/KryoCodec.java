@@ -91,7 +91,7 @@ public final class KryoCodec implements Codec {
       out.putNumbered(record);
     } catch (KryoBufferOverflowException tooLarge) {
       throw new MessageTooLargeException(
-          message.getClass().getSimpleName() + " of more than " + maxBytes + " bytes", tooLarge);
+          message.getClass().getSimpleName() + " is larger than " + maxBytes + " bytes", tooLarge);
     }
     return out.position();
   }

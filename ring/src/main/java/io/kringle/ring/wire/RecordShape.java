@@ -140,7 +140,7 @@ final class RecordShape extends Serializer<Record> {
     }
     if (isAdded(component) && format.zero().isEmpty()) {
       throw new IllegalArgumentException(
-          name(component) + " was added, but its type has no zero; make it an Optional");
+          name(component) + " is @Added, but its type has no default; use Optional");
     }
     return format;
   }

@@ -61,7 +61,7 @@ final class SchemaCheck {
         permitted(sealed, permitted);
       } else if (!schema.types().containsValue(permitted)) {
         throw new IllegalArgumentException(
-            permitted.getName() + " implements " + sealed.getSimpleName() + ", but has no number");
+            permitted.getName() + " implements " + sealed.getSimpleName() + ", but has no type id");
       }
     }
   }

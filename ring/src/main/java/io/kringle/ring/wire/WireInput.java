@@ -70,7 +70,7 @@ final class WireInput extends Input {
     int count = readVarInt(true);
     if (count < 0 || count > remaining()) {
       throw new MalformedMessageException(
-          "announces "
+          "the message declares a length of "
               + Integer.toUnsignedString(count)
               + " where "
               + remaining()
@@ -138,7 +138,7 @@ final class WireInput extends Input {
     int ordinal = readVarInt(true);
     if (ordinal < 0 || ordinal >= constants.length) {
       throw new MalformedMessageException(
-          "invalid ordinal " + ordinal + " for " + constants.length + " constants");
+          "invalid ordinal " + ordinal + " for an enum with " + constants.length + " constants");
     }
     return constants[ordinal];
   }
@@ -161,7 +161,7 @@ final class WireInput extends Input {
     }
     if (!wanted.isAssignableFrom(registration.getType())) {
       throw new MalformedMessageException(
-          "number " + number + " is not a " + wanted.getSimpleName());
+          "message type " + number + " is not a " + wanted.getSimpleName());
     }
     return takeBody(registration);
   }

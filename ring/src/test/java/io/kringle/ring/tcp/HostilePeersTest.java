@@ -172,7 +172,7 @@ class HostilePeersTest {
         assertClosed(socket);
       }
       eventually(() -> node.unreachable.size() == before + 1);
-      assertThat(node.unreachable.get(before).reason()).contains("announced a frame");
+      assertThat(node.unreachable.get(before).reason()).contains("message is too large");
     }
   }
 

@@ -92,6 +92,6 @@ public final class AddressBook {
   }
 
   public void checkInvariants() {
-    Invariant.holds(checked.size() <= MAX_ADDRESSES, "the address book must stay within its limit");
+    Invariant.holds(checked.size() <= MAX_ADDRESSES, "the address book stays within its limit");
   }
 }

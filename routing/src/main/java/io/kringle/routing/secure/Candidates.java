@@ -39,9 +39,9 @@ public final class Candidates {
     /** Reported by another node. */
     NAMED,
     ASKED,
-    /** Has timed out once, and is being retried. */
+    /** The node timed out once and is being retried. */
     LATE,
-    /** Has responded, which proves its identity. */
+    /** The node has responded, which proves its identity. */
     CONFIRMED,
     SILENT
   }

@@ -73,7 +73,7 @@ final class NearestPeerQueries {
 
   void checkInvariants() {
     for (Query request : requests.values()) {
-      Invariant.holds(request.isSet(), "a query for nearby nodes must have a deadline");
+      Invariant.holds(request.isSet(), "a query for nearby nodes has a deadline");
     }
   }
 

@@ -188,7 +188,7 @@ public final class OwnerSearches implements RingListener {
   }
 
   public void checkInvariants() {
-    Invariant.holds(inFlight.size() <= MAX_SEARCHES, "searches are bounded");
+    Invariant.holds(inFlight.size() <= MAX_SEARCHES, "key owner searches stay within their limit");
     book.checkInvariants();
     requests.checkInvariants();
     table.checkInvariants();

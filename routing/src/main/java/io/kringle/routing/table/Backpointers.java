@@ -116,9 +116,9 @@ public final class Backpointers implements RingListener {
   }
 
   void checkInvariants() {
-    Invariant.holds(holders.size() <= MAX_HOLDERS, "holders are bounded");
+    Invariant.holds(holders.size() <= MAX_HOLDERS, "the list of dependent nodes is bounded");
     Invariant.holds(
         entrusted.values().stream().allMatch(list -> list.size() <= MAX_HOLDERS),
-        "a neighbour's list of the nodes that route through it must stay within its limit");
+        "a neighbour's list of the nodes that route through it stays within its limit");
   }
 }

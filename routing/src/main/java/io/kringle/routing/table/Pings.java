@@ -110,10 +110,10 @@ public final class Pings {
   }
 
   void checkInvariants() {
-    Invariant.holds(bySequence.size() <= MAX_PINGS, "pings are bounded");
-    Invariant.holds(bySequence.size() == asked.size(), "outstanding pings are distinct");
+    Invariant.holds(bySequence.size() <= MAX_PINGS, "unanswered pings stay within their limit");
+    Invariant.holds(bySequence.size() == asked.size(), "no node has two unanswered pings");
     for (PendingPing ping : bySequence.values()) {
-      Invariant.holds(ping.isSet(), "an unanswered ping must have a timeout");
+      Invariant.holds(ping.isSet(), "an unanswered ping has a timeout");
     }
   }
 

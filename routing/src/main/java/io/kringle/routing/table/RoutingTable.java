@@ -210,11 +210,11 @@ public final class RoutingTable {
         if (each != null) {
           counted++;
           Id id = each.peer.id();
-          Invariant.holds(Digits.shared(self, id) == row, "a route's row must match its node id");
-          Invariant.holds(Digits.at(id, row) == column, "a route's column must match its id");
+          Invariant.holds(Digits.shared(self, id) == row, "a route's row matches its node id");
+          Invariant.holds(Digits.at(id, row) == column, "a route's column matches its id");
         }
       }
     }
-    Invariant.holds(counted == size, "the routing table's size must equal its entry count");
+    Invariant.holds(counted == size, "the routing table's size equals its entry count");
   }
 }

@@ -46,7 +46,7 @@ public final class RingAgreement {
         ? Optional.empty()
         : Optional.of(
             view.self()
-                + " has the leaves "
+                + " has the ring neighbours "
                 + view.leafSet()
                 + " instead of "
                 + counterClockwise

@@ -56,7 +56,7 @@ public record RunContext(
     } catch (RuntimeException thrown) {
       // Justification for the broad catch: any exception in a step of a node fails this seed only.
       StackTraceElement[] at = thrown.getStackTrace();
-      violation = Optional.of("a step failed: " + thrown + (at.length == 0 ? "" : ", at " + at[0]));
+      violation = Optional.of("a node threw " + thrown + (at.length == 0 ? "" : ", at " + at[0]));
     }
     violation.ifPresent(log::add);
     return violation;

@@ -44,7 +44,7 @@ public final class SimulatedCluster<N extends NodeUnderTest> {
 
   /** Starts the first process, which creates the ring. */
   public void createRing() {
-    context.log(founders + " of the first nodes are the seeds of all");
+    context.log(founders + " initial nodes serve as seeds for all other nodes");
     newProcess().create(context.random().id());
   }
 

@@ -7,10 +7,7 @@ import io.kringle.ring.SignedPeer;
 import java.util.LinkedHashSet;
 import java.util.Set;
 
-/**
- * Simulates signatures without keys. It remembers what each node has signed, so forgery is
- * impossible.
- */
+/** Simulates unforgeable signatures without keys, by recording what each node has signed. */
 public final class FakeSignatures {
   private final Set<SignedPeer> signed = new LinkedHashSet<>();
 

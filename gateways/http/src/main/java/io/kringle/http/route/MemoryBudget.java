@@ -2,10 +2,7 @@ package io.kringle.http.route;
 
 import java.util.concurrent.atomic.AtomicLong;
 
-/**
- * Bounds the total memory of request bodies, whose number, size and speed the clients control.
- * Thread-safe.
- */
+/** Limits the total memory of HTTP request bodies, which clients control. Thread-safe. */
 final class MemoryBudget {
   private final long max;
   private final AtomicLong reserved = new AtomicLong();

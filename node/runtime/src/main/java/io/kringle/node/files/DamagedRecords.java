@@ -85,7 +85,7 @@ public final class DamagedRecords {
     try {
       ArcStorage before = engine.openBeforeDamage(place, options);
       LOG.error(
-          "{}: continuing without the records that were written after that position",
+          "{}: continuing without the records that were written after the damage",
           damage.getMessage());
       return before;
     } catch (DamagedStorageException noSuchMoment) {

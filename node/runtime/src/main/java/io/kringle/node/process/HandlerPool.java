@@ -24,7 +24,7 @@ final class HandlerPool implements Handlers {
   /** The maximum number of consecutive calls of one handler. */
   private static final int TURN = 64;
 
-  /** How long interrupted handlers have to finish. */
+  /** The time that interrupted handlers get to finish. */
   private static final Duration AFTER_INTERRUPT = Duration.ofSeconds(1);
 
   private final int max;

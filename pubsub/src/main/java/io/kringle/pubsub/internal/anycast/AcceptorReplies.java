@@ -21,7 +21,7 @@ final class AcceptorReplies {
 
   void checkInvariants() {
     if (bytes < 0 || bytes > MAX_TOTAL_BYTES) {
-      throw new IllegalStateException(bytes + " bytes of cached replies: out of bounds");
+      throw new IllegalStateException("the reply cache's byte count is out of range: " + bytes);
     }
   }
 

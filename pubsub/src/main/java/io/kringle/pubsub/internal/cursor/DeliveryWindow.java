@@ -61,7 +61,8 @@ final class DeliveryWindow {
     boolean isBeyond =
         size() > options.bufferMessages() || bytes > options.bufferBytes() && size() > 1;
     if (isBeyond || first == null && (bytes != 0 || others != null)) {
-      throw new IllegalStateException(bytes + " bytes of " + size() + " messages outstanding");
+      throw new IllegalStateException(
+          "invalid count of unacknowledged bytes: " + bytes + " in " + size() + " messages");
     }
   }
 }

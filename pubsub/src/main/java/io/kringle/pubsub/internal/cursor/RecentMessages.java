@@ -144,7 +144,7 @@ public final class RecentMessages {
 
   void checkInvariants() {
     if (size > maxMessages || bytes > maxBytes && size > 1) {
-      throw new IllegalStateException(size + " messages of " + bytes + " bytes exceed the limit");
+      throw new IllegalStateException("buffer too large: " + size + " items, " + bytes + " bytes");
     }
     // Amortizes the full check to constant time.
     if (++checks > size) {
@@ -158,7 +158,7 @@ public final class RecentMessages {
     for (long sequence = base + 1; sequence <= base + size; sequence++) {
       Kept kept = find(sequence);
       if (kept == null || kept.message().sequence() != sequence) {
-        throw new IllegalStateException("the buffer lacks message " + sequence);
+        throw new IllegalStateException("the message buffer is missing message " + sequence);
       }
       sum += kept.size();
     }

@@ -345,7 +345,7 @@ final class TopicCursor {
     outstanding.checkInvariants(options);
     if (missedFrom > next || isOpen && isClosed || isClosed && !page.isEmpty()) {
       throw new IllegalStateException(
-          source.topic() + ": next is " + next + ", missed from " + missedFrom + " on");
+          "invalid read position in " + source.topic() + ": " + next + ", gap from " + missedFrom);
     }
   }
 }

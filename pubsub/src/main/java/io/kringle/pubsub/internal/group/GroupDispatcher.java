@@ -142,7 +142,7 @@ final class GroupDispatcher implements RelaySubscriber {
 
   @Override
   public void received(Event event) {
-    throw new IllegalStateException("unexpected auto-acknowledged message");
+    throw new IllegalStateException("a consumer group got an auto-acknowledged message");
   }
 
   @Override

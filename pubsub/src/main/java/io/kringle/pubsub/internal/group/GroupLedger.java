@@ -255,7 +255,7 @@ final class GroupLedger {
         || done.size() > CommittedOffset.WINDOW
         || aside.size() > CommittedOffset.MAX_ASIDE) {
       throw new IllegalStateException(
-          "written " + written + ", done up to " + low + ", then " + done);
+          "inconsistent group offsets: stored " + written + ", handled " + low + " and " + done);
     }
   }
 }

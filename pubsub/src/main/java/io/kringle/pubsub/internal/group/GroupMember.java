@@ -367,7 +367,7 @@ final class GroupMember implements Membership {
     all.addAll(recent);
     if (new LinkedHashSet<>(all).size() != all.size() || recent.size() > RECENT) {
       throw new IllegalStateException(
-          name + ": in flight " + inFlight + ", done " + done + ", recorded " + recent);
+          name + " tracks a message twice, or too many: " + List.of(inFlight, done, recent));
     }
   }
 }

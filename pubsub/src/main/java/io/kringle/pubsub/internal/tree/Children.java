@@ -90,7 +90,7 @@ public final class Children {
 
   void checkInvariants() {
     if (children.size() > context.config().tree().fanOut() || contains(context.self().id())) {
-      throw new IllegalStateException(context.self() + " has the children " + children.keySet());
+      throw new IllegalStateException("invalid children in a topic tree:  " + children.keySet());
     }
   }
 

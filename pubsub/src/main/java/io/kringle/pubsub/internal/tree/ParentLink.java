@@ -163,7 +163,7 @@ final class ParentLink {
   void checkInvariants() {
     if (parent != null && (context.isSelf(parent.id()) || path.isEmpty() || isJoining())) {
       throw new IllegalStateException(
-          topic + ": parent " + parent + ", path " + path + ", joining " + isJoining());
+          topic + " has an invalid tree parent " + parent + ", path " + path);
     }
     if (path.contains(context.self().id())) {
       throw new IllegalStateException(topic + ": " + context.self() + " is its own ancestor");

@@ -341,7 +341,7 @@ public final class TopicNode {
     }
     Peer parent = up.parent();
     if (parent != null && children.contains(parent.id())) {
-      throw new IllegalStateException(name + ": " + parent + " is parent and child");
+      throw new IllegalStateException(parent + " is both parent and child in topic " + name);
     }
   }
 }

@@ -9,8 +9,8 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
 /**
- * A Raft voter's promise to elect no other node, not even itself, while the leader's read lease
- * lasts ({@link LeaderLease}; Ongaro 2014, section 6.4.1).
+ * Tracks a replica's promise not to vote for a new leader for a while. The promise lets the current
+ * leader serve reads without asking other replicas ({@link LeaderLease}; Ongaro 2014, 6.4.1).
  *
  * <p>Invariant: a grant never becomes shorter. A restart may forget a grant, so the voter then
  * considers itself bound for {@link ReplicationConfig#MAX_LEASE}.

@@ -280,8 +280,8 @@ public final class Log {
     if (!ordered) {
       throw new IllegalStateException(
           String.format(
-              "arc %x: base %d, cached from %d, durable %d, saved %d, last %d, applied %d, commit"
-                  + " %d",
+              "inconsistent Raft log indexes in arc %x: base %d, cached from %d, durable %d, saved"
+                  + " %d, last %d, applied %d, commit %d",
               arc, base, cachedFrom, durable, saved, last(), applied, commit));
     }
   }

@@ -17,7 +17,7 @@ import java.util.Optional;
  * <p>It only observes: nothing in the protocol depends on it.
  */
 public final class Availability {
-  /** How long a member outside the leaf set may ignore probes. */
+  /** The probe timeout for a group member that is not a ring neighbour. */
   private static final Duration SILENCE = Duration.ofSeconds(15);
 
   private static final Duration PROBE_INTERVAL = Duration.ofSeconds(5);

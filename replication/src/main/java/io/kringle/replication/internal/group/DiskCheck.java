@@ -44,7 +44,7 @@ import org.slf4j.LoggerFactory;
 public final class DiskCheck implements ReplicationContext.PromiseGate {
   private static final Logger LOG = LoggerFactory.getLogger(DiskCheck.class);
 
-  /** How long to wait for the voters beyond a majority; an election takes as long to start. */
+  /** The wait for more voters once a majority has replied; an election takes as long to start. */
   private static final Duration GRACE_PERIOD = Duration.ofMillis(200);
 
   /** Voters that have not replied by then may have been replaced. */

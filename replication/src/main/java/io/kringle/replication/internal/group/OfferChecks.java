@@ -5,8 +5,8 @@ import io.kringle.ring.Id;
 import io.kringle.ring.Peer;
 
 /**
- * Defines how to verify with other nodes a snapshot offer for an arc that has no replica here. Any
- * node that routing reaches belongs to this ring.
+ * The checks that a node makes with other nodes before it accepts a snapshot of a key range that it
+ * does not store yet. Any node that routing reaches belongs to this ring.
  */
 record OfferChecks(Peer self, Peer sender, SnapshotMessage.InstallSnapshot offer)
     implements ConfigurationLookup.Checks {

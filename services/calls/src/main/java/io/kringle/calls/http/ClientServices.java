@@ -43,10 +43,10 @@ final class ClientServices {
       boolean isAnywhere) {
     Options {
       if (isIdempotent && deduplicate.isEmpty()) {
-        throw badRequest("idempotent requires deduplicate");
+        throw badRequest("the parameter 'idempotent' requires 'deduplicate'");
       }
       if (isAnywhere && needs.isEmpty()) {
-        throw badRequest("anywhere requires needs");
+        throw badRequest("the parameter 'anywhere' requires 'needs'");
       }
     }
 

@@ -102,7 +102,7 @@ public final class ScheduleRoutes implements RouteProvider {
       throw badRequest("specify exactly one of cron, every and once");
     }
     if (query.text("zone").isPresent() && query.text("cron").isEmpty()) {
-      throw badRequest("zone requires cron");
+      throw badRequest("the parameter 'zone' requires 'cron'");
     }
     int missed = query.count("missed").orElse(given.get(0).missed());
     return validated(() -> new Schedule(given.get(0).times(), missed, query.flag("overlaps")));

@@ -90,7 +90,7 @@ public final class TaskRoutes implements RouteProvider {
     TaskOptions defaults = TaskOptions.DEFAULT;
     Duration max = TaskOptions.MAX_DURATION;
     if (query.text("in").isPresent() && query.text("at").isPresent()) {
-      throw badRequest("specify in or at, but not both");
+      throw badRequest("specify the parameter 'in' or 'at', but not both");
     }
     return validated(
         () ->

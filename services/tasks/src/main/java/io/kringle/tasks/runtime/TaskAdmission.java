@@ -18,7 +18,7 @@ final class TaskAdmission {
   /** The interval at which a waiting queue checks whether it still has a task. */
   private static final Duration POLL_INTERVAL = Duration.ofSeconds(1);
 
-  /** How long a reservation is kept for a task that has to be fetched again. */
+  /** The lifetime of a reservation for a task that has to be fetched again. */
   private static final Duration RESERVATION_TIMEOUT = Duration.ofMillis(250);
 
   private static final int DEFAULT_PRIORITY = 1;

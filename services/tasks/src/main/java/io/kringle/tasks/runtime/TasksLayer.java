@@ -7,7 +7,7 @@ import io.kringle.tasks.TasksStats;
 import io.kringle.tasks.protocol.Tasks;
 import java.util.List;
 
-/** Holds a node's task queue protocol; it is created anew each time the node starts. */
+/** Holds a node's task queue protocol; each start of the node creates a new instance. */
 public record TasksLayer(Tasks tasks) implements Layer {
   public static Tasks tasks(ProtocolStack stack) {
     return stack.layer(TasksLayer.class).tasks;

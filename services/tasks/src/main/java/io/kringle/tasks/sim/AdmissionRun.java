@@ -213,7 +213,7 @@ final class AdmissionRun {
       double sum = used.merge(need.resource(), need.amount(), Double::sum);
       if (sum > CAPACITY) {
         checker.violation(
-            "node " + node.id() + " uses " + need.resource() + " " + sum + " of " + CAPACITY);
+            "node " + node.id() + " exceeds its " + need.resource() + " capacity: " + sum);
       }
     }
     CompletableFuture<Boolean> done = new CompletableFuture<>();

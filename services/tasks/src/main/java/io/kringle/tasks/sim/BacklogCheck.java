@@ -71,7 +71,7 @@ final class BacklogCheck {
       add("order", Integer.toString(i), TaskOptions.DEFAULT, 1);
     }
     worker.await(added.size());
-    return unless(worker.started.equals(added), "tasks started in the order " + worker.started);
+    return unless(worker.started.equals(added), "tasks started out of order: " + worker.started);
   }
 
   private Optional<String> fairness() {
@@ -88,7 +88,7 @@ final class BacklogCheck {
         order.equals(FAIR_ORDER)
             || order.equals(FAIR_ORDER.replace("abab", "baba"))
             || !terms.equals(terms(ring)),
-        "priorities and tenants were served in the order " + order);
+        "priorities and tenants were served in the wrong order: " + order);
   }
 
   private Optional<String> rate() {
@@ -104,7 +104,7 @@ final class BacklogCheck {
     int second = worker.started.size() - first;
     return unless(
         first == rate && second == rate,
-        "%d and then %d tasks started per period at a rate of %d".formatted(first, second, rate));
+        "%d and %d tasks started in two periods; expected %d".formatted(first, second, rate));
   }
 
   private static Optional<String> unless(boolean holds, String violation) {

@@ -72,7 +72,7 @@ final class IdempotencyChecker {
   private boolean answered(String request, Bytes answer) {
     Bytes before = answers.putIfAbsent(request, answer);
     if (before != null && !before.equals(answer)) {
-      checker.violation(request + " was answered by " + before + " and by " + answer);
+      checker.violation(request + " was answered both by " + before + " and by " + answer);
     }
     return before == null;
   }

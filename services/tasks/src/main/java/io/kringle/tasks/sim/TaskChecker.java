@@ -138,7 +138,7 @@ final class TaskChecker {
     task.ranAs = Optional.of(run.id());
     long waited = (long) ((now.getAsLong() - task.at) * FASTEST_CLOCK);
     if (waited < task.options.delay().toNanos()) {
-      violation("%s began %d ms early".formatted(task.body, early(task, waited)));
+      violation("task %s started %d ms too early".formatted(task.body, early(task, waited)));
     }
     if (run.attempt() > task.options.maxAttempts()) {
       violation(run + " exceeds the maximum number of attempts");
@@ -167,7 +167,8 @@ final class TaskChecker {
           .filter(other -> other.hasBegun && other.options.lane().equals(task.options.lane()))
           .filter(other -> other.at > task.acknowledgedAt)
           .findFirst()
-          .ifPresent(other -> violation(task.body + " began after " + other.body + " of its lane"));
+          .map(other -> "task " + other.body + " overtook " + task.body + " in their FIFO lane")
+          .ifPresent(this::violation);
     }
   }
 
@@ -175,7 +176,7 @@ final class TaskChecker {
   void checkTime(Run run) {
     long now = Simulation.BEGIN.toEpochMilli() + Duration.ofNanos(this.now.getAsLong()).toMillis();
     if (run.time() > now) {
-      violation("%s began %d ms before its time".formatted(run, run.time() - now));
+      violation("%s started %d ms before it was due".formatted(run, run.time() - now));
     }
   }
 
@@ -266,7 +267,7 @@ final class TaskChecker {
       violation("%s was dead-lettered with attempts left: %s".formatted(task.body, task.said));
     }
     if (isDone && !task.options.unique().map(keysDone::add).orElse(true)) {
-      violation("two tasks with one unique key are done; the second is " + task.body);
+      violation("two tasks with the same unique key both completed; the second is " + task.body);
     }
     measured.add(isDone ? DONE : DEAD, 1);
   }

@@ -16,7 +16,7 @@ import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
-/** What the attackers in a simulation know: each other and the whole ring. */
+/** The shared knowledge of a simulation's attackers: all hostile nodes and the whole ring. */
 final class ColludingNodes {
   private final NavigableMap<Id, Peer> hostile = new TreeMap<>();
   private final NavigableMap<Id, Peer> honest = new TreeMap<>();

@@ -34,7 +34,7 @@ public record EclipsePlan(
     CountLimits.check("--lookups", lookups, MAX_LOOKUPS);
     if (!(hostile * nodes >= 1 && hostile <= MAX_HOSTILE)) {
       throw new IllegalArgumentException(
-          "--hostile must be one node to " + MAX_HOSTILE + " of all, was " + hostile);
+          "--hostile must be between 1/nodes and " + MAX_HOSTILE + ", was " + hostile);
     }
   }
 }

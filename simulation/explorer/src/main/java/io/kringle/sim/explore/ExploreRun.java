@@ -41,13 +41,13 @@ final class ExploreRun {
   private static final String AGREEMENT = "agreement";
   private static final Figure VIRTUAL_MILLIS = Figure.total("virtual_ms", "virtual time");
 
-  static final Figure SLOWEST_AGREEMENT = agreement("max", 100, "maximum of that time");
+  static final Figure SLOWEST_AGREEMENT = agreement("max", 100, "longest time to agree");
   static final List<Figure> FIGURES =
       List.of(
           new Figure("seeds", "same as runs", Figure.RUNS.formula()),
           new Figure("failures", "same as violations", Figure.VIOLATIONS.formula()),
           agreement("p50", 50, "median time to agree on one ring after the faults"),
-          agreement("p99", 99, "99th percentile of that time"),
+          agreement("p99", 99, "99th percentile of the time to agree on one ring"),
           SLOWEST_AGREEMENT,
           new Figure(
               "slowest_seed",

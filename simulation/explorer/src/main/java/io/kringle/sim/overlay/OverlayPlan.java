@@ -45,7 +45,7 @@ public record OverlayPlan(
       throw new IllegalArgumentException("--session and --churn cannot be combined");
     }
     if (session.isEmpty() && sessions != Sessions.EXPONENTIAL) {
-      throw new IllegalArgumentException("--sessions requires --session");
+      throw new IllegalArgumentException("--sessions (the distribution) requires --session");
     }
   }
 

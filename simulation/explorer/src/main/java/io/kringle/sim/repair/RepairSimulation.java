@@ -139,7 +139,7 @@ public final class RepairSimulation {
         watch.agreedAfter().isPresent()
             ? Optional.empty()
             : Optional.of(
-                "no agreement within "
+                "no agreement on one ring within "
                     + MAX_DURATION.toSeconds()
                     + " s: "
                     + watch.lastDisagreement());

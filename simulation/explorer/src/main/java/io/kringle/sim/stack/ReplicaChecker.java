@@ -119,14 +119,14 @@ final class ReplicaChecker {
     }
     if (leading.size() == 1) {
       ArcStatus only = leading.get(0).status();
-      return only.arc().isCircle() ? Optional.empty() : Optional.of("no leader beyond " + only);
+      return only.arc().isCircle() ? Optional.empty() : Optional.of("no leader except " + only);
     }
     for (int i = 0; i < leading.size(); i++) {
       Replica one = leading.get(i);
       Replica next = leading.get((i + 1) % leading.size());
       if (!one.status().arc().to().equals(next.status().arc().from())) {
         return Optional.of(
-            "%s leads %s, and next %s leads %s"
+            "arcs overlap or leave a gap: %s leads %s, but %s leads %s"
                 .formatted(one.at(), one.status().arc(), next.at(), next.status().arc()));
       }
     }

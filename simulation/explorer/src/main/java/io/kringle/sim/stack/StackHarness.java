@@ -12,10 +12,7 @@ import java.util.Set;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 
-/**
- * Drives a ring of complete nodes through the phases that most workloads share: growth, faults and
- * healing.
- */
+/** Drives a simulated ring through the usual phases of a test: growth, faults and recovery. */
 public final class StackHarness {
   private static final Duration MAX_GROWTH = Duration.ofSeconds(60);
 

@@ -29,7 +29,7 @@ public record StackSettings(StackConfig stack, Duration longestRest) {
   private static final List<Duration> RESTS =
       List.of(Duration.ofMillis(100), Duration.ofSeconds(1), Duration.ofSeconds(1));
 
-  /** How long a stopped member is kept, as a multiple of the time for a dead member. */
+  /** The time to keep a stopped member, as a multiple of the time to keep a dead one. */
   private static final int MEMBERSHIP_RETENTION_FACTOR = 6;
 
   /** Draws the settings. */

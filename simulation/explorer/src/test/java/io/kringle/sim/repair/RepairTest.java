@@ -92,8 +92,8 @@ class RepairTest {
         .hasValueSatisfying(
             wrong ->
                 assertThat(wrong)
-                    .startsWith("no agreement within 600 s: ")
-                    .contains(" has the leaves "));
+                    .startsWith("no agreement on one ring within 600 s: ")
+                    .contains(" has the ring neighbours "));
   }
 
   @Test

@@ -52,7 +52,7 @@ public final class ObservedValues {
     }
     return value.equals(values.get(sighted))
         ? Optional.empty()
-        : Optional.of("one version, two values: " + first.get(sighted) + " and " + operation);
+        : Optional.of("one version has two values: " + first.get(sighted) + " and " + operation);
   }
 
   private static Optional<String> outOfNothing(List<Operation> history) {

@@ -19,7 +19,8 @@ public record Operation(
   /** Checks that the response fits the request, and does not precede it. */
   public Operation {
     if (returned < invoked) {
-      throw new IllegalArgumentException("returned at " + returned + ", before " + invoked);
+      throw new IllegalArgumentException(
+          "the operation returned at " + returned + ", before it was invoked at " + invoked);
     }
     boolean fits =
         switch (outcome.kind()) {

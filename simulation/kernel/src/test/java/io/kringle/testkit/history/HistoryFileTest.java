@@ -213,7 +213,7 @@ class HistoryFileTest {
         "\"client\":0|\"client\":0.5|'client' of the line is not a 64-bit integer",
         "\"client\":0|\"client\":4294967296|'client' is not a 32-bit integer",
         "\"start_ns\":1|\"start_ns\":9223372036854775808|'start_ns' of the line is not a 64-bit",
-        "\"start_ns\":1|\"start_ns\":3|returned at 2, before 3",
+        "\"start_ns\":1|\"start_ns\":3|the operation returned at 2, before it was invoked at 3",
         "\"client\":0|\"client\":0,\"node\":1|'node' of the line is not allowed here",
         "\"key\":\"k\"|\"key\":null|'key' of the line is not a string",
         "\"operation\":\"put\"|\"operation\":\"cas\"|unknown operation 'cas'",

@@ -58,7 +58,7 @@ class ObservedValuesTest {
     add(2, 3, put("b"), new Unknown());
     add(4, 5, STALE, read(1, "b"));
     assertThat(contradiction())
-        .hasValueSatisfying(it -> assertThat(it).contains("one version, two values"));
+        .hasValueSatisfying(it -> assertThat(it).contains("one version has two values"));
   }
 
   @Test

@@ -9,7 +9,7 @@ interface BusyService extends AutoCloseable {
   int AT_ONCE = Runtime.getRuntime().availableProcessors();
   Duration TAKES = Duration.ofMillis(5);
 
-  /** How long a caller waits. */
+  /** The timeout of a call. */
   Duration TIMEOUT = Duration.ofSeconds(2);
 
   /** Sends a request. */

@@ -61,7 +61,7 @@ public record Capacity(Map<String, Double> declared) {
 
   private static IllegalArgumentException invalid(String setting, String right, String text) {
     return new IllegalArgumentException(
-        "kringle.capacity." + setting + " is " + right + ", not '" + text + "'");
+        "kringle.capacity." + setting + " must be " + right + ", not '" + text + "'");
   }
 
   /**
