@@ -1,5 +1,6 @@
 package io.kringle;
 
+import java.util.Map;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -17,8 +18,8 @@ import java.util.OptionalLong;
  * @param clockwise the node's clockwise neighbours, nearest first
  * @param counterClockwise the node's counter-clockwise neighbours, nearest first
  * @param arcs the replicas that the node stores
- * @param queues the names of up to 200 {@linkplain KringleTasks task queues} of which the node
- *     leads a partition
+ * @param resources the names that the node's features report, by kind. For example, {@code queues}
+ *     lists up to 200 task queues of which the node leads a partition
  */
 public record NodeInfo(
     String id,
@@ -30,15 +31,17 @@ public record NodeInfo(
     List<Member> clockwise,
     List<Member> counterClockwise,
     List<Replica> arcs,
-    List<String> queues) {
+    Map<String, List<String>> resources) {
 
-  /** Copies the lists. */
+  /** Copies the collections. */
   public NodeInfo {
     clockwise = List.copyOf(clockwise);
     counterClockwise = List.copyOf(counterClockwise);
     arcs = List.copyOf(arcs);
-    queues = List.copyOf(queues);
-  }
+    resources = Map.copyOf(resources); }
+
+  /** Returns the names of one kind; empty if the node reports none. */
+  public List<String> resources(String kind) { return resources.getOrDefault(kind, List.of()); }
 
   /**
    * The identity and address of a node.

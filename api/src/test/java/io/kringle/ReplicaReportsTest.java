@@ -1,5 +1,6 @@
 package io.kringle;
 
+import java.util.Map;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
@@ -18,8 +19,7 @@ class ReplicaReportsTest {
         "0",
         List.of(),
         List.of(),
-        List.of(arcs),
-        List.of());
+        List.of(arcs), Map.of());
   }
 
   private static NodeInfo.Replica arc(

@@ -15,6 +15,12 @@ public interface Frontend {
   String name();
 
   /**
+   * Returns the public record to which the node binds the settings below {@code kringle.NAME}, for
+   * {@link FrontendContext#settings}. Their defaults go into the module's {@code reference.conf}.
+   */
+  default Optional<Class<? extends Record>> settings() { return Optional.empty(); }
+
+  /**
    * Starts the server, if the node is configured to run it.
    *
    * @return completes when the server listens, or with an empty result if it is not configured;

@@ -77,7 +77,7 @@ class AccessCheckTest {
     Request request = Request.of(null, http, body, thread::add, InetAddress.getLoopbackAddress());
     return access
         .admit(
-            RouteBuilder.put("/v1/kv/{key...}", Role.WRITE, "")
+            RouteBuilder.put("/v1/kv/{key...:KEY}", Role.WRITE, "")
                 .to((unused, key) -> new CompletableFuture<>()),
             request,
             admitted -> {

@@ -129,7 +129,7 @@ class RouteLookupTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"a", "", "/a/{x...}/b"})
+  @ValueSource(strings = {"a", "", "/a/{x...}/b", "/a/{x:RING}", "/a/{x:name}", "/a/{x}/{y:NAME}"})
   void aMalformedTemplateIsRefused(String template) {
     assertThatIllegalArgumentException().isThrownBy(() -> new PathTemplate(template));
   }

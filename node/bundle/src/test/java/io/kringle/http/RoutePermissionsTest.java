@@ -177,7 +177,7 @@ class RoutePermissionsTest {
     Grant outside = grant(EnumSet.allOf(Role.class), List.of("b"));
     for (Route route : RouteTable.ROUTES) {
       String path = route.path().toString();
-      boolean namesOne = Scope.requiredBy(route.path()).isPresent();
+      boolean namesOne = path.contains("{") && !path.matches("/v1/(arcs|tokens|work)/.*");
       boolean isExempt = CHECKED_BY_HANDLER.contains(path) || path.matches("/livez|/readyz");
       assertThat(isAllowed(route, within)).as(path).isEqualTo(namesOne || isExempt);
       assertThat(isAllowed(route, outside)).as(path).isEqualTo(isExempt);
@@ -188,7 +188,7 @@ class RoutePermissionsTest {
   void aRouteCannotIgnoreTheNameInItsPath() {
     assertThatIllegalArgumentException()
         .isThrownBy(
-            () -> RouteBuilder.delete("/v1/queues/{queue}", Role.ADMIN, "").scope(Scope.HANDLER));
+            () -> RouteBuilder.delete("/v1/queues/{queue:NAME}", Role.ADMIN, "").scope(Scope.HANDLER));
   }
 
   /** Not even in a node that lets every caller in. */

@@ -22,7 +22,7 @@ public final class AbsentFeatureTest {
         Await.join(node.store().put("key", "value"));
 
         assertThat(node.httpEndpoint()).isPresent();
-        assertThat(Await.join(node.describe()).queues()).isEmpty();
+        assertThat(Await.join(node.describe()).resources()).doesNotContainKey("queues");
         assertThat(Await.join(node.metrics()))
             .contains("kringle_topics_")
             .doesNotContain("kringle_tasks_");

@@ -1,5 +1,7 @@
 package io.kringle.node;
 
+import io.kringle.node.NodeMessage.Resources;
+import static java.util.stream.Collectors.toMap;
 import io.kringle.ArcRecovery;
 import io.kringle.NodeInfo;
 import io.kringle.replication.ArcStatus;
@@ -23,7 +25,7 @@ final class NodeInfos {
         members(node.clockwise()),
         members(node.counterClockwise()),
         node.arcs().stream().map(NodeInfos::of).toList(),
-        node.queues());
+        node.resources().stream().collect(toMap(Resources::kind, Resources::names, (first, repeated) -> first)));
   }
 
   static NodeInfo.Replica of(ArcStatus arc) {

@@ -27,7 +27,7 @@ sealed interface NodeMessage extends Message {
    * @param clockwise its leaves clockwise, nearest first
    * @param counterClockwise its leaves counter-clockwise, nearest first
    * @param arcs its replicas
-   * @param queues the queues of which it leads a partition
+   * @param resources the names that its features report
    */
   record NodeDescription(
       Peer self,
@@ -39,14 +39,14 @@ sealed interface NodeMessage extends Message {
       List<Peer> clockwise,
       List<Peer> counterClockwise,
       List<ArcStatus> arcs,
-      @Added List<String> queues)
+      @Added List<Resources> resources)
       implements NodeMessage {
 
     public NodeDescription {
       clockwise = List.copyOf(clockwise);
       counterClockwise = List.copyOf(counterClockwise);
       arcs = List.copyOf(arcs);
-      queues = List.copyOf(queues);
+      resources = List.copyOf(resources);
     }
 
     static NodeDescription of(ProtocolStack stack) {
@@ -62,8 +62,11 @@ sealed interface NodeMessage extends Message {
           leaves.clockwise(),
           leaves.counterClockwise(),
           stack.records().arcs(),
-          stack.ledQueues());
-    }
+          stack.resources().entrySet().stream().map(kind -> new Resources(kind.getKey(), kind.getValue())).toList()); } }
+
+  /** The names of one kind, such as the queues, that a node reports. */
+  record Resources(String kind, List<String> names) {
+    public Resources { names = List.copyOf(names); }
   }
 
   /** Asks the owner of an id for the number of hops that this message took. */

@@ -1,5 +1,6 @@
 package io.kringle.node;
 
+import java.util.TreeMap;
 import io.kringle.Health;
 import io.kringle.RecoveryConsent;
 import io.kringle.node.config.StackConfig;
@@ -323,8 +324,10 @@ public final class NodeStack implements ProtocolStack {
   }
 
   @Override
-  public List<String> ledQueues() {
-    return layers.stream().flatMap(layer -> layer.ledQueues().stream()).toList();
+  public Map<String, List<String>> resources() {
+    Map<String, List<String>> all = new TreeMap<>();
+    layers.forEach(layer -> all.putAll(layer.resources()));
+    return all;
   }
 
   /**

@@ -14,7 +14,7 @@ import java.util.List;
 
 /** Declares the HTTP endpoints of the key-value store. */
 public final class StoreRoutes implements RouteProvider {
-  private static final String KEY = "/v1/kv/{key...}";
+  private static final String KEY = "/v1/kv/{key...:KEY}";
 
   @Override
   public List<Route> routes() {

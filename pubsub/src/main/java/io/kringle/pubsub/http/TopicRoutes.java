@@ -38,7 +38,7 @@ import java.util.concurrent.CompletionStage;
 
 /** The HTTP endpoints for topics, dead letters and broadcasts. */
 public final class TopicRoutes implements RouteProvider {
-  private static final String TOPIC = "/v1/topics/{topic}";
+  private static final String TOPIC = "/v1/topics/{topic:TOPIC}";
   private static final String DEAD_LETTERS = TOPIC + "/groups/{group}/dead-letters";
 
   /** As in draft-ietf-httpapi-idempotency-key-header, but without the quotes. */

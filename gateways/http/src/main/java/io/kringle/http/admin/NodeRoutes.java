@@ -37,7 +37,7 @@ public final class NodeRoutes implements RouteProvider {
   @Override
   public List<Route> routes() {
     return List.of(
-        get("/v1/locate/{key...}", READ, "returns the nodes that store a key")
+        get("/v1/locate/{key...:KEY}", READ, "returns the nodes that store a key")
             .to((request, key) -> ok(request.node().locate(key).thenApply(RingJson.Location::of))),
         get("/v1/ring", MONITOR, "describes this node")
             .to(request -> ok(request.node().describe().thenApply(RingJson.Node::of))),

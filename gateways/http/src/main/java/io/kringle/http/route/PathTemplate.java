@@ -1,5 +1,8 @@
 package io.kringle.http.route;
 
+import java.util.regex.Pattern;
+import java.util.regex.Matcher;
+import java.util.Optional;
 import static io.kringle.http.route.ProblemException.badRequest;
 
 import java.util.ArrayList;
@@ -8,28 +11,34 @@ import java.util.List;
 /**
  * The path of a route, such as {@code /v1/topics/{topic}/anycast}. A segment in braces is a
  * variable and matches any segment. {@code {key...}} must come last, and matches the rest of the
- * path including its slashes.
+ * path including its slashes. The first variable may declare the {@link Scope} in which a token must
+ * permit its value, as in {@code {queue:NAME}} or {@code {key...:KEY}}.
  */
 public final class PathTemplate {
   /** The suffix of a variable that matches the rest of the path. */
   public static final String REST = "...}";
 
+  private static final Pattern SCOPED = Pattern.compile("^([^{]*\\{[^}:]+):(KEY|TOPIC|NAME)}");
+
   private final String text;
+  private final Optional<Scope> scope;
   private final List<String> segments;
   private final List<Integer> variables = new ArrayList<>();
 
   /**
    * Parses a template.
    *
-   * @throws IllegalArgumentException if it does not begin with a slash, or continues after {@link
-   *     #REST}
+   * @throws IllegalArgumentException if it is malformed
    */
-  public PathTemplate(String text) {
+  public PathTemplate(String template) {
+    Matcher scoped = SCOPED.matcher(template);
+    scope = scoped.find() ? Optional.of(Scope.valueOf(scoped.group(2))) : Optional.empty();
+    text = scoped.replaceFirst("$1}");
     int rest = text.indexOf(REST);
-    if (!text.startsWith("/") || (rest >= 0 && rest + REST.length() != text.length())) {
-      throw new IllegalArgumentException("'" + text + "' is not a path template");
+    if (!text.startsWith("/") || text.matches(".*\\{[^}]*:.*") || (rest >= 0 && rest + REST.length() != text.length())) {
+      throw new IllegalArgumentException("'" + template + "' is not a path template");
     }
-    this.text = text;
+    
     segments = List.of(text.substring(1).split("/", -1));
     for (int at = 0; at < segments.size(); at++) {
       if (isVariable(segments.get(at))) {
@@ -50,7 +59,9 @@ public final class PathTemplate {
     return segments;
   }
 
-  int variableCount() {
+  Optional<Scope> scope() { return scope; }
+
+ int variableCount() {
     return variables.size();
   }
 

@@ -11,7 +11,7 @@ import java.util.stream.Stream;
 
 /**
  * Defines an HTTP route and who may call it. The caller's token must have the given role and cover
- * the key, topic, queue or service in the path. If the path has no such variable, the token must
+ * the variable for which the {@linkplain PathTemplate path} declares a scope. Without one, it must
  * cover the whole ring, unless {@link #scope} is called.
  */
 public final class RouteBuilder {
@@ -28,7 +28,7 @@ public final class RouteBuilder {
     this.method = method;
     this.path = new PathTemplate(path);
     this.description = description;
-    permission = new Permission(List.of(role), Scope.requiredBy(this.path).orElse(Scope.RING));
+    permission = new Permission(List.of(role), this.path.scope().orElse(Scope.RING));
   }
 
   public static RouteBuilder get(String path, Role role, String description) {
@@ -64,7 +64,7 @@ public final class RouteBuilder {
   }
 
   private RouteBuilder permission(Permission required) {
-    if (Scope.requiredBy(path).isPresent()) {
+    if (path.scope().isPresent()) {
       throw new IllegalArgumentException(path + " lacks an access check for the name in it");
     }
     permission = required;

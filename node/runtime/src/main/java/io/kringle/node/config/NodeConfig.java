@@ -1,5 +1,8 @@
 package io.kringle.node.config;
 
+import io.kringle.spi.Frontend;
+import java.util.ServiceLoader;
+import java.util.ArrayList;
 import com.typesafe.config.Config;
 import io.kringle.Durability;
 import io.kringle.node.spi.RequestLimits;
@@ -31,6 +34,7 @@ import java.util.function.Function;
  * reference.conf} describes. {@link NodeSettings} merges the sources of the settings.
  *
  * @param storage the settings below {@code store} that concern the storage engine
+ * @param frontends the settings that front ends declare
  * @param layers the settings of the protocol layers, before {@link StackConfig#of} applies the
  *     node-wide settings to them
  */
@@ -56,16 +60,16 @@ public record NodeConfig(
     Capacity.Settings capacity,
     Security security,
     Storage storage,
-    GatewaySettings gateway,
+    GatewaySettings gateway, List<Record> frontends,
     StackConfig layers) {
   private static final Duration MIN_ABSENCE = Duration.ofSeconds(1);
 
   /** The upper bound of {@code store.max-value}, in bytes. */
   public static final int MAX_VALUE_BYTES = RequestLimits.MAX_VALUE_BYTES;
 
-  /** Validates the ranges and copies the list. */
+  /** Validates the ranges and copies the lists. */
   public NodeConfig {
-    seeds = List.copyOf(seeds);
+    seeds = List.copyOf(seeds); frontends = List.copyOf(frontends);
     Ranges.within(KnownSettings.ROOT + ".replicas", replicas, 1, ReplicationConfig.MAX_REPLICAS);
     require(
         expect == 0 || (expect <= seeds.size() && expect > seeds.size() / 2),
@@ -232,7 +236,14 @@ public record NodeConfig(
         security(config),
         reader.read("store.", Storage.class),
         reader.read("http-gateway.", GatewaySettings.class),
-        StackConfig.read(reader));
+        frontends(reader), StackConfig.read(reader)); }
+
+  private static List<Record> frontends(SettingsReader reader) {
+    List<Record> all = new ArrayList<>();
+    for (Frontend frontend : ServiceLoader.load(Frontend.class, Frontend.class.getClassLoader())) {
+      frontend.settings().ifPresent(type -> all.add(reader.read(frontend.name() + ".", type)));
+    }
+    return all;
   }
 
   private static Security security(Config config) {

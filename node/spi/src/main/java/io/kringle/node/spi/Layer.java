@@ -1,5 +1,6 @@
 package io.kringle.node.spi;
 
+import java.util.Map;
 import io.kringle.ring.Message;
 import io.kringle.ring.Peer;
 import java.util.List;
@@ -32,9 +33,9 @@ public interface Layer {
   /** Adds the counters and gauges of this layer. */
   default void metrics(MetricsSnapshot metrics) {}
 
-  /** Returns the queues led here, which the node includes when it describes itself to peers. */
-  default List<String> ledQueues() {
-    return List.of();
+  /** Returns bounded lists of names for {@link io.kringle.NodeInfo#resources}, by unique kind. */
+  default Map<String, List<String>> resources() {
+    return Map.of();
   }
 
   /**

@@ -1,5 +1,6 @@
 package io.kringle.node.spi;
 
+import java.util.Map;
 import io.kringle.Health;
 import io.kringle.RecoveryConsent;
 import io.kringle.replication.Records;
@@ -90,8 +91,8 @@ public interface ProtocolStack extends Inbound {
   /** Returns the layer of a feature, or throws if the feature is not installed. */
   <L extends Layer> L layer(Class<L> type);
 
-  /** Returns the {@link Layer#ledQueues} of all layers. */
-  List<String> ledQueues();
+  /** Returns the {@link Layer#resources} of all layers. */
+  Map<String, List<String>> resources();
 
   /** Returns the metrics of all layers. */
   MetricsSnapshot metrics();

@@ -27,11 +27,11 @@ public final class CallRoutes implements RouteProvider {
   @Override
   public List<Route> routes() {
     return List.of(
-        post("/v1/services/{service}/{key...}", PUBLISH, "calls a [service](#services) by key")
+        post("/v1/services/{service:NAME}/{key...}", PUBLISH, "calls a [service](#services) by key")
             .parameters("timeout")
             .statuses(200, 404, 413, 415, 429, 502)
             .to(CallRoutes::call),
-        get("/v1/services/{service}", WORK, "[serves](#serving) the calls that reach this node")
+        get("/v1/services/{service:NAME}", WORK, "[serves](#serving) the calls that reach this node")
             .events(WorkStreams.GAUGE)
             .parameters("concurrency", "confirm", "deduplicate", "idempotent", "needs", "anywhere")
             .statuses(200, 409)

@@ -30,7 +30,7 @@ import java.util.function.Predicate;
 
 /** The HTTP endpoints that inspect, configure and delete queues. */
 public final class QueueRoutes implements RouteProvider {
-  static final String QUEUE = "/v1/queues/{queue}";
+  static final String QUEUE = "/v1/queues/{queue:NAME}";
 
   @Override
   public List<Route> routes() {

@@ -80,7 +80,7 @@ final class LiveTasks implements KringleTasks, FeatureRuntime {
               CompletionStage<List<QueueStatus>> all = CompletableFuture.completedFuture(List.of());
               for (String queue :
                   ring.nodes().stream()
-                      .flatMap(node -> node.queues().stream())
+                      .flatMap(node -> node.resources(TasksLayer.QUEUES).stream())
                       .collect(Collectors.toCollection(TreeSet::new))) {
                 all = all.thenCombine(status(queue), LiveTasks::with);
               }

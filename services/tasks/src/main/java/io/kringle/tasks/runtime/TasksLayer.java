@@ -1,5 +1,6 @@
 package io.kringle.tasks.runtime;
 
+import java.util.Map;
 import io.kringle.node.spi.Layer;
 import io.kringle.node.spi.MetricsSnapshot;
 import io.kringle.node.spi.ProtocolStack;
@@ -9,6 +10,9 @@ import java.util.List;
 
 /** Holds a node's task queue protocol; each start of the node creates a new instance. */
 public record TasksLayer(Tasks tasks) implements Layer {
+ static final String QUEUES = "queues";
+
+
   public static Tasks tasks(ProtocolStack stack) {
     return stack.layer(TasksLayer.class).tasks;
   }
@@ -32,8 +36,7 @@ public record TasksLayer(Tasks tasks) implements Layer {
   }
 
   @Override
-  public List<String> ledQueues() {
-    return tasks.led();
+  public Map<String, List<String>> resources() { return Map.of(QUEUES, tasks.led());
   }
 
   @Override
