@@ -97,7 +97,6 @@ public sealed interface LogMessage extends ReplicationMessage {
    * @param hasSpace whether the member's storage accepts new data
    * @param leased whether the member has granted the requested lease
    * @param mergeable whether the member has all records, and so can take part in a merge
-   * @param knowsCollections whether the member supports item collections
    * @param exhausted whether its storage rejects even values that the leader has accepted
    */
   record AppendReply(
@@ -112,7 +111,7 @@ public sealed interface LogMessage extends ReplicationMessage {
       @Added Optional<DiskState> disk,
       @Added boolean leased,
       @Added boolean mergeable,
-      @Added boolean knowsCollections,
+      
       @Added boolean exhausted)
       implements LogMessage, Promise {
     public AppendReply {
@@ -144,9 +143,7 @@ public sealed interface LogMessage extends ReplicationMessage {
           hasSpace,
           Optional.empty(),
           leased,
-          false,
-          true,
-          !hasSpace);
+          false, !hasSpace);
     }
 
     @Override
@@ -163,7 +160,7 @@ public sealed interface LogMessage extends ReplicationMessage {
           Optional.of(state),
           leased,
           mergeable,
-          knowsCollections,
+          
           exhausted);
     }
 

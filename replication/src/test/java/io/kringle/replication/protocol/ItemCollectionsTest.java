@@ -130,45 +130,6 @@ final class ItemCollectionsTest {
     assertThat(all(leader())).isEqualTo(items);
   }
 
-  /** As an older node answers: what it does not know must not be in its log. */
-  @Test
-  void nothingIsChangedWhileAMemberDoesNotKnowOfCollections() {
-    cluster.grow(3);
-    settle();
-    Cluster.Node leader = leader();
-    ItemCollections.Change change = new Change(List.of(item("a", "1")), List.of());
-    Cluster.Node old =
-        cluster.live().stream().filter(node -> node != leader).findFirst().orElseThrow();
-    leader.groups().stream()
-        .filter(group -> group.replica.range().contains(COLLECTION))
-        .forEach(
-            group ->
-                group
-                    .leadership()
-                    .orElseThrow()
-                    .appended(
-                        old.peer,
-                        new LogMessage.AppendReply(
-                            group.replica.arc,
-                            group.replica.generation(),
-                            group.replica.term(),
-                            true,
-                            group.replica.log.last(),
-                            group.replica.commit(),
-                            0,
-                            true,
-                            Optional.empty(),
-                            false,
-                            true,
-                            false,
-                            false)));
-    assertThat(collections(leader).change(COLLECTION, change, decided -> {}))
-        .get()
-        .extracting(Failure::message)
-        .asString()
-        .contains("does not support item collections");
-  }
-
   private Cluster.Answer<Message> ask(Cluster.Node at, long request) {
     Cluster.Answer<Message> answer = new Cluster.Answer<>();
     at.later(

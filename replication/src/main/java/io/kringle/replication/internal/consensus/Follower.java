@@ -243,7 +243,6 @@ public final class Follower {
             Optional.empty(),
             replica.lease.covers(ofRound),
             !replica.isInstalling() && !replica.isRepairing(),
-            true,
             replica.node.spaceLevel() == SpaceLevel.FULL));
   }
 }

@@ -62,9 +62,6 @@ public final class MemberProgress {
   /** Whether {@code next} is a guess. */
   boolean probing = true;
 
-  /** Whether the member supports item collections; assumed until it denies that. */
-  boolean knowsCollections = true;
-
   /** Whether the member was in the majority that made the last commit. */
   boolean prompt;
 

@@ -120,11 +120,6 @@ public final class Quorum {
     return others().stream().allMatch(MemberProgress::hasSpace);
   }
 
-  /** Whether no member has denied that it supports item collections. */
-  public boolean knowCollections() {
-    return others().stream().allMatch(progress -> progress.knowsCollections);
-  }
-
   /**
    * Returns the index after which members that are catching up, or absent, need the log. An absent
    * member with unknown progress needs all of it. {@code inherited} is the previous value.

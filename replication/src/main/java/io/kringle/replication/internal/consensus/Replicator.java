@@ -146,7 +146,6 @@ final class Replicator {
     progress.hasSpace = reply.hasSpace();
     progress.exhausted = reply.exhausted();
     progress.mergeable = reply.mergeable();
-    progress.knowsCollections = reply.knowsCollections();
     if (reply.accepted()) {
       progress.accepted(reply.index());
       progress.catchingUp &= replica.log.last() - progress.match > node.config.log().entries() / 4;

@@ -99,10 +99,6 @@ final class CollectionService {
           Failure.Kind.TOO_LARGE,
           "the change exceeds the maximum of " + ItemCollections.MAX_CHANGE_BYTES + " bytes");
     }
-    if (!members.knowCollections()) {
-      return refused(
-          Failure.Kind.UNAVAILABLE, "a replica does not support item collections; upgrade it");
-    }
     // Without any space, even bookkeeping is rejected unless it removes something.
     boolean addsData =
         change.addsData()
