@@ -10,7 +10,7 @@ const [warmUp, millis, levels] = process.argv.slice(2);
 const BODY = 100;
 const WARM_UP_IN_FLIGHT = 64;
 const LOOK_EVERY_MILLIS = 2;
-const PATIENCE_MICROS = 120e6;
+const TIMEOUT_MICROS = 120e6;
 
 const redis = await startRedis();
 const members = [await work(redis.port), await workElsewhere(redis.port), await workElsewhere(redis.port)];
@@ -52,7 +52,7 @@ async function round(inFlight) {
   await Promise.all(Array.from({ length: inFlight }, () => enqueueUntil(end, latencies)));
   const enqueuedBy = now();
   while ((await all('count')).reduce((sum, count) => sum + count) < latencies.length) {
-    if (now() - enqueuedBy > PATIENCE_MICROS) {
+    if (now() - enqueuedBy > TIMEOUT_MICROS) {
       throw new Error('tasks have no outcome after two minutes');
     }
     await pause(LOOK_EVERY_MILLIS);

@@ -5,7 +5,7 @@ import { Redis } from 'ioredis';
 import { Worker } from 'bullmq';
 
 export const QUEUE = 'tasks';
-const AT_ONCE = 50;
+const CONCURRENCY = 50;
 
 /** Microseconds; on Linux all processes have the same clock. */
 export const now = () => Number(process.hrtime.bigint()) / 1e3;
@@ -18,7 +18,7 @@ export async function work(port) {
   let last = 0;
   const worker = new Worker(QUEUE, async (job) => void waits.push(now() - parseFloat(job.data)), {
     connection,
-    concurrency: AT_ONCE,
+    concurrency: CONCURRENCY,
   });
   worker.on('completed', () => {
     done++;

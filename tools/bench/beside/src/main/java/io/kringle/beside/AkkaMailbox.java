@@ -36,14 +36,14 @@ final class AkkaMailbox implements BusyService {
     }
   }
 
-  AkkaMailbox(OptionalInt mostWaiting) {
+  AkkaMailbox(OptionalInt maxWaiting) {
     String mailbox =
-        mostWaiting.isPresent()
-            ? BOUNDED.formatted(Math.max(1, mostWaiting.getAsInt() / AT_ONCE))
+        maxWaiting.isPresent()
+            ? BOUNDED.formatted(Math.max(1, maxWaiting.getAsInt() / CONCURRENCY))
             : UNBOUNDED;
     system = ActorSystem.create("busy", ConfigFactory.parseString(QUIET + mailbox));
     Props worker = Props.create(Worker.class, Worker::new).withMailbox("busy");
-    pool = system.actorOf(new RoundRobinPool(AT_ONCE).props(worker));
+    pool = system.actorOf(new RoundRobinPool(CONCURRENCY).props(worker));
   }
 
   @Override

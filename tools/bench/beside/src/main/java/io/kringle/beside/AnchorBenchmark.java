@@ -24,7 +24,7 @@ public final class AnchorBenchmark {
   private static final int OTHERS = 2;
   private static final int BODY = 100;
   private static final int WARM_UP_IN_FLIGHT = 64;
-  private static final Duration PATIENCE = Duration.ofMinutes(2);
+  private static final Duration TIMEOUT = Duration.ofMinutes(2);
   private static final long LOOK_EVERY_NANOS = 2_000_000;
 
   private final Anchor anchor;
@@ -106,8 +106,8 @@ public final class AnchorBenchmark {
     long[] enqueued = enqueue(inFlight, begin + roundNanos);
     long enqueuedBy = System.nanoTime();
     while (done() < enqueued.length) {
-      if (System.nanoTime() - enqueuedBy > PATIENCE.toNanos()) {
-        throw new IllegalStateException("tasks have no outcome after " + PATIENCE);
+      if (System.nanoTime() - enqueuedBy > TIMEOUT.toNanos()) {
+        throw new IllegalStateException("tasks have no outcome after " + TIMEOUT);
       }
       LockSupport.parkNanos(LOOK_EVERY_NANOS);
     }

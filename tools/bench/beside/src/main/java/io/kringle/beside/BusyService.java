@@ -6,7 +6,7 @@ import java.util.concurrent.locks.LockSupport;
 
 /** A simulated service for overload benchmarks that handles one request per CPU at a time. */
 interface BusyService extends AutoCloseable {
-  int AT_ONCE = Runtime.getRuntime().availableProcessors();
+  int CONCURRENCY = Runtime.getRuntime().availableProcessors();
   Duration TAKES = Duration.ofMillis(5);
 
   /** The timeout of a call. */

@@ -38,9 +38,9 @@ final class HazelcastExecutor implements BusyService {
     }
   }
 
-  HazelcastExecutor(OptionalInt mostWaiting) {
-    ExecutorConfig executor = new ExecutorConfig(NAME, AT_ONCE);
-    mostWaiting.ifPresent(executor::setQueueCapacity);
+  HazelcastExecutor(OptionalInt maxWaiting) {
+    ExecutorConfig executor = new ExecutorConfig(NAME, CONCURRENCY);
+    maxWaiting.ifPresent(executor::setQueueCapacity);
     Config config = HazelcastLoopback.config("").addExecutorConfig(executor);
     member = Hazelcast.newHazelcastInstance(config);
   }

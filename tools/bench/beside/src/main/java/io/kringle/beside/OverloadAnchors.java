@@ -18,10 +18,10 @@ import java.util.concurrent.locks.LockSupport;
  */
 public final class OverloadAnchors {
   private static final Duration LENGTH = Duration.ofSeconds(10);
-  private static final long CAPACITY = BusyService.AT_ONCE * 1_000L / BusyService.TAKES.toMillis();
+  private static final long CAPACITY = BusyService.CONCURRENCY * 1_000L / BusyService.TAKES.toMillis();
 
   /** The queue capacity of a Kringle service. */
-  private static final int MOST_WAITING = 64;
+  private static final int MAX_WAITING = 64;
 
   private enum End {
     ANSWERED,
@@ -35,7 +35,7 @@ public final class OverloadAnchors {
 
   /** Runs the benchmark. */
   public static void main(String[] none) {
-    for (OptionalInt bound : List.of(OptionalInt.empty(), OptionalInt.of(MOST_WAITING))) {
+    for (OptionalInt bound : List.of(OptionalInt.empty(), OptionalInt.of(MAX_WAITING))) {
       measure("hazelcast-executor", bound, new HazelcastExecutor(bound));
       measure("akka-mailbox", bound, new AkkaMailbox(bound));
     }

@@ -19,8 +19,8 @@ final class Postgres implements AutoCloseable {
   /** PostgreSQL does not run as root; this is the number of {@code nobody}. */
   private static final String NOBODY = "65534";
 
-  private static final int MOST_CONNECTIONS = 200;
-  private static final int PATIENCE_SECONDS = 30;
+  private static final int MAX_CONNECTIONS = 200;
+  private static final int TIMEOUT_SECONDS = 30;
   private static final long LOOK_EVERY_MILLIS = 100;
 
   /** As the library documents it. */
@@ -81,7 +81,7 @@ final class Postgres implements AutoCloseable {
             Integer.toString(port),
             "--listen_addresses=127.0.0.1",
             "--unix_socket_directories=",
-            "--max_connections=" + MOST_CONNECTIONS);
+            "--max_connections=" + MAX_CONNECTIONS);
     Runtime.getRuntime().addShutdownHook(new Thread(server::destroy));
     Postgres postgres =
         new Postgres(server, "jdbc:postgresql://127.0.0.1:" + port + "/postgres?user=bench");
@@ -125,7 +125,7 @@ final class Postgres implements AutoCloseable {
         }
         return;
       } catch (SQLException notYet) {
-        if (System.nanoTime() - begin > TimeUnit.SECONDS.toNanos(PATIENCE_SECONDS)) {
+        if (System.nanoTime() - begin > TimeUnit.SECONDS.toNanos(TIMEOUT_SECONDS)) {
           throw new IOException("PostgreSQL did not start", notYet);
         }
         if (server.waitFor(LOOK_EVERY_MILLIS, TimeUnit.MILLISECONDS)) {
@@ -143,7 +143,7 @@ final class Postgres implements AutoCloseable {
   public void close() {
     server.destroy();
     try {
-      server.waitFor(PATIENCE_SECONDS, TimeUnit.SECONDS);
+      server.waitFor(TIMEOUT_SECONDS, TimeUnit.SECONDS);
     } catch (InterruptedException wanted) {
       Thread.currentThread().interrupt();
     }
