@@ -1,7 +1,7 @@
 package io.kringle;
 
-import java.util.Map;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 
@@ -38,10 +38,13 @@ public record NodeInfo(
     clockwise = List.copyOf(clockwise);
     counterClockwise = List.copyOf(counterClockwise);
     arcs = List.copyOf(arcs);
-    resources = Map.copyOf(resources); }
+    resources = Map.copyOf(resources);
+  }
 
   /** Returns the names of one kind; empty if the node reports none. */
-  public List<String> resources(String kind) { return resources.getOrDefault(kind, List.of()); }
+  public List<String> resources(String kind) {
+    return resources.getOrDefault(kind, List.of());
+  }
 
   /**
    * The identity and address of a node.

@@ -1,9 +1,9 @@
 package io.kringle;
 
-import java.util.Map;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
@@ -19,7 +19,8 @@ class ReplicaReportsTest {
         "0",
         List.of(),
         List.of(),
-        List.of(arcs), Map.of());
+        List.of(arcs),
+        Map.of());
   }
 
   private static NodeInfo.Replica arc(

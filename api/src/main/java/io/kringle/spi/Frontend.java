@@ -18,7 +18,9 @@ public interface Frontend {
    * Returns the public record to which the node binds the settings below {@code kringle.NAME}, for
    * {@link FrontendContext#settings}. Their defaults go into the module's {@code reference.conf}.
    */
-  default Optional<Class<? extends Record>> settings() { return Optional.empty(); }
+  default Optional<Class<? extends Record>> settings() {
+    return Optional.empty();
+  }
 
   /**
    * Starts the server, if the node is configured to run it.

@@ -1,9 +1,9 @@
 package io.kringle.spi;
 
-import java.util.List;
 import io.kringle.Kringle;
 import java.nio.file.Path;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
@@ -14,14 +14,15 @@ public final class FrontendContext {
   private final Optional<Path> data;
   private final Optional<HttpSettings> http;
   private final List<Record> settings;
- private final Map<Class<?>, Object> shared = new HashMap<>();
+  private final Map<Class<?>, Object> shared = new HashMap<>();
 
   /** Creates the context of a node. */
-  public FrontendContext(Kringle node, Optional<Path> data, Optional<HttpSettings> http, List<Record> settings) {
+  public FrontendContext(
+      Kringle node, Optional<Path> data, Optional<HttpSettings> http, List<Record> settings) {
     this.node = node;
     this.data = data;
     this.http = http;
- this.settings = List.copyOf(settings);
+    this.settings = List.copyOf(settings);
   }
 
   /** Returns the node. */
@@ -36,12 +37,16 @@ public final class FrontendContext {
 
   /** Returns the HTTP settings; empty if the node does not serve HTTP. */
   public Optional<HttpSettings> http() {
-    return http; }
+    return http;
+  }
 
   /** Returns the record that {@link Frontend#settings} declared; throws for any other type. */
   public <T extends Record> T settings(Class<T> type) {
-    return settings.stream().filter(type::isInstance).map(type::cast).findFirst()
-      .orElseThrow(() -> new IllegalArgumentException("no front end declares " + type.getName()));
+    return settings.stream()
+        .filter(type::isInstance)
+        .map(type::cast)
+        .findFirst()
+        .orElseThrow(() -> new IllegalArgumentException("no front end declares " + type.getName()));
   }
 
   /**

@@ -188,7 +188,9 @@ class RoutePermissionsTest {
   void aRouteCannotIgnoreTheNameInItsPath() {
     assertThatIllegalArgumentException()
         .isThrownBy(
-            () -> RouteBuilder.delete("/v1/queues/{queue:NAME}", Role.ADMIN, "").scope(Scope.HANDLER));
+            () ->
+                RouteBuilder.delete("/v1/queues/{queue:NAME}", Role.ADMIN, "")
+                    .scope(Scope.HANDLER));
   }
 
   /** Not even in a node that lets every caller in. */

@@ -83,7 +83,12 @@ public final class FrontendSettingsTest {
     ClassLoader before = thread.getContextClassLoader();
     thread.setContextClassLoader(loader);
     try {
-      loader.loadClass(Application.class.getName()).asSubclass(Runnable.class).getConstructor().newInstance().run();
+      loader
+          .loadClass(Application.class.getName())
+          .asSubclass(Runnable.class)
+          .getConstructor()
+          .newInstance()
+          .run();
     } finally {
       thread.setContextClassLoader(before);
     }

@@ -1,9 +1,10 @@
 package io.kringle.node;
 
-import io.kringle.node.NodeMessage.Resources;
 import static java.util.stream.Collectors.toMap;
+
 import io.kringle.ArcRecovery;
 import io.kringle.NodeInfo;
+import io.kringle.node.NodeMessage.Resources;
 import io.kringle.replication.ArcStatus;
 import io.kringle.replication.Recovery;
 import io.kringle.ring.Peer;
@@ -25,7 +26,8 @@ final class NodeInfos {
         members(node.clockwise()),
         members(node.counterClockwise()),
         node.arcs().stream().map(NodeInfos::of).toList(),
-        node.resources().stream().collect(toMap(Resources::kind, Resources::names, (first, repeated) -> first)));
+        node.resources().stream()
+            .collect(toMap(Resources::kind, Resources::names, (first, repeated) -> first)));
   }
 
   static NodeInfo.Replica of(ArcStatus arc) {

@@ -62,11 +62,17 @@ sealed interface NodeMessage extends Message {
           leaves.clockwise(),
           leaves.counterClockwise(),
           stack.records().arcs(),
-          stack.resources().entrySet().stream().map(kind -> new Resources(kind.getKey(), kind.getValue())).toList()); } }
+          stack.resources().entrySet().stream()
+              .map(kind -> new Resources(kind.getKey(), kind.getValue()))
+              .toList());
+    }
+  }
 
   /** The names of one kind, such as the queues, that a node reports. */
   record Resources(String kind, List<String> names) {
-    public Resources { names = List.copyOf(names); }
+    public Resources {
+      names = List.copyOf(names);
+    }
   }
 
   /** Asks the owner of an id for the number of hops that this message took. */

@@ -1,6 +1,5 @@
 package io.kringle.node;
 
-import java.util.TreeMap;
 import io.kringle.Health;
 import io.kringle.RecoveryConsent;
 import io.kringle.node.config.StackConfig;
@@ -44,6 +43,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 

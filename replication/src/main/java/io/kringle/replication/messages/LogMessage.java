@@ -111,7 +111,6 @@ public sealed interface LogMessage extends ReplicationMessage {
       @Added Optional<DiskState> disk,
       @Added boolean leased,
       @Added boolean mergeable,
-      
       @Added boolean exhausted)
       implements LogMessage, Promise {
     public AppendReply {
@@ -143,7 +142,8 @@ public sealed interface LogMessage extends ReplicationMessage {
           hasSpace,
           Optional.empty(),
           leased,
-          false, !hasSpace);
+          false,
+          !hasSpace);
     }
 
     @Override
@@ -160,7 +160,6 @@ public sealed interface LogMessage extends ReplicationMessage {
           Optional.of(state),
           leased,
           mergeable,
-          
           exhausted);
     }
 

@@ -8,7 +8,6 @@ import io.kringle.replication.ItemCollections;
 import io.kringle.replication.ItemCollections.Change;
 import io.kringle.replication.ItemCollections.Item;
 import io.kringle.replication.ReplicationConfig;
-import io.kringle.replication.messages.LogMessage;
 import io.kringle.replication.messages.StorageKeys;
 import io.kringle.ring.Arc;
 import io.kringle.ring.Bytes;

@@ -1,18 +1,18 @@
 package io.kringle.http.route;
 
-import java.util.regex.Pattern;
-import java.util.regex.Matcher;
-import java.util.Optional;
 import static io.kringle.http.route.ProblemException.badRequest;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /**
  * The path of a route, such as {@code /v1/topics/{topic}/anycast}. A segment in braces is a
  * variable and matches any segment. {@code {key...}} must come last, and matches the rest of the
- * path including its slashes. The first variable may declare the {@link Scope} in which a token must
- * permit its value, as in {@code {queue:NAME}} or {@code {key...:KEY}}.
+ * path including its slashes. The first variable may declare the {@link Scope} in which a token
+ * must permit its value, as in {@code {queue:NAME}} or {@code {key...:KEY}}.
  */
 public final class PathTemplate {
   /** The suffix of a variable that matches the rest of the path. */
@@ -35,10 +35,12 @@ public final class PathTemplate {
     scope = scoped.find() ? Optional.of(Scope.valueOf(scoped.group(2))) : Optional.empty();
     text = scoped.replaceFirst("$1}");
     int rest = text.indexOf(REST);
-    if (!text.startsWith("/") || text.matches(".*\\{[^}]*:.*") || (rest >= 0 && rest + REST.length() != text.length())) {
+    if (!text.startsWith("/")
+        || text.matches(".*\\{[^}]*:.*")
+        || (rest >= 0 && rest + REST.length() != text.length())) {
       throw new IllegalArgumentException("'" + template + "' is not a path template");
     }
-    
+
     segments = List.of(text.substring(1).split("/", -1));
     for (int at = 0; at < segments.size(); at++) {
       if (isVariable(segments.get(at))) {
@@ -59,9 +61,11 @@ public final class PathTemplate {
     return segments;
   }
 
-  Optional<Scope> scope() { return scope; }
+  Optional<Scope> scope() {
+    return scope;
+  }
 
- int variableCount() {
+  int variableCount() {
     return variables.size();
   }
 

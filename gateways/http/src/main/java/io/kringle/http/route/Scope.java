@@ -1,6 +1,5 @@
 package io.kringle.http.route;
 
-
 /** Selects the names in a request (keys, topics, etc.) that the caller's token must allow. */
 public enum Scope {
   KEY,

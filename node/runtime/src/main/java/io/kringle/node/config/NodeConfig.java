@@ -1,8 +1,5 @@
 package io.kringle.node.config;
 
-import io.kringle.spi.Frontend;
-import java.util.ServiceLoader;
-import java.util.ArrayList;
 import com.typesafe.config.Config;
 import io.kringle.Durability;
 import io.kringle.node.spi.RequestLimits;
@@ -16,6 +13,7 @@ import io.kringle.ring.identity.PeerAuthenticator;
 import io.kringle.ring.identity.ProofOfWork;
 import io.kringle.ring.settings.SettingsReader;
 import io.kringle.ring.tcp.TransportConfig;
+import io.kringle.spi.Frontend;
 import io.kringle.spi.GatewaySettings;
 import io.kringle.storage.MemoryStorageProvider;
 import io.kringle.storage.RocksMemory;
@@ -23,10 +21,12 @@ import io.kringle.storage.RocksStorageProvider;
 import io.kringle.storage.StorageProvider;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.ServiceLoader;
 import java.util.function.Function;
 
 /**
@@ -60,7 +60,8 @@ public record NodeConfig(
     Capacity.Settings capacity,
     Security security,
     Storage storage,
-    GatewaySettings gateway, List<Record> frontends,
+    GatewaySettings gateway,
+    List<Record> frontends,
     StackConfig layers) {
   private static final Duration MIN_ABSENCE = Duration.ofSeconds(1);
 
@@ -69,7 +70,8 @@ public record NodeConfig(
 
   /** Validates the ranges and copies the lists. */
   public NodeConfig {
-    seeds = List.copyOf(seeds); frontends = List.copyOf(frontends);
+    seeds = List.copyOf(seeds);
+    frontends = List.copyOf(frontends);
     Ranges.within(KnownSettings.ROOT + ".replicas", replicas, 1, ReplicationConfig.MAX_REPLICAS);
     require(
         expect == 0 || (expect <= seeds.size() && expect > seeds.size() / 2),
@@ -236,7 +238,9 @@ public record NodeConfig(
         security(config),
         reader.read("store.", Storage.class),
         reader.read("http-gateway.", GatewaySettings.class),
-        frontends(reader), StackConfig.read(reader)); }
+        frontends(reader),
+        StackConfig.read(reader));
+  }
 
   private static List<Record> frontends(SettingsReader reader) {
     List<Record> all = new ArrayList<>();

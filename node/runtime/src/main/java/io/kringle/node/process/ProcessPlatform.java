@@ -179,7 +179,8 @@ final class ProcessPlatform implements Platform {
   @Override
   public Map<String, Frontend.Server> startFrontends(Kringle node) {
     return Frontends.start(
-        new FrontendContext(node, config.data(), config.http().map(this::httpSettings), config.frontends()));
+        new FrontendContext(
+            node, config.data(), config.http().map(this::httpSettings), config.frontends()));
   }
 
   private HttpSettings httpSettings(Endpoint at) {

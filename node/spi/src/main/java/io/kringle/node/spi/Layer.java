@@ -1,9 +1,9 @@
 package io.kringle.node.spi;
 
-import java.util.Map;
 import io.kringle.ring.Message;
 import io.kringle.ring.Peer;
 import java.util.List;
+import java.util.Map;
 
 /**
  * The protocol code of one feature, such as the store. A layer is deterministic: it is called in

@@ -1,6 +1,5 @@
 package io.kringle.node.spi;
 
-import java.util.Map;
 import io.kringle.Health;
 import io.kringle.RecoveryConsent;
 import io.kringle.replication.Records;
@@ -14,6 +13,7 @@ import io.kringle.ring.membership.Ring;
 import io.kringle.routing.Routing;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
 

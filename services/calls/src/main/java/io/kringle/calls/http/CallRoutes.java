@@ -31,7 +31,10 @@ public final class CallRoutes implements RouteProvider {
             .parameters("timeout")
             .statuses(200, 404, 413, 415, 429, 502)
             .to(CallRoutes::call),
-        get("/v1/services/{service:NAME}", WORK, "[serves](#serving) the calls that reach this node")
+        get(
+                "/v1/services/{service:NAME}",
+                WORK,
+                "[serves](#serving) the calls that reach this node")
             .events(WorkStreams.GAUGE)
             .parameters("concurrency", "confirm", "deduplicate", "idempotent", "needs", "anywhere")
             .statuses(200, 409)

@@ -1,17 +1,16 @@
 package io.kringle.tasks.runtime;
 
-import java.util.Map;
 import io.kringle.node.spi.Layer;
 import io.kringle.node.spi.MetricsSnapshot;
 import io.kringle.node.spi.ProtocolStack;
 import io.kringle.tasks.TasksStats;
 import io.kringle.tasks.protocol.Tasks;
 import java.util.List;
+import java.util.Map;
 
 /** Holds a node's task queue protocol; each start of the node creates a new instance. */
 public record TasksLayer(Tasks tasks) implements Layer {
- static final String QUEUES = "queues";
-
+  static final String QUEUES = "queues";
 
   public static Tasks tasks(ProtocolStack stack) {
     return stack.layer(TasksLayer.class).tasks;
@@ -36,7 +35,8 @@ public record TasksLayer(Tasks tasks) implements Layer {
   }
 
   @Override
-  public Map<String, List<String>> resources() { return Map.of(QUEUES, tasks.led());
+  public Map<String, List<String>> resources() {
+    return Map.of(QUEUES, tasks.led());
   }
 
   @Override

@@ -18,7 +18,8 @@ import java.util.concurrent.locks.LockSupport;
  */
 public final class OverloadAnchors {
   private static final Duration LENGTH = Duration.ofSeconds(10);
-  private static final long CAPACITY = BusyService.CONCURRENCY * 1_000L / BusyService.TAKES.toMillis();
+  private static final long CAPACITY =
+      BusyService.CONCURRENCY * 1_000L / BusyService.TAKES.toMillis();
 
   /** The queue capacity of a Kringle service. */
   private static final int MAX_WAITING = 64;
