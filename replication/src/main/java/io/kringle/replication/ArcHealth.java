@@ -9,7 +9,6 @@ import java.util.List;
  * @param problems descriptions of the problems, with abbreviated node ids
  */
 public record ArcHealth(State state, List<String> problems) {
-  /** A healthy arc. */
   public static final ArcHealth OK = new ArcHealth(State.OK, List.of());
 
   public ArcHealth {

@@ -106,7 +106,6 @@ public interface ArcStorage {
     /** Sets a record. */
     void putRecord(Id id, String key, Bytes record);
 
-    /** Removes a record. */
     void removeRecord(Id id, String key);
 
     /** Removes every record of an arc. */

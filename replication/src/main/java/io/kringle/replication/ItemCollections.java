@@ -110,7 +110,6 @@ public interface ItemCollections {
       }
     }
 
-    /** Returns the kind of an item collection. */
     public static Kind of(Id collection) {
       return new Kind(collection.low() & MASK);
     }

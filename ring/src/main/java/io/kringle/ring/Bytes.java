@@ -17,7 +17,6 @@ public final class Bytes {
     return new Bytes(array);
   }
 
-  /** Encodes a string as UTF-8. */
   public static Bytes utf8(String text) {
     return new Bytes(text.getBytes(StandardCharsets.UTF_8));
   }

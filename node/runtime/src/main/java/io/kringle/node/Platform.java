@@ -51,7 +51,6 @@ public interface Platform {
    */
   CompletionStage<Health> health(CompletionStage<Health> ofTheLayers);
 
-  /** Returns the clock of the node. */
   KringleClock clock();
 
   /** Returns the same clock with tasks that run on the event loop, where no handler delays them. */

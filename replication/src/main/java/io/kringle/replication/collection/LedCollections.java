@@ -28,7 +28,6 @@ public final class LedCollections<T extends LedCollections.Led> {
 
   /** The state of one collection in one term. */
   public interface Led {
-    /** Returns the id of the collection. */
     Id collection();
 
     /** Returns the term in which this state is valid. */

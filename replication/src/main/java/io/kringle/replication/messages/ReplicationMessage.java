@@ -17,10 +17,8 @@ public interface ReplicationMessage extends Message {
    * the sender's disk, which includes everything that the message asserts.
    */
   interface Promise extends ReplicationMessage {
-    /** Returns the state of the sender's disk. */
     Optional<DiskState> disk();
 
-    /** Returns a copy with that disk state. */
     Promise on(DiskState disk);
   }
 }

@@ -344,17 +344,14 @@ public final class Replication {
     return groups.all().stream().anyMatch(group -> group.replica.configuration().includes(peer));
   }
 
-  /** Returns the replicated records of the ring. */
   public Records records() {
     return records;
   }
 
-  /** Returns the ledgers of the ring. */
   public Ledgers ledgers() {
     return ledgers;
   }
 
-  /** Returns the item collections of the ring. */
   public ItemCollections collections() {
     return collections;
   }

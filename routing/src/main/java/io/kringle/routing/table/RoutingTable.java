@@ -114,7 +114,6 @@ public final class RoutingTable {
         && rival(peer).filter(held -> !preference.isBetter(peer, held.peer.id())).isEmpty();
   }
 
-  /** Whether the peer's cell is empty. */
   boolean isCellEmpty(Id peer) {
     return !peer.equals(self) && rival(peer).isEmpty();
   }

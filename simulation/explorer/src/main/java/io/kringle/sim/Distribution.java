@@ -8,7 +8,6 @@ import java.util.Collection;
  */
 public record Distribution(double mean, double p50, double p90, double p99, double max) {
 
-  /** Summarizes the values. */
   public static Distribution of(Collection<? extends Number> values) {
     double[] sorted = values.stream().mapToDouble(Number::doubleValue).sorted().toArray();
     double sum = 0;

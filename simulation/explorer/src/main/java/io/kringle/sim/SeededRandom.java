@@ -15,7 +15,6 @@ public final class SeededRandom {
     random = new SplittableRandom(seed);
   }
 
-  /** Returns a random id. */
   public Id id() {
     return Id.random(random);
   }

@@ -74,7 +74,6 @@ public final class SimulatedCluster<N extends NodeUnderTest> {
     return List.copyOf(processes);
   }
 
-  /** Returns the running processes. */
   public List<SimulatedProcess<N>> up() {
     return processes.stream().filter(SimulatedProcess::isUp).toList();
   }

@@ -275,7 +275,6 @@ public final class SimulatedProcess<N extends NodeUnderTest> {
     }
   }
 
-  /** Returns whether the process is running. */
   public boolean isUp() {
     return instance.isPresent();
   }
@@ -300,7 +299,6 @@ public final class SimulatedProcess<N extends NodeUnderTest> {
     return node().filter(node::equals).isPresent();
   }
 
-  /** Returns the disk. */
   public SimulatedDisk disk() {
     return disk;
   }

@@ -164,7 +164,6 @@ public final class JvmNode implements AutoCloseable {
     return http;
   }
 
-  /** Returns the process id. */
   public long pid() {
     return process.pid();
   }

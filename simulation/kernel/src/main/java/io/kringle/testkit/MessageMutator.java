@@ -44,7 +44,6 @@ public final class MessageMutator {
   /** Values from earlier messages, used as replacements of the same type. */
   private final List<Object> remembered = new ArrayList<>();
 
-  /** Creates a mutator for the messages of a codec. */
   public MessageMutator(Codec codec, RandomGenerator random) {
     this.codec = codec;
     this.random = random;

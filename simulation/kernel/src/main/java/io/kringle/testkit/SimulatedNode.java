@@ -38,12 +38,10 @@ public final class SimulatedNode {
     stack = assemble.apply(new SimulatedWorld());
   }
 
-  /** Returns the identity of the node. */
   public Peer peer() {
     return peer;
   }
 
-  /** Returns whether the node is running. */
   public boolean isUp() {
     return up;
   }

@@ -147,7 +147,6 @@ public final class Simulation {
     return network;
   }
 
-  /** Returns the seed. */
   public long seed() {
     return seed;
   }

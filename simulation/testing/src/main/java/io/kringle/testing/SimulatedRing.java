@@ -329,7 +329,6 @@ public final class SimulatedRing<S> implements AutoCloseable {
     return member(node).log().lines();
   }
 
-  /** Returns the seed of the run. */
   public long seed() {
     return simulation.seed();
   }

@@ -25,7 +25,6 @@ public final class BacklogBenchmark {
 
   private BacklogBenchmark() {}
 
-  /** Runs the benchmark. */
   public static void main(String[] given) throws IOException, InterruptedException {
     BenchOptions options = BenchOptions.parse(given, DEFAULTS);
     BenchRing.measure(

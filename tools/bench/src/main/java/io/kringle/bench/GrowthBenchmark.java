@@ -31,7 +31,6 @@ public final class GrowthBenchmark {
     this.options = options;
   }
 
-  /** Runs the benchmark. */
   public static void main(String[] given) throws IOException, InterruptedException {
     BenchOptions options = BenchOptions.parse(given, DEFAULTS);
     BenchRing.measure(

@@ -35,7 +35,6 @@ public final class JoinBenchmark {
     this.total = options.number("records") / NODES * (NODES + 1);
   }
 
-  /** Runs the benchmark. */
   public static void main(String[] given) throws IOException, InterruptedException {
     BenchOptions options = BenchOptions.parse(given, DEFAULTS);
     BenchRing.measure(

@@ -49,7 +49,6 @@ public final class OverloadBenchmark {
     this.length = options.seconds("seconds");
   }
 
-  /** Runs the benchmark. */
   public static void main(String[] given) throws IOException, InterruptedException {
     BenchOptions options = BenchOptions.parse(given, DEFAULTS);
     BenchRing.measure(

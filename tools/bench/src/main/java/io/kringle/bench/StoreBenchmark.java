@@ -45,7 +45,6 @@ public final class StoreBenchmark {
     this.keys = options.number("keys");
   }
 
-  /** Runs the benchmark. */
   public static void main(String[] given) throws IOException, InterruptedException {
     BenchOptions options = BenchOptions.parse(given, DEFAULTS);
     Map<String, Double> references = new HashMap<>();

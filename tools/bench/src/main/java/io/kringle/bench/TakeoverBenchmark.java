@@ -35,7 +35,6 @@ public final class TakeoverBenchmark {
     this.options = options;
   }
 
-  /** Runs the benchmark. */
   public static void main(String[] given) throws IOException, InterruptedException {
     BenchOptions options = BenchOptions.parse(given, DEFAULTS);
     int nodes = options.number("nodes");

@@ -45,7 +45,6 @@ public final class TaskBenchmark {
     this.queue = ring.node().tasks().queue(QUEUE, byte[].class);
   }
 
-  /** Runs the benchmark. */
   public static void main(String[] given) throws IOException, InterruptedException {
     BenchOptions options = BenchOptions.parse(given, DEFAULTS);
     for (String durability : options.texts("durability")) {

@@ -69,7 +69,6 @@ public final class TaskKillBenchmark {
             source, queue, ring.directory(), options.number("nodes"), options.number("rounds"));
   }
 
-  /** Runs the benchmark. */
   public static void main(String[] given) throws IOException, InterruptedException {
     BenchOptions options = BenchOptions.parse(given, DEFAULTS);
     int nodes = options.number("nodes");

@@ -39,7 +39,6 @@ public final class TopicBenchmark {
     this.durability = durability;
   }
 
-  /** Runs the benchmark. */
   public static void main(String[] given) throws IOException, InterruptedException {
     BenchOptions options = BenchOptions.parse(given, DEFAULTS);
     for (String durability : options.texts("durability")) {

@@ -120,7 +120,6 @@ public record NodeConfig(
         .orElse(new Widest(MAX_VALUE_BYTES, gateway.walkTimeout()));
   }
 
-  /** Returns the storage engine. */
   public StorageProvider storageProvider() {
     return storageProvider(storage, data);
   }

@@ -120,7 +120,6 @@ public final class NodeSettings {
     return end < 0 ? text : text.substring(0, end);
   }
 
-  /** Returns the validated settings. */
   public NodeConfig config() {
     return config;
   }

@@ -10,7 +10,6 @@ public final class MetricsSnapshot {
   private final Map<String, Double> counters = new LinkedHashMap<>();
   private final Map<String, Double> gauges = new LinkedHashMap<>();
 
-  /** Adds a counter. */
   public MetricsSnapshot counter(String name, long value) {
     counters.put("kringle." + name, (double) value);
     return this;
@@ -22,7 +21,6 @@ public final class MetricsSnapshot {
     return this;
   }
 
-  /** Adds a gauge. */
   public MetricsSnapshot gauge(String name, double value) {
     gauges.put("kringle." + name, value);
     return this;

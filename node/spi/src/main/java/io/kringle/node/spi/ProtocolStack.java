@@ -79,10 +79,8 @@ public interface ProtocolStack extends Inbound {
   /** Returns the ring, as this node sees it. */
   RingView ring();
 
-  /** Returns the routing layer. */
   Routing routing();
 
-  /** Returns the replicated records. */
   Records records();
 
   /** Recovers an arc that has permanently lost its majority: see {@link Recovery}. */
@@ -97,6 +95,5 @@ public interface ProtocolStack extends Inbound {
   /** Returns the metrics of all layers. */
   MetricsSnapshot metrics();
 
-  /** Returns the health of this node. */
   Health health();
 }

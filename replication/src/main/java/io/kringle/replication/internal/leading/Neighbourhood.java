@@ -25,7 +25,6 @@ public final class Neighbourhood {
     this.reach = reach;
   }
 
-  /** Returns the neighbourhood of this node. */
   public static Neighbourhood of(ReplicationContext node, List<Peer> members) {
     return of(node, ClientMessage.NeighboursReply.of(node.ring.leafSet()), members);
   }

@@ -140,7 +140,6 @@ public final class OperationClient {
     return operation;
   }
 
-  /** Returns the known leader of an id. */
   Optional<LeaderCache.Known> known(Id id) {
     return server.known(id).or(() -> leaders.find(id));
   }

@@ -246,7 +246,6 @@ public final class EclipseSimulation {
     }
   }
 
-  /** Returns the results. */
   public EclipseOutcome outcome() {
     return new EclipseOutcome(
         honestKeys.figures(),

@@ -93,7 +93,6 @@ public final class OverlayNode implements NodeUnderTest {
     return ring;
   }
 
-  /** Returns the node id. */
   public Id id() {
     return ring.self().id();
   }

@@ -232,7 +232,6 @@ public final class OverlaySimulation {
     simulation.watch(new MessageTrace(codec, OptionalInt.empty(), Optional.of(host), lines));
   }
 
-  /** Returns the results. */
   public OverlayReport report() {
     Map<String, Double> rates = new TreeMap<>();
     byType.forEach((type, count) -> rates.put(type, count / nodeSeconds));

@@ -63,7 +63,6 @@ public final class StackNode implements NodeUnderTest {
     return stack.layer(type);
   }
 
-  /** Returns the replicated records. */
   public Records records() {
     return stack.records();
   }

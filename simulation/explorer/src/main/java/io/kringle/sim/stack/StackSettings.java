@@ -32,7 +32,6 @@ public record StackSettings(StackConfig stack, Duration longestRest) {
   /** The time to keep a stopped member, as a multiple of the time to keep a dead one. */
   private static final int MEMBERSHIP_RETENTION_FACTOR = 6;
 
-  /** Draws the settings. */
   public static StackSettings draw(SeededRandom random) {
     ReplicationConfig replication =
         ReplicationConfig.DEFAULT

@@ -43,14 +43,12 @@ public record RunConfig(
     return new RunConfig(seed, faults, Map.of(), WorldFilter.NONE, Optional.empty());
   }
 
-  /** Returns a copy with an option set. */
   public RunConfig with(WorkloadOption option, int value) {
     Map<WorkloadOption, Integer> changed = new HashMap<>(options);
     changed.put(option, value);
     return new RunConfig(seed, faults, changed, filter, tracer);
   }
 
-  /** Returns a copy with another filter. */
   public RunConfig with(WorldFilter other) {
     return new RunConfig(seed, faults, options, other, tracer);
   }

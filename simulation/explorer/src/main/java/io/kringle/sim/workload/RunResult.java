@@ -38,7 +38,6 @@ public record RunResult(
         List.of());
   }
 
-  /** Returns a copy with a history. */
   public RunResult withHistory(List<Operation> operations) {
     return new RunResult(seed, violation, measurements, traceHash, log, operations);
   }

@@ -69,7 +69,6 @@ public record Operation(
 
   /** The response to a request. */
   public sealed interface Outcome {
-    /** Returns the kind of this outcome. */
     Kind kind();
   }
 
