@@ -23,7 +23,8 @@ public final class Schemas {
         .addCarried(252, NodeMessage.DescribeNode.class)
         .addCarried(253, NodeMessage.NodeDescription.class)
         .addCarried(255, NodeMessage.CountHops.class)
-        .addCarried(256, NodeMessage.HopCount.class);
+        .addCarried(256, NodeMessage.HopCount.class)
+        .add(299, NodeMessage.Resources.class);
     Features.all().forEach(feature -> feature.messages(schema));
     return schema;
   }
