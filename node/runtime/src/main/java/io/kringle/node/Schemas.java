@@ -24,7 +24,7 @@ public final class Schemas {
         .addCarried(253, NodeMessage.NodeDescription.class)
         .addCarried(255, NodeMessage.CountHops.class)
         .addCarried(256, NodeMessage.HopCount.class)
-        .add(299, NodeMessage.Resources.class);
+        .add(270, NodeMessage.Resources.class);
     Features.all().forEach(feature -> feature.messages(schema));
     return schema;
   }

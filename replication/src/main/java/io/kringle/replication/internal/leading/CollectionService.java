@@ -3,7 +3,6 @@ package io.kringle.replication.internal.leading;
 import io.kringle.replication.ArcStorage;
 import io.kringle.replication.ItemCollections;
 import io.kringle.replication.SpaceLevel;
-import io.kringle.replication.internal.consensus.Quorum;
 import io.kringle.replication.internal.consensus.Replica;
 import io.kringle.replication.internal.machine.WriteBuffer;
 import io.kringle.replication.messages.ClientMessage;
@@ -34,7 +33,6 @@ final class CollectionService {
   private static final int MAX_OPEN = 65_536;
 
   private final Replica replica;
-  private final Quorum members;
   private final Proposals proposals;
 
   /** The unanswered requests, by number. */
@@ -42,9 +40,8 @@ final class CollectionService {
 
   private long requests;
 
-  CollectionService(Replica replica, Quorum members, Proposals proposals) {
+  CollectionService(Replica replica, Proposals proposals) {
     this.replica = replica;
-    this.members = members;
     this.proposals = proposals;
   }
 

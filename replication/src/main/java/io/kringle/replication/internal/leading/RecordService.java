@@ -47,7 +47,7 @@ public final class RecordService {
     this.reads = leadership.reads();
     this.proposals = new Proposals(replica, leadership.members());
     this.ledgerService = new LedgerService(replica, proposals);
-    this.collectionService = new CollectionService(replica, leadership.members(), proposals);
+    this.collectionService = new CollectionService(replica, proposals);
     this.reader = new RecordReader(replica, leadership, reads);
     this.expiry = new ExpiryQueue(replica, leadership);
     this.sweep = new RecordSweeper(replica, leadership, expiry, ledgerService);
