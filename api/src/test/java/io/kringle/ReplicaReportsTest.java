@@ -3,6 +3,7 @@ package io.kringle;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
@@ -19,7 +20,7 @@ class ReplicaReportsTest {
         List.of(),
         List.of(),
         List.of(arcs),
-        List.of());
+        Map.of());
   }
 
   private static NodeInfo.Replica arc(
@@ -74,7 +75,7 @@ class ReplicaReportsTest {
 
     assertThat(arc.health()).isEqualTo("unavailable");
     assertThat(arc.leader()).isEmpty();
-    assertThat(arc.problems()).contains("1 of 3 members responded");
+    assertThat(arc.problems()).contains("only 1 of the arc's 3 replicas responded");
   }
 
   @Test
@@ -106,7 +107,7 @@ class ReplicaReportsTest {
             node("c", group(4, 20, "a", members, "ok")));
 
     assertThat(arc.health()).isEqualTo("degraded");
-    assertThat(arc.problems()).containsExactly("its leader a did not respond");
+    assertThat(arc.problems()).containsExactly("the arc's leader a did not respond");
   }
 
   @Test

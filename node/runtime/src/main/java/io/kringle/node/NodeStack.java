@@ -43,6 +43,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 
@@ -323,8 +324,10 @@ public final class NodeStack implements ProtocolStack {
   }
 
   @Override
-  public List<String> ledQueues() {
-    return layers.stream().flatMap(layer -> layer.ledQueues().stream()).toList();
+  public Map<String, List<String>> resources() {
+    Map<String, List<String>> all = new TreeMap<>();
+    layers.forEach(layer -> all.putAll(layer.resources()));
+    return all;
   }
 
   /**

@@ -13,6 +13,7 @@ import io.kringle.ring.identity.PeerAuthenticator;
 import io.kringle.ring.identity.ProofOfWork;
 import io.kringle.ring.settings.SettingsReader;
 import io.kringle.ring.tcp.TransportConfig;
+import io.kringle.spi.Frontend;
 import io.kringle.spi.GatewaySettings;
 import io.kringle.storage.MemoryStorageProvider;
 import io.kringle.storage.RocksMemory;
@@ -20,10 +21,12 @@ import io.kringle.storage.RocksStorageProvider;
 import io.kringle.storage.StorageProvider;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.ServiceLoader;
 import java.util.function.Function;
 
 /**
@@ -31,6 +34,7 @@ import java.util.function.Function;
  * reference.conf} describes. {@link NodeSettings} merges the sources of the settings.
  *
  * @param storage the settings below {@code store} that concern the storage engine
+ * @param frontends the settings that front ends declare
  * @param layers the settings of the protocol layers, before {@link StackConfig#of} applies the
  *     node-wide settings to them
  */
@@ -57,15 +61,17 @@ public record NodeConfig(
     Security security,
     Storage storage,
     GatewaySettings gateway,
+    List<Record> frontends,
     StackConfig layers) {
   private static final Duration MIN_ABSENCE = Duration.ofSeconds(1);
 
   /** The upper bound of {@code store.max-value}, in bytes. */
   public static final int MAX_VALUE_BYTES = RequestLimits.MAX_VALUE_BYTES;
 
-  /** Validates the ranges and copies the list. */
+  /** Validates the ranges and copies the lists. */
   public NodeConfig {
     seeds = List.copyOf(seeds);
+    frontends = List.copyOf(frontends);
     Ranges.within(KnownSettings.ROOT + ".replicas", replicas, 1, ReplicationConfig.MAX_REPLICAS);
     require(
         expect == 0 || (expect <= seeds.size() && expect > seeds.size() / 2),
@@ -114,7 +120,6 @@ public record NodeConfig(
         .orElse(new Widest(MAX_VALUE_BYTES, gateway.walkTimeout()));
   }
 
-  /** Returns the storage engine. */
   public StorageProvider storageProvider() {
     return storageProvider(storage, data);
   }
@@ -232,7 +237,16 @@ public record NodeConfig(
         security(config),
         reader.read("store.", Storage.class),
         reader.read("http-gateway.", GatewaySettings.class),
+        frontends(reader),
         StackConfig.read(reader));
+  }
+
+  private static List<Record> frontends(SettingsReader reader) {
+    List<Record> all = new ArrayList<>();
+    for (Frontend frontend : ServiceLoader.load(Frontend.class, Frontend.class.getClassLoader())) {
+      frontend.settings().ifPresent(type -> all.add(reader.read(frontend.name() + ".", type)));
+    }
+    return all;
   }
 
   private static Security security(Config config) {

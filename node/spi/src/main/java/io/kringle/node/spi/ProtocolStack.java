@@ -13,6 +13,7 @@ import io.kringle.ring.membership.Ring;
 import io.kringle.routing.Routing;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
 
@@ -78,10 +79,8 @@ public interface ProtocolStack extends Inbound {
   /** Returns the ring, as this node sees it. */
   RingView ring();
 
-  /** Returns the routing layer. */
   Routing routing();
 
-  /** Returns the replicated records. */
   Records records();
 
   /** Recovers an arc that has permanently lost its majority: see {@link Recovery}. */
@@ -90,12 +89,11 @@ public interface ProtocolStack extends Inbound {
   /** Returns the layer of a feature, or throws if the feature is not installed. */
   <L extends Layer> L layer(Class<L> type);
 
-  /** Returns the {@link Layer#ledQueues} of all layers. */
-  List<String> ledQueues();
+  /** Returns the {@link Layer#resources} of all layers. */
+  Map<String, List<String>> resources();
 
   /** Returns the metrics of all layers. */
   MetricsSnapshot metrics();
 
-  /** Returns the health of this node. */
   Health health();
 }

@@ -6,9 +6,12 @@ import io.kringle.node.spi.ProtocolStack;
 import io.kringle.tasks.TasksStats;
 import io.kringle.tasks.protocol.Tasks;
 import java.util.List;
+import java.util.Map;
 
-/** Holds a node's task queue protocol; it is created anew each time the node starts. */
+/** Holds a node's task queue protocol; each start of the node creates a new instance. */
 public record TasksLayer(Tasks tasks) implements Layer {
+  static final String QUEUES = "queues";
+
   public static Tasks tasks(ProtocolStack stack) {
     return stack.layer(TasksLayer.class).tasks;
   }
@@ -32,8 +35,8 @@ public record TasksLayer(Tasks tasks) implements Layer {
   }
 
   @Override
-  public List<String> ledQueues() {
-    return tasks.led();
+  public Map<String, List<String>> resources() {
+    return Map.of(QUEUES, tasks.led());
   }
 
   @Override

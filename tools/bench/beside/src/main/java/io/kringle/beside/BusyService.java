@@ -6,10 +6,10 @@ import java.util.concurrent.locks.LockSupport;
 
 /** A simulated service for overload benchmarks that handles one request per CPU at a time. */
 interface BusyService extends AutoCloseable {
-  int AT_ONCE = Runtime.getRuntime().availableProcessors();
+  int CONCURRENCY = Runtime.getRuntime().availableProcessors();
   Duration TAKES = Duration.ofMillis(5);
 
-  /** How long a caller waits. */
+  /** The timeout of a call. */
   Duration TIMEOUT = Duration.ofSeconds(2);
 
   /** Sends a request. */
