@@ -40,7 +40,9 @@ public class KringleException extends RuntimeException implements Cloneable {
     /** A queue is full. The operation did not take effect; retry with back-off. */
     OVERLOADED,
     /** The node is closed or is closing. */
-    CLOSED
+    CLOSED,
+    /** A service reported an expected error. The exception is a {@link ServiceException}. */
+    SERVICE_ERROR
   }
 
   /** Creates an exception with a one-line message that gives the reason. */

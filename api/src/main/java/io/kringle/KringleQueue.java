@@ -113,8 +113,9 @@ public interface KringleQueue<T> {
    * Starts a worker that runs tasks of this queue on this node.
    *
    * @param handler runs one attempt, and may block. The attempt succeeds if the handler returns,
-   *     and fails if it throws. The handler is interrupted if it exceeds {@link
-   *     TaskOptions#timeout} or the task is cancelled
+   *     and fails if it throws; see {@link NonRetryableException} and {@link RetryAfterException}.
+   *     The handler is interrupted if it exceeds {@link TaskOptions#timeout} or the task is
+   *     cancelled
    * @param concurrency the maximum number of tasks that the worker runs concurrently; positive
    * @return a registration that stops the worker when closed; running tasks continue
    */
@@ -242,6 +243,18 @@ public interface KringleQueue<T> {
    *     some partitions may have stored them
    */
   KringleFuture<Void> limit(QueueLimits limits);
+
+  /**
+   * Sets the retry policy for the tasks that have none of their own, including those that are
+   * already enqueued. A task that is waiting for a retry keeps its current delay.
+   *
+   * @return a stage that completes when all partitions have stored the policy. After a failure,
+   *     some partitions may have stored it
+   */
+  KringleFuture<Void> retryPolicy(RetryPolicy policy);
+
+  /** Removes the queue's {@link #retryPolicy}, so that {@code kringle.tasks.backoff} applies. */
+  KringleFuture<Void> removeRetryPolicy();
 
   /** Returns the schedules of this queue, which enqueue recurring tasks. */
   KringleSchedules<T> schedules();

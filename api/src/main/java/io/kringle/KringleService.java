@@ -44,7 +44,8 @@ public interface KringleService<Q, A> {
    * Registers the handler of this service on this node.
    *
    * @param handler may block, unless the service was obtained through {@link
-   *     KringleServices#onLoop}. If it throws or returns null, the call fails with {@code REFUSED}
+   *     KringleServices#onLoop}. It reports an expected error by throwing {@link ServiceException}.
+   *     If it throws anything else or returns null, the call fails with {@code REFUSED}
    * @return a registration that removes the service from this node when closed
    * @throws IllegalArgumentException if this node already has a service with this name
    */
@@ -61,8 +62,7 @@ public interface KringleService<Q, A> {
   /**
    * Registers an asynchronous handler of this service on this node.
    *
-   * @param handler as for {@link #handle(Function)}. If its stage fails, the call fails with {@code
-   *     REFUSED}
+   * @param handler as for {@link #handle(Function)}. A failed stage counts like a thrown exception
    * @return a registration that removes the service from this node when closed
    * @throws IllegalArgumentException if this node already has a service with this name
    */

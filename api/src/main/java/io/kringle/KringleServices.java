@@ -18,9 +18,10 @@ import java.time.Duration;
  * <ul>
  *   <li>{@code TIMEOUT}: no response arrived in time. The service may have handled the request.
  *   <li>{@code NO_SERVICE}: the owner has no service with this name.
- *   <li>{@code REFUSED}: the handler threw an exception, or its stage failed. The message names the
- *       exception's class and root cause. If the handler ran in this JVM, {@code getCause()}
- *       returns the exception.
+ *   <li>{@code SERVICE_ERROR}: the handler reported an expected error, a {@link ServiceException}.
+ *   <li>{@code REFUSED}: the handler threw another exception, or its stage failed. The message
+ *       names the exception's class and root cause. If the handler ran in this JVM, {@code
+ *       getCause()} returns the exception.
  *   <li>{@code OVERLOADED}: the owner or this node has too many requests in flight.
  *   <li>{@code UNAVAILABLE}: the owner is stopping, and no other node can take over.
  *   <li>{@code CLOSED}: this node is closed.

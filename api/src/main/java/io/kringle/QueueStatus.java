@@ -1,6 +1,7 @@
 package io.kringle;
 
 import java.time.Duration;
+import java.util.Optional;
 
 /**
  * The status of a queue, as reported by the leaders of its partitions.
@@ -13,6 +14,7 @@ import java.time.Duration;
  * @param oldest the time for which the oldest waiting task has been due
  * @param isPaused whether the queue is paused
  * @param limits the concurrency and rate limits
+ * @param retryPolicy the queue's retry policy; empty if the settings of the nodes apply
  * @param reason a human-readable reason why tasks are waiting; empty if no task is waiting
  */
 public record QueueStatus(
@@ -25,4 +27,5 @@ public record QueueStatus(
     Duration oldest,
     boolean isPaused,
     QueueLimits limits,
+    Optional<RetryPolicy> retryPolicy,
     String reason) {}

@@ -2,6 +2,7 @@ package io.kringle;
 
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Objects;
 import java.util.Optional;
 
 /**
@@ -19,13 +20,15 @@ import java.util.Optional;
  *     start in the ratio 8:4:2:1
  * @param maxAttempts the number of failed attempts after which the task is dead; 1 to {@link
  *     #MAX_ATTEMPTS}
- * @param timeout the maximum duration of one attempt, after which the attempt fails; at most {@link
+ * @param timeout the maximum duration of one attempt, after which the attempt fails, counted from
+ *     its start or its latest {@linkplain TaskContext#heartbeat heartbeat}; at most {@link
  *     #MAX_DURATION}
  * @param expireAfter the time after which the task expires if no attempt has started, counted from
  *     when the task is due, that is, after its delay; empty for no expiry
  * @param lane the name of a lane, 1 to 256 characters. The tasks of a lane run one at a time in
  *     enqueue order: each starts when the previous task has an outcome. A unique key is then scoped
  *     to the lane
+ * @param retryPolicy the delays between attempts; empty for the policy of the queue
  */
 public record TaskOptions(
     Duration delay,
@@ -36,7 +39,8 @@ public record TaskOptions(
     int maxAttempts,
     Duration timeout,
     Optional<Duration> expireAfter,
-    Optional<String> lane) {
+    Optional<String> lane,
+    Optional<RetryPolicy> retryPolicy) {
   /** The upper bound of {@link #delay}, {@link #timeout} and {@link #expireAfter}. */
   public static final Duration MAX_DURATION = Duration.ofDays(3_650);
 
@@ -57,6 +61,7 @@ public record TaskOptions(
           10,
           Duration.ofMinutes(5),
           Optional.empty(),
+          Optional.empty(),
           Optional.empty());
 
   private static final Instant LATEST = Instant.parse("4000-01-01T00:00:00Z");
@@ -75,6 +80,7 @@ public record TaskOptions(
     require(at.isEmpty() || delay.isZero(), "a task cannot have both a delay and a start time");
     checkKey("unique", unique);
     checkKey("lane", lane);
+    Objects.requireNonNull(retryPolicy, "the retry policy is null");
     require(tenant.length() <= MAX_NAME, "tenant must have at most " + MAX_NAME + " characters");
     require(
         priority >= 0 && priority <= LOWEST_PRIORITY,
@@ -90,7 +96,7 @@ public record TaskOptions(
         name + " must have 1 to " + MAX_NAME + " characters");
   }
 
-  private static void check(String name, Duration time, Duration min) {
+  static void check(String name, Duration time, Duration min) {
     require(
         time.compareTo(min) >= 0 && time.compareTo(MAX_DURATION) <= 0,
         name
@@ -137,7 +143,8 @@ public record TaskOptions(
         maxAttempts,
         timeout,
         expireAfter,
-        lane);
+        lane,
+        retryPolicy);
   }
 
   /** Returns a copy with the given earliest start time, replacing any delay. */
@@ -151,31 +158,59 @@ public record TaskOptions(
         maxAttempts,
         timeout,
         expireAfter,
-        lane);
+        lane,
+        retryPolicy);
   }
 
   /** Returns a copy with the given deduplication key. */
   public TaskOptions unique(String key) {
     return new TaskOptions(
-        delay, at, Optional.of(key), tenant, priority, maxAttempts, timeout, expireAfter, lane);
+        delay,
+        at,
+        Optional.of(key),
+        tenant,
+        priority,
+        maxAttempts,
+        timeout,
+        expireAfter,
+        lane,
+        retryPolicy);
   }
 
   /** Returns a copy with the given tenant. */
   public TaskOptions tenant(String newTenant) {
     return new TaskOptions(
-        delay, at, unique, newTenant, priority, maxAttempts, timeout, expireAfter, lane);
+        delay,
+        at,
+        unique,
+        newTenant,
+        priority,
+        maxAttempts,
+        timeout,
+        expireAfter,
+        lane,
+        retryPolicy);
   }
 
   /** Returns a copy with the given priority, from 0 (highest) to 3. Default: 1. */
   public TaskOptions priority(int newPriority) {
     return new TaskOptions(
-        delay, at, unique, tenant, newPriority, maxAttempts, timeout, expireAfter, lane);
+        delay,
+        at,
+        unique,
+        tenant,
+        newPriority,
+        maxAttempts,
+        timeout,
+        expireAfter,
+        lane,
+        retryPolicy);
   }
 
   /** Returns a copy with the given maximum number of attempts. Default: 10. */
   public TaskOptions maxAttempts(int newAttempts) {
     return new TaskOptions(
-        delay, at, unique, tenant, priority, newAttempts, timeout, expireAfter, lane);
+        delay, at, unique, tenant, priority, newAttempts, timeout, expireAfter, lane, retryPolicy);
   }
 
   /** Like {@link #timeout(Duration)}, for text such as {@code 30s}. */
@@ -191,7 +226,7 @@ public record TaskOptions(
   /** Returns a copy with the given timeout per attempt. Default: 5 minutes. */
   public TaskOptions timeout(Duration time) {
     return new TaskOptions(
-        delay, at, unique, tenant, priority, maxAttempts, time, expireAfter, lane);
+        delay, at, unique, tenant, priority, maxAttempts, time, expireAfter, lane, retryPolicy);
   }
 
   /**
@@ -199,12 +234,45 @@ public record TaskOptions(
    */
   public TaskOptions expireAfter(Duration time) {
     return new TaskOptions(
-        delay, at, unique, tenant, priority, maxAttempts, timeout, Optional.of(time), lane);
+        delay,
+        at,
+        unique,
+        tenant,
+        priority,
+        maxAttempts,
+        timeout,
+        Optional.of(time),
+        lane,
+        retryPolicy);
   }
 
   /** Returns a copy whose task runs after all tasks previously enqueued in the given lane. */
   public TaskOptions lane(String name) {
     return new TaskOptions(
-        delay, at, unique, tenant, priority, maxAttempts, timeout, expireAfter, Optional.of(name));
+        delay,
+        at,
+        unique,
+        tenant,
+        priority,
+        maxAttempts,
+        timeout,
+        expireAfter,
+        Optional.of(name),
+        retryPolicy);
+  }
+
+  /** Returns a copy with the given retry policy, which takes precedence over that of the queue. */
+  public TaskOptions retryPolicy(RetryPolicy policy) {
+    return new TaskOptions(
+        delay,
+        at,
+        unique,
+        tenant,
+        priority,
+        maxAttempts,
+        timeout,
+        expireAfter,
+        lane,
+        Optional.of(policy));
   }
 }

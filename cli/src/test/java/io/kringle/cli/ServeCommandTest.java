@@ -2,11 +2,13 @@ package io.kringle.cli;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.kringle.CallOptions;
 import io.kringle.Kringle;
 import io.kringle.KringleException;
 import io.kringle.KringleService;
+import io.kringle.ServiceException;
 import io.kringle.cli.support.Exit;
 import io.kringle.testkit.Await;
 import io.kringle.testkit.JvmNode;
@@ -130,6 +132,28 @@ class ServeCommandTest {
                 .handle((answer, failure) -> failure));
     assertThat(nul).hasMessageContaining("$KRINGLE_KEY cannot contain a NUL character");
     assertThat(refusal("broken", CallOptions.timeout("1m"))).contains("the command exited with 3");
+  }
+
+  @Test
+  void exitCode65ReportsAnExpectedError() throws IOException {
+    serve("stock", "--", "sh", "-c", "cat; exit 65");
+    assertThatThrownBy(
+            service("stock")
+                    .call("k", "sold-out\nnone\nleft".getBytes(UTF_8), CallOptions.timeout("1m"))
+                ::await)
+        .isInstanceOfSatisfying(
+            ServiceException.class,
+            error -> {
+              assertThat(error.code()).isEqualTo("sold-out");
+              assertThat(error.body(byte[].class)).asString(UTF_8).isEqualTo("none\nleft");
+            });
+    assertThat(refusal("stock", CallOptions.timeout("1m"))).contains("is not an error code");
+    StringWriter err = new StringWriter();
+    assertThat(
+            Main.line(new PrintWriter(err, true), new PrintWriter(err, true))
+                .execute("call", "stock", "k", "sold-out", "--timeout", "50s", "--node", url()))
+        .isEqualTo(Exit.SERVICE_ERROR);
+    assertThat(err.toString()).contains("the service reported the error 'sold-out'");
   }
 
   @Test

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.kringle.EnqueuedTask;
 import io.kringle.Kringle;
 import io.kringle.KringleQueue;
+import io.kringle.RetryPolicy;
 import io.kringle.TaskOptions;
 import io.kringle.TaskState;
 import io.kringle.TaskStatus;
@@ -18,6 +19,7 @@ import java.io.StringWriter;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -90,12 +92,12 @@ class TaskCommandTest {
   }
 
   /** Has a shell run a script for each task, one at a time; returns what it complains of. */
-  private Path work(String queue, String script) {
+  private Path work(String queue, String script, String... options) {
     Path log = directory.resolve(queue + ".log");
-    List<String> command =
-        List.of("task", "work", "--concurrency", "1", "--node", url(), queue, "--");
+    List<String> command = List.of("task", "work", "--concurrency", "1", "--node", url(), queue);
     List<String> all = new ArrayList<>(command);
-    all.addAll(List.of("sh", "-c", script));
+    all.addAll(List.of(options));
+    all.addAll(List.of("--", "sh", "-c", script));
     running.add(JvmNode.launch(log, Main.class.getName(), all));
     return log;
   }
@@ -152,6 +154,26 @@ class TaskCommandTest {
     assertThat(run("task", "show", "shell", bad)).isEqualTo(Exit.DONE);
     assertThat(run("task", "retry", "shell", bad)).isEqualTo(Exit.DONE);
     await("shell", bad, TaskState.DEAD);
+  }
+
+  @Test
+  void exitCodesDecideOnTheRetryAndOutputIsAHeartbeat() {
+    assertThat(run("queue", "retry-policy", "codes")).isEqualTo(Exit.USAGE);
+    assertThat(run("queue", "retry-policy", "codes", "--retry-delay", "1h", "--retry-jitter", "0"))
+        .isEqualTo(Exit.DONE);
+    assertThat(queue("codes").status().await().retryPolicy())
+        .contains(RetryPolicy.fixed(Duration.ofHours(1)).withFactor(2));
+    work(
+        "codes",
+        "read body; case $body$KRINGLE_ATTEMPT in retry1) echo busy; echo 1ms; exit 75;;"
+            + " retry2) exit 65;; esac; echo progress; sleep 600",
+        "--heartbeat-on-output");
+    assertThat(await("codes", add("codes", "retry", TaskOptions.DEFAULT), TaskState.DEAD).attempt())
+        .isEqualTo(2);
+    String stalling = add("codes", "stall", TaskOptions.DEFAULT.maxAttempts(1).timeout("4s"));
+    assertThat(await("codes", stalling, TaskState.DEAD).reason()).endsWith("without a heartbeat");
+    assertThat(run("queue", "retry-policy", "codes", "--none")).isEqualTo(Exit.DONE);
+    assertThat(queue("codes").status().await().retryPolicy()).isEmpty();
   }
 
   private Process python(String address, String token) throws IOException {

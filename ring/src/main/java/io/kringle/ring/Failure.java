@@ -31,7 +31,9 @@ public record Failure(Kind kind, String message) {
     /** A bounded queue is full; the caller should back off. */
     OVERLOADED,
     /** The node is shutting down. */
-    CLOSED
+    CLOSED,
+    /** A service reported an expected error of the application. */
+    SERVICE_ERROR
   }
 
   public static Failure of(Kind kind, String message) {

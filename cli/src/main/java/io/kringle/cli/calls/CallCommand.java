@@ -2,7 +2,10 @@ package io.kringle.cli.calls;
 
 import io.kringle.cli.client.ClientOptions;
 import io.kringle.cli.client.NodeResponse;
+import io.kringle.cli.support.CommandFailure;
+import io.kringle.cli.support.Exit;
 import io.kringle.cli.support.Payloads;
+import io.kringle.http.model.ServiceErrorJson;
 import java.time.Duration;
 import java.util.Optional;
 import picocli.CommandLine.Command;
@@ -15,7 +18,8 @@ import picocli.CommandLine.Parameters;
     name = "call",
     description =
         "Call a service on the node that owns a key, and print the response; exit 3 if that node"
-            + " has no such service.")
+            + " has no such service. If the service reports an expected error, print its body and"
+            + " exit 6.")
 final class CallCommand implements Runnable {
   @Mixin private final ClientOptions node = new ClientOptions();
 
@@ -54,7 +58,15 @@ final class CallCommand implements Runnable {
             .serverTimeout(timeout)
             .idempotencyKey(idempotencyKey)
             .body(Payloads.read(body))
-            .send();
+            .exchange();
+    if (response.status() == 422) {
+      ServiceErrorJson error = response.as(ServiceErrorJson.class);
+      node.printValue(
+          error.content().bytes().orElse(new byte[0]),
+          json -> json.put("service", service).put("key", key).put("code", error.code()));
+      throw new CommandFailure(Exit.SERVICE_ERROR, response.problem());
+    }
+    response.requireSuccess();
     node.printValue(response.body(), json -> json.put("service", service).put("key", key));
   }
 }

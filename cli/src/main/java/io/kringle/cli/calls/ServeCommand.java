@@ -21,6 +21,8 @@ import picocli.CommandLine.Option;
       "The command reads the request from standard input and writes the response to standard"
           + " output. If it exits with a non-zero code, the caller gets an error with the end of"
           + " its standard error.",
+      "Exit code 65 reports an expected error instead: the first line of standard output is its"
+          + " code, and the rest is its body.",
       "A command that outlasts the caller's timeout gets SIGTERM, and SIGKILL five seconds later."
           + " With --deduplicate, it may run one hour longer.",
       "$$KRINGLE_KEY holds the key and $$KRINGLE_REQUEST the request id. The command inherits the"
@@ -68,6 +70,8 @@ final class ServeCommand implements Callable<Integer> {
   private static CommandWorker.Input input(EventStreamReader.Event event) {
     WorkJson.Call call = event.as(WorkJson.Call.class);
     return new CommandWorker.Input(
-        call.content(), Map.of("KRINGLE_KEY", call.key(), "KRINGLE_REQUEST", call.request()));
+        call.content(),
+        Map.of("KRINGLE_KEY", call.key(), "KRINGLE_REQUEST", call.request()),
+        false);
   }
 }

@@ -3,6 +3,7 @@ package io.kringle.cli.tasks;
 import io.kringle.KringleQueue;
 import io.kringle.QueueStatus;
 import io.kringle.cli.client.ClientOptions;
+import io.kringle.cli.client.NodeClient;
 import io.kringle.cli.client.NodeRequest;
 import io.kringle.cli.support.CommandFailure;
 import io.kringle.cli.support.Plural;
@@ -53,6 +54,25 @@ final class QueueCommand {
                   "Number of partitions, 1 to " + KringleQueue.MAX_PARTITIONS + ". Default: 1.")
           Optional<Integer> partitions) {
     node.client().put(QueueName.PATH, queue.name).param("partitions", partitions).send();
+  }
+
+  @Command(
+      name = "retry-policy",
+      description = {
+        "Set the delays between the attempts of a queue's tasks.",
+        "The new policy replaces the earlier one. A task's own policy takes precedence."
+      })
+  void retryPolicy(
+      @Mixin ClientOptions node,
+      @Mixin QueueName queue,
+      @Mixin RetryOptions policy,
+      @Option(names = "--none", description = "Remove the policy.") boolean isNone) {
+    if (isNone != policy.isEmpty()) {
+      throw CommandFailure.usage("give either --none, or at least one of the --retry options");
+    }
+    String path = QueueName.PATH + "/retry-policy";
+    NodeClient client = node.client();
+    (isNone ? client.delete(path, queue.name) : policy.addTo(client.put(path, queue.name))).send();
   }
 
   @Command(description = "Pause a queue. Running tasks continue, but no new task starts.")

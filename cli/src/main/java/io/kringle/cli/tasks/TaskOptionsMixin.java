@@ -37,8 +37,11 @@ final class TaskOptionsMixin {
       description = "Drop the task if it has not started this long after it was due.")
   private Optional<String> expireAfter = Optional.empty();
 
+  @Mixin private final RetryOptions retries = new RetryOptions();
+
   NodeRequest addTo(NodeRequest request) {
-    return request
+    return retries
+        .addTo(request)
         .param("tenant", tenant)
         .param("priority", priority)
         .param("max-attempts", maxAttempts)

@@ -10,6 +10,7 @@ import java.util.Map;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
 
 /** Runs a program for each task of a queue. */
 @Command(
@@ -19,6 +20,8 @@ import picocli.CommandLine.Mixin;
       "The command reads the task from standard input. If it exits with 0, the task is done and its"
           + " standard output is the result. Otherwise the task is retried later, and 'task show'"
           + " prints the end of its standard error.",
+      "After exit code 65, the task is not retried. After exit code 75, it is retried after the"
+          + " time in the last line of standard output, such as 90s.",
       "If the attempt times out or the task is cancelled, the command gets SIGTERM, and SIGKILL"
           + " five seconds later.",
       "$$KRINGLE_TASK holds the task id and $$KRINGLE_ATTEMPT the attempt number. The command"
@@ -29,18 +32,24 @@ final class TaskWorkCommand implements Callable<Integer> {
 
   @Mixin private final WorkerOptions worker = new WorkerOptions();
 
+  @Option(
+      names = "--heartbeat-on-output",
+      description = "Restart the timeout of a task whenever its command prints something.")
+  private boolean heartbeatsOnOutput;
+
   @Override
   public Integer call() throws InterruptedException {
     NodeClient client = node.client();
-    return new CommandWorker(client, CommandWorker.Kind.TASKS, worker, TaskWorkCommand::input)
+    return new CommandWorker(client, CommandWorker.Kind.TASKS, worker, this::input)
         .run(() -> client.get(QueueName.PATH + "/work", worker.name()));
   }
 
-  private static CommandWorker.Input input(EventStreamReader.Event event) {
+  private CommandWorker.Input input(EventStreamReader.Event event) {
     WorkJson.Attempt attempt = event.as(WorkJson.Attempt.class);
     return new CommandWorker.Input(
         attempt.content(),
         Map.of(
-            "KRINGLE_TASK", attempt.task(), "KRINGLE_ATTEMPT", String.valueOf(attempt.attempt())));
+            "KRINGLE_TASK", attempt.task(), "KRINGLE_ATTEMPT", String.valueOf(attempt.attempt())),
+        heartbeatsOnOutput);
   }
 }

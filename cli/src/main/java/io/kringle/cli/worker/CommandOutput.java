@@ -21,6 +21,8 @@ final class CommandOutput {
 
   private static final long MAX_POLL_MILLIS = 32;
 
+  private static final long PROGRESS_INTERVAL_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+
   private final int maxBytes;
   private final ByteArrayOutputStream output = new ByteArrayOutputStream();
   private byte[] errorTail = new byte[0];
@@ -34,15 +36,24 @@ final class CommandOutput {
    * Blocks until the process has exited.
    *
    * @param maxBytes of standard output; any more is read and discarded
+   * @param onProgress runs after the process has printed something, at most ten times a second
    */
-  static CommandOutput collect(Process process, int maxBytes)
+  static CommandOutput collect(Process process, int maxBytes, Runnable onProgress)
       throws IOException, InterruptedException {
     CommandOutput collected = new CommandOutput(maxBytes);
     long pollMillis = 0;
     boolean hasExited = false;
+    boolean hasProgress = false;
+    long reportedAt = System.nanoTime();
     while (!hasExited) {
       hasExited = process.waitFor(pollMillis, TimeUnit.MILLISECONDS);
       pollMillis = collected.poll(process) ? 0 : Math.min(MAX_POLL_MILLIS, 2 * pollMillis + 1);
+      hasProgress |= pollMillis == 0;
+      if (hasProgress && !hasExited && System.nanoTime() - reportedAt >= PROGRESS_INTERVAL_NANOS) {
+        hasProgress = false;
+        reportedAt = System.nanoTime();
+        onProgress.run();
+      }
     }
     return collected;
   }

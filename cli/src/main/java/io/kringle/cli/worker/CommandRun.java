@@ -42,13 +42,24 @@ final class CommandRun {
 
     private final String errorTail;
 
+    /** Zero if the command did not run to its end. */
+    final int exitCode;
+
+    /** Standard output; empty if it was too large. */
+    final transient Optional<byte[]> output;
+
     FailedException(String message) {
-      this(message, "");
+      super(message);
+      errorTail = "";
+      exitCode = 0;
+      output = Optional.empty();
     }
 
-    FailedException(String message, String errorTail) {
-      super(message);
-      this.errorTail = errorTail;
+    FailedException(int exitCode, CommandOutput printed) {
+      super("the command exited with " + exitCode);
+      this.errorTail = printed.errorTail();
+      this.exitCode = exitCode;
+      this.output = printed.standardOutput();
     }
 
     String reason() {
@@ -59,16 +70,17 @@ final class CommandRun {
   /**
    * Runs the command and returns its output, or empty if that exceeds {@code maxBytes}.
    *
+   * @param onProgress see {@link CommandOutput#collect}
    * @throws FailedException if the command cannot start, exits with a non-zero code, or is killed
    */
-  Optional<byte[]> run(int maxBytes) throws FailedException, InterruptedException {
+  Optional<byte[]> run(int maxBytes, Runnable onProgress)
+      throws FailedException, InterruptedException {
     Process started = start();
     try {
       writeInput(started, input);
-      CommandOutput output = CommandOutput.collect(started, maxBytes);
+      CommandOutput output = CommandOutput.collect(started, maxBytes, onProgress);
       if (started.exitValue() != 0) {
-        throw new FailedException(
-            "the command exited with " + started.exitValue(), output.errorTail());
+        throw new FailedException(started.exitValue(), output);
       }
       return output.standardOutput();
     } catch (IOException broken) {

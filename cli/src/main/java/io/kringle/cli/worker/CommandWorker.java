@@ -22,6 +22,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
@@ -74,8 +75,12 @@ public final class CommandWorker {
     }
   }
 
-  /** The standard input and the additional environment variables of a command. */
-  public record Input(JsonBytes body, Map<String, String> environment) {}
+  /**
+   * The standard input and the additional environment variables of a command.
+   *
+   * @param heartbeats whether output of the command counts as a heartbeat
+   */
+  public record Input(JsonBytes body, Map<String, String> environment, boolean heartbeats) {}
 
   /** Creates a worker; {@code parser} extracts the input of a command from an event. */
   public CommandWorker(
@@ -172,7 +177,8 @@ public final class CommandWorker {
         if (isStopping) {
           returnWork(resultPath);
         } else {
-          executor.execute(() -> handle(resultPath, run));
+          executor.execute(
+              () -> handle(resultPath, run, input.heartbeats() ? heartbeat(resultPath) : () -> {}));
         }
       }
       case "over" -> Optional.ofNullable(active.get(resultPath)).ifPresent(CommandRun::cancel);
@@ -185,22 +191,39 @@ public final class CommandWorker {
     send(resultPath + "?returned", new byte[0]);
   }
 
-  private void handle(String resultPath, CommandRun run) {
+  /** Sends one heartbeat at a time. The response is not needed: the event "over" says the same. */
+  private Runnable heartbeat(String resultPath) {
+    AtomicBoolean isInFlight = new AtomicBoolean();
+    return () -> {
+      if (!isInFlight.getAndSet(true)) {
+        var unused =
+            client
+                .post(resultPath + "/heartbeat")
+                .exchangeAsync()
+                .whenComplete((response, failure) -> isInFlight.set(false));
+      }
+    };
+  }
+
+  private void handle(String resultPath, CommandRun run, Runnable onProgress) {
     if (isStopping) {
       returnWork(resultPath);
       return;
     }
     slots.acquireUninterruptibly();
     try {
-      run.run(kind.maxOutput)
+      run.run(kind.maxOutput, onProgress)
           .ifPresentOrElse(output -> send(resultPath, output), () -> outputTooLarge(resultPath));
     } catch (CommandRun.FailedException failed) {
-      // The command's standard error has been printed already.
-      System.err.println(
-          run.isCancelled()
-              ? "kringle: a command was terminated: timeout, cancellation or lost connection"
-              : "kringle: " + failed.getMessage());
-      sendFailure(resultPath, failed.reason());
+      FailureReport report = FailureReport.of(kind, failed);
+      if (!report.isExpected()) {
+        // The command's standard error has been printed already.
+        System.err.println(
+            run.isCancelled()
+                ? "kringle: a command was terminated: timeout, cancellation or lost connection"
+                : "kringle: " + failed.getMessage());
+      }
+      send(resultPath + report.query(), report.body());
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     } finally {
@@ -221,7 +244,7 @@ public final class CommandWorker {
   }
 
   private void sendFailure(String resultPath, String reason) {
-    send(resultPath + "?failed", reason.getBytes(StandardCharsets.UTF_8));
+    send(resultPath + FailureReport.FAILED, reason.getBytes(StandardCharsets.UTF_8));
   }
 
   /**
@@ -252,8 +275,8 @@ public final class CommandWorker {
   private void rejected(String path, String problem) {
     String reason = "the node rejected the output of the command: " + problem;
     System.err.println("kringle: " + reason);
-    if (!path.contains("?")) {
-      sendFailure(path, reason);
+    if (!path.endsWith(FailureReport.FAILED) && !path.endsWith("?returned")) {
+      sendFailure(path.replaceFirst("\\?.*", ""), reason);
     }
   }
 }

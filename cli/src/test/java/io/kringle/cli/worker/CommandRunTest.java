@@ -19,7 +19,7 @@ class CommandRunTest {
   void aCommandIsDoneWhenItExitsThoughABackgroundProcessRemains() throws Exception {
     byte[] output =
         shell("exec 3<&0; sleep 60 <&3 & echo $!; sleep 0.2", new byte[200_000])
-            .run(100)
+            .run(100, () -> {})
             .orElseThrow();
 
     ProcessHandle background =
@@ -30,8 +30,9 @@ class CommandRunTest {
 
   @Test
   void outputIsCompleteUpToTheMaximum() throws Exception {
-    assertThat(shell("cat", new byte[500_000]).run(500_000).orElseThrow()).hasSize(500_000);
-    assertThat(shell("cat", new byte[500_001]).run(500_000)).isEmpty();
+    assertThat(shell("cat", new byte[500_000]).run(500_000, () -> {}).orElseThrow())
+        .hasSize(500_000);
+    assertThat(shell("cat", new byte[500_001]).run(500_000, () -> {})).isEmpty();
   }
 
   @Test
@@ -40,7 +41,7 @@ class CommandRunTest {
         shell("cat >&2; printf 'end\\377' >&2; echo >&2; exit 2", "ü".repeat(600).getBytes(UTF_8));
 
     assertThatExceptionOfType(CommandRun.FailedException.class)
-        .isThrownBy(() -> run.run(100))
+        .isThrownBy(() -> run.run(100, () -> {}))
         .extracting(CommandRun.FailedException::reason)
         .isEqualTo("the command exited with 2: ..." + "ü".repeat(447) + "end\uFFFD");
   }

@@ -56,6 +56,8 @@ class RoutePermissionsTest {
       PUT /v1/queues/{queue}/pause -
       DELETE /v1/queues/{queue}/pause -
       PUT /v1/queues/{queue}/limits -
+      PUT /v1/queues/{queue}/retry-policy -
+      DELETE /v1/queues/{queue}/retry-policy -
       GET /v1/queues/{queue}/tasks read
       POST /v1/queues/{queue}/tasks publish
       POST /v1/queues/{queue}/tasks:batch publish
@@ -76,6 +78,7 @@ class RoutePermissionsTest {
       DELETE /v1/queues/{queue}/schedules/{schedule}/pause publish
       GET /v1/queues/{queue}/work work
       POST /v1/work/{stream}/{number} work
+      POST /v1/work/{stream}/{number}/heartbeat work
       DELETE /v1/work/{stream} work
       POST /v1/broadcast publish
       GET /v1/locate/{key...} read
@@ -169,6 +172,7 @@ class RoutePermissionsTest {
           "/v1/queues",
           "/v1/schedules",
           "/v1/work/{stream}/{number}",
+          "/v1/work/{stream}/{number}/heartbeat",
           "/v1/work/{stream}");
 
   @Test

@@ -76,6 +76,50 @@ final class TasksHttpTest extends GatewayTest {
   }
 
   @Test
+  void aWorkerDecidesOnTheRetry() throws IOException {
+    String task = add("decided/tasks?retry-delay=1h");
+    try (StreamWorker worker = new StreamWorker(node, "/v1/queues/decided/work")) {
+      JsonNode first = worker.next();
+      assertThat(first.path("timeoutMillis").asLong()).isEqualTo(300_000);
+      assertThat(worker.answer(first, "/heartbeat", "")).isEqualTo(204);
+      for (String invalid :
+          List.of(
+              "?no-retry",
+              "?failed&no-retry&retry-after=1s",
+              "?failed&retry-after=9999d",
+              "?error=a")) {
+        assertThat(worker.answer(first, invalid, "")).as(invalid).isEqualTo(400);
+      }
+      assertThat(worker.answer(first, "?failed&retry-after=1ms", "busy")).isEqualTo(204);
+      assertThat(worker.answer(first, "/heartbeat", "")).isEqualTo(404);
+      assertThat(worker.answer(worker.next(), "?failed&no-retry", "hopeless")).isEqualTo(204);
+    }
+    JsonNode dead = await(task, "dead");
+    assertThat(dead.path("attempt").asInt()).isEqualTo(2);
+    assertThat(dead.path("reason").asText()).isEqualTo("hopeless");
+  }
+
+  @Test
+  void theRetryPolicyOfATaskOverridesThatOfItsQueue() throws IOException {
+    String policy = "/v1/queues/policy/retry-policy";
+    for (String invalid :
+        List.of("", "?retry-factor=NaN", "?retry-jitter=2", "?retry-delay=2s&retry-max-delay=1s")) {
+      assertProblem(put(policy + invalid, ""), 400);
+    }
+    assertThat(put(policy + "?retry-delay=1h&retry-factor=1.5", "").statusCode()).isEqualTo(204);
+    assertThat(json(get("/v1/queues/policy")).path("retryPolicy"))
+        .extracting(JsonNode::asText)
+        .containsExactlyInAnyOrder("3600000", "1.5", "3600000", "0.5");
+    add("policy/tasks?retry-max-delay=1ms");
+    try (StreamWorker worker = new StreamWorker(node, "/v1/queues/policy/work")) {
+      assertThat(worker.answer(worker.next(), "?failed", "")).isEqualTo(204);
+      assertThat(worker.next().path("attempt").asInt()).isEqualTo(2);
+    }
+    assertThat(delete(policy).statusCode()).isEqualTo(204);
+    assertThat(json(get("/v1/queues/policy")).has("retryPolicy")).isFalse();
+  }
+
+  @Test
   void whatIsNotTextComesBackAsBase64() throws IOException {
     String task = add("bytes/tasks");
     try (StreamWorker worker = new StreamWorker(node, "/v1/queues/bytes/work")) {

@@ -94,7 +94,13 @@ final class LiveTasksTest {
     TaskStatus done = await(queue, good.id(), TaskState.DONE);
     assertThat(done.result()).hasValue("{\"to\":\"a\",\"size\":2}");
     assertThat(Await.next(runs))
-        .isEqualTo(new TaskContext("counted", good.id(), 1, 10, Optional.empty()));
+        .extracting(
+            TaskContext::queue,
+            TaskContext::key,
+            TaskContext::attempt,
+            TaskContext::maxAttempts,
+            TaskContext::time)
+        .containsExactly("counted", good.id(), 1, 10, Optional.empty());
 
     EnqueuedTask bad = join(queue.enqueue(new Mail("a", -1), TaskOptions.DEFAULT.maxAttempts(1)));
     assertThat(await(queue, bad.id(), TaskState.DEAD).reason())

@@ -50,8 +50,9 @@ public sealed interface IdempotencyMessage extends Message {
   /** Reports that the leader cannot commit now, and has changed nothing. */
   record Rejected(Failure.Kind kind, String reason) implements IdempotencyMessage {}
 
-  /** A response if {@code isOk}, otherwise the kind and reason of a failure. */
-  record Response(boolean isOk, Bytes answer, Failure.Kind kind, String reason) {}
+  /** A {@link ServiceResponse} if {@code isOk}, otherwise the kind and reason of a failure. */
+  record Response(
+      boolean isOk, Bytes answer, Failure.Kind kind, String reason, @Added String errorCode) {}
 
   /**
    * The stored state of a request.

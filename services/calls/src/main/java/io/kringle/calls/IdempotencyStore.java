@@ -4,7 +4,6 @@ import io.kringle.replication.ItemCollections;
 import io.kringle.replication.collection.CollectionContext;
 import io.kringle.replication.collection.LedCollections;
 import io.kringle.ring.Arc;
-import io.kringle.ring.Bytes;
 import io.kringle.ring.Id;
 import io.kringle.ring.Message;
 import io.kringle.ring.Result;
@@ -50,8 +49,8 @@ public final class IdempotencyStore implements ItemCollections.Handler {
       String key,
       String name,
       Memory memory,
-      Consumer<Consumer<Result<Bytes>>> handler,
-      Consumer<Result<Bytes>> done) {
+      Consumer<Consumer<Result<ServiceResponse>>> handler,
+      Consumer<Result<ServiceResponse>> done) {
     new IdempotentRequest(node, key, name, memory, handler, done).begin();
   }
 

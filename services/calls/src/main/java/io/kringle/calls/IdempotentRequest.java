@@ -27,8 +27,8 @@ public final class IdempotentRequest {
   private final CollectionContext node;
   private final Id collection;
   private final IdempotencyMessage.Begin begin;
-  private final Consumer<Consumer<Result<Bytes>>> handler;
-  private final Consumer<Result<Bytes>> done;
+  private final Consumer<Consumer<Result<ServiceResponse>>> handler;
+  private final Consumer<Result<ServiceResponse>> done;
   private long until;
   private Timer heartbeatTimer = () -> {};
   private boolean isHandled;
@@ -38,8 +38,8 @@ public final class IdempotentRequest {
       String key,
       String name,
       IdempotencyStore.Memory memory,
-      Consumer<Consumer<Result<Bytes>>> handler,
-      Consumer<Result<Bytes>> done) {
+      Consumer<Consumer<Result<ServiceResponse>>> handler,
+      Consumer<Result<ServiceResponse>> done) {
     this.node = node;
     this.collection = IdempotencyStore.KIND.collection(key);
     this.begin =
@@ -79,13 +79,13 @@ public final class IdempotentRequest {
     }
   }
 
-  private static Result<Bytes> unknown(String reason) {
+  private static Result<ServiceResponse> unknown(String reason) {
     return Result.failed(Failure.Kind.OUTCOME_UNKNOWN, reason);
   }
 
-  private static Result<Bytes> response(IdempotencyMessage.Response response) {
+  private static Result<ServiceResponse> response(IdempotencyMessage.Response response) {
     return response.isOk()
-        ? Result.ok(response.answer())
+        ? Result.ok(new ServiceResponse(response.answer(), response.errorCode()))
         : Result.failed(response.kind(), response.reason());
   }
 
@@ -100,7 +100,7 @@ public final class IdempotentRequest {
         });
   }
 
-  private IdempotencyMessage.Complete end(Result<Bytes> result) {
+  private IdempotencyMessage.Complete end(Result<ServiceResponse> result) {
     boolean isWithdrawn = result.fold(answer -> false, this::isRetryable);
     long keep = isWithdrawn ? KEEP_WITHDRAWN.toMillis() : begin.keepMillis();
     return new IdempotencyMessage.Complete(
@@ -128,27 +128,28 @@ public final class IdempotentRequest {
             });
   }
 
-  private static IdempotencyMessage.Response toRemember(Result<Bytes> result) {
+  private static IdempotencyMessage.Response toRemember(Result<ServiceResponse> result) {
     return result.fold(
         answer ->
-            answer.size() <= IdempotencyStore.MAX_REPLY_BYTES
-                ? new IdempotencyMessage.Response(true, answer, Failure.Kind.REFUSED, "")
+            answer.payload().size() <= IdempotencyStore.MAX_REPLY_BYTES
+                ? new IdempotencyMessage.Response(
+                    true, answer.payload(), Failure.Kind.REFUSED, "", answer.errorCode())
                 : failed(
                     Failure.Kind.OUTCOME_UNKNOWN,
                     "the request was handled, but its response of "
-                        + answer.size()
+                        + answer.payload().size()
                         + " bytes was too large to store"),
         failure -> failed(failure.kind(), failure.message()));
   }
 
   private static IdempotencyMessage.Response failed(Failure.Kind kind, String reason) {
-    return new IdempotencyMessage.Response(false, Bytes.EMPTY, kind, reason);
+    return new IdempotencyMessage.Response(false, Bytes.EMPTY, kind, reason, "");
   }
 
   /**
    * Returns the stored response to the caller. An oversized one is returned from this node only.
    */
-  private void remember(IdempotencyMessage.Complete end, Result<Bytes> result) {
+  private void remember(IdempotencyMessage.Complete end, Result<ServiceResponse> result) {
     node.collections()
         .request(
             collection,

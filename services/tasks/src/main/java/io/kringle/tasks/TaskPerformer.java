@@ -21,6 +21,11 @@ public interface TaskPerformer {
   /** Reports that the attempt has lost its task, which was cancelled or runs elsewhere. */
   void revoked(Run run);
 
+  /** Returns the time since the attempt's latest heartbeat; empty if it has had none. */
+  default Optional<Duration> sinceHeartbeat(Run run) {
+    return Optional.empty();
+  }
+
   /**
    * One attempt at a task.
    *
@@ -43,8 +48,19 @@ public interface TaskPerformer {
     /** The attempt succeeded. */
     record Done(Optional<Bytes> result) implements Outcome {}
 
-    /** The attempt failed, and counts against the maximum. */
-    record Failed(String reason) implements Outcome {}
+    /**
+     * The attempt failed, and counts against the maximum.
+     *
+     * @param isFinal whether the task must not be retried
+     * @param retryAfter replaces the delay of the retry policy
+     */
+    record Failed(String reason, boolean isFinal, Optional<Duration> retryAfter)
+        implements Outcome {
+      /** Creates a failure to which the retry policy applies. */
+      public Failed(String reason) {
+        this(reason, false, Optional.empty());
+      }
+    }
 
     /** The attempt never started, and does not count. */
     record Returned() implements Outcome {}

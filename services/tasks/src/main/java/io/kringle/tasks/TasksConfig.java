@@ -1,5 +1,6 @@
 package io.kringle.tasks;
 
+import io.kringle.RetryPolicy;
 import io.kringle.ring.SettingRules;
 import java.time.Duration;
 
@@ -34,18 +35,15 @@ public record TasksConfig(
 
   /** The exponential back-off between the attempts of a task. */
   public record Backoff(Duration initial, Duration max) {
-    /** The largest shift that cannot overflow the longest initial delay. */
-    private static final int MAX_DOUBLINGS = 27;
-
     public Backoff {
       SettingRules.requireTime("initial", initial);
       SettingRules.requireTime("max", max);
       SettingRules.requireNotShorter("max", max, "initial", initial);
     }
 
-    /** Returns the delay in milliseconds, before jitter, after an attempt; the first is 1. */
-    public long millisAfter(int attempt) {
-      return Math.min(max.toMillis(), initial.toMillis() << Math.min(attempt - 1, MAX_DOUBLINGS));
+    /** Returns the policy of tasks that have none, and whose queue has none. */
+    public RetryPolicy policy() {
+      return RetryPolicy.exponential(initial, max);
     }
   }
 }

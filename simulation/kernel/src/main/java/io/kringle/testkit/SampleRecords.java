@@ -23,9 +23,9 @@ import java.util.Set;
 public final class SampleRecords {
   /** The candidates, which are tried in order until a constructor accepts one. */
   private static final List<Numbers> NUMBERS =
-      List.of(new Numbers(300, 70_000), new Numbers(20, 70_000), new Numbers(1, 1));
+      List.of(new Numbers(300, 70_000, 1.5), new Numbers(20, 70_000, 1.5), new Numbers(1, 1, 1));
 
-  private record Numbers(int ofInts, long ofLongs) {}
+  private record Numbers(int ofInts, long ofLongs, double ofDoubles) {}
 
   private final int turn;
   private final Set<Class<?>> made = new LinkedHashSet<>();
@@ -88,7 +88,7 @@ public final class SampleRecords {
     } else if (type == long.class || type == Long.class) {
       return numbers.ofLongs();
     } else if (type == double.class) {
-      return 1.5;
+      return numbers.ofDoubles();
     } else if (type == String.class) {
       return "snow \u2603";
     } else if (type == Id.class) {

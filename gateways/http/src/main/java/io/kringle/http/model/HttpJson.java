@@ -20,6 +20,7 @@ import io.kringle.EnqueuedTask;
 import io.kringle.QueueLimits;
 import io.kringle.QueueStatus;
 import io.kringle.Retention;
+import io.kringle.RetryPolicy;
 import io.kringle.ScheduleStatus;
 import java.io.IOException;
 import java.time.Duration;
@@ -31,8 +32,8 @@ import java.util.function.Function;
  * duration is a number of milliseconds, and an enum constant is in kebab case.
  *
  * <p>These records of the Java API are bound directly: {@code QueueStatus}, {@code ScheduleStatus},
- * {@code EnqueuedTask}, {@code Retention}, {@code PublishResult}, {@code BroadcastReach} and {@code
- * LeaveProgress}.
+ * {@code EnqueuedTask}, {@code RetryPolicy}, {@code Retention}, {@code PublishResult}, {@code
+ * BroadcastReach} and {@code LeaveProgress}.
  */
 public final class HttpJson {
   /** Ignores unknown fields, so that a client can read the responses of a newer node. */
@@ -43,6 +44,7 @@ public final class HttpJson {
           .addMixIn(QueueStatus.class, QueueFields.class)
           .addMixIn(ScheduleStatus.class, ScheduleFields.class)
           .addMixIn(EnqueuedTask.class, EnqueuedFields.class)
+          .addMixIn(RetryPolicy.class, RetryFields.class)
           .addMixIn(Retention.class, RetentionFields.class)
           .enumNamingStrategy(EnumNamingStrategies.KEBAB_CASE)
           .defaultPropertyInclusion(
@@ -119,6 +121,14 @@ public final class HttpJson {
   private interface EnqueuedFields {
     @JsonProperty("new")
     boolean isNew();
+  }
+
+  private interface RetryFields {
+    @JsonProperty("initialDelayMillis")
+    Duration initialDelay();
+
+    @JsonProperty("maxDelayMillis")
+    Duration maxDelay();
   }
 
   private interface RetentionFields {

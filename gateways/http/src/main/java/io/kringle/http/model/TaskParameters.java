@@ -7,6 +7,9 @@ import java.util.stream.Stream;
 public final class TaskParameters {
   private TaskParameters() {}
 
+  public static final List<String> RETRY_POLICY =
+      List.of("retry-delay", "retry-factor", "retry-max-delay", "retry-jitter");
+
   private static final List<String> COMMON =
       List.of("tenant", "priority", "max-attempts", "timeout", "expire-after");
 
@@ -18,6 +21,6 @@ public final class TaskParameters {
       withCommon("cron", "zone", "every", "once", "missed", "overlaps");
 
   private static List<String> withCommon(String... names) {
-    return Stream.concat(Stream.of(names), COMMON.stream()).toList();
+    return Stream.of(List.of(names), COMMON, RETRY_POLICY).flatMap(List::stream).toList();
   }
 }

@@ -19,5 +19,9 @@ public final class WorkJson {
 
   /** A {@code task} event: an attempt to run. */
   public record Attempt(
-      String task, int attempt, int maxAttempts, @JsonUnwrapped JsonBytes content) {}
+      String task,
+      int attempt,
+      int maxAttempts,
+      long timeoutMillis,
+      @JsonUnwrapped JsonBytes content) {}
 }

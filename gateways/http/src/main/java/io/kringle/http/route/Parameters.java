@@ -98,6 +98,17 @@ public final class Parameters {
     throw badRequest(name + " must be an integer of at least " + min + ", was '" + text + "'");
   }
 
+  /** Returns a non-negative decimal number. */
+  public Optional<Double> decimal(String name) {
+    return convert(
+        name,
+        "a number such as 1.5",
+        text ->
+            Optional.of(text)
+                .filter(given -> given.matches("[0-9]{1,18}(\\.[0-9]{1,18})?"))
+                .map(Double::valueOf));
+  }
+
   /** Returns a non-negative {@code int}. A larger number saturates, and so stays out of range. */
   public Optional<Integer> count(String name) {
     return number(name).map(number -> (int) Math.min(Integer.MAX_VALUE, number));

@@ -68,6 +68,7 @@ public final class ProblemException extends RuntimeException {
       case INVALID -> 400;
       case NO_ACCEPTOR, NO_SERVICE -> 404;
       case TOO_LARGE -> 413;
+      case SERVICE_ERROR -> 422;
       case REFUSED -> 502;
       // Not 503, whose Retry-After would make a client repeat an operation that may have happened.
       case TIMEOUT, OUTCOME_UNKNOWN -> 504;

@@ -15,6 +15,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongFunction;
 import java.util.function.Predicate;
 
@@ -43,6 +44,12 @@ public final class WorkDispatcher {
     /** Guarded by the dispatcher. */
     private boolean isDispatched;
 
+    private final BooleanSupplier heartbeat;
+
+    private Result(BooleanSupplier heartbeat) {
+      this.heartbeat = heartbeat;
+    }
+
     /** Completes when the item no longer occupies a slot, or never will. */
     public CompletionStage<Void> released() {
       return released;
@@ -63,7 +70,16 @@ public final class WorkDispatcher {
    * @param timeout the maximum time from now until the reply
    */
   public Result submit(LongFunction<QueuedEvent> event, Duration startTimeout, Duration timeout) {
-    Result result = new Result();
+    return submit(event, startTimeout, timeout, () -> true);
+  }
+
+  /** Submits an item with an action for its heartbeats, which returns false once it is over. */
+  public Result submit(
+      LongFunction<QueuedEvent> event,
+      Duration startTimeout,
+      Duration timeout,
+      BooleanSupplier heartbeat) {
+    Result result = new Result(heartbeat);
     var unused = result.whenComplete((reply, failure) -> releaseUnlessDispatched(result));
     Item item;
     synchronized (this) {
@@ -228,6 +244,15 @@ public final class WorkDispatcher {
         }
       }
       events.end();
+    }
+
+    /** Passes on a heartbeat; false if the item is unknown or has ended. */
+    boolean heartbeat(long number) {
+      Result result;
+      synchronized (WorkDispatcher.this) {
+        result = unanswered.get(number);
+      }
+      return result != null && !result.isDone() && result.heartbeat.getAsBoolean();
     }
 
     /** Records a reply; false if the item is unknown or has ended. */

@@ -1,10 +1,16 @@
 package io.kringle.http.work;
 
 import static io.kringle.auth.Role.WORK;
+import static io.kringle.http.route.ProblemException.badRequest;
+import static io.kringle.http.route.ProblemException.validated;
 import static io.kringle.http.route.Responses.noContentOr404;
 import static io.kringle.http.route.RouteBuilder.delete;
 import static io.kringle.http.route.RouteBuilder.post;
 
+import io.kringle.NonRetryableException;
+import io.kringle.RetryAfterException;
+import io.kringle.ServiceException;
+import io.kringle.TaskOptions;
 import io.kringle.UnfinishedException;
 import io.kringle.http.model.Utf8;
 import io.kringle.http.route.Parameters;
@@ -14,9 +20,12 @@ import io.kringle.http.route.RouteProvider;
 import io.kringle.http.route.Scope;
 import io.kringle.http.server.Response;
 import io.kringle.spi.ClientFailureException;
+import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
 
 /** The routes by which an HTTP worker posts results and closes its stream. */
 public final class WorkRoutes implements RouteProvider {
@@ -25,9 +34,16 @@ public final class WorkRoutes implements RouteProvider {
     return List.of(
         post("/v1/work/{stream}/{number}", WORK, "reports the result of a call or task")
             .scope(Scope.HANDLER)
-            .parameters("failed", "returned")
+            .parameters("failed", "no-retry", "retry-after", "error", "returned")
             .statuses(204, 404, 413, 415)
             .to(WorkRoutes::reply),
+        post(
+                "/v1/work/{stream}/{number}/heartbeat",
+                WORK,
+                "[restarts the timeout](#working-on-tasks) of a task")
+            .scope(Scope.HANDLER)
+            .statuses(204, 404)
+            .to(WorkRoutes::heartbeat),
         delete("/v1/work/{stream}", WORK, "[closes](#serving) a worker's event stream gracefully")
             .scope(Scope.HANDLER)
             .statuses(204, 404)
@@ -36,17 +52,19 @@ public final class WorkRoutes implements RouteProvider {
 
   private static CompletionStage<Response> reply(Request request, String stream, String item) {
     long number = Parameters.number("the item number", item, 1);
-    boolean isFailed = request.query().flag("failed");
+
     boolean isReturned = request.query().flag("returned");
     WorkStreams.Session session = WorkStreams.find(request, stream);
+    Optional<Function<byte[], RuntimeException>> failure = failure(request.query(), session);
     return noContentOr404(
         request.read(
-            session.maxResultBytes(),
+            request.query().text("error").isPresent()
+                ? ServiceException.MAX_BODY_BYTES
+                : session.maxResultBytes(),
             body -> {
               boolean isRecorded;
-              if (isFailed) {
-                String reason = Utf8.decode(body).orElse("the HTTP worker failed");
-                isRecorded = session.worker().fail(number, new ClientFailureException(reason));
+              if (failure.isPresent()) {
+                isRecorded = session.worker().fail(number, failure.get().apply(body));
               } else if (isReturned) {
                 // The worker gets no more items, or it would receive this one again forever.
                 session.retire().run();
@@ -61,6 +79,47 @@ public final class WorkRoutes implements RouteProvider {
               return CompletableFuture.completedFuture(isRecorded);
             }),
         "no caller is waiting for the result of item " + number);
+  }
+
+  /** Returns how the body becomes an exception; empty if the request reports no failure. */
+  private static Optional<Function<byte[], RuntimeException>> failure(
+      Parameters query, WorkStreams.Session session) {
+    boolean isFailed = query.flag("failed");
+    boolean isFinal = query.flag("no-retry");
+    Optional<Duration> delay =
+        query.duration("retry-after", Duration.ZERO, TaskOptions.MAX_DURATION);
+    Optional<String> code = query.text("error");
+    if ((isFinal || delay.isPresent()) && !(isFailed && session.isQueue())) {
+      throw badRequest("no-retry and retry-after apply to tasks only, and require failed");
+    }
+    if (isFinal && delay.isPresent()) {
+      throw badRequest("specify no-retry or retry-after, but not both");
+    }
+    if (code.isPresent() && (session.isQueue() || isFailed || query.flag("returned"))) {
+      throw badRequest("error applies to service calls only, and excludes failed and returned");
+    }
+    if (code.isPresent()) {
+      return Optional.of(body -> validated(() -> new ServiceException(code.get(), body)));
+    } else if (isFinal) {
+      return Optional.of(body -> new NonRetryableException(reason(body)));
+    } else if (delay.isPresent()) {
+      return Optional.of(body -> new RetryAfterException(reason(body), delay.get()));
+    }
+    return isFailed
+        ? Optional.of(body -> new ClientFailureException(reason(body)))
+        : Optional.empty();
+  }
+
+  private static String reason(byte[] body) {
+    return Utf8.decode(body).orElse("the HTTP worker failed");
+  }
+
+  private static CompletionStage<Response> heartbeat(Request request, String stream, String item) {
+    long number = Parameters.number("the item number", item, 1);
+    boolean isCurrent = WorkStreams.find(request, stream).worker().heartbeat(number);
+    return noContentOr404(
+        CompletableFuture.completedFuture(isCurrent),
+        "item " + number + " is over: stop working on it");
   }
 
   private static CompletionStage<Response> retire(Request request, String stream) {

@@ -45,7 +45,11 @@ public final class WorkStreams {
    * @param retire stops dispatching to the worker; idempotent
    */
   public record Session(
-      String name, WorkDispatcher.Worker worker, int maxResultBytes, Runnable retire) {}
+      String name,
+      boolean isQueue,
+      WorkDispatcher.Worker worker,
+      int maxResultBytes,
+      Runnable retire) {}
 
   /** Registers a worker; throws {@link IllegalArgumentException} on a conflict. */
   public interface Registrar {

@@ -7,6 +7,7 @@ import io.kringle.spi.ClientFailureException;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.ExecutionException;
 import java.util.stream.Stream;
 
 /** Translates internal failures into exceptions of the Java API. */
@@ -48,11 +49,17 @@ public final class ApiFailures {
     return KringleException.Kind.valueOf(failure.kind().name());
   }
 
-  /** Removes the wrapper that a dependent stage puts around an exception. */
+  /** Removes the wrappers that dependent stages and futures put around an exception. */
   public static Throwable cause(Throwable thrown) {
-    return thrown instanceof CompletionException && thrown.getCause() != null
-        ? thrown.getCause()
-        : thrown;
+    Throwable cause = thrown;
+    for (int i = 0; i < MAX_CAUSES && isWrapper(cause) && cause.getCause() != null; i++) {
+      cause = cause.getCause();
+    }
+    return cause;
+  }
+
+  private static boolean isWrapper(Throwable thrown) {
+    return thrown instanceof CompletionException || thrown instanceof ExecutionException;
   }
 
   /** Returns the innermost cause, or the exception itself if it has none. */

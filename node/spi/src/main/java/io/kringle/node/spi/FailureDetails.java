@@ -3,12 +3,14 @@ package io.kringle.node.spi;
 import io.kringle.KringleException;
 import io.kringle.ring.Failure;
 import java.time.Duration;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** Collects extra details of a failed API call for the exception it ends with. Thread-safe. */
 public final class FailureDetails {
   private volatile @Nullable Duration retryAfter;
   private volatile @Nullable Throwable cause;
+  private volatile @Nullable Supplier<KringleException> exception;
 
   public void setRetryAfter(Duration time) {
     retryAfter = time;
@@ -18,8 +20,17 @@ public final class FailureDetails {
     cause = thrown;
   }
 
+  /** Replaces the exception that would be derived from the failure. */
+  public void setException(Supplier<KringleException> factory) {
+    exception = factory;
+  }
+
   /** Returns the exception with which the call's stage fails. */
   public KringleException exception(Failure failure) {
+    Supplier<KringleException> factory = exception;
+    if (factory != null) {
+      return factory.get();
+    }
     Duration time = retryAfter;
     if (time != null) {
       return KringleException.overloaded(failure.message(), time);

@@ -9,6 +9,11 @@ import static io.kringle.http.route.RouteBuilder.post;
 import io.kringle.CallOptions;
 import io.kringle.KringleException;
 import io.kringle.KringleServices;
+import io.kringle.ServiceException;
+import io.kringle.http.model.HttpJson;
+import io.kringle.http.model.JsonBytes;
+import io.kringle.http.model.ProblemJson;
+import io.kringle.http.model.ServiceErrorJson;
 import io.kringle.http.route.ProblemException;
 import io.kringle.http.route.Request;
 import io.kringle.http.route.Responses;
@@ -29,7 +34,7 @@ public final class CallRoutes implements RouteProvider {
     return List.of(
         post("/v1/services/{service:NAME}/{key...}", PUBLISH, "calls a [service](#services) by key")
             .parameters("timeout")
-            .statuses(200, 404, 413, 415, 429, 502)
+            .statuses(200, 404, 413, 415, 422, 429, 502)
             .to(CallRoutes::call),
         get(
                 "/v1/services/{service:NAME}",
@@ -58,6 +63,12 @@ public final class CallRoutes implements RouteProvider {
 
   /** An overloaded service is 429 and not 503, because this node may be idle. */
   private static Response failed(Throwable thrown) {
+    if (ProblemException.unwrap(thrown) instanceof ServiceException error) {
+      ProblemJson problem = ProblemException.of(error).json();
+      ServiceErrorJson json =
+          new ServiceErrorJson(problem, error.code(), JsonBytes.of(error.body(byte[].class)));
+      return Response.of(problem.status(), "application/problem+json", HttpJson.write(json));
+    }
     return ProblemException.unwrap(thrown) instanceof KringleException failure
             && failure.kind() == KringleException.Kind.OVERLOADED
         ? new ProblemException(429, failure).response()

@@ -83,6 +83,7 @@ final class ClientServices {
               all.add(request.node().services().onLoop(), name, options, join);
           return new WorkStreams.Session(
               name,
+              false,
               worker,
               request.context().settings().maxValueBytes(),
               () -> all.remove(name, worker));

@@ -40,8 +40,8 @@ sealed interface CallMessage extends Message {
     }
   }
 
-  /** The response of a service. */
-  record ServiceReply(Bytes payload) implements CallMessage {}
+  /** The response of a service, or the body of its expected error if there is an error code. */
+  record ServiceReply(Bytes payload, @Added String errorCode) implements CallMessage {}
 
   /**
    * Reports that an overloaded node has rejected a request without handling it.

@@ -59,7 +59,8 @@ public final class CallsFeature implements Feature {
             context.calls(),
             context.settings().get(CallsConfig.class),
             context.admission(),
-            clock::nanos);
+            clock::nanos,
+            new HandlerResults(context.meters()));
     ServiceCalls outgoing = new ServiceCalls(clock::nanos, context.meters());
     return new Api(
         new LiveServices(

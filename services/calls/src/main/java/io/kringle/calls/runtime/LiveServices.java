@@ -1,10 +1,12 @@
 package io.kringle.calls.runtime;
 
 import io.kringle.CallOptions;
+import io.kringle.KringleException;
 import io.kringle.KringleFuture;
 import io.kringle.KringleService;
 import io.kringle.KringleServices;
 import io.kringle.Registration;
+import io.kringle.ServiceException;
 import io.kringle.node.spi.Arguments;
 import io.kringle.node.spi.CallQueue;
 import io.kringle.node.spi.FailureDetails;
@@ -127,7 +129,7 @@ record LiveServices(
                               new LocalCauses.FailedCall(self, request, failed.failure().message()))
                           .ifPresent(details::setCause);
                     }
-                    done.accept(reply.then(each -> read(each, answer)));
+                    done.accept(reply.then(each -> read(each, answer, details)));
                   });
             });
     if (inFlight.tryBegin()) {
@@ -136,15 +138,37 @@ record LiveServices(
     return answered;
   }
 
-  private static <A> Result<A> read(Message reply, Function<byte[], A> answer) {
+  private static <A> Result<A> read(
+      Message reply, Function<byte[], A> answer, FailureDetails details) {
     if (!(reply instanceof CallMessage.ServiceReply given)) {
       return Result.failed(Failure.Kind.INVALID, "unexpected response from a service: " + reply);
+    }
+    if (!given.errorCode().isEmpty()) {
+      return error(given.errorCode(), given.payload(), details);
     }
     try {
       return Result.ok(answer.apply(given.payload().array()));
     } catch (MalformedEntityException mismatch) {
       return Result.failed(
           Failure.Kind.INVALID, "invalid response from the service: " + mismatch.getMessage());
+    }
+  }
+
+  private static <A> Result<A> error(String code, Bytes body, FailureDetails details) {
+    if (!ServiceException.isCode(code) || body.size() > ServiceException.MAX_BODY_BYTES) {
+      return Result.failed(Failure.Kind.INVALID, "the service reported a malformed error");
+    }
+    details.setException(
+        () -> ServiceException.received(code, body.array(), LiveServices::readErrorBody));
+    return Result.failed(Failure.Kind.SERVICE_ERROR, code);
+  }
+
+  private static Object readErrorBody(byte[] body, Class<?> type) {
+    try {
+      return PayloadType.of(type).read(body);
+    } catch (MalformedEntityException mismatch) {
+      throw new KringleException(
+          KringleException.Kind.INVALID, "invalid error body: " + mismatch.getMessage(), mismatch);
     }
   }
 }

@@ -3,12 +3,11 @@ package io.kringle.calls.runtime;
 import io.kringle.CallContext;
 import io.kringle.CallOptions;
 import io.kringle.calls.IdempotencyStore;
-import io.kringle.node.spi.ApiFailures;
+import io.kringle.calls.ServiceResponse;
 import io.kringle.node.spi.CallQueue;
 import io.kringle.node.spi.Handlers;
 import io.kringle.node.spi.ProtocolStack;
 import io.kringle.node.spi.admission.AdmissionController;
-import io.kringle.ring.Bytes;
 import io.kringle.ring.Failure;
 import io.kringle.ring.Id;
 import io.kringle.ring.Peer;
@@ -48,6 +47,7 @@ final class ServiceDispatcher {
   private final CallsConfig limits;
   private final AdmissionController admission;
   private final LongSupplier nanos;
+  private final HandlerResults results;
 
   private final AtomicInteger requests = new AtomicInteger();
 
@@ -83,11 +83,16 @@ final class ServiceDispatcher {
       Answer answer) {}
 
   ServiceDispatcher(
-      CallQueue calls, CallsConfig limits, AdmissionController admission, LongSupplier nanos) {
+      CallQueue calls,
+      CallsConfig limits,
+      AdmissionController admission,
+      LongSupplier nanos,
+      HandlerResults results) {
     this.calls = calls;
     this.limits = limits;
     this.admission = admission;
     this.nanos = nanos;
+    this.results = results;
   }
 
   /** Adds a service, or returns false if its name is taken. */
@@ -242,7 +247,7 @@ final class ServiceDispatcher {
   }
 
   /** Runs a request once it is admitted. It holds its resources until its handler ends. */
-  private void admit(Job job, Consumer<Result<Bytes>> given) {
+  private void admit(Job job, Consumer<Result<ServiceResponse>> given) {
     if (job.service().options().needs().isEmpty()) {
       handle(job, given);
       return;
@@ -262,7 +267,7 @@ final class ServiceDispatcher {
   }
 
   private static void refuse(
-      Job job, AdmissionController.Refusal refusal, Consumer<Result<Bytes>> given) {
+      Job job, AdmissionController.Refusal refusal, Consumer<Result<ServiceResponse>> given) {
     Peer self = job.stack().ring().self();
     List<Peer> others =
         job.service().options().isAnywhere() ? others(job.stack(), job.key()) : List.of();
@@ -273,7 +278,7 @@ final class ServiceDispatcher {
   }
 
   /** Runs the handler, and passes its result to {@code given} in a step of the node. */
-  private void handle(Job job, Consumer<Result<Bytes>> given) {
+  private void handle(Job job, Consumer<Result<ServiceResponse>> given) {
     asking.remove(job.answer());
     begin(
         job,
@@ -284,9 +289,11 @@ final class ServiceDispatcher {
   }
 
   /** Runs the handler, and calls {@code done} once, on any thread. */
-  private static void begin(Job job, Consumer<Result<Bytes>> done) {
+  private void begin(Job job, Consumer<Result<ServiceResponse>> done) {
     Service service = job.service();
     byte[] request = job.request().payload().array();
+    HandlerResults.HandledCall call =
+        new HandlerResults.HandledCall(job.caller(), job.request(), service.logFailure());
     service
         .where()
         .execute(
@@ -295,8 +302,8 @@ final class ServiceDispatcher {
                     () ->
                         Handlers.stageOf(() -> service.answering().answer(request, job.call()))
                             .whenComplete(
-                                (reply, failure) -> done.accept(result(job, reply, failure))),
-                    error -> done.accept(failed(job, error))));
+                                (reply, failure) -> done.accept(results.of(call, reply, failure))),
+                    error -> done.accept(results.failed(call, error))));
   }
 
   int waiting() {
@@ -348,12 +355,12 @@ final class ServiceDispatcher {
     }
 
     /** Sends the response. Called once, in a step of the node. */
-    void give(Result<Bytes> result) {
+    void give(Result<ServiceResponse> result) {
       asking.remove(this);
       release();
-      if (result instanceof Result.Ok<Bytes> ok) {
-        responder.reply(new CallMessage.ServiceReply(ok.value()));
-      } else if (result instanceof Result.Failed<Bytes> failed) {
+      if (result instanceof Result.Ok<ServiceResponse> ok) {
+        responder.reply(new CallMessage.ServiceReply(ok.value().payload(), ok.value().errorCode()));
+      } else if (result instanceof Result.Failed<ServiceResponse> failed) {
         if (refusal != null && failed.failure().kind() == Failure.Kind.OVERLOADED) {
           responder.reply(refusal);
         } else {
@@ -362,34 +369,5 @@ final class ServiceDispatcher {
       }
       inFlight.end();
     }
-  }
-
-  private static Result<Bytes> result(
-      Job job, byte @Nullable [] reply, @Nullable Throwable failure) {
-    if (failure instanceof LiveService.MalformedRequestException) {
-      return Result.failed(Failure.Kind.INVALID, "invalid request: " + failure.getMessage());
-    }
-    if (failure != null) {
-      job.service().logFailure().accept(failure);
-      return failed(job, failure);
-    }
-    return reply == null
-        ? Result.failed(Failure.Kind.REFUSED, "the service failed: it returned no response")
-        : Result.ok(Bytes.of(reply));
-  }
-
-  private static Result<Bytes> failed(Job job, Throwable thrown) {
-    String message = "the service failed: " + ApiFailures.reason(thrown);
-    if (!ApiFailures.isRelayed(thrown)) {
-      LocalCauses.put(
-          new LocalCauses.FailedCall(job.caller(), job.request(), message),
-          ApiFailures.cause(thrown));
-    }
-    Failure.Kind kind =
-        ApiFailures.unfinished(thrown)
-            .map(
-                work -> work.hasStarted() ? Failure.Kind.OUTCOME_UNKNOWN : Failure.Kind.UNAVAILABLE)
-            .orElse(Failure.Kind.REFUSED);
-    return Result.failed(kind, message);
   }
 }

@@ -4,6 +4,7 @@ import static io.kringle.auth.Role.ADMIN;
 import static io.kringle.auth.Role.MONITOR;
 import static io.kringle.auth.Role.PUBLISH;
 import static io.kringle.auth.Role.READ;
+import static io.kringle.http.route.ProblemException.badRequest;
 import static io.kringle.http.route.ProblemException.conflicting;
 import static io.kringle.http.route.ProblemException.validated;
 import static io.kringle.http.route.Responses.noContent;
@@ -17,7 +18,9 @@ import static io.kringle.http.route.RouteBuilder.put;
 import io.kringle.KringleQueue;
 import io.kringle.QueueLimits;
 import io.kringle.QueueStatus;
+import io.kringle.RetryPolicy;
 import io.kringle.http.model.TaskJson;
+import io.kringle.http.model.TaskParameters;
 import io.kringle.http.route.Request;
 import io.kringle.http.route.Route;
 import io.kringle.http.route.RouteProvider;
@@ -54,6 +57,13 @@ public final class QueueRoutes implements RouteProvider {
             .parameters("running", "rate")
             .statuses(204)
             .to(QueueRoutes::limit),
+        put(QUEUE + "/retry-policy", ADMIN, "sets the [retry policy](#tasks) of a queue")
+            .parameters(TaskParameters.RETRY_POLICY)
+            .statuses(204)
+            .to(QueueRoutes::setRetryPolicy),
+        delete(QUEUE + "/retry-policy", ADMIN, "removes the retry policy of a queue")
+            .statuses(204)
+            .to((request, name) -> noContent(queue(request, name).removeRetryPolicy())),
         post(QUEUE + "/dead:retry", PUBLISH, "retries all [dead tasks](#removing-tasks-and-queues)")
             .longRunning()
             .to(
@@ -100,6 +110,17 @@ public final class QueueRoutes implements RouteProvider {
     QueueLimits limits =
         validated(() -> new QueueLimits(running, rate.map(QueueLimits.Rate::parse)));
     return noContent(queue(request, name).limit(limits));
+  }
+
+  private static CompletionStage<Response> setRetryPolicy(Request request, String name) {
+    RetryPolicy policy =
+        TaskRoutes.retryPolicy(request.query())
+            .orElseThrow(
+                () ->
+                    badRequest(
+                        "specify at least one of "
+                            + String.join(", ", TaskParameters.RETRY_POLICY)));
+    return noContent(queue(request, name).retryPolicy(policy));
   }
 
   private static CompletionStage<Response> removeDead(Request request, String name, String id) {

@@ -20,6 +20,7 @@ import io.kringle.EnqueuedTask;
 import io.kringle.KringleQueue;
 import io.kringle.Registration;
 import io.kringle.ResourceRequest;
+import io.kringle.RetryPolicy;
 import io.kringle.TaskContext;
 import io.kringle.TaskFilter;
 import io.kringle.TaskOptions;
@@ -41,6 +42,7 @@ import io.kringle.http.work.WorkDispatcher;
 import io.kringle.http.work.WorkStreams;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -103,7 +105,31 @@ public final class TaskRoutes implements RouteProvider {
                 query.count("max-attempts").orElse(defaults.maxAttempts()),
                 query.duration("timeout", MIN_TIMEOUT, max).orElse(defaults.timeout()),
                 query.duration("expire-after", MIN_TIMEOUT, max),
-                query.text("lane")));
+                query.text("lane"),
+                retryPolicy(query)));
+  }
+
+  /** Returns the policy, if any of its parameters is given. The others then have their defaults. */
+  static Optional<RetryPolicy> retryPolicy(Parameters query) {
+    if (TaskParameters.RETRY_POLICY.stream().allMatch(name -> query.text(name).isEmpty())) {
+      return Optional.empty();
+    }
+    RetryPolicy defaults = RetryPolicy.DEFAULT;
+    Optional<Duration> max = query.duration("retry-max-delay");
+    // A default delay yields to the delay that is given, instead of contradicting it.
+    Duration initial =
+        query
+            .duration("retry-delay")
+            .orElse(
+                Collections.min(List.of(defaults.initialDelay(), max.orElse(defaults.maxDelay()))));
+    return Optional.of(
+        validated(
+            () ->
+                new RetryPolicy(
+                    initial,
+                    query.decimal("retry-factor").orElse(defaults.factor()),
+                    max.orElse(Collections.max(List.of(initial, defaults.maxDelay()))),
+                    query.decimal("retry-jitter").orElse(defaults.jitter()))));
   }
 
   private static CompletionStage<Response> enqueue(Request request, String name) {
@@ -236,6 +262,7 @@ public final class TaskRoutes implements RouteProvider {
                   .workAsync((body, task) -> attempt(dispatcher, body, task), concurrency);
           return new WorkStreams.Session(
               name,
+              true,
               worker,
               KringleQueue.MAX_RESULT_BYTES,
               () -> {
@@ -255,12 +282,17 @@ public final class TaskRoutes implements RouteProvider {
     Supplier<WorkJson.Attempt> json =
         () ->
             new WorkJson.Attempt(
-                task.key(), task.attempt(), task.maxAttempts(), JsonBytes.of(body));
+                task.key(),
+                task.attempt(),
+                task.maxAttempts(),
+                task.timeout().toMillis(),
+                JsonBytes.of(body));
     WorkDispatcher.Result result =
         dispatcher.submit(
             number -> QueuedEvent.lazy(number, "task", json, body.length),
             TaskOptions.MAX_DURATION,
-            TaskOptions.MAX_DURATION);
+            TaskOptions.MAX_DURATION,
+            task::heartbeat);
     CompletableFuture<Optional<?>> outcome =
         new CompletableFuture<>() {
           @Override

@@ -2,6 +2,7 @@ package io.kringle.tasks.messages;
 
 import io.kringle.KringleQueue;
 import io.kringle.QueueLimits;
+import io.kringle.RetryPolicy;
 import io.kringle.TaskState;
 import io.kringle.ring.Added;
 import io.kringle.ring.Bytes;
@@ -94,6 +95,7 @@ public sealed interface TaskItem extends Message {
    * @param sequence the number for the next position; orders tasks with the same due time
    * @param time the partition's time at its last change, in milliseconds
    * @param ahead the offset of that time from the arc's clock, in milliseconds
+   * @param retries the queue's retry policy
    */
   record Metadata(
       String queue,
@@ -104,45 +106,75 @@ public sealed interface TaskItem extends Message {
       long sequence,
       long time,
       long ahead,
+      @Added Optional<Retries> retries,
       @Added UnknownFields unknown)
       implements TaskItem {
     public static final Metadata NONE =
-        new Metadata("", 0, false, Optional.empty(), Layout.DEFAULT, 0, 0, 0, UnknownFields.NONE);
+        new Metadata(
+            "",
+            0,
+            false,
+            Optional.empty(),
+            Layout.DEFAULT,
+            0,
+            0,
+            0,
+            Optional.empty(),
+            UnknownFields.NONE);
 
     public Metadata named(String name) {
-      return new Metadata(name, open, isPaused, limits, layout, sequence, time, ahead, unknown);
+      return new Metadata(
+          name, open, isPaused, limits, layout, sequence, time, ahead, retries, unknown);
     }
 
     public Metadata at(long now, long aheadOfArc) {
       return new Metadata(
-          queue, open, isPaused, limits, layout, sequence, now, aheadOfArc, unknown);
+          queue, open, isPaused, limits, layout, sequence, now, aheadOfArc, retries, unknown);
     }
 
     public Metadata plusOpen(long tasks) {
       return new Metadata(
-          queue, open + tasks, isPaused, limits, layout, sequence, time, ahead, unknown);
+          queue, open + tasks, isPaused, limits, layout, sequence, time, ahead, retries, unknown);
     }
 
     public Metadata withPaused(boolean pauses) {
-      return new Metadata(queue, open, pauses, limits, layout, sequence, time, ahead, unknown);
+      return new Metadata(
+          queue, open, pauses, limits, layout, sequence, time, ahead, retries, unknown);
     }
 
     public Metadata withLimits(Optional<Limits> newLimits) {
-      return new Metadata(queue, open, isPaused, newLimits, layout, sequence, time, ahead, unknown);
+      return new Metadata(
+          queue, open, isPaused, newLimits, layout, sequence, time, ahead, retries, unknown);
     }
 
     public Metadata withLayout(Layout newLayout) {
-      return new Metadata(queue, open, isPaused, limits, newLayout, sequence, time, ahead, unknown);
+      return new Metadata(
+          queue, open, isPaused, limits, newLayout, sequence, time, ahead, retries, unknown);
     }
 
     /** Returns the tombstone of a deleted partition, which keeps its sequence and its clock. */
     public Metadata deleted(Layout newLayout) {
       return new Metadata(
-          "", 0, false, Optional.empty(), newLayout, sequence, time, ahead, unknown);
+          "",
+          0,
+          false,
+          Optional.empty(),
+          newLayout,
+          sequence,
+          time,
+          ahead,
+          Optional.empty(),
+          unknown);
+    }
+
+    public Metadata withRetries(Optional<Retries> policy) {
+      return new Metadata(
+          queue, open, isPaused, limits, layout, sequence, time, ahead, policy, unknown);
     }
 
     public Metadata withSequence(long next) {
-      return new Metadata(queue, open, isPaused, limits, layout, next, time, ahead, unknown);
+      return new Metadata(
+          queue, open, isPaused, limits, layout, next, time, ahead, retries, unknown);
     }
   }
 
@@ -170,6 +202,36 @@ public sealed interface TaskItem extends Message {
       if (count < 1 || count > KringleQueue.MAX_PARTITIONS) {
         throw new IllegalArgumentException("invalid number of partitions: " + count);
       }
+    }
+  }
+
+  /** The retry policy of a task or a queue. A policy that is out of range cannot be decoded. */
+  record Retries(
+      long initialMillis,
+      double factor,
+      long maxMillis,
+      double jitter,
+      @Added UnknownFields unknown)
+      implements TaskItem {
+    public Retries {
+      var unused = policy(initialMillis, factor, maxMillis, jitter);
+    }
+
+    public static Retries of(RetryPolicy policy) {
+      return new Retries(
+          policy.initialDelay().toMillis(),
+          policy.factor(),
+          policy.maxDelay().toMillis(),
+          policy.jitter(),
+          UnknownFields.NONE);
+    }
+
+    public RetryPolicy toApi() {
+      return policy(initialMillis, factor, maxMillis, jitter);
+    }
+
+    private static RetryPolicy policy(long initial, double factor, long max, double jitter) {
+      return new RetryPolicy(Duration.ofMillis(initial), factor, Duration.ofMillis(max), jitter);
     }
   }
 

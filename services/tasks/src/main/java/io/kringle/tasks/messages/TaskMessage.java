@@ -1,6 +1,7 @@
 package io.kringle.tasks.messages;
 
 import io.kringle.TaskFilter;
+import io.kringle.TaskOptions;
 import io.kringle.TaskState;
 import io.kringle.ring.Added;
 import io.kringle.ring.Bytes;
@@ -170,7 +171,8 @@ public sealed interface TaskMessage extends Message {
       boolean isPaused,
       Optional<TaskItem.Limits> limits,
       boolean isLimited,
-      int partitions)
+      int partitions,
+      @Added Optional<TaskItem.Retries> retries)
       implements TaskMessage {
     public TaskCounts {
       nodes = List.copyOf(nodes);
@@ -196,6 +198,9 @@ public sealed interface TaskMessage extends Message {
 
   /** Sets or removes the limits of a partition. Answered by {@link Ack}. */
   record SetLimits(String queue, Optional<TaskItem.Limits> limits) implements TaskMessage {}
+
+  /** Sets or removes the retry policy of a partition. Answered by {@link Ack}. */
+  record SetRetries(String queue, Optional<TaskItem.Retries> retries) implements TaskMessage {}
 
   /** Creates or replaces a schedule. Answered by {@link SchedulePage}. */
   record PutSchedule(
@@ -231,6 +236,7 @@ public sealed interface TaskMessage extends Message {
    * @param at the earliest start, since the epoch; 0 for none
    * @param expireAfter 0 for no expiry
    * @param lane empty for no lane
+   * @param retries empty for the queue's retry policy
    */
   record NewTask(
       Bytes body,
@@ -243,11 +249,23 @@ public sealed interface TaskMessage extends Message {
       long expireAfter,
       long timeout,
       @Added String lane,
+      @Added Optional<TaskItem.Retries> retries,
       @Added UnknownFields unknown) {
     /** Returns a copy with this start time and no delay. */
     public NewTask at(long time) {
       return new NewTask(
-          body, unique, tenant, priority, attempts, 0, time, expireAfter, timeout, lane, unknown);
+          body,
+          unique,
+          tenant,
+          priority,
+          attempts,
+          0,
+          time,
+          expireAfter,
+          timeout,
+          lane,
+          retries,
+          unknown);
     }
   }
 
@@ -264,6 +282,8 @@ public sealed interface TaskMessage extends Message {
    * @param reason the failure, truncated to {@value #MAX_REASON_LENGTH} characters; empty if none
    * @param isReturned whether the attempt never started
    * @param micros the run time
+   * @param isFinal whether the failure rules out further attempts
+   * @param retryMillis the delay that replaces that of the retry policy
    */
   record AttemptResult(
       String id,
@@ -271,11 +291,16 @@ public sealed interface TaskMessage extends Message {
       Optional<String> reason,
       Optional<Bytes> result,
       boolean isReturned,
-      long micros) {
+      long micros,
+      @Added boolean isFinal,
+      @Added Optional<Long> retryMillis) {
     private static final int MAX_REASON_LENGTH = 1_024;
 
     public AttemptResult {
       reason = reason.map(text -> text.substring(0, Math.min(MAX_REASON_LENGTH, text.length())));
+      retryMillis =
+          retryMillis.map(
+              millis -> Math.max(0, Math.min(TaskOptions.MAX_DURATION.toMillis(), millis)));
     }
 
     /** Returns the approximate encoded size. */

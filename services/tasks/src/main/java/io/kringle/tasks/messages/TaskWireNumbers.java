@@ -59,6 +59,8 @@ public final class TaskWireNumbers {
         .addCarried(412, TaskMessage.StartJob.class)
         .addCarried(413, TaskMessage.JobStatus.class)
         .addCarried(414, TaskMessage.DeletePartition.class)
-        .addCarried(415, TaskItem.Job.class);
+        .addCarried(415, TaskItem.Job.class)
+        .addCarried(416, TaskItem.Retries.class)
+        .addCarried(417, TaskMessage.SetRetries.class);
   }
 }

@@ -40,6 +40,10 @@ final class QueueStats {
         Duration.ofMillis(oldest),
         isPaused,
         limits(partitions),
+        partitions.stream()
+            .flatMap(each -> each.retries().stream())
+            .findFirst()
+            .map(TaskItem.Retries::toApi),
         reason(partitions, waiting, oldest, nodes));
   }
 

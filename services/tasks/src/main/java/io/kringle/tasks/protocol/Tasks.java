@@ -5,6 +5,7 @@ import io.kringle.KringleQueue;
 import io.kringle.Names;
 import io.kringle.QueueLimits;
 import io.kringle.QueueStatus;
+import io.kringle.RetryPolicy;
 import io.kringle.TaskFilter;
 import io.kringle.TaskOptions;
 import io.kringle.TaskRequest;
@@ -335,6 +336,12 @@ public final class Tasks {
    */
   public void limit(String queue, QueueLimits limits, Consumer<Result<Boolean>> done) {
     updateAll(queue, new TaskMessage.SetLimits(queue, TaskItem.Limits.of(limits)), done);
+  }
+
+  /** Sets or removes the retry policy; true once all partitions have committed the change. */
+  public void retryPolicy(
+      String queue, Optional<RetryPolicy> policy, Consumer<Result<Boolean>> done) {
+    updateAll(queue, new TaskMessage.SetRetries(queue, policy.map(TaskItem.Retries::of)), done);
   }
 
   private void updateAll(String queue, TaskMessage request, Consumer<Result<Boolean>> done) {

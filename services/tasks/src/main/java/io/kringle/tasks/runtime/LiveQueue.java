@@ -8,6 +8,7 @@ import io.kringle.QueueLimits;
 import io.kringle.QueueStatus;
 import io.kringle.Registration;
 import io.kringle.ResourceRequest;
+import io.kringle.RetryPolicy;
 import io.kringle.TaskContext;
 import io.kringle.TaskFilter;
 import io.kringle.TaskOptions;
@@ -20,7 +21,6 @@ import io.kringle.node.spi.json.PayloadType;
 import io.kringle.ring.Bytes;
 import io.kringle.ring.Result;
 import io.kringle.tasks.BulkAction;
-import java.time.Instant;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -115,21 +115,7 @@ record LiveQueue<T>(
       throw new IllegalArgumentException("concurrency must be at least 1, was " + concurrency);
     }
     return tasks.begin(
-        name,
-        concurrency,
-        resources,
-        run -> {
-          TaskContext context =
-              new TaskContext(
-                  name,
-                  run.id(),
-                  run.attempt(),
-                  run.attempts(),
-                  run.time() == 0
-                      ? Optional.empty()
-                      : Optional.of(Instant.ofEpochMilli(run.time())));
-          return handler.apply(types.read(run.body().array()), context);
-        });
+        name, concurrency, resources, (body, context) -> handler.apply(types.read(body), context));
   }
 
   @Override
@@ -179,6 +165,22 @@ record LiveQueue<T>(
     Objects.requireNonNull(limits, "the limits are null");
     return calls
         .<Boolean>ask((stack, done) -> TasksLayer.tasks(stack).limit(name, limits, done))
+        .thenAccept(done -> {});
+  }
+
+  @Override
+  public KringleFuture<Void> retryPolicy(RetryPolicy policy) {
+    return setRetryPolicy(Optional.of(Objects.requireNonNull(policy, "the policy is null")));
+  }
+
+  @Override
+  public KringleFuture<Void> removeRetryPolicy() {
+    return setRetryPolicy(Optional.empty());
+  }
+
+  private KringleFuture<Void> setRetryPolicy(Optional<RetryPolicy> policy) {
+    return calls
+        .<Boolean>ask((stack, done) -> TasksLayer.tasks(stack).retryPolicy(name, policy, done))
         .thenAccept(done -> {});
   }
 

@@ -105,13 +105,23 @@ final class LiveTasks implements KringleTasks, FeatureRuntime {
 
     TaskAdmission resources = new TaskAdmission(admission, clock, queue, needs);
     LiveWorker begun =
-        new LiveWorker(calls, handlers, queue, fitting, resources, handler, work::remove);
+        new LiveWorker(calls, clock, handlers, queue, fitting, resources, handler, work::remove);
     work.add(begun);
     if (isStopping) {
       begun.close();
     }
     begun.open();
     return begun;
+  }
+
+  @Override
+  public void attach(ProtocolStack stack) {
+    work.forEach(LiveWorker::abandon);
+  }
+
+  @Override
+  public void close() {
+    work.forEach(LiveWorker::abandon);
   }
 
   @Override

@@ -1,7 +1,11 @@
 package io.kringle.tasks.runtime;
 
+import io.kringle.KringleClock;
 import io.kringle.KringleQueue;
+import io.kringle.NonRetryableException;
 import io.kringle.Registration;
+import io.kringle.RetryAfterException;
+import io.kringle.TaskContext;
 import io.kringle.node.spi.ApiFailures;
 import io.kringle.node.spi.CallQueue;
 import io.kringle.node.spi.Handlers;
@@ -10,6 +14,7 @@ import io.kringle.node.spi.json.PayloadType;
 import io.kringle.ring.Bytes;
 import io.kringle.tasks.TaskPerformer;
 import io.kringle.tasks.internal.worker.QueueWorker;
+import java.time.Duration;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -29,6 +34,7 @@ final class LiveWorker implements Registration {
   private static final PayloadType<Object> RESULTS = PayloadType.of(Object.class);
 
   private final CallQueue calls;
+  private final KringleClock clock;
   private final String queue;
   private final int concurrency;
   private final TaskAdmission resources;
@@ -53,11 +59,12 @@ final class LiveWorker implements Registration {
   /** Runs one task. An exception or a failed stage fails the attempt. */
   @FunctionalInterface
   interface Handler {
-    CompletionStage<Optional<?>> run(TaskPerformer.Run run);
+    CompletionStage<Optional<?>> run(byte[] body, TaskContext context);
   }
 
   LiveWorker(
       CallQueue calls,
+      KringleClock clock,
       Handlers handlers,
       String queue,
       int concurrency,
@@ -65,6 +72,7 @@ final class LiveWorker implements Registration {
       Handler handler,
       Consumer<LiveWorker> over) {
     this.calls = calls;
+    this.clock = clock;
     this.queue = queue;
     this.concurrency = concurrency;
     this.resources = resources;
@@ -89,6 +97,11 @@ final class LiveWorker implements Registration {
     }
     current = work;
     return true;
+  }
+
+  /** Tells the running handlers that the node instance that would take their results is gone. */
+  void abandon() {
+    running.values().forEach(attempt -> attempt.context.end());
   }
 
   int running() {
@@ -160,6 +173,7 @@ final class LiveWorker implements Registration {
                   .make()
                   .thenAccept(
                       outcome -> {
+                        attempt.context.end();
                         giveBack.run();
                         calls.enter(stack, () -> done.accept(outcome));
                         running.remove(run.token());
@@ -175,11 +189,18 @@ final class LiveWorker implements Registration {
         attempt.interrupt();
       }
     }
+
+    @Override
+    public Optional<Duration> sinceHeartbeat(TaskPerformer.Run run) {
+      return Optional.ofNullable(running.get(run.token()))
+          .flatMap(attempt -> attempt.context.sinceHeartbeat());
+    }
   }
 
   /** One attempt of a task. It can be interrupted only while it runs. */
   private final class Attempt {
     private final TaskPerformer.Run run;
+    private final LiveTaskContext context;
 
     /** Guarded by this, like the fields below. */
     private @Nullable Thread thread;
@@ -189,6 +210,7 @@ final class LiveWorker implements Registration {
 
     Attempt(TaskPerformer.Run run) {
       this.run = run;
+      this.context = new LiveTaskContext(run, clock);
     }
 
     /** Runs the attempt on this thread, and completes with its outcome. */
@@ -200,7 +222,7 @@ final class LiveWorker implements Registration {
       }
       try {
         CompletionStage<Optional<?>> result =
-            Objects.requireNonNull(handler.run(run), "it returned null");
+            Objects.requireNonNull(handler.run(run.body().array(), context), "it returned null");
         goOn(result.toCompletableFuture());
         return result.thenApply(LiveWorker.this::done).exceptionally(this::failed);
       } catch (Throwable thrown) {
@@ -212,7 +234,7 @@ final class LiveWorker implements Registration {
 
     /** The interrupt or cancellation of a revoked attempt is no fault of the handler. */
     private TaskPerformer.Outcome failed(Throwable thrown) {
-      if (!isRevoked()) {
+      if (!isRevoked() && !isExplained(ApiFailures.cause(thrown))) {
         logFailure.accept(thrown);
       }
       return outcomeOf(thrown);
@@ -248,6 +270,7 @@ final class LiveWorker implements Registration {
 
     synchronized void interrupt() {
       isRevoked = true;
+      context.end();
       cancel();
       if (thread != null) {
         thread.interrupt();
@@ -275,9 +298,21 @@ final class LiveWorker implements Registration {
     return Bytes.of(result instanceof byte[] bytes ? bytes : RESULTS.write(result));
   }
 
+  /** Returns whether the handler has decided on the retry, and its message says all there is. */
+  private static boolean isExplained(Throwable cause) {
+    return (cause instanceof NonRetryableException || cause instanceof RetryAfterException)
+        && cause.getCause() == null;
+  }
+
   private static TaskPerformer.Outcome outcomeOf(Throwable thrown) {
+    Throwable cause = ApiFailures.cause(thrown);
     return ApiFailures.unfinished(thrown).filter(work -> !work.hasStarted()).isPresent()
         ? new TaskPerformer.Outcome.Returned()
-        : new TaskPerformer.Outcome.Failed(ApiFailures.reason(thrown));
+        : new TaskPerformer.Outcome.Failed(
+            isExplained(cause) ? String.valueOf(cause.getMessage()) : ApiFailures.reason(cause),
+            cause instanceof NonRetryableException,
+            cause instanceof RetryAfterException later
+                ? Optional.of(later.delay())
+                : Optional.empty());
   }
 }

@@ -68,6 +68,7 @@ final class ClaimChecker extends ForwardingCollections {
 
   private void removed(Id collection, Bytes item) {
     if (codec.decode(item.array()) instanceof TaskItem.Claim claim) {
+      checker.retries.discard(claim.token());
       Map<Long, Long> sessions =
           heard.getOrDefault(new Worker(collection, claim.node()), new HashMap<>());
       Long last = sessions.get(claim.session());

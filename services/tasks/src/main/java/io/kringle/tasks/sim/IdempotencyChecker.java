@@ -1,6 +1,7 @@
 package io.kringle.tasks.sim;
 
 import io.kringle.calls.IdempotencyStore;
+import io.kringle.calls.ServiceResponse;
 import io.kringle.calls.runtime.CallsLayer;
 import io.kringle.ring.Bytes;
 import io.kringle.ring.Result;
@@ -26,7 +27,7 @@ final class IdempotencyChecker {
   private final SeededRandom random;
   private final TaskChecker checker;
   private final Map<String, Integer> handled = new HashMap<>();
-  private final Map<String, Bytes> answers = new HashMap<>();
+  private final Map<String, ServiceResponse> answers = new HashMap<>();
   private int calls;
 
   IdempotencyChecker(SeededRandom random, TaskChecker checker) {
@@ -59,18 +60,26 @@ final class IdempotencyChecker {
             result -> result.map(answer -> answered(request, answer)));
   }
 
-  private void handle(StackNode node, String request, Consumer<Result<Bytes>> given) {
+  private void handle(StackNode node, String request, Consumer<Result<ServiceResponse>> given) {
     int times = handled.merge(request, 1, Integer::sum);
     if (times > 1) {
       checker.violation(request + " was handled " + times + " times");
     }
     node.after(
         random.between(SOONEST, MAX_DURATION),
-        () -> given.accept(Result.ok(Bytes.utf8(request + ", " + times))));
+        () ->
+            given.accept(
+                Result.ok(
+                    new ServiceResponse(Bytes.utf8(request + ", " + times), errorCode(request)))));
   }
 
-  private boolean answered(String request, Bytes answer) {
-    Bytes before = answers.putIfAbsent(request, answer);
+  /** One request in five ends with an expected error, which is replayed like a response. */
+  private static String errorCode(String request) {
+    return request.hashCode() % 5 == 0 ? "sold-out" : "";
+  }
+
+  private boolean answered(String request, ServiceResponse answer) {
+    ServiceResponse before = answers.putIfAbsent(request, answer);
     if (before != null && !before.equals(answer)) {
       checker.violation(request + " was answered both by " + before + " and by " + answer);
     }

@@ -21,7 +21,8 @@ public final class ServicesWorkload implements Workload {
   public String description() {
     return "Enqueue and run tasks under random faults, then overload a ring with calls. Check that"
         + " each acknowledged task has one outcome, that no task starts too early or too"
-        + " often or is enqueued twice, and that no node exceeds its capacity.";
+        + " often or is enqueued twice, that retry policies and heartbeats are obeyed, and"
+        + " that no node exceeds its capacity.";
   }
 
   @Override

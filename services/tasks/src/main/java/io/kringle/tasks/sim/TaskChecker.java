@@ -28,12 +28,14 @@ final class TaskChecker {
   static final Figure OVERLAPPING =
       Figure.total("overlapping", "attempts that started while an earlier one was running");
   static final Figure DONE = Figure.total("done", "tasks that succeeded");
-  static final Figure DEAD = Figure.total("dead", "tasks whose attempts all failed");
+  static final Figure DEAD = Figure.total("dead", "tasks that failed for good");
   static final Figure LOST = Figure.total("lost", "acknowledged tasks without a valid outcome");
   static final List<Figure> FIGURES = List.of(ADDED, ATTEMPTS, OVERLAPPING, DONE, DEAD, LOST);
 
   /** The maximum rate of a clock relative to real time. */
-  private static final double FASTEST_CLOCK = 1.1;
+  static final double FASTEST_CLOCK = 1.1;
+
+  final RetryChecker retries = new RetryChecker();
 
   private final LongSupplier now;
   private final Measurements measured;
@@ -140,6 +142,7 @@ final class TaskChecker {
     if (waited < task.options.delay().toNanos()) {
       violation("task %s started %d ms too early".formatted(task.body, early(task, waited)));
     }
+    retries.violation(run, task.options.retryPolicy(), now.getAsLong()).ifPresent(this::violation);
     if (run.attempt() > task.options.maxAttempts()) {
       violation(run + " exceeds the maximum number of attempts");
     }
@@ -186,7 +189,18 @@ final class TaskChecker {
 
   void end(Attempt attempt, Outcome outcome) {
     attempt.outcome = Optional.of(outcome);
+    if (outcome instanceof Outcome.Failed failed) {
+      retries.failed(attempt.run, failed, now.getAsLong());
+    }
     over(attempt.run);
+  }
+
+  /** Checks the end of an attempt that was sending heartbeats, in a run without faults. */
+  void interruptedDespiteHeartbeats(Run run) {
+    Added task = added.get(run.body().toUtf8());
+    if (task != null && !task.mayBeCancelled) {
+      violation(run + " was interrupted without any fault, although it was sending heartbeats");
+    }
   }
 
   void over(Run run) {
@@ -263,7 +277,9 @@ final class TaskChecker {
       violation(
           "%s is done, but its last attempt did not succeed: %s".formatted(task.body, task.said));
     }
-    if (!isDone && status.attempt() != task.options.maxAttempts()) {
+    if (!isDone
+        && status.attempt() != task.options.maxAttempts()
+        && !retries.hasFailedFinally(status.id(), status.attempt())) {
       violation("%s was dead-lettered with attempts left: %s".formatted(task.body, task.said));
     }
     if (isDone && !task.options.unique().map(keysDone::add).orElse(true)) {

@@ -30,8 +30,10 @@ import io.kringle.tasks.runtime.TasksLayer;
 import io.kringle.testkit.Simulation;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
@@ -61,6 +63,14 @@ final class TasksRun {
   private static final Duration SOONEST = Duration.ofMillis(1);
   private static final Duration MAX_RUN = Duration.ofMillis(800);
   private static final Duration MAX_DELAY = Duration.ofSeconds(5);
+
+  /** Tasks with this timeout run for longer, and send heartbeats. */
+  private static final Duration SHORT_TIMEOUT = Duration.ofMillis(500);
+
+  private static final Duration HEARTBEAT_INTERVAL = Duration.ofMillis(200);
+  private static final Duration MAX_LONG_RUN = Duration.ofSeconds(3);
+  private static final double IS_LONG = 0.08;
+  private static final double HAS_POLICY = 0.4;
   private static final int MAX_CONCURRENCY = 6;
   private static final int MAX_ATTEMPTS = 5;
   private static final int TENANTS = 3;
@@ -141,6 +151,7 @@ final class TasksRun {
         harness
             .grow(config.nodes())
             .or(this::createQueue)
+            .or(this::setRetryPolicy)
             .or(this::workUnderFaults)
             .or(() -> harness.within(MAX_HEALING, this::unfinished))
             .or(() -> random.chance(IS_FLOODED) ? flood() : Optional.empty())
@@ -165,6 +176,22 @@ final class TasksRun {
       return Optional.empty();
     }
     partitions = random.between(2, MAX_PARTITIONS);
+    return untilAcknowledged(
+        "the queue was not created", done -> anyQueues().create(QUEUE, partitions, done));
+  }
+
+  private Optional<String> setRetryPolicy() {
+    if (!random.chance(HAS_POLICY)) {
+      return Optional.empty();
+    }
+    checker.retries.queuePolicy = RetryChecker.drawPolicy(random);
+    return untilAcknowledged(
+        "the retry policy was not set",
+        done -> anyQueues().retryPolicy(QUEUE, Optional.of(checker.retries.queuePolicy), done));
+  }
+
+  private Optional<String> untilAcknowledged(
+      String failure, Consumer<Consumer<Result<Boolean>>> request) {
     List<Result<Boolean>> results = new ArrayList<>();
     return harness.within(
         MAX_HEALING,
@@ -172,8 +199,8 @@ final class TasksRun {
           if (results.contains(Result.ok(true))) {
             return Optional.empty();
           }
-          anyQueues().create(QUEUE, partitions, results::add);
-          return Optional.of("the queue was not created: " + results);
+          request.accept(results::add);
+          return Optional.of(failure + ": " + results);
         });
   }
 
@@ -228,7 +255,7 @@ final class TasksRun {
   /** Restarts the concurrency count once the attempts from before the limit have ended. */
   private boolean limited(boolean isDone) {
     isLimited = isDone;
-    simulation.at(MAX_RUN.multipliedBy(2), checker::resetMaxConcurrency);
+    simulation.at(MAX_LONG_RUN.plus(MAX_RUN), checker::resetMaxConcurrency);
     return isDone;
   }
 
@@ -301,13 +328,16 @@ final class TasksRun {
     TaskOptions options =
         TaskOptions.DEFAULT
             .maxAttempts(random.between(2, MAX_ATTEMPTS))
-            .timeout("10s")
+            .timeout(random.chance(IS_LONG) ? SHORT_TIMEOUT : Duration.ofSeconds(10))
             .priority(random.between(0, PRIORITIES - 1))
             .tenant("tenant " + random.between(1, TENANTS));
     if (random.chance(IS_UNIQUE)) {
       options = options.unique("key " + random.between(1, UNIQUE_KEYS));
     } else if (random.chance(HAS_LANE)) {
       options = options.lane("lane " + random.between(1, LANES));
+    }
+    if (random.chance(HAS_POLICY)) {
+      options = options.retryPolicy(RetryChecker.drawPolicy(random));
     }
     if (random.chance(MAY_EXPIRE)) {
       options = options.expireAfter(random.between(1, 500) + "ms");
@@ -352,6 +382,11 @@ final class TasksRun {
     private final SimulatedProcess<StackNode> process;
     private final StackNode instance;
 
+    /** By token, the time of the latest heartbeat. */
+    private final Map<Long, Long> heartbeats = new HashMap<>();
+
+    private final Set<Long> beating = new HashSet<>();
+
     Worker(SimulatedProcess<StackNode> process, StackNode instance) {
       this.process = process;
       this.instance = instance;
@@ -378,17 +413,34 @@ final class TasksRun {
       if (schedules.areClocksRight()) {
         checker.checkTime(run);
       }
-      if (!isQuiet && random.chance(IS_FORGOTTEN)) {
-        return;
+      boolean isLong = run.timeout().equals(SHORT_TIMEOUT);
+      if (isLong) {
+        beating.add(run.token());
+        heartbeat(run);
       }
+      boolean isForgotten = !isQuiet && random.chance(IS_FORGOTTEN);
       simulation.at(
-          random.between(SOONEST, MAX_RUN),
+          random.between(SOONEST, isLong ? MAX_LONG_RUN : MAX_RUN),
           () -> {
-            if (isAlive()) {
+            beating.remove(run.token());
+            if (isAlive() && !isForgotten) {
               checker.end(attempt, outcome());
               instance.after(Duration.ZERO, () -> done.accept(attempt.outcome.orElseThrow()));
             }
           });
+    }
+
+    private void heartbeat(Run run) {
+      if (beating.contains(run.token())) {
+        heartbeats.put(run.token(), simulation.now());
+        instance.after(HEARTBEAT_INTERVAL, () -> heartbeat(run));
+      }
+    }
+
+    @Override
+    public Optional<Duration> sinceHeartbeat(Run run) {
+      return Optional.ofNullable(heartbeats.get(run.token()))
+          .map(last -> Duration.ofNanos(simulation.now() - last));
     }
 
     private Outcome outcome() {
@@ -396,12 +448,16 @@ final class TasksRun {
         return new Outcome.Returned();
       }
       return !isQuiet && random.chance(FAILS)
-          ? new Outcome.Failed("bad luck")
+          ? RetryChecker.drawFailure(random)
           : new Outcome.Done(Optional.empty());
     }
 
     @Override
     public void revoked(Run run) {
+      if (beating.remove(run.token()) && config.faults().isEmpty()) {
+        checker.interruptedDespiteHeartbeats(run);
+      }
+      checker.retries.discard(run.token());
       revoked.add(run.token());
       checker.over(run);
     }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.kringle.TaskOptions;
 import io.kringle.calls.IdempotencyMessage;
 import io.kringle.calls.IdempotencyStore;
+import io.kringle.calls.ServiceResponse;
 import io.kringle.ring.Bytes;
 import io.kringle.ring.Failure;
 import io.kringle.ring.Result;
@@ -32,7 +33,7 @@ final class RepliesTest {
   }
 
   /** Brings a request to a node, which takes so long to handle it. */
-  private Cluster.Answer<Bytes> bring(
+  private Cluster.Answer<ServiceResponse> bring(
       String request, int number, Duration takes, IdempotencyStore.Memory memory) {
     Cluster.Node node = cluster.nodes.get(number);
     return node.call(
@@ -43,30 +44,32 @@ final class RepliesTest {
                 memory,
                 give -> {
                   handled.computeIfAbsent(request, none -> new ArrayList<>()).add(number);
-                  node.world.after(takes, () -> give.accept(Result.ok(Bytes.utf8("by " + number))));
+                  node.world.after(
+                      takes,
+                      () -> give.accept(Result.ok(ServiceResponse.of(Bytes.utf8("by " + number)))));
                 },
                 done));
   }
 
-  private Cluster.Answer<Bytes> bring(String request, int number) {
+  private Cluster.Answer<ServiceResponse> bring(String request, int number) {
     return bring(request, number, Duration.ofMillis(100), MEMORY);
   }
 
-  private static Failure.Kind kind(Cluster.Answer<Bytes> answer) {
+  private static Failure.Kind kind(Cluster.Answer<ServiceResponse> answer) {
     return answer.result().fold(ok -> Failure.Kind.INVALID, Failure::kind);
   }
 
   @Test
   void whoeverBringsItAgainGetsTheSameAnswer() {
-    Cluster.Answer<Bytes> first = bring("a", 1);
-    Cluster.Answer<Bytes> meanwhile = bring("a", 2);
-    Cluster.Answer<Bytes> sameNode = bring("a", 1);
+    Cluster.Answer<ServiceResponse> first = bring("a", 1);
+    Cluster.Answer<ServiceResponse> meanwhile = bring("a", 2);
+    Cluster.Answer<ServiceResponse> sameNode = bring("a", 1);
     cluster.run(Duration.ofSeconds(3));
-    Cluster.Answer<Bytes> later = bring("a", 3);
+    Cluster.Answer<ServiceResponse> later = bring("a", 3);
     cluster.run(Duration.ofSeconds(3));
     assertThat(handled.get("a")).hasSize(1);
     assertThat(List.of(first, meanwhile, sameNode, later))
-        .extracting(answer -> answer.value().toUtf8())
+        .extracting(answer -> answer.value().payload().toUtf8())
         .containsOnly("by " + handled.get("a").get(0));
     bring("b", 3);
     cluster.run(Duration.ofSeconds(1));
@@ -75,7 +78,7 @@ final class RepliesTest {
 
   @Test
   void anAnswerOutlivesEveryProcess() {
-    Cluster.Answer<Bytes> first = bring("a", 1);
+    Cluster.Answer<ServiceResponse> first = bring("a", 1);
     cluster.run(Duration.ofSeconds(3));
     cluster.live().forEach(Cluster.Node::kill);
     cluster.nodes.forEach(Cluster.Node::start);
@@ -88,7 +91,7 @@ final class RepliesTest {
     bring("a", 1, MINUTE, MEMORY);
     cluster.run(Duration.ofSeconds(1));
     cluster.nodes.get(1).kill();
-    Cluster.Answer<Bytes> again = bring("a", 2);
+    Cluster.Answer<ServiceResponse> again = bring("a", 2);
     cluster.run(Duration.ofSeconds(20));
     assertThat(kind(again)).isEqualTo(Failure.Kind.OUTCOME_UNKNOWN);
     assertThat(handled.get("a")).hasSize(1);
@@ -99,17 +102,17 @@ final class RepliesTest {
     bring("a", 1, MINUTE, memory(true));
     cluster.run(Duration.ofSeconds(1));
     cluster.nodes.get(1).kill();
-    Cluster.Answer<Bytes> again = bring("a", 2, Duration.ZERO, memory(true));
-    assertThat(cluster.await(again).toUtf8()).isEqualTo("by 2");
+    Cluster.Answer<ServiceResponse> again = bring("a", 2, Duration.ZERO, memory(true));
+    assertThat(cluster.await(again).payload().toUtf8()).isEqualTo("by 2");
     assertThat(handled.get("a")).containsExactly(1, 2);
   }
 
   @Test
   void aLongRequestIsWaitedFor() {
     bring("a", 1, Duration.ofSeconds(20), MEMORY);
-    Cluster.Answer<Bytes> other = bring("a", 2);
+    Cluster.Answer<ServiceResponse> other = bring("a", 2);
     cluster.run(Duration.ofSeconds(25));
-    assertThat(other.value().toUtf8()).isEqualTo("by 1");
+    assertThat(other.value().payload().toUtf8()).isEqualTo("by 1");
   }
 
   /** The time counts from the answer, however long that took. */
@@ -119,7 +122,8 @@ final class RepliesTest {
         new IdempotencyStore.Memory(Duration.ofSeconds(10), false, Duration.ofSeconds(30));
     bring("a", 1, Duration.ofSeconds(20), brief);
     cluster.run(Duration.ofSeconds(27));
-    assertThat(cluster.await(bring("a", 2, Duration.ZERO, brief)).toUtf8()).isEqualTo("by 1");
+    assertThat(cluster.await(bring("a", 2, Duration.ZERO, brief)).payload().toUtf8())
+        .isEqualTo("by 1");
     assertThat(handled.get("a")).containsExactly(1);
   }
 
@@ -133,9 +137,9 @@ final class RepliesTest {
   }
 
   /** Brings a request to a node that refuses it a second later. */
-  private Cluster.Answer<Bytes> refuse(String request) {
+  private Cluster.Answer<ServiceResponse> refuse(String request) {
     Cluster.Node node = cluster.nodes.get(1);
-    Result<Bytes> refusal = Result.failed(Failure.Kind.OVERLOADED, "no room");
+    Result<ServiceResponse> refusal = Result.failed(Failure.Kind.OVERLOADED, "no room");
     return node.call(
         done ->
             node.replies.once(
@@ -149,9 +153,9 @@ final class RepliesTest {
   @Test
   void aRefusedRequestIsHandledByTheNodeThatWaitedForIt() {
     cluster.collections.duplicates = 0.5;
-    Cluster.Answer<Bytes> refused = refuse("a");
+    Cluster.Answer<ServiceResponse> refused = refuse("a");
     cluster.run(Duration.ofMillis(500));
-    assertThat(cluster.await(bring("a", 2)).toUtf8()).isEqualTo("by 2");
+    assertThat(cluster.await(bring("a", 2)).payload().toUtf8()).isEqualTo("by 2");
     assertThat(kind(refused)).isEqualTo(Failure.Kind.OVERLOADED);
   }
 
@@ -162,7 +166,7 @@ final class RepliesTest {
     cluster.collections.refusals = 1;
     cluster.run(Duration.ofSeconds(2));
     cluster.collections.refusals = 0;
-    assertThat(cluster.await(bring("a", 2)).toUtf8()).isEqualTo("by 1");
+    assertThat(cluster.await(bring("a", 2)).payload().toUtf8()).isEqualTo("by 1");
   }
 
   @Test
@@ -177,7 +181,7 @@ final class RepliesTest {
     cluster.run(Duration.ofSeconds(3));
     cluster.await(bring("last", 1));
     cluster.collections.findAll();
-    assertThat(cluster.await(bring("first", 2)).toUtf8()).isEqualTo("by 1");
+    assertThat(cluster.await(bring("first", 2)).payload().toUtf8()).isEqualTo("by 1");
   }
 
   /** Forty requests, each brought to three nodes, while nodes die and others lead. */
@@ -189,7 +193,7 @@ final class RepliesTest {
       cluster.collections.duplicates = 0.1;
       cluster.collections.refusals = 0.1;
       SplittableRandom random = new SplittableRandom(seed);
-      Map<String, List<Cluster.Answer<Bytes>>> answers = new HashMap<>();
+      Map<String, List<Cluster.Answer<ServiceResponse>>> answers = new HashMap<>();
       for (int i = 0; i < 120; i++) {
         String request = "request " + i / 3;
         int at = random.nextInt(4);
@@ -228,8 +232,10 @@ final class RepliesTest {
     IdempotencyStore.Memory brief = new IdempotencyStore.Memory(MINUTE, false, MINUTE);
     for (int partition = 0; partition < 2; partition++) {
       String key = "queue/" + partition + "/" + Cluster.QUEUE;
-      Consumer<Consumer<Result<Bytes>>> handler = give -> give.accept(Result.ok(Bytes.utf8("x")));
-      cluster.await(node.<Bytes>call(done -> node.replies.once(key, "a", brief, handler, done)));
+      Consumer<Consumer<Result<ServiceResponse>>> handler =
+          give -> give.accept(Result.ok(ServiceResponse.of(Bytes.utf8("x"))));
+      cluster.await(
+          node.<ServiceResponse>call(done -> node.replies.once(key, "a", brief, handler, done)));
     }
 
     cluster.run(MINUTE.multipliedBy(2));

@@ -25,7 +25,7 @@ class TasksConfigTest {
 
   @Test
   void theBackoffDoublesUpToItsMaximum() {
-    assertThat(Stream.of(1, 2, 3, 1_000).map(BACKOFF::millisAfter))
+    assertThat(Stream.of(1, 2, 3, 1_000).map(BACKOFF.policy()::delayAfter).map(Duration::toMillis))
         .containsExactly(10_000L, 20_000L, 30_000L, 30_000L);
     queue.work(1, 1, QueueFixture::fail);
     queue.enqueue("x", TaskOptions.DEFAULT);

@@ -7,6 +7,7 @@ import io.kringle.QueueStatus;
 import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
@@ -31,6 +32,7 @@ final class QueueMetersTest {
                         Duration.ofSeconds(3),
                         false,
                         QueueLimits.NONE,
+                        Optional.empty(),
                         ""))
             .toList());
     return registry.scrape();

@@ -80,7 +80,14 @@ enum PlantedTaskBug {
                   .map(TaskItem.Claim::token)
                   .orElse(told.token());
           return new TaskMessage.AttemptResult(
-              told.id(), token, told.reason(), told.result(), told.isReturned(), told.micros());
+              told.id(),
+              token,
+              told.reason(),
+              told.result(),
+              told.isReturned(),
+              told.micros(),
+              told.isFinal(),
+              told.retryMillis());
         }
       };
     }
@@ -141,7 +148,7 @@ enum PlantedTaskBug {
   TENANTS_IN_ONE_LINE {
     @Override
     ItemCollections around(Codec codec, World world, ItemCollections collections) {
-      return takingIn(collections, task -> with(task, "", task.delay()));
+      return takingIn(collections, task -> with(task, "", task.delay(), task.retries()));
     }
   },
 
@@ -151,7 +158,50 @@ enum PlantedTaskBug {
     ItemCollections around(Codec codec, World world, ItemCollections collections) {
       return takingIn(
           collections,
-          task -> with(task, task.tenant(), task.delay() == 0 ? 0 : task.delay() + 2_000));
+          task ->
+              with(
+                  task,
+                  task.tenant(),
+                  task.delay() == 0 ? 0 : task.delay() + 2_000,
+                  task.retries()));
+    }
+  },
+
+  /** A task is retried by the policy of its queue, although it has its own. */
+  TASK_POLICY_IGNORED {
+    @Override
+    ItemCollections around(Codec codec, World world, ItemCollections collections) {
+      return takingIn(
+          collections, task -> with(task, task.tenant(), task.delay(), Optional.empty()));
+    }
+  },
+
+  /** The retry policy of a queue is acknowledged, but not stored. */
+  QUEUE_POLICY_IGNORED {
+    @Override
+    ItemCollections around(Codec codec, World world, ItemCollections collections) {
+      return altering(
+          collections,
+          request ->
+              request instanceof TaskMessage.SetRetries set
+                  ? new TaskMessage.SetRetries(set.queue(), Optional.empty())
+                  : request);
+    }
+  },
+
+  /** A task is retried after a failure that ruled out retries. */
+  FINAL_FAILURE_RETRIED {
+    @Override
+    ItemCollections around(Codec codec, World world, ItemCollections collections) {
+      return reporting(collections, result -> with(result, false, result.retryMillis()));
+    }
+  },
+
+  /** The retry policy applies although the handler has asked for a delay. */
+  RETRY_AFTER_IGNORED {
+    @Override
+    ItemCollections around(Codec codec, World world, ItemCollections collections) {
+      return reporting(collections, result -> with(result, result.isFinal(), Optional.empty()));
     }
   },
 
@@ -328,14 +378,23 @@ enum PlantedTaskBug {
     };
   }
 
-  /** Item collections at whose leader each new task is altered. */
-  private static ItemCollections takingIn(
-      ItemCollections collections, UnaryOperator<TaskMessage.NewTask> altered) {
+  private static ItemCollections altering(
+      ItemCollections collections, UnaryOperator<Message> altered) {
     return new ForwardingCollections(collections) {
       @Override
       protected void pass(
           Handler handler, Id collection, Message request, Consumer<Message> answer) {
-        Message heard =
+        super.pass(handler, collection, altered.apply(request), answer);
+      }
+    };
+  }
+
+  /** Item collections at whose leader each new task is altered. */
+  private static ItemCollections takingIn(
+      ItemCollections collections, UnaryOperator<TaskMessage.NewTask> altered) {
+    return altering(
+        collections,
+        request ->
             request instanceof TaskMessage.Enqueue each
                 ? new TaskMessage.Enqueue(
                     each.queue(),
@@ -343,13 +402,36 @@ enum PlantedTaskBug {
                     each.session(),
                     each.number(),
                     each.tasks().stream().map(altered).toList())
-                : request;
-        super.pass(handler, collection, heard, answer);
-      }
-    };
+                : request);
   }
 
-  private static TaskMessage.NewTask with(TaskMessage.NewTask task, String tenant, long delay) {
+  /** Item collections at whose leader each result is altered. */
+  private static ItemCollections reporting(
+      ItemCollections collections, UnaryOperator<TaskMessage.AttemptResult> altered) {
+    return altering(
+        collections,
+        request ->
+            request instanceof TaskMessage.ReportResults report
+                ? new TaskMessage.ReportResults(
+                    report.queue(), report.attempts().stream().map(altered).toList())
+                : request);
+  }
+
+  private static TaskMessage.AttemptResult with(
+      TaskMessage.AttemptResult result, boolean isFinal, Optional<Long> retryMillis) {
+    return new TaskMessage.AttemptResult(
+        result.id(),
+        result.token(),
+        result.reason(),
+        result.result(),
+        result.isReturned(),
+        result.micros(),
+        isFinal,
+        retryMillis);
+  }
+
+  private static TaskMessage.NewTask with(
+      TaskMessage.NewTask task, String tenant, long delay, Optional<TaskItem.Retries> retries) {
     return new TaskMessage.NewTask(
         task.body(),
         task.unique(),
@@ -361,6 +443,7 @@ enum PlantedTaskBug {
         task.expireAfter(),
         task.timeout(),
         task.lane(),
+        retries,
         task.unknown());
   }
 

@@ -9,6 +9,7 @@ import io.kringle.ring.Bytes;
 import io.kringle.ring.Failure;
 import io.kringle.ring.Result;
 import io.kringle.ring.UnknownFields;
+import io.kringle.tasks.messages.TaskItem;
 import io.kringle.tasks.messages.TaskMessage;
 import java.time.Duration;
 import java.util.HashMap;
@@ -139,6 +140,7 @@ public final class Producer {
         options.expireAfter().map(time -> Math.max(1, time.toMillis())).orElse(0L),
         options.timeout().toMillis(),
         options.lane().orElse(""),
+        options.retryPolicy().map(TaskItem.Retries::of),
         UnknownFields.NONE);
   }
 }

@@ -1,5 +1,6 @@
 package io.kringle.tasks.internal.partition;
 
+import io.kringle.RetryPolicy;
 import io.kringle.TaskState;
 import io.kringle.replication.collection.CollectionView;
 import io.kringle.ring.Bytes;
@@ -8,7 +9,6 @@ import io.kringle.tasks.internal.partition.PartitionState.Attempt;
 import io.kringle.tasks.messages.TaskItem;
 import io.kringle.tasks.messages.TaskItem.OpenTask;
 import io.kringle.tasks.messages.TaskMessage;
-import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -73,7 +73,11 @@ final class CompletionBatch {
       return;
     }
     if (result.reason().isPresent()) {
-      fail(attempt, result.reason().get(), Duration.ZERO);
+      fail(
+          attempt,
+          result.reason().get(),
+          result.isFinal(),
+          result.retryMillis().orElseGet(() -> backOffMillis(attempt)));
     } else {
       endAttempt(result.id());
       leave(attempt.task(), claim.position());
@@ -82,16 +86,19 @@ final class CompletionBatch {
     partition.runTime.record(result.micros());
   }
 
-  /**
-   * Schedules a retry with back-off, or marks the task dead after its last attempt.
-   *
-   * @param waited the time since the failure, which counts towards the back-off
-   */
-  void fail(Attempt attempt, String reason, Duration waited) {
+  /** Fails the attempt of a lost worker. The lease that has run out counts towards the back-off. */
+  void lose(Attempt attempt) {
+    String reason = "node " + attempt.claim().node().brief() + " was lost while it ran the task";
+    fail(
+        attempt, reason, false, backOffMillis(attempt) - partition.config.workerLease().toMillis());
+  }
+
+  /** Schedules a retry after a delay in milliseconds, or marks the task dead. */
+  private void fail(Attempt attempt, String reason, boolean isFinal, long delay) {
     TaskItem.Claim claim = attempt.claim();
     OpenTask task = attempt.task().failed(claim.attempt(), reason);
     endAttempt(task.id());
-    if (claim.attempt() >= task.task().attempts()) {
+    if (isFinal || claim.attempt() >= task.task().attempts()) {
       leave(task, claim.position());
       open--;
       PartitionKeys.unique(task.task()).ifPresent(draft::remove);
@@ -101,19 +108,29 @@ final class CompletionBatch {
       newDead.add(RetentionQueue.Entry.ofDead(task.id(), marker));
       return;
     }
-    long delay = backOffMillis(claim.attempt()) - waited.toMillis();
+
     if (delay > 0) {
       vacate(task, claim.position());
-      requeue(task, now + delay);
+      // The delay counts from the end of the current millisecond, so that it is never too short.
+      requeue(task, now + delay + 1);
     } else {
       draft.put(PartitionKeys.TASK + claim.position(), task);
       restored.push(new Attempt(task, claim));
     }
   }
 
-  private long backOffMillis(int attempt) {
-    long max = partition.config.backoff().millisAfter(attempt);
-    return max / 2 + partition.node.world().random().nextLong(max / 2 + 1);
+  private long backOffMillis(Attempt attempt) {
+    RetryPolicy policy =
+        attempt
+            .task()
+            .task()
+            .retries()
+            .or(partition.metadata()::retries)
+            .map(TaskItem.Retries::toApi)
+            .orElseGet(partition.config.backoff()::policy);
+    long max = policy.delayAfter(attempt.claim().attempt()).toMillis();
+    long spread = (long) (max * policy.jitter());
+    return max - spread + partition.node.world().random().nextLong(spread + 1);
   }
 
   /** Cancels or expires a task, wherever it is. Returns false if the task is not open. */

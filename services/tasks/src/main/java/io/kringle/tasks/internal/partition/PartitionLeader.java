@@ -82,6 +82,10 @@ public final class PartitionLeader implements LedCollections.Led {
         TaskMessage.SetLimits.class,
         (set, reply) ->
             configure(set.queue(), partition.metadata().withLimits(set.limits()), reply));
+    on(
+        TaskMessage.SetRetries.class,
+        (set, reply) ->
+            configure(set.queue(), partition.metadata().withRetries(set.retries()), reply));
     on(TaskMessage.CreateQueue.class, this::create);
     on(TaskMessage.RemoveDead.class, completer::removeDead);
     on(TaskMessage.PutSchedule.class, schedules::put);
@@ -168,6 +172,7 @@ public final class PartitionLeader implements LedCollections.Led {
             || request instanceof TaskMessage.UpdateSchedule
             || request instanceof TaskMessage.SetPaused
             || request instanceof TaskMessage.SetLimits
+            || request instanceof TaskMessage.SetRetries
             || request instanceof TaskMessage.CreateQueue);
   }
 

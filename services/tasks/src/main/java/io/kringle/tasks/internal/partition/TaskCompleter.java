@@ -67,13 +67,7 @@ final class TaskCompleter {
 
   /** Fails the attempts of lost workers. If that is rejected, the next tick finds them again. */
   void lost(List<PartitionState.Attempt> attempts) {
-    proposeAll(
-        attempts,
-        (batch, attempt) ->
-            batch.fail(
-                attempt,
-                "node " + attempt.claim().node().brief() + " was lost while it ran the task",
-                partition.config.workerLease()));
+    proposeAll(attempts, CompletionBatch::lose);
   }
 
   /** Expires tasks, at most one per lane. If that is rejected, requeues them and returns false. */

@@ -41,7 +41,8 @@ final class TaskQueries {
         partition.metadata().isPaused(),
         partition.metadata().limits(),
         isLimited(),
-        partition.metadata().layout().partitions());
+        partition.metadata().layout().partitions(),
+        partition.metadata().retries());
   }
 
   /** Lists tasks in key order. Returns none after a malformed id. */

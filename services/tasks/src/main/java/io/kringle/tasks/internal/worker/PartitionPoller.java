@@ -46,6 +46,9 @@ final class PartitionPoller {
 
   private int pollsInFlight;
 
+  /** The time of the latest response to a poll. */
+  private long lastContact;
+
   /** The slots that requests in flight have offered. */
   private int offeredSlots;
 
@@ -131,6 +134,7 @@ final class PartitionPoller {
   private void onPollResponse(int slots, Result<Message> result) {
     if (result instanceof Result.Ok<Message> ok
         && ok.value() instanceof TaskMessage.PollResponse response) {
+      lastContact = node.world().now();
       hasBacklog = response.hasBacklog();
       if (partition == 0) {
         work.partitions(response.partitions());
@@ -185,7 +189,12 @@ final class PartitionPoller {
             Duration.ofMillis(
                 Math.min(Math.max(1, task.timeout()), TaskOptions.MAX_DURATION.toMillis())));
     Attempt attempt =
-        new Attempt(node.world(), work, run, (outcome, micros) -> ended(task, outcome, micros));
+        new Attempt(
+            node.world(),
+            work,
+            run,
+            this::sinceContact,
+            (outcome, micros) -> ended(task, outcome, micros));
     held.put(task.token(), attempt);
     running++;
     if (returning > 0) {
@@ -193,6 +202,10 @@ final class PartitionPoller {
     } else {
       work.arrived(attempt);
     }
+  }
+
+  private Duration sinceContact() {
+    return Duration.ofNanos(node.world().now() - lastContact);
   }
 
   private void ended(TaskMessage.Assignment task, TaskPerformer.Outcome outcome, long micros) {
@@ -227,17 +240,21 @@ final class PartitionPoller {
 
   private static TaskMessage.AttemptResult finished(
       TaskMessage.Assignment task, TaskPerformer.Outcome outcome, long micros) {
-    Optional<String> reason =
+    Optional<TaskPerformer.Outcome.Failed> failure =
         outcome instanceof TaskPerformer.Outcome.Failed failed
-            ? Optional.of(failed.reason())
+            ? Optional.of(failed)
             : Optional.empty();
     return new TaskMessage.AttemptResult(
         task.id(),
         task.token(),
-        reason,
+        failure.map(TaskPerformer.Outcome.Failed::reason),
         outcome instanceof TaskPerformer.Outcome.Done done ? done.result() : Optional.empty(),
         outcome instanceof TaskPerformer.Outcome.Returned,
-        micros);
+        micros,
+        failure.filter(TaskPerformer.Outcome.Failed::isFinal).isPresent(),
+        failure
+            .flatMap(TaskPerformer.Outcome.Failed::retryAfter)
+            .map(delay -> delay.plusNanos(999_999).toMillis()));
   }
 
   private void finish() {

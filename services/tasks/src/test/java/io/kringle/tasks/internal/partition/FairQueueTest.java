@@ -75,6 +75,7 @@ final class FairQueueTest {
             0,
             1,
             "",
+            Optional.empty(),
             UnknownFields.NONE);
     return TaskItem.OpenTask.fresh("", task, 0);
   }

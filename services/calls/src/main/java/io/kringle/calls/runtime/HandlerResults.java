@@ -1,0 +1,93 @@
+package io.kringle.calls.runtime;
+
+import io.kringle.ServiceException;
+import io.kringle.calls.ServiceResponse;
+import io.kringle.node.spi.ApiFailures;
+import io.kringle.node.spi.json.PayloadType;
+import io.kringle.ring.Bytes;
+import io.kringle.ring.Failure;
+import io.kringle.ring.Id;
+import io.kringle.ring.Result;
+import io.micrometer.core.instrument.Counter;
+import io.micrometer.core.instrument.MeterRegistry;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Turns what a service's handler returns or throws into the result of the call, and counts expected
+ * errors apart from failures. Thread-safe.
+ */
+final class HandlerResults {
+
+  private static final PayloadType<Object> BODIES = PayloadType.of(Object.class);
+
+  private final Counter errors;
+  private final Counter failures;
+
+  /** The call that a handler has handled, and the log for its exception. */
+  record HandledCall(Id caller, CallMessage.ServiceRequest request, Consumer<Throwable> log) {}
+
+  HandlerResults(MeterRegistry registry) {
+    errors = registry.counter("kringle.service.errors");
+    failures = registry.counter("kringle.service.failures");
+  }
+
+  Result<ServiceResponse> of(
+      HandledCall call, byte @Nullable [] reply, @Nullable Throwable thrown) {
+    if (thrown instanceof LiveService.MalformedRequestException) {
+      return Result.failed(Failure.Kind.INVALID, "invalid request: " + thrown.getMessage());
+    }
+    if (thrown != null) {
+      return ApiFailures.cause(thrown) instanceof ServiceException error
+          ? expected(call, error)
+          : logged(call, thrown);
+    }
+    if (reply == null) {
+      failures.increment();
+      return Result.failed(Failure.Kind.REFUSED, "the service failed: it returned no response");
+    }
+    return Result.ok(ServiceResponse.of(Bytes.of(reply)));
+  }
+
+  /** An error whose body cannot be sent is a bug of the handler. */
+  private Result<ServiceResponse> expected(HandledCall call, ServiceException error) {
+    byte[] body;
+    try {
+      body = error.rawBody() instanceof byte[] bytes ? bytes : BODIES.write(error.rawBody());
+    } catch (IllegalArgumentException unserializable) {
+      return logged(call, unserializable);
+    }
+    if (body.length > ServiceException.MAX_BODY_BYTES) {
+      String reason =
+          "the body of the error has "
+              + body.length
+              + " bytes; the maximum is "
+              + ServiceException.MAX_BODY_BYTES;
+      return logged(call, new IllegalArgumentException(reason, error));
+    }
+    errors.increment();
+    return Result.ok(new ServiceResponse(Bytes.of(body), error.code()));
+  }
+
+  private Result<ServiceResponse> logged(HandledCall call, Throwable thrown) {
+    call.log().accept(thrown);
+    return failed(call, thrown);
+  }
+
+  /** Returns the result for an exception that is logged elsewhere. */
+  Result<ServiceResponse> failed(HandledCall call, Throwable thrown) {
+    failures.increment();
+    String message = "the service failed: " + ApiFailures.reason(thrown);
+    if (!ApiFailures.isRelayed(thrown)) {
+      LocalCauses.put(
+          new LocalCauses.FailedCall(call.caller(), call.request(), message),
+          ApiFailures.cause(thrown));
+    }
+    Failure.Kind kind =
+        ApiFailures.unfinished(thrown)
+            .map(
+                work -> work.hasStarted() ? Failure.Kind.OUTCOME_UNKNOWN : Failure.Kind.UNAVAILABLE)
+            .orElse(Failure.Kind.REFUSED);
+    return Result.failed(kind, message);
+  }
+}
