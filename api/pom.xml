@@ -15,17 +15,11 @@
   <name>Kringle api</name>
   <description>The Java API: all types that an application imports, and what parts of a node are given of it.</description>
 
-  <!-- Optional, so that the protocols, which share values of the API, do not get them. A node brings both. -->
+  <!-- Not optional: reflection on an interface, as by a proxy, needs every type that the interface names. -->
   <dependencies>
-    <dependency>
-      <groupId>com.typesafe.akka</groupId>
-      <artifactId>akka-actor-typed_2.13</artifactId>
-      <optional>true</optional>
-    </dependency>
     <dependency>
       <groupId>io.micrometer</groupId>
       <artifactId>micrometer-core</artifactId>
-      <optional>true</optional>
     </dependency>
   </dependencies>
 </project>

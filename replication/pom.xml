@@ -23,6 +23,13 @@
     <dependency>
       <groupId>io.kringle</groupId>
       <artifactId>kringle-api</artifactId>
+      <!-- Protocols share values of the API, and need none of its libraries. -->
+      <exclusions>
+        <exclusion>
+          <groupId>*</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
     </dependency>
     <dependency>
       <groupId>io.kringle</groupId>

@@ -1,7 +1,7 @@
 package io.kringle;
 
 /** A handler's membership in a consumer group. See {@link KringleTopics#join}. */
-public interface GroupMembership {
+public interface GroupMembership extends Registration {
 
   /**
    * Leaves the group. Messages that the handler has not acknowledged are redelivered to other
@@ -9,4 +9,10 @@ public interface GroupMembership {
    * timed out. Further calls have no effect.
    */
   KringleFuture<Void> leave();
+
+  /** Leaves the group like {@link #leave}, but does not wait. A running call finishes normally. */
+  @Override
+  default void close() {
+    var unused = leave();
+  }
 }

@@ -1,6 +1,5 @@
 package io.kringle;
 
-import akka.actor.typed.ActorSystem;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.time.Duration;
 import java.util.Optional;
@@ -14,6 +13,8 @@ import java.util.ServiceLoader;
  *   node.store().put("greeting", "hello").await();
  * }
  * }</pre>
+ *
+ * <p><b>Lifetime.</b> A node keeps the JVM alive until it has stopped. It adds no shutdown hook.
  *
  * <p><b>Threads.</b> All methods are thread-safe. Only {@link #close} blocks; all other methods
  * return immediately, and deliver asynchronous results through a {@link KringleFuture}, which also
@@ -100,13 +101,6 @@ public interface Kringle extends AutoCloseable {
   /** Returns the API for durable task queues. */
   default KringleTasks tasks() {
     return feature(KringleTasks.class);
-  }
-
-  /**
-   * Returns an adapter that exposes topics and services to the actors of the given actor system.
-   */
-  default KringleActors actors(ActorSystem<?> system) {
-    return new KringleActors(system, topics(), services());
   }
 
   /**

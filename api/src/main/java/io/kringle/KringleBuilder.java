@@ -1,5 +1,6 @@
 package io.kringle;
 
+import io.micrometer.core.instrument.MeterRegistry;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
@@ -138,6 +139,14 @@ public interface KringleBuilder {
    *     node's threads
    */
   KringleBuilder callbackExecutor(Executor executor);
+
+  /**
+   * Adds the node's {@code kringle.*} meters to a registry of the application, until the node
+   * stops. The tag {@code kringle.node} has the node's {@linkplain Kringle#endpoint endpoint}, so
+   * several nodes can share a registry. Timers record each sample; other values are up to a second
+   * old. {@link Kringle#metrics} is not affected.
+   */
+  KringleBuilder meterRegistry(MeterRegistry registry);
 
   /**
    * Adds a callback that registers handlers before the node joins its ring. A node owns keys as

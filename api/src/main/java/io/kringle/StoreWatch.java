@@ -1,11 +1,19 @@
 package io.kringle;
 
 /** A handle to an open watch on the store. */
-public interface StoreWatch {
+public interface StoreWatch extends Registration {
 
   /**
-   * Closes the watch. The listener is not called after the stage has completed. Further calls have
+   * Cancels the watch. The listener is not called after the stage has completed. Further calls have
    * no effect.
    */
-  KringleFuture<Void> close();
+  KringleFuture<Void> cancel();
+
+  /**
+   * Cancels the watch like {@link #cancel}, but does not wait. A running call finishes normally.
+   */
+  @Override
+  default void close() {
+    var unused = cancel();
+  }
 }

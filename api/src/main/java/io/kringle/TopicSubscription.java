@@ -1,7 +1,7 @@
 package io.kringle;
 
 /** A handle to a subscription to a topic. */
-public interface TopicSubscription {
+public interface TopicSubscription extends Registration {
 
   /**
    * Returns the sequence number of this subscription's first message. A subscriber that has not
@@ -14,4 +14,13 @@ public interface TopicSubscription {
    * calls have no effect.
    */
   KringleFuture<Void> cancel();
+
+  /**
+   * Cancels the subscription like {@link #cancel}, but does not wait. A running call finishes
+   * normally.
+   */
+  @Override
+  default void close() {
+    var unused = cancel();
+  }
 }

@@ -5,6 +5,7 @@ import akka.actor.typed.Behavior;
 import akka.actor.typed.javadsl.Behaviors;
 import io.kringle.Kringle;
 import io.kringle.TopicMessage;
+import io.kringle.actors.KringleActors;
 
 /** Subscribes an Akka actor of the application to a topic. */
 public final class NewsActor {
@@ -24,7 +25,7 @@ public final class NewsActor {
     try (Kringle node = Kringle.builder().startAndWait()) {
       // An actor system is also the reference to its root actor.
       ActorSystem<TopicMessage> reader = ActorSystem.create(reader(), "news");
-      node.actors(reader).subscribe("news", reader).await();
+      KringleActors.of(node, reader).subscribe("news", reader).await();
       node.topics().publish("news", "fresh kringles").await();
       reader.getWhenTerminated().toCompletableFuture().join();
     }

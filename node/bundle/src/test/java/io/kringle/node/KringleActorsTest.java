@@ -10,8 +10,9 @@ import io.kringle.MissedMessages;
 import io.kringle.SubscribeOptions;
 import io.kringle.SubscribeOptions.Start;
 import io.kringle.SubscribeOptions.WhenSlow;
-import io.kringle.TopicDelivery;
 import io.kringle.TopicSubscription;
+import io.kringle.actors.KringleActors;
+import io.kringle.actors.TopicDelivery;
 import io.kringle.testkit.Await;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletionStage;
@@ -73,7 +74,8 @@ final class KringleActorsTest {
   @Test
   void anActorIsToldNoMoreThanItIsDoneWith() throws InterruptedException {
     publish(5);
-    TopicSubscription subscription = join(node.actors(actor).subscribe("news", actor, FEW));
+    TopicSubscription subscription =
+        join(KringleActors.of(node, actor).subscribe("news", actor, FEW));
     Runnable first = nextMessage(1);
     Runnable second = nextMessage(2);
     publish(1);
@@ -92,7 +94,8 @@ final class KringleActorsTest {
 
   @Test
   void anActorIsToldWhatItMissesAndThatItIsOver() throws InterruptedException {
-    join(node.actors(actor).subscribe("news", actor, FEW.whenSlow(WhenSlow.DROP_OLDEST)));
+    join(
+        KringleActors.of(node, actor).subscribe("news", actor, FEW.whenSlow(WhenSlow.DROP_OLDEST)));
     publish(10);
     Runnable first = nextMessage(1);
     Runnable second = nextMessage(2);
@@ -103,7 +106,7 @@ final class KringleActorsTest {
     nextMessage(10);
 
     SubscribeOptions impatient = FEW.from(new Start.Now()).whenSlow(WhenSlow.DISCONNECT);
-    join(node.actors(actor).subscribe("other", actor, impatient));
+    join(KringleActors.of(node, actor).subscribe("other", actor, impatient));
     for (int i = 0; i < 5; i++) {
       join(node.topics().publish("other", "text"));
     }

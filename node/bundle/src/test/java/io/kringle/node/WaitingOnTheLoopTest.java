@@ -74,14 +74,14 @@ final class WaitingOnTheLoopTest {
   @Test
   void stagesThatDoNotComeFromTheEventLoopRefuseToo() {
     StoreWatch watch = Await.join(NODE.store().watch("a", change -> {}));
-    Await.join(watch.close());
+    Await.join(watch.cancel());
     for (CompletionStage<?> stage :
         List.of(
             NODE.ended(),
             NODE.health(),
             NODE.tasks().queues(),
             NODE.recover("no number", RecoveryConsent.DRY_RUN),
-            watch.close())) {
+            watch.cancel())) {
       assertRefused(
           () -> stage.handle((v, e) -> 0).thenCompose(v -> read()).toCompletableFuture().join());
     }

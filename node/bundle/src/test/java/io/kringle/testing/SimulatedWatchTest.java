@@ -97,8 +97,8 @@ final class SimulatedWatchTest {
     try (SimulatedRing<Kringle> ring = ring()) {
       StoreWatch watch = ring.get(ring.node(0).store().watch("k", this::hear), SOON);
       ring.run(SOON);
-      ring.get(watch.close(), SOON);
-      ring.get(watch.close(), SOON);
+      ring.get(watch.cancel(), SOON);
+      ring.get(watch.cancel(), SOON);
       int before = changes.size();
       put(ring, 1, "k", "v");
       ring.run(SOON);

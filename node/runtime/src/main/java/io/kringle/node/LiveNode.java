@@ -157,11 +157,19 @@ public final class LiveNode implements Kringle {
     Consumer<Kringle> beforeJoin = setup.getAndSet(null);
     if (beforeJoin != null) {
       try {
-        calls.defer(() -> beforeJoin.accept(this));
+        deferCalls(
+            Thread.currentThread(),
+            "cannot wait in beforeJoin: the node joins its ring only after beforeJoin returns",
+            () -> beforeJoin.accept(this));
       } catch (Throwable thrown) {
         throw ApiFailures.cannotStart("beforeJoin threw " + ApiFailures.reason(thrown), thrown);
       }
     }
+  }
+
+  /** Runs a part of the setup, as described in {@link CallQueue#defer}. */
+  public void deferCalls(Thread caller, String waitRefusal, Runnable setupPart) {
+    calls.defer(caller, waitRefusal, setupPart);
   }
 
   private static KringleException explain(Throwable failure) {
@@ -288,15 +296,24 @@ public final class LiveNode implements Kringle {
 
   @Override
   public KringleFuture<String> metrics() {
-    return calls
-        .probe(
-            stack -> {
-              MetricsSnapshot metrics = stack.metrics().gauge("api.calls.waiting", calls.waiting());
-              features.forEach(feature -> feature.metrics(stack, metrics));
-              platform.measure(metrics);
-              return metrics;
-            })
-        .thenApply(meters::scrape);
+    return measure().thenApply(meters::scrape);
+  }
+
+  /** Mirrors the meters in a registry until the node stops. Call it once, during the setup. */
+  public void exportMeters(MeterRegistry target) {
+    meters.export(target, endpoint());
+    meters.keepCurrent(
+        this::measure, platform.loopClock(), platform.handlers().inOrder("the export of meters"));
+  }
+
+  private KringleFuture<MetricsSnapshot> measure() {
+    return calls.probe(
+        stack -> {
+          MetricsSnapshot metrics = stack.metrics().gauge("api.calls.waiting", calls.waiting());
+          features.forEach(feature -> feature.metrics(stack, metrics));
+          platform.measure(metrics);
+          return metrics;
+        });
   }
 
   @Override
@@ -397,6 +414,7 @@ public final class LiveNode implements Kringle {
 
   private void release(@Nullable Throwable failure) {
     leaving.interrupted("the node stopped before it had left the ring");
+    meters.endExport();
     stopFrontends()
         .thenCompose(closed -> platform.release())
         .whenComplete(

@@ -1,22 +1,42 @@
 package io.kringle.node;
 
+import io.kringle.KringleClock;
 import io.kringle.node.spi.MetricsSnapshot;
 import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.Gauge;
+import io.micrometer.core.instrument.Meter;
 import io.micrometer.core.instrument.MeterRegistry;
+import io.micrometer.core.instrument.Timer;
+import io.micrometer.core.instrument.distribution.DistributionStatisticConfig;
+import io.micrometer.core.instrument.distribution.pause.PauseDetector;
 import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
+import java.time.Duration;
 import java.util.Map;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Holds the metrics of a node. The layers' values are copied in at each scrape, so counting costs
  * the node nothing.
  */
 final class Meters {
+  private static final Duration EXPORT_INTERVAL = Duration.ofSeconds(1);
+
   private final PrometheusMeterRegistry registry =
-      new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
+      new PrometheusMeterRegistry(PrometheusConfig.DEFAULT) {
+        @Override
+        protected Timer newTimer(
+            Meter.Id id, DistributionStatisticConfig config, PauseDetector pauses) {
+          Timer timer = super.newTimer(id, config, pauses);
+          return MeterExport.includes(id) ? new ForwardingTimer(timer, pauses) : timer;
+        }
+      };
   private final Map<String, Double> latest = new ConcurrentHashMap<>();
+  private volatile @Nullable MeterExport export;
 
   Meters() {
     registry.config().meterFilter(new MeterConventions());
@@ -30,7 +50,40 @@ final class Meters {
    * Copies the layers' values, and returns all meters in the Prometheus text format. Thread-safe.
    */
   synchronized String scrape(MetricsSnapshot metrics) {
+    update(metrics);
+    return registry.scrape();
+  }
 
+  /** Mirrors present and future meters in another registry, until {@link #endExport}. */
+  void export(MeterRegistry target, String endpoint) {
+    MeterExport started = new MeterExport(target, endpoint);
+    export = started;
+    registry.config().onMeterAdded(started::add).onMeterRemoved(started::remove);
+    registry.forEachMeter(started::add);
+  }
+
+  /** Copies the layers' values periodically, because the other registry cannot ask for them. */
+  void keepCurrent(
+      Supplier<CompletionStage<MetricsSnapshot>> measure, KringleClock clock, Executor thread) {
+    if (export != null) {
+      measure
+          .get()
+          .thenAcceptAsync(this::update, thread)
+          .whenComplete(
+              (updated, failure) ->
+                  clock.after(EXPORT_INTERVAL, () -> keepCurrent(measure, clock, thread)));
+    }
+  }
+
+  void endExport() {
+    MeterExport ending = export;
+    export = null;
+    if (ending != null) {
+      ending.close();
+    }
+  }
+
+  private synchronized void update(MetricsSnapshot metrics) {
     metrics
         .counters()
         .forEach(
@@ -49,6 +102,5 @@ final class Meters {
                     .register(registry);
               }
             });
-    return registry.scrape();
   }
 }

@@ -88,7 +88,7 @@ final class LiveWatch implements StoreWatch {
   private Watch opened(Watch watch) {
     current = watch;
     if (closed) {
-      var unused = close();
+      var unused = cancel();
     }
     return watch;
   }
@@ -142,7 +142,7 @@ final class LiveWatch implements StoreWatch {
   }
 
   @Override
-  public KringleFuture<Void> close() {
+  public KringleFuture<Void> cancel() {
     closed = true;
     whenClosed.accept(this);
     Watch ending = current;

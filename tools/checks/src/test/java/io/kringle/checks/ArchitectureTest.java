@@ -77,7 +77,8 @@ final class ArchitectureTest {
     layers.put("sim", allBut(layers, "auth", "http", "store", "pubsub", "calls", "tasks"));
     layers.put("cli", List.of("api", "ring", "http", "node.spi", "node", "sim", "testkit"));
     layers.put("bench", allBut(layers, "sim", "cli"));
-    layers.put("samples", List.of("api"));
+    layers.put("actors", List.of("api"));
+    layers.put("samples", List.of("api", "actors"));
     return layers;
   }
 

@@ -55,8 +55,13 @@ public final class NodeSettings {
    *     the message is one line and names it
    */
   public static NodeSettings read(Sources sources) {
+    return read(sources, System.getProperties());
+  }
+
+  /** Like {@link #read(Sources)}, with the system properties that would have no effect. */
+  public static NodeSettings read(Sources sources, Properties ignored) {
     KnownSettings known = KnownSettings.read();
-    checkProperties(System.getProperties(), known).forEach(LOG::warn);
+    checkProperties(ignored, known).forEach(LOG::warn);
     SettingsEnvironment.warnings(sources.environment(), known).forEach(LOG::warn);
     try {
       Config merged = ConfigFactory.empty();

@@ -9,12 +9,15 @@ import io.kringle.node.config.NodeConfig;
 import io.kringle.node.config.NodeSettings;
 import io.kringle.node.spi.ApiFailures;
 import io.kringle.node.spi.NodeFuture;
+import io.micrometer.core.instrument.MeterRegistry;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Properties;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 
@@ -31,7 +34,30 @@ public final class NodeBuilder implements KringleBuilder {
 
   private Optional<Executor> callbacks = Optional.empty();
 
-  private Consumer<Kringle> beforeJoin = node -> {};
+  private Optional<MeterRegistry> registry = Optional.empty();
+
+  private Consumer<Kringle> beforeJoin =
+      node -> registry.ifPresent(((LiveNode) node)::exportMeters);
+
+  private final String origin;
+  private final Properties ignored;
+
+  /** Creates the builder that {@link Kringle#builder} returns. */
+  public NodeBuilder() {
+    this("the builder", System.getProperties());
+  }
+
+  /**
+   * Creates a builder for a framework that has its own configuration.
+   *
+   * @param origin names the source of the settings in error messages
+   * @param ignored the system properties that the framework does not read; they must not name a
+   *     setting
+   */
+  public NodeBuilder(String origin, Properties ignored) {
+    this.origin = origin;
+    this.ignored = ignored;
+  }
 
   @Override
   public KringleBuilder set(String name, Object value) {
@@ -54,6 +80,12 @@ public final class NodeBuilder implements KringleBuilder {
   @Override
   public KringleBuilder callbackExecutor(Executor executor) {
     callbacks = Optional.of(executor);
+    return this;
+  }
+
+  @Override
+  public KringleBuilder meterRegistry(MeterRegistry target) {
+    registry = Optional.of(target);
     return this;
   }
 
@@ -88,7 +120,7 @@ public final class NodeBuilder implements KringleBuilder {
 
   public NodeSettings read() {
     return NodeSettings.read(
-        new NodeSettings.Sources("the builder", settings, environment, file, DEFAULTS));
+        new NodeSettings.Sources(origin, settings, environment, file, DEFAULTS), ignored);
   }
 
   /** Starts a node with settings that have been read already. */
@@ -99,12 +131,12 @@ public final class NodeBuilder implements KringleBuilder {
   private static KringleFuture<Kringle> start(
       NodeConfig config, Optional<Executor> callbacks, Consumer<Kringle> beforeJoin) {
     try {
+      LiveNode node = new LiveNode(config, new ProcessPlatform(config, callbacks));
+      CompletionStage<Kringle> started = node.begin(beforeJoin);
+      keepJvmAlive(node.ended());
       // Leaves the supervisor's thread, on which a callback that closes the node would deadlock.
       return new NodeFuture<Kringle>(EventLoopThread::checkMayBlock)
-          .follow(
-              new LiveNode(config, new ProcessPlatform(config, callbacks))
-                  .begin(beforeJoin)
-                  .whenCompleteAsync((node, failure) -> {}, HandlerThreads.start()));
+          .follow(started.whenCompleteAsync((joined, failure) -> {}, HandlerThreads.start()));
     } catch (KringleException refused) {
       return failed(refused);
     }
@@ -113,5 +145,14 @@ public final class NodeBuilder implements KringleBuilder {
   private static KringleFuture<Kringle> failed(KringleException failure) {
     return new NodeFuture<Kringle>(EventLoopThread::checkMayBlock)
         .follow(CompletableFuture.failedFuture(failure));
+  }
+
+  /** All other threads are daemons, so that a stuck handler cannot outlive a closed node. */
+  private static void keepJvmAlive(CompletionStage<Void> ended) {
+    Thread thread =
+        new Thread(
+            ended.exceptionally(failure -> null).toCompletableFuture()::join, "kringle-keep-alive");
+    thread.setDaemon(false);
+    thread.start();
   }
 }

@@ -57,6 +57,8 @@ public final class CallQueue {
   /** The thread that runs the setup; null before and after. */
   private volatile @Nullable Thread deferring;
 
+  private volatile String waitRefusal = "";
+
   private volatile @Nullable Mailbox node;
   private volatile boolean closed;
 
@@ -109,15 +111,18 @@ public final class CallQueue {
   /** Throws {@link IllegalStateException} if the current thread must not wait for a stage. */
   public void checkMayBlock() {
     if (Thread.currentThread() == deferring) {
-      throw new IllegalStateException(
-          "cannot wait in beforeJoin: the node joins its ring only after beforeJoin returns");
+      throw new IllegalStateException(waitRefusal);
     }
     checkMayBlock.run();
   }
 
-  /** Runs the application's setup, and holds its calls back until {@link #releaseDeferred}. */
-  public void defer(Runnable setup) {
-    deferring = Thread.currentThread();
+  /**
+   * Runs the application's setup. Calls that the given thread makes meanwhile are held back until
+   * {@link #releaseDeferred}, and waiting for them throws with the given message.
+   */
+  public void defer(Thread caller, String refusal, Runnable setup) {
+    waitRefusal = refusal;
+    deferring = caller;
     try {
       setup.run();
     } finally {

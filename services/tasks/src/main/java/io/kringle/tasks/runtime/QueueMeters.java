@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BinaryOperator;
 import java.util.function.ToDoubleFunction;
 
@@ -20,6 +21,9 @@ final class QueueMeters {
 
   private final MeterRegistry registry;
   private final Map<String, MultiGauge> gauges = new HashMap<>();
+
+  /** The values by gauge and label. Rows read them here, so an update registers no row again. */
+  private final Map<String, Map<String, Double>> latest = new ConcurrentHashMap<>();
 
   QueueMeters(MeterRegistry registry) {
     this.registry = registry;
@@ -46,10 +50,16 @@ final class QueueMeters {
           together);
     }
     List<MultiGauge.Row<?>> rows = new ArrayList<>();
-    values.forEach((label, number) -> rows.add(MultiGauge.Row.of(Tags.of("queue", label), number)));
+    latest.put(name, values);
+    for (String label : values.keySet()) {
+      rows.add(
+          MultiGauge.Row.of(
+              Tags.of("queue", label),
+              () -> latest.getOrDefault(name, Map.of()).getOrDefault(label, 0.0)));
+    }
     gauges
         .computeIfAbsent(
             name, none -> MultiGauge.builder("kringle.tasks." + name).register(registry))
-        .register(rows, true);
+        .register(rows);
   }
 }

@@ -1,4 +1,8 @@
-package io.kringle;
+package io.kringle.actors;
+
+import io.kringle.KringleException;
+import io.kringle.MissedMessages;
+import io.kringle.TopicMessage;
 
 /** An event delivered, in order, to an actor that subscribes to a topic. */
 public sealed interface TopicDelivery {

@@ -1,4 +1,4 @@
-package io.kringle;
+package io.kringle.actors;
 
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.ActorSystem;
@@ -6,6 +6,18 @@ import akka.actor.typed.Props;
 import akka.actor.typed.javadsl.AskPattern;
 import akka.actor.typed.javadsl.Behaviors;
 import akka.pattern.StatusReply;
+import io.kringle.CallOptions;
+import io.kringle.Kringle;
+import io.kringle.KringleException;
+import io.kringle.KringleFuture;
+import io.kringle.KringleServices;
+import io.kringle.KringleTopics;
+import io.kringle.MissedMessages;
+import io.kringle.Registration;
+import io.kringle.SubscribeOptions;
+import io.kringle.TopicHandler;
+import io.kringle.TopicMessage;
+import io.kringle.TopicSubscription;
 import java.time.Duration;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
@@ -22,7 +34,7 @@ public final class KringleActors {
   private final KringleServices services;
   private final ActorRef<ServiceCall> proxy;
 
-  KringleActors(ActorSystem<?> system, KringleTopics topics, KringleServices services) {
+  private KringleActors(ActorSystem<?> system, KringleTopics topics, KringleServices services) {
     this.system = system;
     this.topics = topics;
     this.services = services;
@@ -35,6 +47,14 @@ public final class KringleActors {
                 }),
             "kringle-services-" + UUID.randomUUID(),
             Props.empty());
+  }
+
+  /**
+   * Returns an adapter between a node and an actor system. The adapter has an actor that lives as
+   * long as the actor system, so create it once and reuse it.
+   */
+  public static KringleActors of(Kringle node, ActorSystem<?> system) {
+    return new KringleActors(system, node.topics(), node.services());
   }
 
   private void serve(ServiceCall call) {
@@ -63,7 +83,7 @@ public final class KringleActors {
 
   /**
    * Subscribes an actor to a topic. Messages are delivered without backpressure, so the actor's
-   * mailbox can grow without bound. Cancel the subscription when the actor terminates.
+   * mailbox can grow without bound. Close the subscription when the actor terminates.
    */
   public KringleFuture<TopicSubscription> subscribe(
       String topic, ActorRef<TopicMessage> subscriber) {
@@ -72,7 +92,7 @@ public final class KringleActors {
 
   /**
    * Subscribes an actor that acknowledges each message through {@link TopicDelivery.Message#done}.
-   * The options limit the number of messages in its mailbox. Cancel the subscription when the actor
+   * The options limit the number of messages in its mailbox. Close the subscription when the actor
    * terminates.
    */
   public KringleFuture<TopicSubscription> subscribe(

@@ -1,7 +1,8 @@
-package io.kringle;
+package io.kringle.actors;
 
 import akka.actor.typed.ActorRef;
 import akka.pattern.StatusReply;
+import io.kringle.KringleException;
 import java.time.Duration;
 
 /**

@@ -1,4 +1,4 @@
-package io.kringle;
+package io.kringle.actors;
 
 import akka.actor.typed.ActorRef;
 import akka.pattern.StatusReply;
