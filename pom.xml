@@ -39,9 +39,11 @@
     <module>simulation/testing</module>
     <module>simulation/explorer</module>
     <module>node/bundle</module>
+    <module>gateways/spring</module>
     <module>cli</module>
     <module>tools/bench</module>
     <module>samples</module>
+    <module>samples/spring-boot</module>
     <module>tools/checks</module>
   </modules>
 
@@ -66,6 +68,8 @@
     <rocksdb.version>11.8.1</rocksdb.version>
     <scala.version>2.13.11</scala.version>
     <slf4j.version>2.0.20</slf4j.version>
+    <boot3.version>3.5.16</boot3.version>
+    <boot4.version>4.2.0</boot4.version>
 
     <!-- What it is tested with. -->
     <archunit.version>1.5.0</archunit.version>
@@ -86,6 +90,9 @@
 
     <!-- The modules that hold protocols turn this off: see tools/lint/forbidden-apis/protocols.txt. -->
     <protocol.rules.skip>true</protocol.rules.skip>
+
+    <!-- Only the starter, its sample and tools/lint turn this on. -->
+    <spring.allowed>false</spring.allowed>
 
     <!-- Whether tools/lint/pom.xml checks nothing: the profile quick. -->
     <lint.skip>false</lint.skip>
@@ -194,6 +201,11 @@
       </dependency>
       <dependency>
         <groupId>io.kringle</groupId>
+        <artifactId>kringle-spring-boot-starter</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.kringle</groupId>
         <artifactId>kringle-cli</artifactId>
         <version>${project.version}</version>
       </dependency>
@@ -269,13 +281,41 @@
       </dependency>
       <dependency>
         <groupId>io.micrometer</groupId>
-        <artifactId>micrometer-core</artifactId>
+        <artifactId>micrometer-bom</artifactId>
         <version>${micrometer.version}</version>
+        <type>pom</type>
+        <scope>import</scope>
       </dependency>
       <dependency>
-        <groupId>io.micrometer</groupId>
-        <artifactId>micrometer-registry-prometheus</artifactId>
-        <version>${micrometer.version}</version>
+        <groupId>org.springframework.boot</groupId>
+        <artifactId>spring-boot-starter</artifactId>
+        <version>${boot3.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.springframework.boot</groupId>
+        <artifactId>spring-boot-starter-actuator</artifactId>
+        <version>${boot3.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.springframework.boot</groupId>
+        <artifactId>spring-boot-starter-web</artifactId>
+        <version>${boot3.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.springframework.boot</groupId>
+        <artifactId>spring-boot-actuator</artifactId>
+        <version>${boot3.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.springframework.boot</groupId>
+        <artifactId>spring-boot-health</artifactId>
+        <version>${boot4.version}</version>
+        <exclusions>
+          <exclusion>
+            <groupId>*</groupId>
+            <artifactId>*</artifactId>
+          </exclusion>
+        </exclusions>
       </dependency>
       <dependency>
         <groupId>org.slf4j</groupId>
@@ -458,6 +498,24 @@
                 </requireMavenVersion>
                 <dependencyConvergence/>
                 <banDuplicatePomDependencyVersions/>
+              </rules>
+            </configuration>
+          </execution>
+          <execution>
+            <id>no-spring</id>
+            <phase>validate</phase>
+            <goals>
+              <goal>enforce</goal>
+            </goals>
+            <configuration>
+              <skip>${spring.allowed}</skip>
+              <rules>
+                <bannedDependencies>
+                  <message>Kringle's core must not depend on Spring: put the code into gateways/spring.</message>
+                  <excludes>
+                    <exclude>org.springframework*</exclude>
+                  </excludes>
+                </bannedDependencies>
               </rules>
             </configuration>
           </execution>

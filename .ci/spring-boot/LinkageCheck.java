@@ -31,6 +31,9 @@ final class LinkageCheck {
 
   private static final String WORKLOAD = "io.kringle.\\w+.sim\\W.*";
 
+  /** The starter loads one of these two, depending on the version of Spring Boot. */
+  private static final String HEALTH = ".*HealthAutoConfiguration[$]Boot[34].class";
+
   private static final Map<String, Set<String>> MEMBERS = new HashMap<>();
 
   public static void main(String[] arguments) throws IOException {
@@ -56,6 +59,7 @@ final class LinkageCheck {
           files
               .filter(file -> file.toString().endsWith(".class"))
               .filter(file -> !Path.of(entry).relativize(file).toString().matches(WORKLOAD))
+              .filter(file -> !file.toString().matches(HEALTH))
               .forEach(classes::add);
         }
       }

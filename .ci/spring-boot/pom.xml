@@ -38,6 +38,11 @@
       <version>${project.version}</version>
     </dependency>
     <dependency>
+      <groupId>io.kringle</groupId>
+      <artifactId>kringle-spring-boot-sample</artifactId>
+      <version>${project.version}</version>
+    </dependency>
+    <dependency>
       <groupId>ch.qos.logback</groupId>
       <artifactId>logback-classic</artifactId>
     </dependency>
@@ -77,6 +82,16 @@
             </goals>
             <configuration>
               <commandlineArgs>-XX:TieredStopAtLevel=1 -classpath %classpath NodeCheck.java</commandlineArgs>
+            </configuration>
+          </execution>
+          <execution>
+            <id>starter</id>
+            <phase>compile</phase>
+            <goals>
+              <goal>exec</goal>
+            </goals>
+            <configuration>
+              <commandlineArgs>-XX:TieredStopAtLevel=1 -classpath %classpath StarterCheck.java</commandlineArgs>
             </configuration>
           </execution>
         </executions>

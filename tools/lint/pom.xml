@@ -21,6 +21,10 @@
   <name>Kringle lint</name>
   <description>Checks of the sources of all modules.</description>
 
+  <properties>
+    <spring.allowed>true</spring.allowed>
+  </properties>
+
   <!-- What the sources import; what comes with these is not named. -->
   <dependencies>
     <dependency>
@@ -78,6 +82,18 @@
     <dependency>
       <groupId>ch.qos.logback</groupId>
       <artifactId>logback-classic</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>org.springframework.boot</groupId>
+      <artifactId>spring-boot-starter-web</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>org.springframework.boot</groupId>
+      <artifactId>spring-boot-actuator</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>org.springframework.boot</groupId>
+      <artifactId>spring-boot-health</artifactId>
     </dependency>
     <dependency>
       <groupId>org.junit.jupiter</groupId>

@@ -30,7 +30,7 @@ class DocSnippetsTest {
   @Test
   void everySnippetComesFromASample() throws IOException {
     StringBuilder samples = new StringBuilder();
-    for (Path file : files("samples/src", ".java")) {
+    for (Path file : files("samples", ".java")) {
       samples.append(dense(Files.readString(file)));
     }
     List<Path> documents = new ArrayList<>(files("docs", ".md"));

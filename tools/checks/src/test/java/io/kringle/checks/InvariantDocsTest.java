@@ -27,7 +27,17 @@ final class InvariantDocsTest {
 
   /** Library classes and HTTP headers that a document may name. */
   private static final Set<String> FOREIGN =
-      Set.of("ActorRef", "AskPattern", "LengthFieldBasedFrameDecoder", "Origin");
+      Set.of(
+          "ActorRef",
+          "AskPattern",
+          "LengthFieldBasedFrameDecoder",
+          "Origin",
+          "ApplicationRunner",
+          "CacheManager",
+          "CompletableFuture",
+          "LoggingCacheErrorHandler",
+          "MeterRegistry",
+          "ObjectMapper");
 
   private static final Pattern INVARIANT =
       Pattern.compile("^\\| (\\d+) \\| [^|]+ \\| ([^|]+) \\|$");

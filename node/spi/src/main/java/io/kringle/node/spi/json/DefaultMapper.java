@@ -47,6 +47,11 @@ public final class DefaultMapper {
 
   private DefaultMapper() {}
 
+  /** Returns a new mapper with this configuration. */
+  public static ObjectMapper create() {
+    return INSTANCE.copy();
+  }
+
   @SuppressWarnings("unchecked") // Justification: Jackson declares Object for its Number reader.
   private static SimpleModule untypedNumbers() {
     JsonDeserializer<?> reader = new UntypedNumberDeserializer();

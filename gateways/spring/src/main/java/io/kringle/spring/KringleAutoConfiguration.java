@@ -1,0 +1,43 @@
+package io.kringle.spring;
+
+import io.kringle.Kringle;
+import io.kringle.node.process.NodeBuilder;
+import io.micrometer.core.instrument.MeterRegistry;
+import java.util.Properties;
+import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.boot.autoconfigure.AutoConfiguration;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
+import org.springframework.context.annotation.Bean;
+import org.springframework.core.env.Environment;
+
+/**
+ * Provides a {@link Kringle} bean that is configured by the {@code kringle.*} properties, unless
+ * the application defines its own. Other integrations depend only on that bean, and each has its
+ * own auto-configuration that runs after this one.
+ */
+@AutoConfiguration
+@ConditionalOnMissingBean(Kringle.class)
+@ConditionalOnProperty(name = "kringle.enabled", matchIfMissing = true)
+public final class KringleAutoConfiguration {
+
+  @Bean
+  NodeLifecycle kringleLifecycle(
+      Environment environment,
+      ObjectProvider<MeterRegistry> meters,
+      ObjectProvider<KringleBuilderCustomizer> customizers,
+      ObjectProvider<KringleHandlers> handlers) {
+    // System properties are one of Spring's sources, so the builder must not reject them.
+    NodeBuilder builder = new NodeBuilder("the application's properties", new Properties());
+    new SettingsBinder(environment).bind().forEach(builder::set);
+    meters.ifUnique(builder::meterRegistry);
+
+    customizers.orderedStream().forEach(customizer -> customizer.customize(builder));
+    return new NodeLifecycle(builder, handlers);
+  }
+
+  @Bean(destroyMethod = "")
+  Kringle kringle(NodeLifecycle lifecycle) {
+    return lifecycle.node();
+  }
+}

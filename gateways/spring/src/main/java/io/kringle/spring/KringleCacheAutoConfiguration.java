@@ -1,0 +1,51 @@
+package io.kringle.spring;
+
+import com.fasterxml.jackson.databind.ObjectMapper;
+import io.kringle.Kringle;
+import io.kringle.node.spi.json.DefaultMapper;
+import io.kringle.spring.cache.KringleCacheManager;
+import io.kringle.spring.cache.KringleCacheProperties;
+import java.util.List;
+import org.springframework.beans.factory.BeanFactory;
+import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.boot.autoconfigure.AutoConfiguration;
+import org.springframework.boot.autoconfigure.AutoConfigurationPackages;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
+import org.springframework.boot.context.properties.EnableConfigurationProperties;
+import org.springframework.cache.CacheManager;
+import org.springframework.cache.interceptor.CacheAspectSupport;
+import org.springframework.context.annotation.Bean;
+
+/**
+ * Provides a {@link CacheManager} on the replicated store, if the application enables caching and
+ * has neither its own cache manager nor a {@code spring.cache.type}.
+ */
+@AutoConfiguration(
+    after = KringleAutoConfiguration.class,
+    beforeName = {
+      "org.springframework.boot.autoconfigure.cache.CacheAutoConfiguration",
+      "org.springframework.boot.cache.autoconfigure.CacheAutoConfiguration"
+    })
+@ConditionalOnBean({Kringle.class, CacheAspectSupport.class})
+@ConditionalOnMissingBean(value = CacheManager.class, name = "cacheResolver")
+@ConditionalOnProperty(name = "spring.cache.type", havingValue = "kringle", matchIfMissing = true)
+@EnableConfigurationProperties(KringleCacheProperties.class)
+public final class KringleCacheAutoConfiguration {
+
+  @Bean
+  KringleCacheManager cacheManager(
+      Kringle node,
+      KringleCacheProperties properties,
+      ObjectProvider<ObjectMapper> mapper,
+      BeanFactory beans) {
+    return new KringleCacheManager(
+        node.store(),
+        mapper.getIfUnique(DefaultMapper::create),
+        properties.alsoAllowing(
+            AutoConfigurationPackages.has(beans)
+                ? AutoConfigurationPackages.get(beans)
+                : List.of()));
+  }
+}

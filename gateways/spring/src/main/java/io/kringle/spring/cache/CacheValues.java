@@ -1,0 +1,193 @@
+package io.kringle.spring.cache;
+
+import com.fasterxml.jackson.core.JsonGenerator;
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.JsonToken;
+import com.fasterxml.jackson.databind.DeserializationFeature;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.time.ZoneId;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.springframework.util.ClassUtils;
+
+/**
+ * Converts cached values to JSON that names their class, because Spring does not tell a cache which
+ * type it expects. Thread-safe.
+ *
+ * <p>A value is {@code null}, {@code ["com.example.Order", {...}]}, or a container of values such
+ * as {@code ["list", value, value]}. The fields of an object are read by their declared types.
+ *
+ * <p>Any client of the store can write an entry, so a class name is checked against the allowed
+ * packages before the class is loaded.
+ */
+final class CacheValues {
+  /** Classes of the JDK that hold only data. */
+  private static final Pattern JDK_VALUES =
+      Pattern.compile(
+          "boolean|byte|char|short|int|long|float|double"
+              + "|java\\.lang\\.(String|Boolean|Byte|Character|Short|Integer|Long|Float|Double)"
+              + "|java\\.math\\.Big(Decimal|Integer)|java\\.net\\.URI|java\\.time\\.[A-Z]\\w+"
+              + "|java\\.util\\.(UUID|Date|Locale|Currency)");
+
+  private final ObjectMapper mapper;
+  private final List<String> packagePrefixes;
+  private final @Nullable ClassLoader classes = ClassUtils.getDefaultClassLoader();
+
+  CacheValues(ObjectMapper mapper, List<String> allowedPackages) {
+    this.mapper = mapper;
+    packagePrefixes = allowedPackages.stream().map(name -> name + ".").toList();
+  }
+
+  /** Serializes a value, or throws {@link IllegalArgumentException} with the reason. */
+  byte[] write(@Nullable Object value) {
+    ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+    try (JsonGenerator json = mapper.createGenerator(bytes)) {
+      write(value, json);
+    } catch (IOException unwritable) {
+      throw new IllegalArgumentException(
+          "cannot cache the value: " + unwritable.getMessage(), unwritable);
+    }
+    return bytes.toByteArray();
+  }
+
+  private void write(@Nullable Object value, JsonGenerator json) throws IOException {
+    if (value == null) {
+      json.writeNull();
+    } else if (value instanceof List<?> list) {
+      writeContainer("list", list, json);
+    } else if (value instanceof Set<?> set) {
+      writeContainer("set", set, json);
+    } else if (value instanceof Optional<?> optional) {
+      writeContainer("optional", optional.stream().toList(), json);
+    } else if (value instanceof Map<?, ?> map) {
+      writeContainer(
+          "map",
+          map.entrySet().stream()
+              .<Object>flatMap(entry -> Stream.of(entry.getKey(), entry.getValue()))
+              .toList(),
+          json);
+    } else {
+      writeObject(value, json);
+    }
+  }
+
+  private void writeContainer(String kind, Collection<?> elements, JsonGenerator json)
+      throws IOException {
+    json.writeStartArray();
+    json.writeString(kind);
+    for (Object element : elements) {
+      write(element, json);
+    }
+    json.writeEndArray();
+  }
+
+  private void writeObject(Object value, JsonGenerator json) throws IOException {
+    Class<?> type = publicType(value);
+    if (type.getTypeParameters().length > 0 || type == Object[].class) {
+      throw new IOException(
+          type.getTypeName()
+              + " does not tell the type of its contents: return a List, Set or Map, or a record"
+              + " that has it as a component");
+    }
+    json.writeStartArray();
+    json.writeString(requireAllowed(type.getTypeName()));
+    mapper.writeValue(json, value);
+    json.writeEndArray();
+  }
+
+  private static Class<?> publicType(Object value) {
+    if (value instanceof Enum<?> constant) {
+      return constant.getDeclaringClass();
+    }
+    return value instanceof ZoneId ? ZoneId.class : value.getClass();
+  }
+
+  private String requireAllowed(String type) throws IOException {
+    String element = type.replace("[]", "");
+    if (!JDK_VALUES.matcher(element).matches()
+        && packagePrefixes.stream().noneMatch(element::startsWith)) {
+      throw new IOException(
+          "the class "
+              + type
+              + " is not allowed: add its package to kringle.cache.allowed-packages");
+    }
+    return type;
+  }
+
+  /** Deserializes a value. The parser limits the depth of nesting. */
+  @Nullable Object read(byte[] bytes) throws IOException {
+    try (JsonParser json = mapper.createParser(bytes)) {
+      json.nextToken();
+      return read(json);
+    }
+  }
+
+  private @Nullable Object read(JsonParser json) throws IOException {
+    if (json.hasToken(JsonToken.VALUE_NULL)) {
+      return null;
+    }
+    String kind = json.hasToken(JsonToken.START_ARRAY) ? json.nextTextValue() : null;
+    if (kind == null) {
+      throw new IOException("the JSON does not name a type");
+    }
+    return switch (kind) {
+      case "list" -> readElements(json);
+      case "set" -> new LinkedHashSet<>(readElements(json));
+      case "optional" -> readElements(json).stream().filter(each -> each != null).findFirst();
+      case "map" -> toMap(readElements(json));
+      default -> readObject(kind, json);
+    };
+  }
+
+  private List<@Nullable Object> readElements(JsonParser json) throws IOException {
+    List<@Nullable Object> elements = new ArrayList<>();
+    while (json.nextToken() != JsonToken.END_ARRAY) {
+      elements.add(read(json));
+    }
+    return elements;
+  }
+
+  private static Map<?, ?> toMap(List<@Nullable Object> keysAndValues) throws IOException {
+    if (keysAndValues.size() % 2 != 0) {
+      throw new IOException("a key of the map has no value");
+    }
+    Map<@Nullable Object, @Nullable Object> map = new LinkedHashMap<>();
+    for (int i = 0; i < keysAndValues.size(); i += 2) {
+      map.put(keysAndValues.get(i), keysAndValues.get(i + 1));
+    }
+    return map;
+  }
+
+  private @Nullable Object readObject(String type, JsonParser json) throws IOException {
+    json.nextToken();
+    Object value =
+        mapper
+            .readerFor(load(type))
+            .without(DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
+            .without(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
+            .readValue(json);
+    if (json.nextToken() != JsonToken.END_ARRAY) {
+      throw new IOException("more JSON follows the value");
+    }
+    return value;
+  }
+
+  private Class<?> load(String type) throws IOException {
+    try {
+      return ClassUtils.forName(requireAllowed(type), classes);
+    } catch (ClassNotFoundException | IllegalArgumentException missing) {
+      throw new IOException("there is no class " + type, missing);
+    }
+  }
+}

@@ -1,0 +1,129 @@
+package io.kringle.spring;
+
+import static io.kringle.testkit.Await.await;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.kringle.CallOptions;
+import io.kringle.Kringle;
+import io.kringle.KringleException;
+import io.kringle.KringleFuture;
+import io.kringle.KringleService;
+import io.kringle.WriteResult;
+import io.kringle.testkit.Await;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.springframework.beans.factory.DisposableBean;
+import org.springframework.context.ConfigurableApplicationContext;
+
+final class NodeLifecycleTest {
+
+  /** Uses the node in its constructor, and has a handler that blocks until the test releases it. */
+  static class Bakery implements KringleHandlers, DisposableBean {
+    final List<String> events = new CopyOnWriteArrayList<>();
+    final CompletableFuture<Void> release = new CompletableFuture<>();
+    final KringleService<String, String> oven;
+    final KringleFuture<WriteResult> earlyWrite;
+
+    Bakery(Kringle node) {
+      oven = node.services().service("oven", String.class, String.class);
+      earlyWrite = node.store().put("early", "bird");
+    }
+
+    @Override
+    public void register(Kringle node) {
+      events.add(earlyWrite.toCompletableFuture().isDone() ? "registered late" : "registered");
+      oven.handle(
+          dough -> {
+            events.add("baking");
+            release.join();
+            events.add("baked");
+            return dough;
+          });
+    }
+
+    @Override
+    public void destroy() {
+      events.add("destroyed");
+    }
+  }
+
+  static class Impatient {
+    Impatient(Kringle node) {
+      node.store().get("key").await();
+    }
+  }
+
+  @Test
+  void handlersAreRegisteredBeforeTheJoinAndDrainedBeforeBeansAreDestroyed() {
+    ConfigurableApplicationContext context =
+        Applications.of(Bakery.class).run("--kringle.stop-timeout=4m");
+    Kringle node = context.getBean(Kringle.class);
+    Bakery bakery = context.getBean(Bakery.class);
+    assertThat(bakery.earlyWrite.await().written()).isTrue();
+    KringleFuture<String> call = bakery.oven.call("k", "bun", CallOptions.timeout(Await.LIMIT));
+    await().until(() -> bakery.events.contains("baking"));
+
+    Thread closing = new Thread(context::close);
+    closing.start();
+    await().until(() -> closing.getState() == Thread.State.WAITING);
+    bakery.release.complete(null);
+    await().until(() -> !closing.isAlive());
+
+    assertThat(call.await()).isEqualTo("bun");
+    assertThat(bakery.events).containsExactly("registered", "baking", "baked", "destroyed");
+    assertThat(node.ended().toCompletableFuture()).isCompleted();
+  }
+
+  @Test
+  void waitingInAConstructorFailsAndReleasesTheDataDirectory(@TempDir Path data) {
+    String[] arguments = {"--kringle.data=" + data, "--kringle.store.engine=memory"};
+    assertThatThrownBy(() -> Applications.of(Impatient.class).run(arguments))
+        .rootCause()
+        .hasMessageContaining("move the call to an ApplicationRunner");
+
+    try (ConfigurableApplicationContext context = Applications.of().run(arguments)) {
+      assertThat(context.getBean(Kringle.class).health().await().isLive()).isTrue();
+    }
+  }
+
+  @Test
+  void aNodeThatCannotJoinFailsTheApplication() {
+    assertThatThrownBy(
+            () ->
+                Applications.of().run("--kringle.seeds=127.0.0.1:1", "--kringle.start-timeout=100"))
+        .hasCauseInstanceOf(KringleException.class);
+  }
+
+  @Test
+  void systemPropertiesAndCustomizersApply() {
+    String id = "ab".repeat(20);
+    System.setProperty("kringle.id", id);
+    KringleBuilderCustomizer http = builder -> builder.http("127.0.0.1:0");
+    try (ConfigurableApplicationContext context =
+        Applications.of()
+            .initializers(beans -> beans.getBeanFactory().registerSingleton("http", http))
+            .run()) {
+      Kringle node = context.getBean(Kringle.class);
+      assertThat(node.id()).isEqualTo(id);
+      assertThat(node.httpEndpoint()).isPresent();
+
+      context.stop();
+      assertThatThrownBy(context::start).rootCause().hasMessageContaining("cannot start again");
+    } finally {
+      System.clearProperty("kringle.id");
+    }
+  }
+
+  @Test
+  void theStarterCanBeDisabled() {
+    try (ConfigurableApplicationContext context =
+        Applications.of().run("--kringle.enabled=false")) {
+      assertThat(context.getBeanDefinitionNames()).noneMatch(name -> name.startsWith("kringle"));
+    }
+  }
+}

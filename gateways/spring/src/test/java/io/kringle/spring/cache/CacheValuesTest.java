@@ -1,0 +1,96 @@
+package io.kringle.spring.cache;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.kringle.node.spi.json.DefaultMapper;
+import java.io.File;
+import java.io.IOException;
+import java.math.BigDecimal;
+import java.time.DayOfWeek;
+import java.time.Instant;
+import java.time.ZoneId;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.UUID;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+final class CacheValuesTest {
+  private final CacheValues values =
+      new CacheValues(DefaultMapper.create(), List.of("io.kringle.spring.cache"));
+
+  record Line(BigDecimal price, Optional<Instant> due) {}
+
+  record Invoice(List<Line> lines) {}
+
+  record Page<T>(List<T> content) {}
+
+  @Test
+  void valuesReadBackEqual() throws IOException {
+    Line line = new Line(new BigDecimal("1.50"), Optional.of(Instant.ofEpochSecond(1, 2)));
+    for (Object value :
+        Arrays.asList(
+            null,
+            "list",
+            1L,
+            1.5f,
+            'c',
+            DayOfWeek.MONDAY,
+            ZoneId.of("Europe/Berlin"),
+            new UUID(1, 2),
+            new byte[] {1},
+            new Line[] {line},
+            new Invoice(List.of(line)),
+            Optional.empty(),
+            Arrays.asList(line, null, Optional.of(1), List.of()),
+            Map.of(line, Set.of(1L, 1), 2, Map.of()))) {
+      assertThat(values.read(values.write(value))).isEqualTo(value);
+    }
+  }
+
+  @Test
+  void valuesThatCouldNotBeReadBackAreRejected() {
+    assertThatThrownBy(() -> values.write(List.of(new File("/"))))
+        .hasMessageContainingAll("java.io.File", "kringle.cache.allowed-packages");
+    assertThatThrownBy(() -> values.write(new Page<>(List.of(1))))
+        .hasMessageContaining("the type of its contents");
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "java.io.File",
+        "java.lang.Class",
+        "java.net.URL[]",
+        "[Ljava.net.URL;",
+        "io.kringle.spring.cachedGadget.Gadget",
+        "java.lang.String.x"
+      })
+  void otherClassesAreRejectedBeforeTheyAreLoaded(String type) {
+    assertThatThrownBy(() -> values.read(("[\"list\",[\"" + type + "\",\"x\"]]").getBytes(UTF_8)))
+        .hasMessageContaining("is not allowed");
+  }
+
+  @Test
+  void malformedEntriesFailWithAnIoException() {
+    for (String json :
+        List.of(
+            "",
+            "1",
+            "[]",
+            "[\"list\"",
+            "[\"map\",null]",
+            "[\"java.lang.Long\"]",
+            "[\"java.lang.Long\",1,2]",
+            "[\"io.kringle.spring.cache.Gone\",{}]",
+            "[\"list\",".repeat(100_000))) {
+      assertThatThrownBy(() -> values.read(json.getBytes(UTF_8))).isInstanceOf(IOException.class);
+    }
+  }
+}

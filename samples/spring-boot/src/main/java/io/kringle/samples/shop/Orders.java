@@ -1,0 +1,27 @@
+package io.kringle.samples.shop;
+
+import io.kringle.Kringle;
+import io.kringle.KringleQueue;
+import io.kringle.spring.KringleHandlers;
+import org.springframework.stereotype.Service;
+
+/** Accepts orders on any instance, and ships each on one of them. */
+@Service
+class Orders implements KringleHandlers {
+  record Order(String id, String product) {}
+
+  private final KringleQueue<Order> queue;
+
+  Orders(Kringle node) {
+    queue = node.tasks().queue("orders", Order.class);
+  }
+
+  @Override
+  public void register(Kringle node) {
+    queue.work(order -> node.store().put("shipped/" + order.id(), order.product()).await());
+  }
+
+  void place(Order order) {
+    queue.enqueue(order).await();
+  }
+}

@@ -1,0 +1,17 @@
+package io.kringle.samples.shop;
+
+import org.springframework.boot.SpringApplication;
+import org.springframework.boot.autoconfigure.SpringBootApplication;
+import org.springframework.cache.annotation.EnableCaching;
+
+/**
+ * Starts one instance of the shop. Start a second instance with {@code --server.port=8081
+ * --kringle.listen=127.0.0.1:7401 --kringle.seeds=127.0.0.1:7400}.
+ */
+@SpringBootApplication
+@EnableCaching
+public class ShopApplication {
+  public static void main(String[] arguments) {
+    SpringApplication.run(ShopApplication.class, arguments);
+  }
+}
