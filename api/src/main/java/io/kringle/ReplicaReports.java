@@ -101,10 +101,11 @@ final class ReplicaReports {
         .filter(each -> leader.isEmpty() || !each.isUnavailable())
         .forEach(each -> problems.addAll(each.replica().problems()));
     if (leader.isPresent()) {
-      problems.add("the arc's leader " + leader.get() + " did not respond");
+      problems.add("the leader of this key range, " + leader.get() + ", did not respond");
     } else if (!isMajority && !replica.members().isEmpty()) {
       int all = replica.members().size();
-      problems.add("only %d of the arc's %d replicas responded".formatted(voters.size(), all));
+      problems.add(
+          "only %d of the %d replicas of this key range responded".formatted(voters.size(), all));
     }
     return with(replica, leader, leader.isPresent() ? DEGRADED : UNAVAILABLE, problems);
   }

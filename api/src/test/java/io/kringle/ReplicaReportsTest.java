@@ -75,7 +75,7 @@ class ReplicaReportsTest {
 
     assertThat(arc.health()).isEqualTo("unavailable");
     assertThat(arc.leader()).isEmpty();
-    assertThat(arc.problems()).contains("only 1 of the arc's 3 replicas responded");
+    assertThat(arc.problems()).contains("only 1 of the 3 replicas of this key range responded");
   }
 
   @Test
@@ -107,7 +107,7 @@ class ReplicaReportsTest {
             node("c", group(4, 20, "a", members, "ok")));
 
     assertThat(arc.health()).isEqualTo("degraded");
-    assertThat(arc.problems()).containsExactly("the arc's leader a did not respond");
+    assertThat(arc.problems()).containsExactly("the leader of this key range, a, did not respond");
   }
 
   @Test

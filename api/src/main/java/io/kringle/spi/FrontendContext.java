@@ -46,7 +46,12 @@ public final class FrontendContext {
         .filter(type::isInstance)
         .map(type::cast)
         .findFirst()
-        .orElseThrow(() -> new IllegalArgumentException("no front end declares " + type.getName()));
+        .orElseThrow(
+            () ->
+                new IllegalArgumentException(
+                    "no installed front end (such as the HTTP gateway) declares settings of the"
+                        + " type "
+                        + type.getName()));
   }
 
   /**

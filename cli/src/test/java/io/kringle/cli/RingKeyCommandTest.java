@@ -218,7 +218,7 @@ class RingKeyCommandTest {
       assertThat(accept(guessed)).isEqualTo(Exit.FAILED);
       assertThat(err.toString()).contains("the secret of the invitation is invalid");
       assertThat(accept(elsewhere)).isEqualTo(Exit.FAILED);
-      assertThat(err.toString()).contains("did not prove that it holds the ring key");
+      assertThat(err.toString()).contains("could not prove that it holds the ring's signing key");
       assertThat(accept(invitation)).isEqualTo(Exit.DONE);
       assertThat(Await.join(came)).isEqualTo(1);
     }

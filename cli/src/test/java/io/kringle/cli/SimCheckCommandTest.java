@@ -115,7 +115,7 @@ class SimCheckCommandTest {
   void aStaleReadOfWhatWasNeverWrittenIsNamed() throws IOException {
     String stale = get(40, 1, "b").replace("\"get\"", "\"get_stale\"");
     assertThat(run("sim", "check", file(put(0, "a", written(1)) + stale))).isEqualTo(Exit.FAILED);
-    assertThat(out.toString()).contains("one version has two values");
+    assertThat(out.toString()).contains("different values for the same version");
   }
 
   @Test
@@ -128,7 +128,9 @@ class SimCheckCommandTest {
     assertThat(run("sim", "check", file(history.toString()), "--steps", "1000"))
         .isEqualTo(Exit.FAILED);
     assertThat(out.toString())
-        .contains("undecided: no valid order found within 1,000 steps for 'k'");
+        .contains(
+            "undecided: the search reached its limit of 1,000 steps without finding a linearizable"
+                + " order for 'k'");
   }
 
   @Test

@@ -84,8 +84,8 @@ class SimEclipseCommandTest {
             "conduct mixed",
             "ids admitted",
             "seed 1",
-            "every node is trusted",
-            "no node is trusted",
+            "lookups trust every node",
+            "lookups trust no single node",
             "reached 10 ",
             "target_met true");
   }
@@ -103,8 +103,10 @@ class SimEclipseCommandTest {
       delimiter = '|',
       value = {
         "sim eclipse --nodes 19 | --nodes must be between 20 and 20000, was 19",
-        "sim eclipse --hostile 0.95 | --hostile must be between 1/nodes and 0.9, was 0.95",
-        "sim eclipse --nodes 20 --hostile 0.01 | --hostile must be between 1/nodes and 0.9",
+        "sim eclipse --hostile 0.95 | --hostile must be a fraction that gives at least one hostile"
+            + " node and is at most 0.9, was 0.95",
+        "sim eclipse --nodes 20 --hostile 0.01 | --hostile must be a fraction that gives at least"
+            + " one hostile node and is at most 0.9",
         "sim eclipse --lookups 0 | --lookups must be between 1 and 1000000, was 0",
         "sim eclipse --newcomers 1001 | --newcomers must be between 0 and 1000, was 1001",
         "sim eclipse --public --power 0 | --power must be between 1 and 1000, was 0",

@@ -54,7 +54,7 @@ class SimServicesCommandTest {
     String command = "sim services --seeds 3..3 --nodes 4 --tasks 50 --faults pause --log";
     assertThat(run(command)).isEqualTo(Exit.DONE);
     assertThat(out.toString().replaceAll(" +", " "))
-        .contains("faults begin", "pauses for", "runs 1 ", "violations 0 ", "lost 0 ")
+        .contains("fault injection begins", "pauses for", "runs 1 ", "violations 0 ", "lost 0 ")
         .doesNotContain("is killed", "cut for");
   }
 

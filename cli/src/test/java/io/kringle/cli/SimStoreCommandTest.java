@@ -58,7 +58,8 @@ class SimStoreCommandTest {
         "sim store --seeds 2..2 --nodes 4 --clients 2 --keys 1 --faults pause,slow-disk --log";
     assertThat(run(command)).isEqualTo(Exit.DONE);
     assertThat(out.toString().replaceAll(" +", " "))
-        .contains("faults begin", "pauses for", "runs 1 ", "violations 0 ", "lost_writes 0 ")
+        .contains(
+            "fault injection begins", "pauses for", "runs 1 ", "violations 0 ", "lost_writes 0 ")
         .doesNotContain("is killed", "cut for");
   }
 

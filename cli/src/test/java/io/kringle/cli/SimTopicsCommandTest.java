@@ -66,7 +66,7 @@ class SimTopicsCommandTest {
             + " --log";
     assertThat(run(command)).isEqualTo(Exit.DONE);
     assertThat(out.toString().replaceAll(" +", " "))
-        .contains("faults begin", "pauses for", "runs 1 ", "violations 0 ", "lost 0 ")
+        .contains("fault injection begins", "pauses for", "runs 1 ", "violations 0 ", "lost 0 ")
         .doesNotContain("is killed", "cut for");
   }
 

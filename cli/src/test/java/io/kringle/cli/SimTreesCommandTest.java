@@ -91,8 +91,8 @@ class SimTreesCommandTest {
         "sim trees --nodes 10 --topics 0 | --topics must be between 1 and 10000, was 0",
         "sim trees --nodes 10 --subscribers 11 | --subscribers must be between 1 and 10, was 11",
         "sim trees --nodes 10 --messages 1001 | --messages must be between 1 and 1000, was 1001",
-        "sim trees --nodes 1000 --topics 1001 | subscribers of all topics must be between 1 and"
-            + " 1000000",
+        "sim trees --nodes 1000 --topics 1001 | the number of topics times the subscribers per"
+            + " topic must be between 1 and 1000000",
         "sim trees --nodes 10000 --topics 100 --messages 11 | deliveries must be between 1 and"
             + " 10000000",
         "sim trees --nodes 10 --latencies /nowhere/matrix | cannot read /nowhere/matrix",

@@ -85,7 +85,10 @@ final class Update {
       fail(
           Failure.of(
               Failure.Kind.UNAVAILABLE,
-              "the resolver for " + Names.abbreviate(key) + " took more than " + wholeTimeout()));
+              "the update function for "
+                  + Names.abbreviate(key)
+                  + " took more than "
+                  + wholeTimeout()));
     }
 
     @Override
@@ -100,7 +103,7 @@ final class Update {
         fail(
             Failure.of(
                 failure.kind(),
-                "the resolver for " + Names.abbreviate(key) + " " + failure.message()));
+                "the update function for " + Names.abbreviate(key) + " " + failure.message()));
       } else if (resolved instanceof Result.Ok<Optional<Bytes>> ok) {
         resolved(current, ok.value());
       }

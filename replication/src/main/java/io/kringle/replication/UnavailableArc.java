@@ -45,7 +45,7 @@ public record UnavailableArc(long number, Arc arc, Duration duration, List<Membe
 
   /** Returns the way out for an arc that {@link #isBlocked}, for health reports. */
   public static String remedy(long arc) {
-    return "start the missing members, or if they are gone for good, run 'kringle arc recover %016x'"
+    return "restart the nodes that hold the missing replicas; if they are permanently lost, run 'kringle arc recover %016x'"
         .formatted(arc);
   }
 

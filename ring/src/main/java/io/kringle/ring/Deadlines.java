@@ -128,7 +128,11 @@ public final class Deadlines {
   private Deadline at(int slot) {
     Deadline deadline = heap[slot];
     if (deadline == null) {
-      throw new IllegalStateException("no deadline at " + slot + " of " + size);
+      throw new IllegalStateException(
+          "the heap of deadlines has an empty slot at index "
+              + slot
+              + ", although its size is "
+              + size);
     }
     return deadline;
   }
@@ -136,10 +140,15 @@ public final class Deadlines {
   /** Throws if an invariant is violated. */
   public void checkInvariants() {
     for (int slot = 0; slot < size; slot++) {
-      Invariant.holds(at(slot).slot == slot, "each deadline stores its own position in the heap");
-      Invariant.holds(slot == 0 || !at(slot).isBefore(at(parent(slot))), "deadlines are sorted");
+      Invariant.holds(
+          at(slot).slot == slot,
+          "a deadline's recorded index differs from its actual position in the heap");
+      Invariant.holds(
+          slot == 0 || !at(slot).isBefore(at(parent(slot))),
+          "the heap of deadlines is out of order");
     }
     Invariant.holds(
-        size == 0 || timer != null && timerDue - at(0).due <= 0, "no deadline lacks a timer");
+        size == 0 || timer != null && timerDue - at(0).due <= 0,
+        "deadlines are pending, but no timer is set to fire by the earliest one");
   }
 }

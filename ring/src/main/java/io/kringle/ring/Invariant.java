@@ -5,9 +5,10 @@ public final class Invariant {
 
   private Invariant() {}
 
-  public static void holds(boolean condition, String expectation) {
+  /** Throws unless the condition is true; {@code violation} says what is wrong in that case. */
+  public static void holds(boolean condition, String violation) {
     if (!condition) {
-      throw new IllegalStateException("invariant violated: expected that " + expectation);
+      throw new IllegalStateException("invariant violated: " + violation);
     }
   }
 }

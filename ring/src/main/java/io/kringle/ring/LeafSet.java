@@ -65,7 +65,9 @@ public final class LeafSet {
   public static LeafSet alone(Peer self, int size, int maxPerSubnet) {
     if (size < 2 || size % 2 != 0) {
       throw new IllegalArgumentException(
-          "the size of a leaf set must be even and at least 2, was " + size);
+          "the leaf set (a node's nearest ring neighbours) must have an even size of at least 2,"
+              + " was "
+              + size);
     }
     return new LeafSet(self, size / 2, new LeafLimit(maxPerSubnet), List.of(), List.of());
   }

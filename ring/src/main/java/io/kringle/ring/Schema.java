@@ -23,7 +23,11 @@ public final class Schema {
   public Schema add(int number, Class<? extends Record> type) {
     if (number < 1 || types.containsKey(number) || types.containsValue(type)) {
       throw new IllegalArgumentException(
-          "cannot register " + type.getName() + " as " + number + ": type or number is taken");
+          "cannot register "
+              + type.getName()
+              + " with the wire type number "
+              + number
+              + ": each class and each number may be registered only once");
     }
     types.put(number, type);
     return this;

@@ -91,8 +91,11 @@ final class Acknowledgements {
 
   void checkInvariants() {
     for (Owed to : owed.values()) {
-      Invariant.holds(to.sequences.size() < BATCH, "no full acknowledgement batch is unsent");
-      Invariant.holds(to.sequences.isEmpty() || flushing || waiting, "pending acks will be sent");
+      Invariant.holds(
+          to.sequences.size() < BATCH, "a full batch of acknowledgements has not been sent");
+      Invariant.holds(
+          to.sequences.isEmpty() || flushing || waiting,
+          "acknowledgements are pending, but nothing is scheduled to send them");
     }
   }
 

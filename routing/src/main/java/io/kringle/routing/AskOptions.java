@@ -16,7 +16,10 @@ public record AskOptions(Duration timeout, Duration tryTimeout) {
   public AskOptions {
     if (timeout.compareTo(Duration.ZERO) <= 0 || tryTimeout.compareTo(Duration.ZERO) <= 0) {
       throw new IllegalArgumentException(
-          "timeouts must be positive: " + timeout + ", " + tryTimeout);
+          "the overall timeout and the timeout per attempt must be positive, were "
+              + timeout
+              + " and "
+              + tryTimeout);
     }
   }
 

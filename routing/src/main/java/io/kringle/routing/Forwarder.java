@@ -279,7 +279,9 @@ final class Forwarder {
     if (routed.hops >= MAX_HOPS) {
       counters.lost++;
       localDelivery.refuse(
-          routed, Failure.Kind.UNAVAILABLE, "key owner not found in " + MAX_HOPS + " hops");
+          routed,
+          Failure.Kind.UNAVAILABLE,
+          "the message did not reach the owner of its key within " + MAX_HOPS + " hops");
     } else if (unacknowledged.isFull()) {
       counters.lost++;
     } else if (unacknowledged.send(routed, next)) {
@@ -315,9 +317,12 @@ final class Forwarder {
   }
 
   void checkInvariants() {
-    Invariant.holds(parked.size() <= maxParked, "unroutable messages stay within their limit");
+    Invariant.holds(
+        parked.size() <= maxParked, "more messages are waiting for a route than the limit allows");
     for (Parked rest : parked) {
-      Invariant.holds(rest.isSet(), "a message waiting for a route has a deadline");
+      Invariant.holds(
+          rest.isSet(),
+          "a message that waits for a route has no deadline, so it could wait forever");
     }
   }
 

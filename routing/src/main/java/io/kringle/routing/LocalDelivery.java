@@ -89,7 +89,9 @@ final class LocalDelivery {
       responder.fail(
           Failure.of(
               Failure.Kind.NO_SERVICE,
-              "message type " + Upcalls.number(routed.body) + " has no handler here"));
+              "message type "
+                  + Upcalls.number(routed.body)
+                  + " has no handler on the receiving node"));
       return;
     }
     counters.delivered++;

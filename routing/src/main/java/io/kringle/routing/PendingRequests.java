@@ -105,9 +105,13 @@ final class PendingRequests {
   }
 
   void checkInvariants() {
-    Invariant.holds(requests.size() <= max, "pending requests stay within their limit");
+    Invariant.holds(
+        requests.size() <= max, "more requests are waiting for a response than the limit allows");
     for (PendingRequest ask : requests.values()) {
-      Invariant.holds(ask.isSet(), "a pending request has a retry or timeout scheduled");
+      Invariant.holds(
+          ask.isSet(),
+          "a pending request has neither a retry nor a timeout scheduled, so it could wait"
+              + " forever");
     }
   }
 

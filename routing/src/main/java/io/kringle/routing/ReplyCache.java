@@ -172,11 +172,19 @@ final class ReplyCache {
 
   /** Does a full count only once per {@code entries.size()} checks, for constant amortized cost. */
   void checkInvariants() {
-    Invariant.holds(entries.size() <= limits.ids(), "cached request ids stay within their limit");
-    Invariant.holds(busy.size() <= limits.ids(), "running requests stay within their limit");
-    Invariant.holds(answers <= limits.count(), "cached replies stay within their count limit");
-    Invariant.holds(bytes <= limits.bytes(), "cached replies stay within their byte limit");
-    Invariant.holds(answered.size() <= answers + limits.ids(), "the eviction queue is bounded");
+    Invariant.holds(
+        entries.size() <= limits.ids(),
+        "the reply cache holds more request ids than its limit allows");
+    Invariant.holds(
+        busy.size() <= limits.ids(),
+        "the reply cache tracks more running requests than its limit allows");
+    Invariant.holds(
+        answers <= limits.count(), "the reply cache holds more replies than its limit allows");
+    Invariant.holds(
+        bytes <= limits.bytes(), "the reply cache holds more bytes than its limit allows");
+    Invariant.holds(
+        answered.size() <= answers + limits.ids(),
+        "the queue of replies to evict from the reply cache has grown beyond its limit");
     if (++checks > entries.size()) {
       checks = 0;
       count();
@@ -192,8 +200,12 @@ final class ReplyCache {
         countedBytes += bytes(entry.answer);
       }
     }
-    Invariant.holds(countedAnswers == answers, "each cached reply has a cached request id");
-    Invariant.holds(countedBytes == bytes, "the reply cache's byte count matches its contents");
+    Invariant.holds(
+        countedAnswers == answers,
+        "the reply cache's count of replies differs from the number that it holds");
+    Invariant.holds(
+        countedBytes == bytes,
+        "the reply cache's byte count differs from the size of the replies that it holds");
   }
 
   private static final class Entry {

@@ -109,9 +109,12 @@ final class UnacknowledgedHops {
   }
 
   void checkInvariants() {
-    Invariant.holds(hops.size() <= max, "unacknowledged messages stay within their limit");
+    Invariant.holds(
+        hops.size() <= max,
+        "more forwarded messages are waiting for an acknowledgement than the limit allows");
     for (Sent sent : hops.values()) {
-      Invariant.holds(sent.isSet(), "a forwarded, unacknowledged message has a timeout");
+      Invariant.holds(
+          sent.isSet(), "a forwarded message that waits for an acknowledgement has no timeout");
     }
   }
 

@@ -39,7 +39,9 @@ final class Upcalls {
     ForwardHook<Message> untyped =
         (delivery, message, next) -> hook.forward(delivery, type.cast(message), next);
     if (hooks.putIfAbsent(type, untyped) != null) {
-      throw new IllegalStateException(type.getName() + " already has a hook");
+      throw new IllegalStateException(
+          type.getName()
+              + " already has a hook that intercepts its messages while they are routed");
     }
   }
 

@@ -212,7 +212,9 @@ class AskTest {
     asker.router.ask(key, new Tally(1), AskOptions.DEFAULT, answers);
     ring.run(SECOND);
     assertThat(answers.only())
-        .isEqualTo(Result.failed(Failure.Kind.NO_SERVICE, "message type 1001 has no handler here"));
+        .isEqualTo(
+            Result.failed(
+                Failure.Kind.NO_SERVICE, "message type 1001 has no handler on the receiving node"));
     Answers next = asker.ask(key, "still there?");
     ring.run(SECOND);
     assertThat(next.isOnly("still there?")).isTrue();

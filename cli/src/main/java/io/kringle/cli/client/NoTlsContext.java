@@ -22,7 +22,8 @@ final class NoTlsContext extends SSLContext {
 
   private static final class Unsupported extends SSLContextSpi {
     private static UnsupportedOperationException noTls() {
-      return new UnsupportedOperationException("no TLS: the node's address is http://");
+      return new UnsupportedOperationException(
+          "this client cannot use TLS, because the node's address starts with http://");
     }
 
     @Override

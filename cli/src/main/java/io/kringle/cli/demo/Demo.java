@@ -130,8 +130,12 @@ final class Demo {
     }
     updates.await();
     long value = counter.read(nodes.get(nodes.size() - 1));
-    print("  the counter is at %d, after %d conflicts", value, counter.conflicts());
-    DemoFailure.unless(value == expected, "the counter is at " + value + ", not " + expected);
+    print(
+        "  the counter has reached %d; %d updates conflicted and were retried",
+        value, counter.conflicts());
+    DemoFailure.unless(
+        value == expected,
+        "the counter's final value is " + value + ", but the increments add up to " + expected);
   }
 
   private String killLeader() throws InterruptedException {
@@ -152,8 +156,8 @@ final class Demo {
     long value = counter.read(survivors.get(0));
     print("  new daddy: %s", leaderOf(HOT_KEY, survivors.get(0)));
     print(
-        "  longest pause: reads %d ms, updates %d ms; %,d reads, %,d updates acknowledged, %d"
-            + " unknown, counter at %,d",
+        "  longest pause of reads %d ms, of updates %d ms; %,d reads succeeded; %,d updates were"
+            + " acknowledged and %d have an unknown outcome; the counter is at %,d",
         traffic.reads.longestPauseMillis(),
         traffic.updates.longestPauseMillis(),
         traffic.reads.count(),
@@ -162,7 +166,7 @@ final class Demo {
         value);
     DemoFailure.unless(
         value >= traffic.updates.count() && value <= traffic.updates.count() + traffic.unknown(),
-        "the counter is at " + value + ", which contradicts the acknowledged updates");
+        "the counter's value " + value + " does not match the number of acknowledged updates");
     return leader;
   }
 
@@ -171,7 +175,7 @@ final class Demo {
     long updates = traffic.updates.count() + more;
     DemoFailure.await(
         () -> traffic.reads.count() >= reads && traffic.updates.count() >= updates,
-        () -> "reads and updates have stopped");
+        () -> "the demo's background reads and updates no longer make progress");
   }
 
   private String leaderOf(String key, NodeClient node) {
@@ -193,7 +197,7 @@ final class Demo {
     List<UnicodeRecords.Row> some =
         IntStream.range(0, records.size()).filter(i -> i % 20 == 0).mapToObj(records::get).toList();
     compare(some, List.of(ring.client(name)), done -> {});
-    print("  %,d records read through it and compared", some.size());
+    print("  %,d records were read through this node and compared with the originals", some.size());
   }
 
   private static void compare(
@@ -237,7 +241,7 @@ final class Demo {
   }
 
   private void joinSixth() throws InterruptedException {
-    step("A sixth node joins and receives its arc");
+    step("A sixth node joins and receives its arc (key range)");
     String name = "node-" + (NODES + 1);
     ring.startOne(name, ring.process(ring.live().get(0)).listen());
     ring.awaitSettled(REPLICAS);
@@ -250,7 +254,8 @@ final class Demo {
     String before = ring.process(killed).id();
     ring.startOne(killed, ring.process(ring.live().get(0)).listen());
     DemoFailure.unless(
-        ring.process(killed).id().equals(before), killed + " restarted with another id");
+        ring.process(killed).id().equals(before),
+        killed + " restarted with a different node id than it had before");
     ring.awaitSettled(REPLICAS);
     printRecordCount(killed);
   }

@@ -52,7 +52,9 @@ final class DemoCounter {
               }
               DemoFailure.unless(
                   attempt < MAX_ATTEMPTS,
-                  "an increment failed with " + MAX_ATTEMPTS + " conflicts in a row");
+                  "the demo could not increment its counter: "
+                      + MAX_ATTEMPTS
+                      + " attempts in a row conflicted with other writes");
               conflicts.incrementAndGet();
               return CompletableFuture.runAsync(() -> {}, backOff(attempt))
                   .thenCompose(again -> attempt(node, attempt + 1));

@@ -137,7 +137,9 @@ final class DemoRing implements AutoCloseable {
   void awaitSettled(int members) throws InterruptedException {
     DemoFailure.await(
         () -> unsettled(members).isEmpty(),
-        () -> "the ring did not settle; waiting for " + String.join(", ", unsettled(members)));
+        () ->
+            "the ring did not become stable in time; the demo was still waiting for "
+                + String.join(", ", unsettled(members)));
   }
 
   private List<String> unsettled(int members) {

@@ -79,14 +79,20 @@ final class DemoTopics {
     offers.await();
     DemoFailure.await(
         () -> anycasts().size() >= ANYCASTS,
-        () -> "an anycast got a reply, but the subscriber that accepted it has no record of it");
+        () ->
+            "the sender of an anycast got a reply, but the subscriber named in the reply never"
+                + " recorded the message");
     List<Received> jobs = anycasts();
     Map<String, Integer> acceptors = new TreeMap<>();
     jobs.forEach(job -> acceptors.merge(job.node(), 1, Integer::sum));
     out.println("  anycasts accepted: " + acceptors);
     long distinct = jobs.stream().map(Received::data).distinct().count();
     DemoFailure.unless(
-        jobs.size() == ANYCASTS && distinct == ANYCASTS, "an anycast was handled twice");
-    DemoFailure.unless(acceptors.size() == names.size(), "a subscriber received no anycast");
+        jobs.size() == ANYCASTS && distinct == ANYCASTS,
+        "an anycast message was handled twice, but must reach only one subscriber");
+    DemoFailure.unless(
+        acceptors.size() == names.size(),
+        "one subscriber received none of the anycast messages, although they should be spread over"
+            + " all subscribers");
   }
 }

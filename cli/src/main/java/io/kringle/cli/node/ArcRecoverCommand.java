@@ -19,17 +19,20 @@ import picocli.CommandLine.Parameters;
     description = {
       "Recover an arc (key range) from this node's replica after a majority of its "
           + "replicas is permanently lost.",
-      "Writes that only the other members had are lost, and those members discard their replicas if"
-          + " they return. Without --accept-data-loss, the command only prints its plan and exits"
-          + " 2.",
-      "It exits 1 if a majority is alive, or if another surviving replica has more recent data."
+      "Writes that reached only the arc's other replicas are lost, and those replicas are discarded"
+          + " if their nodes return. Without --accept-data-loss, the command only prints its plan"
+          + " and exits 2.",
+      "The command exits 1 if a majority of the arc's replicas is alive, or if another surviving"
+          + " replica has more recent data."
     })
 final class ArcRecoverCommand implements Callable<Integer> {
   private static final int INDENT = 9;
 
   @Mixin private final ClientOptions node = new ClientOptions();
 
-  @Parameters(paramLabel = "ARC", description = "The number of the arc, from 'arc list'.")
+  @Parameters(
+      paramLabel = "ARC",
+      description = "The hexadecimal number of the arc (key range), as shown by 'arc list'.")
   private String arc = "";
 
   @Option(names = "--accept-data-loss", description = "Perform the recovery.")

@@ -21,8 +21,8 @@ import picocli.CommandLine.Option;
     name = "leave",
     description = {
       "Remove a node from its ring permanently.",
-      "Other nodes copy its data and take over its arcs, and then its process exits. To stop a node"
-          + " temporarily, use Ctrl-C or SIGTERM instead.",
+      "Other nodes copy the node's data and take over its arcs (key ranges), and then its process"
+          + " exits. To stop a node temporarily, use Ctrl-C or SIGTERM instead.",
       "Exits 1 if too few replicas would remain. Interrupting this command does not stop the node"
           + " from leaving; use --cancel for that."
     })
@@ -32,7 +32,9 @@ final class LeaveCommand implements Callable<Integer> {
 
   @Mixin private final ClientOptions node = new ClientOptions();
 
-  @Option(names = "--force", description = "Leave even if too few replicas would remain.")
+  @Option(
+      names = "--force",
+      description = "Leave even if too few nodes would remain to hold all replicas of the data.")
   private boolean force;
 
   @Option(
@@ -41,7 +43,11 @@ final class LeaveCommand implements Callable<Integer> {
       description = "Time after which the node gives up leaving. Default: 10m.")
   private Duration timeout = Duration.ofMinutes(10);
 
-  @Option(names = "--cancel", description = "Cancel a leave that is in progress.")
+  @Option(
+      names = "--cancel",
+      description =
+          "Cancel an earlier 'leave' that is still in progress, so that the node stays in the"
+              + " ring.")
   private boolean cancel;
 
   @Override

@@ -17,9 +17,9 @@ import picocli.CommandLine.Option;
     name = "node",
     description = {
       "Run a node.",
-      "It prints 'ready id=<40 hex> listen=<h:p> http=<h:p>' once it has joined or started a ring."
-          + " Without --seeds and without existing data, it starts a new ring.",
-      "Ctrl-C or SIGTERM shuts it down gracefully."
+      "The node prints 'ready id=<40 hex> listen=<h:p> http=<h:p>' once it has joined or started a"
+          + " ring. Without --seeds and without existing data, it starts a new ring.",
+      "Ctrl-C or SIGTERM shuts the node down gracefully."
     })
 final class NodeCommand implements Callable<Integer> {
   @Option(
@@ -33,14 +33,15 @@ final class NodeCommand implements Callable<Integer> {
   @Option(
       names = "--advertise",
       paramLabel = "HOST:PORT",
-      description = "Address that other nodes connect to. Default: that of --listen.")
+      description =
+          "Address that other nodes use to connect to this node. Default: the --listen address.")
   private Optional<String> advertise = Optional.empty();
 
   @Option(
       names = "--seeds",
       paramLabel = "HOST:PORT",
       split = ",",
-      description = "Existing nodes to join through.")
+      description = "Addresses of running nodes through which this node joins their ring.")
   private List<String> seeds = List.of();
 
   @Option(
@@ -66,7 +67,8 @@ final class NodeCommand implements Callable<Integer> {
   @Option(
       names = "--id",
       paramLabel = "HEX",
-      description = "Node id, as 40 hexadecimal digits. Default: from the key or certificate.")
+      description =
+          "Node id, as 40 hexadecimal digits. Default: taken from the node's key or certificate.")
   private Optional<String> id = Optional.empty();
 
   @Option(

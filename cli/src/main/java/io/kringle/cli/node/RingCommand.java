@@ -8,7 +8,9 @@ import picocli.CommandLine.Mixin;
 /** Shows all nodes and arcs of the ring. */
 @Command(
     name = "ring",
-    description = "Show all nodes with the ranges that they own, and all arcs with their members.")
+    description =
+        "Show all nodes with the key ranges that they own, and all arcs (replicated key ranges)"
+            + " with the nodes that store them.")
 final class RingCommand implements Runnable {
   @Mixin private final ClientOptions node = new ClientOptions();
 

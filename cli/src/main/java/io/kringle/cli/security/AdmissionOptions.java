@@ -34,7 +34,9 @@ final class AdmissionOptions {
       names = "--hosts",
       paramLabel = "HOST",
       split = ",",
-      description = "Host names and addresses of the machine, if the node also serves HTTPS.")
+      description =
+          "Host names and IP addresses to include in the certificate, if the node also serves"
+              + " HTTPS.")
   private List<String> hosts = List.of();
 
   /**

@@ -61,7 +61,9 @@ final class InvitationClient {
     socket.startHandshake();
     if (!invitation.isFrom(socket.getSession())) {
       throw CommandFailure.failed(
-          at + " did not prove that it holds the ring key of the invitation");
+          at
+              + " could not prove that it holds the ring's signing key that the invitation names,"
+              + " so it is not trusted");
     }
     String request = invitation.secret() + name.map(word -> " " + word).orElse("") + "\n";
     socket.getOutputStream().write(request.getBytes(US_ASCII));

@@ -41,8 +41,9 @@ final class RingKeyAdmitCommand implements Runnable {
       names = "--keep-id",
       paramLabel = "HEX",
       description =
-          "Keep the id of a node that is already in the ring. Default: a random id, because a node"
-              + " that chooses its id chooses the keys that it stores.")
+          "Put this id in the certificate, so that a node that is already in the ring keeps it."
+              + " Default: a random id, because a node that could choose its id could choose which"
+              + " records it stores.")
   private Optional<String> keepId = Optional.empty();
 
   @Override

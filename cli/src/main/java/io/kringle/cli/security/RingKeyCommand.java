@@ -17,7 +17,8 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "ring-key",
     description = {
-      "Manage the ring key, which admits nodes to a ring.",
+      "Manage the ring key: the private key that signs the certificates with which nodes join a"
+          + " ring.",
       "An operator keeps the ring key; no node needs it. See docs/security.md."
     },
     subcommands = {
@@ -43,8 +44,9 @@ final class RingKeyCommand {
         names = "--replaces",
         paramLabel = "FILE",
         description =
-            "The previous ring key. Its node lists are copied, so that nodes keep their ids "
-                + "and names and revoked nodes stay revoked. The key itself may be lost.")
+            "The file of the ring key to replace. Its lists of admitted and revoked nodes are"
+                + " copied, so that nodes keep their ids and names and revoked nodes stay revoked."
+                + " Only those lists are needed, not the old key itself.")
     private Optional<Path> replaces = Optional.empty();
 
     @Override
@@ -68,7 +70,8 @@ final class RingKeyCommand {
   @Command(
       description = {
         "Print the certificate of the ring key, which is not secret.",
-        "A node trusts its own issuer and the ring keys in trusted.crt in its data directory."
+        "A node trusts the ring key that signed its own certificate, and every ring key listed in"
+            + " trusted.crt in its data directory."
       })
   void certificate(@Mixin RingKeyFile file) {
     System.out.print(file.read().certificatePem());
@@ -91,7 +94,8 @@ final class RingKeyCommand {
         file.allIssued().stream().filter(issued -> issued.matches(node)).toList();
     if (matching.isEmpty()) {
       throw new CommandFailure(
-          Exit.NOT_FOUND, "this key has admitted no node '" + node + "': see 'ring-key list'");
+          Exit.NOT_FOUND,
+          "this ring key has issued no certificate to a node '" + node + "': see 'ring-key list'");
     }
     file.revoke(key, matching.stream()).forEach(System.out::println);
   }

@@ -56,7 +56,7 @@ final class RingKeyInviteCommand implements Runnable {
     Endpoint address = ArgumentChecks.parsed(() -> Endpoint.parse(at));
     if (address.isWildcard()) {
       throw CommandFailure.usage(
-          "--at " + at + " is a wildcard: give an address that other machines can reach");
+          "--at " + at + " is a wildcard address: give an address that other machines can reach");
     } else if (uses < 1 || timeout.isZero()) {
       throw CommandFailure.usage("--uses and --timeout must be positive");
     }

@@ -23,7 +23,8 @@ final class TokenCommand {
       name = "create",
       description = {
         "Create a token and print it. The token is not stored and cannot be shown again.",
-        "A token with only --keys has no access to topics, and vice versa."
+        "A token created with only --keys cannot access topics, and one with only --topics cannot"
+            + " access keys."
       })
   static final class Create implements Runnable {
     @Mixin private final ClientOptions node = new ClientOptions();
@@ -54,7 +55,9 @@ final class TokenCommand {
     @Option(
         names = "--expires",
         paramLabel = "TIME",
-        description = "Lifetime, such as 90d. Default and maximum: that of the calling token.")
+        description =
+            "Lifetime of the new token, such as 90d. By default, and at the latest, it expires with"
+                + " the token that runs this command.")
     private Optional<String> lifetime = Optional.empty();
 
     @Override

@@ -18,8 +18,9 @@ final class NetworkOptions {
       names = "--latencies",
       paramLabel = "FILE|euclid",
       description =
-          "A square matrix of round-trip times in milliseconds, separated by white space; or euclid"
-              + " for points in a square, 70 ms apart on average. Default: ${DEFAULT-VALUE}.")
+          "The network latencies: a file with a square matrix of round-trip times in milliseconds,"
+              + " separated by white space; or 'euclid', which places nodes at random in a plane,"
+              + " 70 ms apart on average. Default: ${DEFAULT-VALUE}.")
   private String latencies = EUCLID;
 
   Optional<Path> latencies() {

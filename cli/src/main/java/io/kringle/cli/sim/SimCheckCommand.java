@@ -37,10 +37,10 @@ import picocli.CommandLine.TypeConversionException;
 @Command(
     name = "check",
     description = {
-      "Check that the histories from 'sim store --history' are linearizable, with each key as one"
-          + " register.",
-      "docs/internals/history-format.md describes the format. Exits 1 if a history is not"
-          + " linearizable, or is undecided within the step limit."
+      "Check that the client operations recorded by 'sim store --history' are linearizable. Each"
+          + " key is checked separately.",
+      "docs/internals/history-format.md describes the file format. Exits 1 if a history is not"
+          + " linearizable, or if the search reaches its step limit without a verdict."
     },
     mixinStandardHelpOptions = true)
 final class SimCheckCommand implements Callable<Integer> {
@@ -50,7 +50,9 @@ final class SimCheckCommand implements Callable<Integer> {
 
   @Spec private CommandSpec spec;
 
-  @Parameters(paramLabel = "FILE", description = "JSON Lines; - is standard input.")
+  @Parameters(
+      paramLabel = "FILE",
+      description = "The file of recorded operations, in JSON Lines; - for standard input.")
   private String file;
 
   @Option(
@@ -63,8 +65,9 @@ final class SimCheckCommand implements Callable<Integer> {
       names = "--versions",
       paramLabel = "step-by-step|ascending",
       description =
-          "How a key's version grows: step-by-step (by one, restarting once a deleted key "
-              + "is forgotten) or ascending (by any amount). Default: step-by-step.",
+          "How the version of a key may change with each write: step-by-step (it grows by one, and"
+              + " starts again once the store has purged a deleted key) or ascending (it grows by"
+              + " any amount). Default: step-by-step.",
       converter = Versions.class)
   private Counting versions = Counting.STEP_BY_STEP;
 
@@ -146,7 +149,7 @@ final class SimCheckCommand implements Callable<Integer> {
           + found.contradiction().get();
     }
     return found.verdict() instanceof Undecided undecided
-        ? "undecided: no valid order found within %,d steps for %s"
+        ? "undecided: the search reached its limit of %,d steps without finding a linearizable order for %s"
             .formatted(steps, place(undecided.key(), found.seed()))
         : "linearizable: %,d operations in %,d runs".formatted(operations(runs), runs.size());
   }
@@ -160,10 +163,10 @@ final class SimCheckCommand implements Callable<Integer> {
         "not linearizable: %s, which has %,d operations, of which only %,d can be ordered"
             .formatted(place(broken.key(), seed), broken.operations().size(), reached.size()));
     if (!reached.isEmpty()) {
-      lines.add("the last ordered operation:");
+      lines.add("the last operation that fits a linearizable order:");
       lines.add("  " + line(seed, reached.get(reached.size() - 1)));
     }
-    lines.add("none of these can come next:");
+    lines.add("none of these operations can come next in a linearizable order:");
     left.stream().limit(MAX_SHOWN).forEach(next -> lines.add("  " + line(seed, next)));
     return String.join(System.lineSeparator(), lines);
   }

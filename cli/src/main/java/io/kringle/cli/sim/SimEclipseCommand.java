@@ -42,15 +42,17 @@ final class SimEclipseCommand extends SimulationCommand<EclipsePlan> {
   @Option(
       names = "--hostile",
       paramLabel = "SHARE",
-      description = "The share of hostile nodes, up to 0.9. Default: ${DEFAULT-VALUE}.")
+      description =
+          "The fraction of the nodes that are hostile, up to 0.9. Default: ${DEFAULT-VALUE}.")
   private double hostile = DEFAULT_HOSTILE;
 
   @Option(
       names = "--ids",
       paramLabel = "admitted|chosen",
       description =
-          "How hostile nodes get their ids: admitted (random) or chosen (all next to one key, which"
-              + " every tenth lookup targets). Default: ${DEFAULT-VALUE}.")
+          "How hostile nodes get their ids: admitted (they are assigned random ids) or chosen (they"
+              + " pick ids next to one key, and every tenth lookup is for that key). Default:"
+              + " ${DEFAULT-VALUE}.")
   private IdSource ids = IdSource.ADMITTED;
 
   @Option(
@@ -65,9 +67,9 @@ final class SimEclipseCommand extends SimulationCommand<EclipsePlan> {
       names = "--newcomers",
       paramLabel = "N",
       description =
-          "The number of honest nodes, up to 1000, that join during the attack. Each knows "
-              + "several seeds, only one of them honest. A tenth of the lookups targets their "
-              + "keys. Default: ${DEFAULT-VALUE}.")
+          "The number of honest nodes, up to 1000, that join during the attack. Each joins through"
+              + " several seed nodes, of which only one is honest. One lookup in ten is for a key"
+              + " that these new nodes own. Default: ${DEFAULT-VALUE}.")
   private int newcomers;
 
   @ArgGroup(exclusive = false)
@@ -94,8 +96,8 @@ final class SimEclipseCommand extends SimulationCommand<EclipsePlan> {
         names = "--networks",
         paramLabel = "N",
         description =
-            "With --public: the number of networks (/24 or /48) that hold the hostile nodes."
-                + " Default: one per node.")
+            "With --public: the number of IP subnets (/24 or /48) over which the hostile nodes are"
+                + " spread. Default: one subnet per node.")
     private int networks = PublicRing.MAX_NETWORKS;
 
     private PublicRing ring() {
@@ -122,7 +124,7 @@ final class SimEclipseCommand extends SimulationCommand<EclipsePlan> {
     EclipseReport result = new EclipseReport(plan, simulate(plan, false), simulate(plan, true));
     report
         .add("nodes", nodes, "")
-        .add("hostile", hostile, "share of the nodes")
+        .add("hostile", hostile, "fraction of the nodes that are hostile")
         .add("ids", ids.toString(), "")
         .add("conduct", conduct.toString(), "")
         .add("newcomers", newcomers, "")
@@ -132,9 +134,18 @@ final class SimEclipseCommand extends SimulationCommand<EclipsePlan> {
         .ifPresent(
             ring -> report.add("power", ring.power(), "").add("networks", ring.networks(), ""));
     report
-        .add("undefended", describe(result.undefended()), "every node is trusted")
-        .add("defended", describe(result.defended()), "no node is trusted")
-        .add("target_met", result.meetsTarget(), "99.9 % of the defended lookups reach the owner")
+        .add(
+            "undefended",
+            describe(result.undefended()),
+            "results without secure routing: lookups trust every node")
+        .add(
+            "defended",
+            describe(result.defended()),
+            "results with secure routing: lookups trust no single node")
+        .add(
+            "target_met",
+            result.meetsTarget(),
+            "whether at least 99.9 % of the lookups with secure routing reached the key's owner")
         .wallTime();
     return result.meetsTarget();
   }
@@ -150,14 +161,29 @@ final class SimEclipseCommand extends SimulationCommand<EclipsePlan> {
     EclipseFigures crowded = outcome.crowded();
     NewcomerFigures joiners = outcome.newcomers();
     return new SimReport()
-        .add("lookups", outcome.honest().begun(), "of keys that honest nodes own")
-        .add("reached", outcome.honest().reached(), "lookups that reached the owner")
-        .add("crowded_lookups", crowded.begun(), "of keys among the chosen ids")
+        .add("lookups", outcome.honest().begun(), "lookups of keys that honest nodes own")
+        .add(
+            "reached",
+            outcome.honest().reached(),
+            "lookups that reached the node that owns the key")
+        .add(
+            "crowded_lookups",
+            crowded.begun(),
+            "lookups of keys that attackers surrounded with their own node ids")
         .add("crowded_reached", crowded.reached(), "")
-        .add("crowded_owned_by_hostile", crowded.ownedByHostile(), "share of those keys")
+        .add(
+            "crowded_owned_by_hostile",
+            crowded.ownedByHostile(),
+            "fraction of the attacked keys that a hostile node owns")
         .add("newcomers_joined", joiners.joined(), "")
-        .add("newcomers_at_home", joiners.atHome(), "newcomers with the correct neighbours")
-        .add("newcomers_lookups", joiners.lookups().begun(), "of keys that newcomers own")
+        .add(
+            "newcomers_at_home",
+            joiners.atHome(),
+            "nodes that joined during the attack and found their true ring neighbours")
+        .add(
+            "newcomers_lookups",
+            joiners.lookups().begun(),
+            "lookups of keys owned by nodes that joined during the attack")
         .add("newcomers_reached", joiners.lookups().reached(), "")
         .add("ms_p50", outcome.honest().millis().p50(), "lookup latency")
         .add("ms_p99", outcome.honest().millis().p99(), "")

@@ -21,7 +21,7 @@ import picocli.CommandLine.Option;
     name = "overlay",
     description = {
       "Form a ring, let it settle for three minutes, then look up random keys from random nodes.",
-      "Exits 1 if a lookup is lost or arrives at a node that is not the closest to its key."
+      "Exits 1 if a lookup is lost or arrives at a node other than the owner of its key."
     },
     mixinStandardHelpOptions = true)
 final class SimOverlayCommand extends SimulationCommand<OverlaySimulation> {
@@ -61,28 +61,34 @@ final class SimOverlayCommand extends SimulationCommand<OverlaySimulation> {
       names = "--session",
       paramLabel = "D",
       converter = DurationConverter.class,
-      description = "The mean time a node stays before a new one replaces it. Default: nodes stay.")
+      description =
+          "The mean time that a node stays in the ring before a new node replaces it. Default: no"
+              + " node leaves.")
   private @Nullable Duration session;
 
   @Option(
       names = "--sessions",
       paramLabel = "exponential|pareto",
       description =
-          "How node lifetimes are distributed; pareto has shape 2. Default: ${DEFAULT-VALUE}.")
+          "The probability distribution of node lifetimes; pareto uses the shape parameter 2."
+              + " Default: ${DEFAULT-VALUE}.")
   private Sessions sessions = Sessions.EXPONENTIAL;
 
   @Option(
       names = "--churn",
       paramLabel = "FILE",
       description =
-          "A schedule of joins and leaves, instead of sessions. Each line is 'seconds join|leave"
-              + " node', counted from the first lookup. The initial nodes are named 0 to N-1.")
+          "A file that says when nodes join and leave, as an alternative to --session. Each line is"
+              + " 'seconds join|leave node', with seconds counted from the first lookup. The"
+              + " initial nodes are named 0 to N-1.")
   private @Nullable Path churn;
 
   @Option(
       names = "--trace-lookup",
       paramLabel = "NUMBER",
-      description = "Print the messages of this lookup (the first is 0) to standard error.")
+      description =
+          "Print the network messages of the lookup with this number (the first is 0) to standard"
+              + " error.")
   private @Nullable Integer tracedLookup;
 
   @Option(
@@ -126,16 +132,22 @@ final class SimOverlayCommand extends SimulationCommand<OverlaySimulation> {
         .add("nodes", result.nodes(), "")
         .add("lookups", figures.begun(), "")
         .add("lost", figures.lost(), "lookups that did not arrive within 30 s")
-        .add("misdelivered", figures.misdelivered(), "lookups that arrived at another node")
+        .add(
+            "misdelivered",
+            figures.misdelivered(),
+            "lookups that arrived at a node other than the key's owner")
         .add("issuer_died", figures.orphaned(), "lookups lost because their sender died")
         .add("hops_mean", figures.hops().mean(), "hops per lookup")
         .add("hops_p99", (int) figures.hops().p99(), "")
         .add("hops_max", (int) figures.hops().max(), "")
-        .add("stretch", figures.stretch(), "latency relative to the direct path")
+        .add(
+            "stretch",
+            figures.stretch(),
+            "lookup latency divided by the latency of a direct message")
         .add("stretch_p50", figures.ratios().p50(), "")
         .add("stretch_p90", figures.ratios().p90(), "")
         .add("maintenance_msgs_per_node_s", result.maintenancePerNodeSecond(), "")
-        .add("join_ms_p50", result.joins().p50(), "time until a new node is active")
+        .add("join_ms_p50", result.joins().p50(), "time that a new node needs to join the ring")
         .add("join_ms_p99", result.joins().p99(), "")
         .add("joins_failed", result.joinsFailed(), "join attempts that were retried")
         .traffic(result.messages(), result.virtualSeconds())
@@ -143,7 +155,7 @@ final class SimOverlayCommand extends SimulationCommand<OverlaySimulation> {
         .peakHeap()
         .traceHash(result.traceHash())
         .add("astray", figures.astray(), "the first lost or misdelivered lookups")
-        .add("messages_by_type", byType, "messages per node and second");
+        .add("messages_by_type", byType, "messages that each node sends per second");
     if (!figures.areFlawless()) {
       print(
           "To trace a failed lookup: "

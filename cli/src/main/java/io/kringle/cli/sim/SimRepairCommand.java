@@ -91,22 +91,39 @@ final class SimRepairCommand extends SimulationCommand<RepairPlan> {
       report
           .add("lookups", crash.lookups(), "")
           .add("lost", crash.lost(), "lookups that did not arrive within 30 s")
-          .add("misdelivered", crash.misdelivered(), "lookups that arrived at another node")
-          .add("correct_after_s", seconds(crash.correctAfter()), "start of the last failed lookup")
-          .add("slow_until_s", seconds(crash.slowUntil()), "end of the last lookup over 5 s");
+          .add(
+              "misdelivered",
+              crash.misdelivered(),
+              "lookups that arrived at a node other than the key's owner")
+          .add(
+              "correct_after_s",
+              seconds(crash.correctAfter()),
+              "time from the crash until the last failed lookup started")
+          .add(
+              "slow_until_s",
+              seconds(crash.slowUntil()),
+              "time from the crash until the last slow lookup (over 5 s) ended");
     } else if (result.figures() instanceof RepairFigures.Split split) {
       report.add(
-          "two_rings_after_s", seconds(split.twoRingsAfter()), "time until each half was a ring");
+          "two_rings_after_s",
+          seconds(split.twoRingsAfter()),
+          "time until each side of the partition formed its own ring");
     } else if (result.figures() instanceof RepairFigures.Crowd joins) {
       report
           .add("crowd", joins.crowd(), "")
           .add("refused", joins.refused(), "join attempts that were retried")
-          .add("join_ms_p50", joins.joinMillis().p50(), "time until a new node is active")
+          .add(
+              "join_ms_p50",
+              joins.joinMillis().p50(),
+              "time that a new node needs to join the ring")
           .add("join_ms_p99", joins.joinMillis().p99(), "")
           .add("join_ms_max", joins.joinMillis().max(), "");
     }
     report
-        .add("agreed_after_s", seconds(result.agreedAfter()), "time until all nodes were one ring")
+        .add(
+            "agreed_after_s",
+            seconds(result.agreedAfter()),
+            "time until all nodes agreed on a single ring")
         .add("target_met", result.violation().isEmpty(), "")
         .add("violation", result.violation().orElse(null), "")
         .traffic(result.messages(), result.virtualSeconds())

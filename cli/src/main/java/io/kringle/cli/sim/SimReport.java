@@ -39,11 +39,14 @@ final class SimReport {
             .filter(pool -> pool.getType() == MemoryType.HEAP)
             .mapToLong(pool -> pool.getPeakUsage().getUsed())
             .sum();
-    return add("peak_heap_mb", bytes >> 20, "sum of the peaks of all heap pools");
+    return add("peak_heap_mb", bytes >> 20, "peak heap use, summed over the JVM's memory pools");
   }
 
   SimReport traceHash(long hash) {
-    return add("trace_hash", HexFormat.of().toHexDigits(hash), "digest of all deliveries");
+    return add(
+        "trace_hash",
+        HexFormat.of().toHexDigits(hash),
+        "hash of all delivered messages; identical runs have the same hash");
   }
 
   ObjectNode json() {

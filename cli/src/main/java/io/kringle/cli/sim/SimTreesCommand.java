@@ -15,9 +15,9 @@ import picocli.CommandLine.Option;
     description = {
       "Form a ring, subscribe nodes to topics, publish, and measure the latency from "
           + "the node that leads each topic to its subscribers.",
-      "Exits 1 if a message is missed or delivered twice, or if a target is missed: a mean latency"
-          + " of at most 1.7 times that of the direct path, at most 16 copies of a message per"
-          + " node, and no node in more than 5 times as many trees as the average."
+      "Exits 1 if a message is lost or delivered twice. Also exits 1 if the mean latency exceeds"
+          + " 1.7 times that of a direct message, if a node sends more than 16 copies of a message,"
+          + " or if a node relays more than 5 times as many topics as the average node."
     },
     mixinStandardHelpOptions = true)
 final class SimTreesCommand extends SimulationCommand<TreesSimulation> {
@@ -73,16 +73,31 @@ final class SimTreesCommand extends SimulationCommand<TreesSimulation> {
         .add("delivered", result.delivered(), "")
         .add("missing", result.missing(), "")
         .add("repeated", result.repeated(), "deliveries that were duplicated or reordered")
-        .add("delivery_ms_mean", result.deliveries().mean(), "latency from the root")
+        .add(
+            "delivery_ms_mean",
+            result.deliveries().mean(),
+            "latency from the topic's leader to a subscriber")
         .add("delivery_ms_p50", result.deliveries().p50(), "")
         .add("delivery_ms_p99", result.deliveries().p99(), "")
-        .add("direct_ms_mean", result.direct().mean(), "latency of the direct path")
-        .add("stretch", result.stretch(), "mean latency relative to the direct path")
-        .add("copies_max", (int) result.copies().max(), "copies of a message sent by one node")
+        .add(
+            "direct_ms_mean",
+            result.direct().mean(),
+            "latency of a direct message from the leader to a subscriber")
+        .add(
+            "stretch",
+            result.stretch(),
+            "mean delivery latency divided by that of a direct message")
+        .add(
+            "copies_max",
+            (int) result.copies().max(),
+            "most copies of one message that a single node sent")
         .add("tree_depth_max", (int) result.depths().max(), "")
         .add("trees_per_node_mean", result.trees().mean(), "")
         .add("trees_per_node_max", (int) result.trees().max(), "")
-        .add("trees_ratio", result.treesRatio(), "trees per node: maximum divided by mean")
+        .add(
+            "trees_ratio",
+            result.treesRatio(),
+            "topics relayed by the busiest node, divided by the mean per node")
         .add("targets_met", result.meetsTargets(), "")
         .traffic(result.messages(), result.virtualSeconds())
         .wallTime()

@@ -55,7 +55,9 @@ final class WorkloadCommand extends SimulationCommand<RunConfig> {
       names = "--seeds",
       required = true,
       paramLabel = "A..B",
-      description = "The random seeds, both ends included. Each seed is an independent run.")
+      description =
+          "The range of random seeds to run, such as 1..100, including both ends. Each seed is an"
+              + " independent run.")
   private String seeds = "";
 
   @Option(
@@ -102,7 +104,7 @@ final class WorkloadCommand extends SimulationCommand<RunConfig> {
                   option.description(),
                   option.min(),
                   option.max(),
-                  preset == WorkloadOption.RANDOM ? "drawn from the seed" : preset);
+                  preset == WorkloadOption.RANDOM ? "chosen at random for each seed" : preset);
       spec.addOption(
           OptionSpec.builder(option.name())
               .paramLabel("N")

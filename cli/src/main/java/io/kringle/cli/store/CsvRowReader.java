@@ -53,7 +53,8 @@ final class CsvRowReader implements RowReader {
       }
       if (!names.add(name)) {
         return Optional.of(
-            new Refused(1, "the header names '" + name + "' twice; no row is stored"));
+            new Refused(
+                1, "the CSV header has the column '" + name + "' twice, so no row is stored"));
       }
     }
     return Optional.empty();
@@ -83,7 +84,11 @@ final class CsvRowReader implements RowReader {
 
   private Row row(long line, List<String> values) {
     if (values.size() != header.size()) {
-      return new Refused(line, values.size() + " values, but the header names " + header.size());
+      return new Refused(
+          line,
+          values.size()
+              + " values are in this row, but the number of columns in the header is "
+              + header.size());
     }
     Map<String, String> object = new LinkedHashMap<>();
     for (int i = 0; i < values.size(); i++) {

@@ -15,7 +15,7 @@ import picocli.CommandLine.Option;
 @Command(
     name = "scan",
     description = {
-      "List the keys that have a value, one per line, ordered by id.",
+      "List the keys that have a value, one per line, ordered by the hash of the key.",
       "Keys are escaped: \\n"
           + " for a newline, \\t for a tab, \\\\ for a backslash, and for example \\u001b for other"
           + " control characters. With --json, keys are JSON strings."

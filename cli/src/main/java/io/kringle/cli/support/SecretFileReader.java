@@ -28,7 +28,12 @@ public final class SecretFileReader {
         Set<PosixFilePermission> allowed = Files.getPosixFilePermissions(file);
         if (FORBIDDEN.stream().anyMatch(allowed::contains)) {
           throw CommandFailure.usage(
-              "other users can read or change " + content + " in " + file + ": chmod 600 " + file);
+              "other users can read or change "
+                  + content
+                  + " in "
+                  + file
+                  + ": restrict access with chmod 600 "
+                  + file);
         }
       }
       return Files.readString(file, StandardCharsets.ISO_8859_1).strip();

@@ -35,7 +35,8 @@ final class LineKeys {
     try {
       this.sha256 = MessageDigest.getInstance("SHA-256");
     } catch (NoSuchAlgorithmException impossible) {
-      throw new AssertionError("every JDK has SHA-256", impossible);
+      throw new AssertionError(
+          "SHA-256 is unavailable, although every JDK must provide it", impossible);
     }
   }
 

@@ -87,8 +87,8 @@ final class QueueCommand {
 
   @Command(
       description =
-          "Remove all waiting tasks of a queue. Running tasks continue; dead tasks, schedules and"
-              + " limits remain.")
+          "Remove all waiting tasks of a queue. Running tasks continue. Dead tasks (those with no"
+              + " attempts left), schedules and limits remain.")
   void purge(@Mixin ClientOptions node, @Mixin QueueName queue) {
     TaskCommand.printRemoved(node, node.client().post(QueueName.PATH + "/purge", queue.name));
   }

@@ -51,10 +51,15 @@ final class SchedulePutCommand implements Runnable {
   @Option(
       names = "--missed",
       paramLabel = "N",
-      description = "How many missed runs to catch up on, in order: 0 to 100. Default: 1.")
+      description =
+          "How many runs that were missed, for example during an outage, are added afterwards: 0 to"
+              + " 100. Default: 1.")
   private Optional<Integer> missed = Optional.empty();
 
-  @Option(names = "--overlaps", description = "Add a task even if the previous one has not ended.")
+  @Option(
+      names = "--overlaps",
+      description =
+          "Add the schedule's next task even if its previous task is still waiting or running.")
   private boolean overlaps;
 
   @Override

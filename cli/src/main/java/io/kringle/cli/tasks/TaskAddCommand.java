@@ -28,7 +28,8 @@ final class TaskAddCommand implements Runnable {
   @Option(
       names = "--unique",
       paramLabel = "KEY",
-      description = "Add nothing if the queue already has a task with this key.")
+      description =
+          "Unique key of the task: it is not added if the queue already has a task with this key.")
   private Optional<String> unique = Optional.empty();
 
   @Override

@@ -37,7 +37,10 @@ final class TaskCommand {
     @Parameters(index = "1", arity = "0..1", paramLabel = "ID", description = "The task id.")
     private Optional<String> id = Optional.empty();
 
-    @Option(names = "--all", description = "Select all dead tasks of the queue, instead of an ID.")
+    @Option(
+        names = "--all",
+        description =
+            "Select all dead tasks of the queue (those with no attempts left), instead of one ID.")
     private boolean isAll;
 
     boolean isAll() {
@@ -92,7 +95,10 @@ final class TaskCommand {
     node.client().delete(PATH, queue.name, id).send();
   }
 
-  @Command(description = "Retry one dead task or all of them; exit 3 if no task has that ID.")
+  @Command(
+      description =
+          "Retry one or all dead tasks (those with no attempts left); exit 3 if no task has that"
+              + " ID.")
   void retry(@Mixin ClientOptions node, @Mixin DeadTasks tasks) {
     if (tasks.isAll()) {
       node.print(
@@ -104,7 +110,10 @@ final class TaskCommand {
     }
   }
 
-  @Command(description = "Remove one dead task or all of them; exit 3 if no dead task has that ID.")
+  @Command(
+      description =
+          "Remove one or all dead tasks (those with no attempts left); exit 3 if no dead task has"
+              + " that ID.")
   void remove(@Mixin ClientOptions node, @Mixin DeadTasks tasks) {
     if (tasks.isAll()) {
       printRemoved(node, node.client().delete(QueueName.PATH + "/dead", tasks.queue));

@@ -48,9 +48,9 @@ final class TaskLoadCommand implements Callable<Integer> {
       names = "--unique",
       paramLabel = "NAME",
       description =
-          "A name for the load. A later load with the same name skips each line whose task "
-              + "is still in the queue or was completed recently, even if the line has moved. A "
-              + "line that occurs twice in one file is two tasks.")
+          "A name that makes this load safe to repeat. A later load with the same name skips each"
+              + " line whose task is still in the queue or was completed recently, even if the line"
+              + " has moved. A line that occurs twice in one file is two tasks.")
   private Optional<String> unique = Optional.empty();
 
   @Override

@@ -53,7 +53,10 @@ final class TaskOptionsMixin {
   static final class Enqueue {
     @Mixin private final TaskOptionsMixin common = new TaskOptionsMixin();
 
-    @Option(names = "--in", paramLabel = "TIME", description = "Delay the task, such as by 90s.")
+    @Option(
+        names = "--in",
+        paramLabel = "TIME",
+        description = "Delay the task by this duration, such as 90s.")
     private Optional<String> delay = Optional.empty();
 
     @Option(

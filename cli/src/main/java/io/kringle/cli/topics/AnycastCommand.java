@@ -52,7 +52,9 @@ final class AnycastCommand implements Callable<Integer> {
   @Option(
       names = "--acceptors",
       paramLabel = "N",
-      description = "Send to the first N acceptors and print each reply; exit 3 if fewer accept.")
+      description =
+          "Deliver the message to the first N subscribers that accept it, and print each reply;"
+              + " exit 3 if fewer accept.")
   private Optional<Integer> acceptors = Optional.empty();
 
   @Override

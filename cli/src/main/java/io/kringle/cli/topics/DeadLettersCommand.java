@@ -16,7 +16,8 @@ import picocli.CommandLine.Parameters;
     name = "dead-letters",
     description = {
       "List the messages that a consumer group failed to handle.",
-      "Each line has the number of the dead letter and the message, escaped as by 'scan'."
+      "Each line has the number of a dead letter (a message that the group gave up on) and its"
+          + " text, with control characters escaped."
     })
 final class DeadLettersCommand implements Runnable {
   private static final String PATH = "/v1/topics/{topic}/groups/{group}/dead-letters";
@@ -32,7 +33,9 @@ final class DeadLettersCommand implements Runnable {
   @Option(
       names = "--republish",
       paramLabel = "N",
-      description = "Publish dead letter N on the topic again; exit 3 if it does not exist.")
+      description =
+          "Publish the failed message (dead letter) with number N on the topic again; exit 3 if it"
+              + " does not exist.")
   private Optional<Long> republish = Optional.empty();
 
   @Override

@@ -23,8 +23,8 @@ final class PublishCommand implements Runnable {
       names = "--idempotency-key",
       paramLabel = "KEY",
       description =
-          "An ASCII idempotency key. A repeated message is dropped while the original is "
-              + "retained and among the topic's last 1024 messages.")
+          "An ASCII idempotency key. A later message with the same key is dropped, as long as the"
+              + " first is still retained and is among the topic's last 1024 messages.")
   private Optional<String> key = Optional.empty();
 
   @Override

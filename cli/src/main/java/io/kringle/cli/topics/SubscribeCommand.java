@@ -23,7 +23,8 @@ import picocli.CommandLine.Parameters;
     description = {
       "Print the messages of a topic, one per line, until interrupted.",
       "If the connection is lost, the command reconnects and resumes after the last printed"
-          + " message. Messages that are no longer retained by then are counted on standard error.",
+          + " message. If the topic has discarded messages in the meantime, their number is printed"
+          + " to standard error.",
       "With --durable or --group, a message is acknowledged after it has been printed."
     })
 final class SubscribeCommand implements Callable<Integer> {
@@ -42,11 +43,14 @@ final class SubscribeCommand implements Callable<Integer> {
       names = "--durable",
       paramLabel = "NAME",
       description =
-          "Store the offset under this name. The next subscriber with the name, on any node,"
-              + " resumes there and ends this command. --from applies only the first time.")
+          "Make the subscription durable: the ring stores its position under this name. A later"
+              + " subscriber with the same name, on any node, resumes from that position and"
+              + " disconnects this one. --from applies only the first time.")
   private Optional<String> durable = Optional.empty();
 
-  @Option(names = "--accept-anycast", description = "Also accept and print anycasts.")
+  @Option(
+      names = "--accept-anycast",
+      description = "Also accept and print anycasts (messages that go to only one subscriber).")
   private boolean acceptAnycast;
 
   @Option(

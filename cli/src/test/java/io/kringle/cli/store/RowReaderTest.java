@@ -53,9 +53,9 @@ class RowReaderTest {
   void aCsvRowOfAnotherWidthIsRefusedWithItsLine() throws IOException {
     assertThat(read("k,name\n1\n2,c\n3,d,e\n"))
         .containsExactly(
-            "2 refused: 1 values, but the header names 2",
+            "2 refused: 1 values are in this row, but the number of columns in the header is 2",
             "3 2={\"k\":\"2\",\"name\":\"c\"}",
-            "4 refused: 3 values, but the header names 2");
+            "4 refused: 3 values are in this row, but the number of columns in the header is 2");
   }
 
   @Test
@@ -133,7 +133,7 @@ class RowReaderTest {
   @Test
   void aHeaderThatNamesAColumnTwiceIsRefusedWithAllBelow() throws IOException {
     assertThat(read("k,a,a\n1,2,3\n"))
-        .containsExactly("1 refused: the header names 'a' twice; no row is stored");
+        .containsExactly("1 refused: the CSV header has the column 'a' twice, so no row is stored");
   }
 
   @Test

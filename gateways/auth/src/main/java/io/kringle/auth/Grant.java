@@ -83,7 +83,10 @@ public record Grant(
   /** Checks a role for the whole ring, which requires access to all keys and topics. */
   public Optional<String> ringDenial(Role role) {
     boolean isUnrestricted = keys.contains("") && topics.contains("");
-    String reason = "this route needs a token without prefixes, but '" + name + "' has prefixes";
+    String reason =
+        "this route needs a token with access to all keys and topics, but the token '"
+            + name
+            + "' is restricted to certain prefixes";
     return denial(role).or(() -> isUnrestricted ? Optional.empty() : Optional.of(reason));
   }
 

@@ -56,7 +56,8 @@ final class Token {
       byte[] digest = MessageDigest.getInstance("SHA-256").digest(text.getBytes(US_ASCII));
       return Base64.getUrlEncoder().withoutPadding().encodeToString(digest);
     } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException("every JDK has SHA-256", e);
+      throw new IllegalStateException(
+          "SHA-256 is unavailable, although every JDK must provide it", e);
     }
   }
 

@@ -50,7 +50,9 @@ class GrantTest {
 
     assertThat(some.topicDenial(Role.WORK, "ab")).isEmpty();
     assertThat(some.ringDenial(Role.ADMIN))
-        .contains("this route needs a token without prefixes, but 'some' has prefixes");
+        .contains(
+            "this route needs a token with access to all keys and topics, but the token 'some' is"
+                + " restricted to certain prefixes");
     assertThat(all.ringDenial(Role.ADMIN)).isEmpty();
   }
 }

@@ -45,14 +45,14 @@ final class PathTree {
 
   private PathTree grow(String next, Route route) {
     if (!PathTemplate.isVariable(next)) {
-      require(variable == null, route, "a variable instead of " + next);
+      require(variable == null, route, "a route that has a path variable in place of " + next);
       return literals.computeIfAbsent(next, segment -> new PathTree(segment));
     }
     PathTree below = variable == null ? new PathTree(next) : variable;
     require(
         literals.isEmpty() && below.segment.equals(next),
         route,
-        "another segment instead of " + next);
+        "a route that has a different path segment in place of " + next);
     variable = below;
     return below;
   }
@@ -106,7 +106,7 @@ final class PathTree {
           + "/";
     }
     if (literals.isEmpty()) {
-      return "no segment may follow " + prefix;
+      return "the URL path must end after " + prefix;
     }
     List<String> similar = similar(actual, literals.keySet());
     if (!similar.isEmpty()) {

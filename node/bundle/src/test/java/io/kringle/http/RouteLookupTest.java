@@ -83,8 +83,8 @@ class RouteLookupTest {
         "/v1/topics/bread/white | a slash in {topic} must be written as %2F;"
             + " expected one of anycast, durable, groups, retention, streams"
             + " after /v1/topics/bread/",
-        "/metrics/x | no segment may follow /metrics",
-        "/healthz/ | no segment may follow /healthz"
+        "/metrics/x | the URL path must end after /metrics",
+        "/healthz/ | the URL path must end after /healthz"
       })
   void anUnknownPathIsToldTheNearest(String path, String hint) {
     assertThatThrownBy(() -> find(HttpMethod.GET, path))

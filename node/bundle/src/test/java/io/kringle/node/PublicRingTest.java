@@ -93,7 +93,7 @@ class PublicRingTest {
         inPublic().set("security.id-work", 0).data(idle()).seeds(NODES.get(0).endpoint());
 
     assertThatThrownBy(idle::startAndWait)
-        .hasMessageContaining("bits of work, but this ring requires 8");
+        .hasMessageContaining("bits of proof of work, but this ring requires 8");
   }
 
   @Test

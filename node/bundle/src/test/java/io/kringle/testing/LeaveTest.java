@@ -65,7 +65,7 @@ final class LeaveTest {
     try (SimulatedRing<Kringle> ring = ring(3)) {
       assertThatThrownBy(() -> ring.get(ring.leave(1), SOON))
           .isInstanceOf(KringleException.class)
-          .hasMessageContaining("2 nodes would remain, and replicas = 3");
+          .hasMessageContaining("only 2 nodes would remain, but each record needs 3 replicas");
       assertThat(ring.get(ring.node(1).leaveProgress(), SOON).state())
           .isEqualTo(LeaveProgress.State.NOT_LEAVING);
 
@@ -90,7 +90,7 @@ final class LeaveTest {
       assertThat(refused.get(0))
           .failsWithin(Duration.ZERO)
           .withThrowableThat()
-          .withMessageContaining("2 nodes would remain, and replicas = 3");
+          .withMessageContaining("only 2 nodes would remain, but each record needs 3 replicas");
       ring.run(Duration.ofMinutes(1));
       assertThat(ring.get(ring.node(1).describe(), SOON).arcs())
           .allSatisfy(arc -> assertThat(arc.members()).hasSize(3));

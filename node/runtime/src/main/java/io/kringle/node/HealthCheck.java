@@ -117,7 +117,8 @@ public final class HealthCheck implements RingListener {
   private void checkArcs(List<String> problems) {
     replication.diskProblem().ifPresent(problems::add);
     if (!replication.hasReplicas()) {
-      problems.add("the node has no replica: it is not yet a member of any arc");
+      problems.add(
+          "the node stores no data yet: it has not been added as a replica of any arc (key range)");
     }
     replication.unavailableArcs().stream()
         .filter(arc -> arc.isOverdue() || !hasSettled)

@@ -107,7 +107,9 @@ public final class LiveNode implements Kringle {
               node.tell(
                   stack -> {
                     features.forEach(feature -> feature.attach(stack));
-                    leaving.interrupted("the node restarted while leaving, and stays in the ring");
+                    leaving.interrupted(
+                        "the node restarted while it was leaving the ring, so the leave was"
+                            + " abandoned and the node stays");
                   });
               runSetup();
               startFrontends();

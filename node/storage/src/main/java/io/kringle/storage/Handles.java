@@ -17,7 +17,7 @@ final class Handles {
     try {
       handle.close();
     } catch (Exception impossible) {
-      throw new AssertionError("failed to close a native handle", impossible);
+      throw new AssertionError("failed to release a native RocksDB object", impossible);
     }
   }
 }

@@ -56,7 +56,7 @@ final class RecordHandlers {
       StoreEntry entry, Optional<EntityTags> match, Optional<EntityTags> noneMatch) {
     String tag = String.valueOf(entry.version());
     if (match.isPresent() && !match.get().hasStrong(tag)) {
-      return problem(412, "the record is at version " + tag);
+      return problem(412, "the If-Match condition failed: the record is at version " + tag);
     }
     if (noneMatch.isPresent() && noneMatch.get().has(tag)) {
       return Response.of(304);

@@ -35,7 +35,7 @@ final class StoreChecker {
     if (verdict instanceof Linearizability.Broken broken) {
       List<Operation> left = new ArrayList<>(broken.operations());
       left.removeAll(broken.reached());
-      return "not linearizable: the %d operations on '%s' can be ordered up to %s, but none of %s can come next"
+      return "not linearizable: of the %d operations on key '%s', the longest valid order ends with %s, and none of the remaining operations %s can come next"
           .formatted(
               broken.operations().size(),
               broken.key(),

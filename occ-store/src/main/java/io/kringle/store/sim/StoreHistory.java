@@ -115,7 +115,7 @@ final class StoreHistory {
     /** Records the response. A second response is a violation. */
     void complete(Answer answer, List<Observation> what) {
       if (!isOpen && !isOrphaned()) {
-        violation("client " + client + " got a second response: " + what);
+        violation("client " + client + " got a second response to a single operation: " + what);
       }
       if (isOpen) {
         end(answer, what);

@@ -124,7 +124,9 @@ final class StoreRun {
         () ->
             history.isAllAnswered()
                 ? harness.within(MAX_HEALING, harness::unhealed)
-                : Optional.of("a client never got a response"));
+                : Optional.of(
+                    "a simulated client was still waiting for a response after the faults had"
+                        + " ended"));
   }
 
   private void poll() {
@@ -157,7 +159,8 @@ final class StoreRun {
     StoreScanner walk = new StoreScanner(config.get(CLIENTS), history, keys);
     do {
       if (!isAnswered(() -> walk.step(random.pick(ring.awake()), keys.size()))) {
-        return Optional.of("no node can scan all records");
+        return Optional.of(
+            "the final scan of all records did not succeed after the faults had ended");
       }
     } while (!walk.isAtStart());
     return Optional.empty();

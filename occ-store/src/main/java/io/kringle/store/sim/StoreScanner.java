@@ -65,7 +65,9 @@ final class StoreScanner {
       Outcome read = new Read(each.version(), Optional.of(StoreCalls.text(each.value())));
       boolean isNew = listed.put(each.key(), read) == null;
       if (!isNew || !keys.contains(each.key()) || !isWithin(each.key(), scan, page)) {
-        history.violation("%s returned the wrong key '%s' in %s".formatted(scan, each.key(), page));
+        history.violation(
+            "the scan %s returned the key '%s', which does not belong in the page %s"
+                .formatted(scan, each.key(), page));
       }
     }
     boolean stands = page.next().filter(next -> ORDER.compare(next, scan.from()) <= 0).isPresent();

@@ -55,7 +55,8 @@ final class StoreWatcher {
     return isRight
         ? Optional.empty()
         : Optional.of(
-            "the watch of %s saw %s, but the final read is %s".formatted(key, observed, read));
+            "the last change that a watch of key %s reported was %s, but the final read returned %s"
+                .formatted(key, observed, read));
   }
 
   private static Optional<String> text(WatchEvent.Changed observed) {
@@ -73,7 +74,8 @@ final class StoreWatcher {
       this.node = process.runningNode();
       Result<Watch> opened = node.records().watch(WatchTarget.prefix(""), this);
       if (!opened.isOk()) {
-        throw new IllegalStateException("no watch at " + process + ": " + opened);
+        throw new IllegalStateException(
+            "could not open a watch on the node " + process + ": " + opened);
       }
     }
 
@@ -92,7 +94,8 @@ final class StoreWatcher {
         WatchEvent.Changed before = latest.put(changed.key(), changed);
         if (before != null && before.version() >= changed.version()) {
           throw new IllegalStateException(
-              "the watch at %s received %s after %s".formatted(process, changed, before));
+              "the watch on %s received changes out of order: %s arrived after %s"
+                  .formatted(process, changed, before));
         }
       } else if (event instanceof WatchEvent.Reset reset) {
         Arc arc = reset.arc();

@@ -43,10 +43,13 @@ record SubscriptionQuery(
     Optional<String> durable = query.text("durable");
     boolean isAcknowledged = query.flag("acknowledge");
     if (group.isPresent() && durable.isPresent()) {
-      throw badRequest("specify group or durable, but not both: each has its own offset");
+      throw badRequest(
+          "specify the parameter 'group' or 'durable', but not both: a consumer group already"
+              + " stores its own position in the topic");
     }
     if (isAcknowledged && group.isEmpty() && durable.isEmpty()) {
-      throw badRequest("acknowledge requires a durable subscription or a group");
+      throw badRequest(
+          "the parameter 'acknowledge' requires a durable subscription or a consumer group");
     }
     for (String name : List.of("ack-timeout", "max-attempts", "retry-delay")) {
       if (query.text(name).isPresent() && group.isEmpty()) {

@@ -114,7 +114,10 @@ final class TopicStreams {
     EventSubscriber stream = of(request).open.get(new StreamKey(topic, id));
     if (stream == null) {
       throw new ProblemException(
-          404, "'" + topic + "' has no such stream on this node; its messages will be redelivered");
+          404,
+          "the event stream for topic '"
+              + topic
+              + "' is not open on this node; its unacknowledged messages will be redelivered");
     }
     int count =
         one.isPresent()

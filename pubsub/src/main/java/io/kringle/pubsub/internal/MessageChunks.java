@@ -119,7 +119,10 @@ public final class MessageChunks {
   private static Result<Ledgers.Appended> notPublished(Failure reason) {
     Failure.Kind kind =
         reason.kind() == Failure.Kind.OUTCOME_UNKNOWN ? Failure.Kind.UNAVAILABLE : reason.kind();
-    return Result.failed(kind, "could not store a chunk of the message: " + reason.message());
+    return Result.failed(
+        kind,
+        "could not store one of the chunks into which this large message is split: "
+            + reason.message());
   }
 
   /**
@@ -202,7 +205,11 @@ public final class MessageChunks {
         || reading > MAX_CONCURRENT_READS
         || waiting.size() > readings.size()) {
       throw new IllegalStateException(
-          "invalid count of large messages: " + publishing + " writes, " + reading + " reads");
+          "the counts of large messages in transfer violate their limits: "
+              + publishing
+              + " are being written and "
+              + reading
+              + " are being read");
     }
   }
 }

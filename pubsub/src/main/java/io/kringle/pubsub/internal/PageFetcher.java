@@ -71,7 +71,11 @@ public final class PageFetcher {
   public void checkInvariants() {
     if (kept < 0 || kept > MAX_BUFFERED_BYTES || inFlight > MAX_IN_FLIGHT) {
       throw new IllegalStateException(
-          "topic read counters are out of range: " + kept + " bytes, " + inFlight + " reads");
+          "reads of stored topic messages violate their limits: "
+              + kept
+              + " bytes are buffered and "
+              + inFlight
+              + " reads are in flight");
     }
   }
 }

@@ -52,7 +52,10 @@ public final class SeenMessages<V> {
     Entry<V> entry = new Entry<>(id, value, now - origin + keep.toNanos(), serial++);
     if (!hasCapacity(now) || entries.putIfAbsent(id, entry) != null) {
       throw new IllegalStateException(
-          "cannot add " + id + ": the table is full or has the id already");
+          "cannot record the message id "
+              + id
+              + " for duplicate detection: only new ids may be added, and only while the table has"
+              + " room");
     }
     byEnd.add(entry);
   }
@@ -80,7 +83,10 @@ public final class SeenMessages<V> {
   public void checkInvariants() {
     if (entries.size() > capacity || byEnd.size() != entries.size()) {
       throw new IllegalStateException(
-          entries.size() + " ids are stored, but " + byEnd.size() + " are scheduled to expire");
+          entries.size()
+              + " message ids are stored for duplicate detection, but "
+              + byEnd.size()
+              + " are scheduled to expire; the counts must be equal and within the capacity");
     }
   }
 

@@ -201,7 +201,10 @@ public final class Broadcasts {
     if (message instanceof Flood flooded) {
       forward(flooded, from);
     } else {
-      throw new IllegalArgumentException(message.getClass() + " must be sent as a request");
+      throw new IllegalArgumentException(
+          message.getClass()
+              + " expects a response, so it must be sent as a request and not as a one-way"
+              + " message");
     }
   }
 
@@ -267,7 +270,8 @@ public final class Broadcasts {
   public void checkInvariants() {
     known.checkInvariants();
     if (bytesWaiting < 0 || bytesWaiting > MAX_BYTES) {
-      throw new IllegalStateException("invalid count of pending broadcast bytes: " + bytesWaiting);
+      throw new IllegalStateException(
+          "the byte count of pending broadcasts is negative or above its limit: " + bytesWaiting);
     }
   }
 

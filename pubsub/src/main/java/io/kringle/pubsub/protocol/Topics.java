@@ -334,7 +334,10 @@ public final class Topics implements TopicOperations {
     } else if (message instanceof FetchResponse pulled) {
       topic.caughtUp(pulled);
     } else {
-      throw new IllegalArgumentException(message.getClass() + " must be sent as a request");
+      throw new IllegalArgumentException(
+          message.getClass()
+              + " expects a response, so it must be sent as a request and not as a one-way"
+              + " message");
     }
   }
 

@@ -86,7 +86,13 @@ final class TopicPublisher implements Flow.Publisher<TopicEvent> {
     @Override
     public void request(long more) {
       if (more <= 0) {
-        fail(new IllegalArgumentException("rule 3.9: asked for " + more + " events"), true);
+        fail(
+            new IllegalArgumentException(
+                "Subscription.request needs a positive number (Reactive Streams rule 3.9), but the"
+                    + " subscriber asked for "
+                    + more
+                    + " events"),
+            true);
       } else {
         demand.getAndUpdate(now -> now + more < 0 ? Long.MAX_VALUE : now + more);
         signal();

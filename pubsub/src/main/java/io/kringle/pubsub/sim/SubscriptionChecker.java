@@ -177,7 +177,7 @@ final class SubscriptionChecker implements Subscriber {
     boolean isRepeated = place.durable && heard.isEmpty() && missed.from() < next;
     if (missed.from() != next && !isRepeated) {
       checker.violation(
-          "%s expects message %d next, but was told of a gap that starts at message %d"
+          "the subscriber %s expects message %d next, but was told that its missed messages start at number %d"
               .formatted(this, next, missed.from()));
     }
     if (place.kept.isEmpty()) {
@@ -222,12 +222,13 @@ final class SubscriptionChecker implements Subscriber {
     checker.checkBegin(place.topic, first, confirmedAt, toString());
     long last = checker.last(place.topic);
     if (isAlive()) {
-      checker.lost(last + 1 - next, this + ", at the end");
+      checker.lost(last + 1 - next, this + ", by the end of the simulation");
     }
     place.kept.ifPresent(
         kept ->
             checker.lost(
-                lastMissed - Math.max(0, last - kept), this + ", although they are retained"));
+                lastMissed - Math.max(0, last - kept),
+                this + ", although the topic still retains them"));
   }
 
   @Override

@@ -132,7 +132,7 @@ final class TopicConsumers {
         subscribers.stream().filter(each -> !each.hasAll()).findFirst().map(each -> each);
     return subscriber
         .or(() -> groups.stream().filter(each -> !each.hasAll()).findFirst())
-        .map(each -> each + " has not caught up");
+        .map(each -> each + " had not received all messages by the deadline");
   }
 
   void check() {

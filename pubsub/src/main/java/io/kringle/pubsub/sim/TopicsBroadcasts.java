@@ -61,7 +61,7 @@ final class TopicsBroadcasts {
   private void heard(StackNode node, Received message) {
     String text = new String(message.payload().array(), UTF_8);
     if (!heard.computeIfAbsent(text, any -> new HashSet<>()).add(node)) {
-      checker.violation("a node received '" + text + "' twice");
+      checker.violation("a node received the broadcast '" + text + "' twice");
     }
   }
 
@@ -105,7 +105,10 @@ final class TopicsBroadcasts {
             timeout,
             result -> {
               if (one.answer.isPresent()) {
-                checker.violation("there are two responses to '" + one.text + "'");
+                checker.violation(
+                    "the sender of the broadcast '"
+                        + one.text
+                        + "' got two responses instead of one");
               }
               one.answer = Optional.of(result);
             });
@@ -134,7 +137,7 @@ final class TopicsBroadcasts {
     return isExact(last) && isCounted(last, nodes)
         ? Optional.empty()
         : Optional.of(
-            "'%s' reached %d of %d nodes, and its sender got %s"
+            "the final broadcast '%s' must reach and count every node, but it reached %d of %d nodes, and its sender got %s"
                 .formatted(last.text, hearers(last), nodes, last.answer));
   }
 
@@ -157,7 +160,7 @@ final class TopicsBroadcasts {
       int reported = reach(one).map(BroadcastReach::nodes).orElse(0);
       if (reported > hearers(one)) {
         checker.violation(
-            "'%s' reached %d nodes, but %d were reported"
+            "the broadcast '%s' reached only %d nodes, but its sender was told that it reached %d"
                 .formatted(one.text, hearers(one), reported));
       }
     }

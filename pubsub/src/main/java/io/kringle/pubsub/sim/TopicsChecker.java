@@ -26,20 +26,25 @@ final class TopicsChecker {
   static final Figure LOST =
       Figure.total("lost", "messages that a subscriber or group never received");
   static final Figure DUPLICATED =
-      Figure.total("duplicated", "messages delivered twice, or stored under two numbers");
-  static final Figure REORDERED = Figure.total("reordered", "messages delivered after a later one");
+      Figure.total("duplicated", "duplicate messages: delivered twice, or stored twice in a topic");
+  static final Figure REORDERED = Figure.total("reordered", "messages delivered out of order");
   static final Figure BEYOND_RETENTION =
       Figure.total("beyond_retention", "messages kept beyond the retention limit");
   static final Figure ANYCASTS = Figure.total("anycasts", "anycasts sent");
   static final Figure HANDLED_TWICE =
-      Figure.total("handled_twice", "non-idempotent anycasts with too many acceptors");
+      Figure.total(
+          "handled_twice",
+          "non-idempotent anycasts that more subscribers handled than the sender allowed");
   static final Figure NO_ACCEPTOR =
       Figure.total("no_acceptor", "anycasts that no subscriber accepted");
-  static final Figure HANDLED = Figure.total("group_handled", "acknowledgements by group members");
+  static final Figure HANDLED =
+      Figure.total("group_handled", "messages acknowledged by members of consumer groups");
   static final Figure HANDLED_AGAIN =
-      Figure.total("group_handled_again", "repeated acknowledgements by group members");
+      Figure.total(
+          "group_handled_again",
+          "messages that a consumer group acknowledged again after a redelivery");
   static final Figure DEAD_LETTERS =
-      Figure.total("group_dead_letters", "messages that groups dead-lettered");
+      Figure.total("group_dead_letters", "messages that consumer groups gave up on (dead letters)");
   static final Figure DELIVERY_P50 =
       new Figure(
           "delivery_ms_p50",
@@ -50,9 +55,10 @@ final class TopicsChecker {
           "delivery_ms_p99",
           "99th percentile of the time from publish to delivery",
           all -> all.percentile(DELIVERY, 99) / 1e6);
-  static final Figure MAX_DEPTH = Figure.maximum("tree_depth_max", "maximum depth of a tree");
+  static final Figure MAX_DEPTH =
+      Figure.maximum("tree_depth_max", "maximum depth of a topic's delivery tree");
   static final Figure MAX_FAN_OUT =
-      Figure.maximum("fanout_max", "maximum number of children of a node");
+      Figure.maximum("fanout_max", "most nodes to which one node forwards a topic's messages");
   static final List<Figure> FIGURES =
       List.of(
           PUBLISHED,
@@ -135,12 +141,16 @@ final class TopicsChecker {
     String before = topics.computeIfAbsent(topic, any -> new TreeMap<>()).put(number, text);
     if (before != null && !before.equals(text)) {
       measured.add(DUPLICATED, 1);
-      violation("%s gave '%s' and '%s' the same number %d".formatted(topic, before, text, number));
+      violation(
+          "topic %s assigned two different messages, '%s' and '%s', the same sequence number %d"
+              .formatted(topic, before, text, number));
     }
     Long other = numbers.put(text, number);
     if (other != null && other != number) {
       measured.add(DUPLICATED, 1);
-      violation("%s stored '%s' twice, as numbers %d and %d".formatted(topic, text, other, number));
+      violation(
+          "topic %s stored the message '%s' twice, with the sequence numbers %d and %d"
+              .formatted(topic, text, other, number));
     }
     if (!byText.containsKey(text)) {
       violation("topic %s has the message '%s', which was never published".formatted(topic, text));
@@ -190,7 +200,9 @@ final class TopicsChecker {
             .filter(each -> each.topic().equals(topic) && each.at() > confirmedAt)
             .filter(each -> numbers.getOrDefault(each.text(), first) < first)
             .count();
-    lost(early, subscriber + ", whose subscription was confirmed too early");
+    lost(
+        early,
+        subscriber + ", which missed messages published after its subscription was confirmed");
   }
 
   void handed(String topic, long number, String text) {
@@ -207,7 +219,9 @@ final class TopicsChecker {
     measured.add(DEAD_LETTERS, 1);
     Long number = numbers.get(text);
     if (number == null || !isPoison(text)) {
-      violation("%s dead-lettered the healthy message '%s'".formatted(group, text));
+      violation(
+          "consumer group %s moved the message '%s' to its dead letters, although only deliberately failing messages belong there"
+              .formatted(group, text));
     }
     return number == null ? 0 : number;
   }
@@ -262,7 +276,8 @@ final class TopicsChecker {
   /** Records the response to an anycast. {@code isUnhandled} means that it definitely failed. */
   void anycastCompleted(Offered offered, boolean isUnhandled, boolean wasRefused) {
     if (offered.answered) {
-      violation("the sender of '" + offered.text + "' got two responses");
+      violation(
+          "the sender of the anycast '" + offered.text + "' got two responses instead of one");
     }
     offered.answered = true;
     offered.isUnhandled = isUnhandled;
@@ -276,17 +291,20 @@ final class TopicsChecker {
   Optional<String> violation() {
     for (Offered each : offers) {
       if (!each.idempotent && each.handled > each.acceptors) {
-        violation("'%s' was handled %d times".formatted(each.text, each.handled));
+        violation(
+            "the anycast '%s' was handled %d times, more often than its sender allowed"
+                .formatted(each.text, each.handled));
       }
       if (!each.idempotent && each.isUnhandled && each.handled > 0) {
         violation(
-            "'%s' was handled, although its sender got a definite failure".formatted(each.text));
+            "the anycast '%s' was handled, although its sender was told that no subscriber had handled it"
+                .formatted(each.text));
       }
     }
     for (Publication each : publications) {
       if (mayBePublished.getOrDefault(each.text(), 0) == 0 && numbers.containsKey(each.text())) {
         violation(
-            "'%s' was published, although its publisher got a definite failure"
+            "the message '%s' was published, although its publisher was told that it had not been"
                 .formatted(each.text()));
       }
     }

@@ -131,7 +131,8 @@ final class TopicsMember {
     public void deliver(Event event, Consumer<Boolean> handled) {
       if (over || membership.isEmpty()) {
         checker.violation(
-            "message %d reached a non-member of group %s".formatted(event.sequence(), group));
+            "message %d was delivered to a consumer that is not currently a member of group %s"
+                .formatted(event.sequence(), group));
       }
       String text = new String(event.payload().array(), UTF_8);
       checker.handed(event.topic(), event.sequence(), text);

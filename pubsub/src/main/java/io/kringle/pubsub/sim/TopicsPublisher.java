@@ -171,7 +171,7 @@ final class TopicsPublisher {
 
     void come() {
       if (here) {
-        checker.violation("there are two responses to '" + what + "'");
+        checker.violation("the publisher of '" + what + "' got two responses instead of one");
       }
       here = true;
     }

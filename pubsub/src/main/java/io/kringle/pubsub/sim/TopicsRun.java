@@ -138,7 +138,7 @@ final class TopicsRun {
     }
     return isSoon(() -> limited.size() == topics.size() / 2)
         ? Optional.empty()
-        : Optional.of("a topic's retention could not be set");
+        : Optional.of("the simulation could not set the retention limit of a topic in time");
   }
 
   private boolean isSoon(BooleanSupplier what) {
@@ -159,7 +159,8 @@ final class TopicsRun {
             () ->
                 isSoon(() -> !publisher.isAwaiting())
                     ? Optional.empty()
-                    : Optional.of("a publisher never got a response"))
+                    : Optional.of(
+                        "a publisher was still waiting for a response after the faults had ended"))
         .or(this::publishFinalMessages)
         .or(() -> harness.within(MAX_HEALING, audience::behind));
   }
@@ -172,7 +173,10 @@ final class TopicsRun {
     }
     long maxChildren = measured.count(TopicsChecker.MAX_FAN_OUT);
     if (maxChildren > settings.stack().features().get(TopicsConfig.class).tree().fanOut()) {
-      checker.violation("a node has " + maxChildren + " children");
+      checker.violation(
+          "a node forwards a topic's messages to "
+              + maxChildren
+              + " nodes, which exceeds the configured fan-out");
     }
     simulation.at(POLL_INTERVAL, this::poll);
   }
@@ -183,13 +187,15 @@ final class TopicsRun {
       long before = measured.count(TopicsChecker.PUBLISHED);
       for (int i = 0; i < LAST_TRIES && measured.count(TopicsChecker.PUBLISHED) == before; i++) {
         if (!isSoon(() -> !ring.awake().isEmpty())) {
-          return Optional.of("no node is awake");
+          return Optional.of(
+              "no simulated node was running and unpaused when the final checks began");
         }
         publisher.publish(random.pick(ring.awake()), topic);
         isSoon(() -> !publisher.isAwaiting());
       }
       if (measured.count(TopicsChecker.PUBLISHED) == before) {
-        return Optional.of("nothing can be published on " + topic);
+        return Optional.of(
+            "after the faults had ended, no message could be published on topic " + topic);
       }
     }
     return Optional.empty();
@@ -212,6 +218,7 @@ final class TopicsRun {
         TopicConsumers.isLimited(topic) ? Math.max(1, last + 1 - settings.limited().items()) : 1;
     long first = reader.present().orElseThrow().first();
     checker.beyond(wanted - first, topics.get(topic));
-    checker.lost(first - wanted, reader + ", the final reader");
+    checker.lost(
+        first - wanted, reader + ", which reads the retained messages at the end of the run");
   }
 }

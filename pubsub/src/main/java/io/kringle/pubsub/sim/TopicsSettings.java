@@ -34,7 +34,7 @@ record TopicsSettings(StackConfig stack, Retention limited) {
 
   @Override
   public String toString() {
-    return "fan-out %d, history %d messages, low retention %d messages, audit interval %d ms"
+    return "each node forwards to at most %d nodes and buffers %d recent messages; topics with a low retention keep %d messages; replicas are compared every %d ms"
         .formatted(
             stack.features().get(TopicsConfig.class).tree().fanOut(),
             stack.features().get(TopicsConfig.class).history().messages(),

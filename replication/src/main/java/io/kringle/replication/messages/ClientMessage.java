@@ -84,7 +84,8 @@ public interface ClientMessage extends Message {
     public NeighboursReply {
       nodes = List.copyOf(nodes);
       if (nodes.isEmpty()) {
-        throw new IllegalArgumentException("the list of nodes must include the sender");
+        throw new IllegalArgumentException(
+            "the list of nodes in this message is empty, but must contain at least the sender");
       }
     }
 

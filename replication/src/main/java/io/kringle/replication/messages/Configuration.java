@@ -154,7 +154,8 @@ public record Configuration(
     for (int i = 0; i < members; i++) {
       for (int j = 0; j < i; j++) {
         if (member(i).id().equals(member(j).id())) {
-          throw new IllegalStateException("an id occurs twice in " + this);
+          throw new IllegalStateException(
+              "a node is listed twice among the members of the Raft group: " + this);
         }
       }
     }

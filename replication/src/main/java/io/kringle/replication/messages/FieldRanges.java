@@ -31,15 +31,23 @@ public final class FieldRanges {
     Ranges.notNegative("a term", term);
     if (generation != 0 && RecoveryFence.lineage(generation) != RecoveryFence.lineage(term)) {
       throw new IllegalArgumentException(
-          "term " + term + " and configuration " + generation + " are from different recoveries");
+          "the Raft term "
+              + term
+              + " and the membership version "
+              + generation
+              + " do not belong together: they date from different forced recoveries of the key"
+              + " range");
     }
   }
 
   /** Checks that no past split has a higher generation or term than its arc. */
   static List<PastSplit> splits(long generation, long term, List<PastSplit> splits) {
     for (PastSplit split : splits) {
-      Ranges.atMost("the generation of a split", generation, split.half().generation());
-      Ranges.atMost("the term of a split", term, split.term());
+      Ranges.atMost(
+          "the membership version at which a key range was split",
+          generation,
+          split.half().generation());
+      Ranges.atMost("the Raft term in which a key range was split", term, split.term());
     }
     return List.copyOf(splits);
   }
@@ -50,7 +58,10 @@ public final class FieldRanges {
     Ranges.atMost("the number of items", Records.MAX_BATCH, ops.size());
     if (ops.size() != payloads.size()) {
       throw new IllegalArgumentException(
-          ops.size() + " operation ids do not match " + payloads.size() + " payloads");
+          ops.size()
+              + " operation ids were given for "
+              + payloads.size()
+              + " payloads, but each payload needs exactly one id");
     }
   }
 

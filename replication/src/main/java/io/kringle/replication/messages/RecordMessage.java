@@ -81,7 +81,10 @@ public sealed interface RecordMessage extends ClientMessage {
       FieldRanges.require(FieldRanges.validateTtl(write.timeToLive()));
       Ranges.notNegative("an index", born);
       Ranges.notNegative("a counter", endedBefore);
-      Ranges.atMost("the counter of ended operations", op.counter(), endedBefore);
+      Ranges.atMost(
+          "the counter below which all of the client's operations have ended",
+          op.counter(),
+          endedBefore);
     }
 
     @Override

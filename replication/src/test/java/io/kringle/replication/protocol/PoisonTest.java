@@ -85,7 +85,7 @@ final class PoisonTest {
 
     assertThatThrownBy(() -> new RecordMessage.WriteRequest(OP, write, 0, OP.counter() + 1))
         .isInstanceOf(IllegalArgumentException.class)
-        .hasMessageContaining("ended operations");
+        .hasMessageContaining("operations have ended");
   }
 
   @Test

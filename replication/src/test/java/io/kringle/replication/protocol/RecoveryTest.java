@@ -219,7 +219,8 @@ class RecoveryTest {
             .result();
 
     assertThat(found.obstacles())
-        .anyMatch(each -> each.contains("newer configuration") && each.contains(other.toString()));
+        .anyMatch(
+            each -> each.contains("newer list of the members") && each.contains(other.toString()));
   }
 
   @Test

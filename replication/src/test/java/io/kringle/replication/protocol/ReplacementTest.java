@@ -163,7 +163,7 @@ class ReplacementTest {
       assertThat(ArcHealthCheck.status(group).health().state())
           .isEqualTo(ArcHealth.State.UNAVAILABLE);
       assertThat(ArcHealthCheck.status(group).health().problems())
-          .contains("no majority: 1 of 3 members are alive");
+          .contains("no majority: only 1 of the 3 replicas are alive");
     }
   }
 }

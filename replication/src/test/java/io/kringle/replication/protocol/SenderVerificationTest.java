@@ -405,7 +405,7 @@ final class SenderVerificationTest {
                 new MemberMessage.Removed(
                     1, half.generation(), 7, List.of(split), Optional.empty()))
         .isInstanceOf(IllegalArgumentException.class)
-        .hasMessageContaining("term of a split");
+        .hasMessageContaining("term in which a key range was split");
   }
 
   @Test

@@ -79,7 +79,8 @@ public final class Credentials {
   public static Credentials admitted(SigningKey key, String admission) {
     List<X509Certificate> chain = Certificates.ofPem(admission);
     if (chain.size() < 2) {
-      throw new IllegalArgumentException("it lacks the certificate of the ring");
+      throw new IllegalArgumentException(
+          "the credentials lack the certificate of the ring key that issued them");
     }
     List<X509Certificate> issuer = chain.subList(chain.size() - 1, chain.size());
     return checked(key.privateKey(), chain, new Issuers(issuer));

@@ -70,7 +70,8 @@ final class Issuers {
     List<X509Certificate> path =
         chain.stream().filter(certificate -> !certificates.contains(certificate)).toList();
     if (certificates.contains(node)) {
-      return new Unproven("an issuer's certificate cannot be used as a node certificate");
+      return new Unproven(
+          "the certificate of a ring key (the issuer) cannot be used as a node certificate");
     }
     try {
       X509Certificate issuer = validate(path, now);

@@ -166,6 +166,8 @@ final class GapSearch {
 
   void checkInvariants() {
     Invariant.holds(
-        !running || timer.isPresent() || wideGaps().isEmpty(), "wide id gaps are searched");
+        !running || timer.isPresent() || wideGaps().isEmpty(),
+        "there is a suspiciously wide gap between known node ids, but no search for missing nodes"
+            + " is scheduled");
   }
 }

@@ -71,7 +71,9 @@ final class JoinHandler {
       contested.put(holder, request);
       probes.begin(holder);
     } else {
-      refuse(request.joiner(), "too many duplicate ids are being checked; retry later");
+      refuse(
+          request.joiner(),
+          "this node is busy checking other joining nodes whose ids may be taken; retry later");
     }
   }
 
@@ -103,7 +105,11 @@ final class JoinHandler {
     if (next.isEmpty()) {
       answer(request, ringId);
     } else if (request.hopsLeft() <= 0) {
-      refuse(request.joiner(), "the join request exceeded its hop limit at " + self);
+      refuse(
+          request.joiner(),
+          "the join request was forwarded too many times without reaching the joining node's place"
+              + " in the ring; it stopped at "
+              + self);
     } else {
       traffic.send(next.get(), step(request));
     }
@@ -115,7 +121,7 @@ final class JoinHandler {
     if (full.isPresent()) {
       refuse(
           joiner,
-          "too many neighbours of this id are in the subnet "
+          "too many of the nodes next to this id on the ring are already in the IP subnet "
               + full.get()
               + ": join with another id, or from another network");
     } else {

@@ -106,7 +106,8 @@ final class Probes {
     } else {
       long lasted = world.now() - probe.startedAt();
       boolean alive = traffic.silenceOf(peer) < lasted;
-      String text = "no response to probes within " + Duration.ofNanos(lasted);
+      String text =
+          "the node did not respond to liveness probes within " + Duration.ofNanos(lasted);
       verdict.unanswered(peer, alive, text);
     }
   }
@@ -147,7 +148,10 @@ final class Probes {
   void checkInvariants(Peer self) {
     if (inFlight.size() > CAPACITY
         || inFlight.keySet().stream().anyMatch(peer -> peer.id().equals(self.id()))) {
-      throw new IllegalStateException("too many probes, or a self-probe: " + inFlight.keySet());
+      throw new IllegalStateException(
+          "the liveness probes in flight must be within their limit and exclude this node itself,"
+              + " but their targets are "
+              + inFlight.keySet());
     }
   }
 }

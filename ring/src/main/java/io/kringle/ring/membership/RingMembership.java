@@ -189,7 +189,7 @@ final class RingMembership {
   /** Describes what the joining node is waiting for. */
   private String missing() {
     if (state == State.ANNOUNCING) {
-      return "responses from " + probes.size() + " future neighbours";
+      return "responses from " + probes.size() + " nodes that will be its ring neighbours";
     }
     String seeds = founding.map(count -> count.progress() + "; ").orElse("");
     return seeds + joining.map(JoinSearch::reasons).orElse("");
@@ -391,8 +391,8 @@ final class RingMembership {
         giveUp(
             Failure.of(
                 Failure.Kind.REFUSED,
-                "no responding node can reach this node; correct the address that it"
-                    + " advertises: "
+                "the nodes that responded cannot connect back to this node; correct the address"
+                    + " that it advertises: "
                     + search.reasons()));
       }
     }
@@ -442,10 +442,14 @@ final class RingMembership {
   }
 
   void checkInvariants() {
-    Invariant.holds(!isMember() || ringId.isPresent(), "a joined node knows its ring id");
-    Invariant.holds(isMember() || probes.isEmpty(), "only a node in a ring sends probes");
+    Invariant.holds(
+        !isMember() || ringId.isPresent(),
+        "the node is a member of a ring, but does not know the ring's id");
+    Invariant.holds(
+        isMember() || probes.isEmpty(),
+        "the node has liveness probes in flight, although it is not a member of a ring");
     Invariant.holds(
         joining.isPresent() == (state == State.SEEKING || state == State.ANNOUNCING),
-        "join state exists only while the node is joining");
+        "the node's join state is inconsistent: it must exist exactly while the node is joining");
   }
 }

@@ -63,7 +63,11 @@ public final class SettingsReader {
         path,
         type,
         component -> {
-          throw new IllegalStateException("no setting for " + type + "." + component.getName());
+          throw new IllegalStateException(
+              "the configuration has no setting for the record component "
+                  + type
+                  + "."
+                  + component.getName());
         });
   }
 

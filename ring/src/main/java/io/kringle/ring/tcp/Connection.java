@@ -426,7 +426,7 @@ final class Connection extends ByteToMessageDecoder {
       fail(end.reason());
     } else if (phase == Phase.RETIRING
         && ConnectionActivity.isOver(retiredAt, timeouts.handshake(), now)) {
-      fail("graceful close timed out");
+      fail("the connection did not close gracefully in time");
     } else if (phase == Phase.OPEN) {
       tickOpen(timeouts, now);
     }

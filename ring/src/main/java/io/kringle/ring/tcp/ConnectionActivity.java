@@ -69,11 +69,11 @@ final class ConnectionActivity {
   /** Returns why the peer counts as unreachable, if it does. */
   Optional<String> failure(Channel channel, TcpConfig.Timeouts timeouts, long now) {
     if (midFrame && isOver(frameBegun, timeouts.frame(), now)) {
-      return Optional.of("timed out in the middle of a frame");
+      return Optional.of("timed out waiting for the rest of a partly received message");
     } else if (isOver(writes.stuckSince(channel, now), timeouts.stalled(), now)) {
       return Optional.of("write timed out: the peer has stopped reading");
     } else if (isOver(lastRead, timeouts.silence(), now)) {
-      return Optional.of("read timed out: the peer is silent");
+      return Optional.of("read timed out: the peer has sent nothing for too long");
     }
     return Optional.empty();
   }

@@ -80,7 +80,9 @@ final class ConnectionQuota {
               max ->
                   max.get(0)
                       .handshake()
-                      .refuse("too many pending handshakes, and this one was the" + " oldest"));
+                      .refuse(
+                          "connection closed to make room: too many handshakes are pending, and"
+                              + " this one was the oldest"));
     }
   }
 

@@ -138,7 +138,12 @@ final class Handshake {
     int max = in.readUnsignedByte();
     if (VERSION < min || VERSION > max) {
       throw new HandshakeException(
-          "version mismatch: one side supports " + VERSION + ", the other " + min + " to " + max);
+          "protocol version mismatch: one node speaks version "
+              + VERSION
+              + ", but the other supports only versions "
+              + min
+              + " to "
+              + max);
     }
     return new Hello(
         answer,

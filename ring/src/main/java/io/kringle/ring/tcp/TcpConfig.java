@@ -47,17 +47,21 @@ public record TcpConfig(Endpoint listen, Limits limits, Timeouts timeouts) {
 
     public Limits {
       if (maxFrameBytes < 1 || maxHandshakes < 1 || maxConnections < 1 || maxPerAddress < 1) {
-        throw new IllegalArgumentException("frame and connection limits must be at least 1");
+        throw new IllegalArgumentException(
+            "the maximum frame size and the connection limits must each be at least 1");
       }
       if ((long) maxFrameBytes + FrameQueue.HEADER > maxQueuedBytes) {
         throw new IllegalArgumentException(
-            "a frame of " + maxFrameBytes + " bytes does not fit a queue of " + maxQueuedBytes);
+            "the maximum frame size of "
+                + maxFrameBytes
+                + " bytes does not fit into a connection's send queue, whose size in bytes is "
+                + maxQueuedBytes);
       }
       if (maxQueuedInAll < 2L * maxQueuedBytes) {
         throw new IllegalArgumentException(
-            "a queue of "
+            "one connection's send queue of "
                 + maxQueuedBytes
-                + " bytes exceeds half of the limit for all queues, "
+                + " bytes may be at most half of the limit for all send queues, which is "
                 + maxQueuedInAll);
       }
     }

@@ -86,7 +86,8 @@ public final class TcpTransport {
       KryoCodec codec,
       Inbound inbound) {
     if (!codec.knows(UnknownType.class) || !codec.knows(GoAway.class)) {
-      throw new IllegalArgumentException("the schema lacks WireMessages");
+      throw new IllegalArgumentException(
+          "the wire schema must include the transport's own message types (WireMessages)");
     }
     CompletableFuture<TcpTransport> bound = new CompletableFuture<>();
     loop.execute(() -> listen(loop, config, identity, ring, codec, inbound, bound));

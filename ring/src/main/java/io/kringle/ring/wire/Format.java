@@ -29,7 +29,9 @@ record Format(MethodHandle writer, MethodHandle reader, Optional<Object> zero) {
           lookup.findVirtual(
               Reader.class, "read", MethodType.methodType(Object.class, WireInput.class));
     } catch (ReflectiveOperationException impossible) {
-      throw new LinkageError("cannot find the read or write method of a wire format", impossible);
+      throw new LinkageError(
+          "cannot find the method that reads or writes a field type in the wire format",
+          impossible);
     }
   }
 

@@ -58,7 +58,8 @@ final class Formats {
     if (type instanceof Class<?> plain) {
       return ofClass(plain);
     }
-    throw new IllegalArgumentException("there is no format for " + type.getTypeName());
+    throw new IllegalArgumentException(
+        "the wire protocol cannot serialize the type " + type.getTypeName());
   }
 
   private static Format ofClass(Class<?> type) {
@@ -71,7 +72,8 @@ final class Formats {
     if (type.isInterface() && type.isSealed()) {
       return sealed(type);
     }
-    throw new IllegalArgumentException("there is no format for " + type.getTypeName());
+    throw new IllegalArgumentException(
+        "the wire protocol cannot serialize the type " + type.getTypeName());
   }
 
   /** Encodes the ordinal, so new constants must be appended. */

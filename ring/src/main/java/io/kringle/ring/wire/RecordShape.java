@@ -120,7 +120,8 @@ final class RecordShape extends Serializer<Record> {
     for (RecordComponent component : components.subList(base, components.size())) {
       if (!isAdded(component)) {
         throw new IllegalArgumentException(
-            name(component) + " follows an added component, so it must be @Added");
+            name(component)
+                + " comes after a record component marked @Added, so it must be marked @Added too");
       }
     }
     return base;
@@ -129,7 +130,9 @@ final class RecordShape extends Serializer<Record> {
   private Format format(RecordComponent component) {
     if (component.getType() == UnknownFields.class) {
       throw new IllegalArgumentException(
-          name(component) + " keeps unknown fields, so it must be last");
+          name(component)
+              + " holds the fields that this version does not know, so it must be the last record"
+              + " component");
     }
     Format format;
     try {
@@ -140,7 +143,9 @@ final class RecordShape extends Serializer<Record> {
     }
     if (isAdded(component) && format.zero().isEmpty()) {
       throw new IllegalArgumentException(
-          name(component) + " is @Added, but its type has no default; use Optional");
+          name(component)
+              + " is marked @Added, but its type has no default value for messages from older"
+              + " nodes; use Optional");
     }
     return format;
   }

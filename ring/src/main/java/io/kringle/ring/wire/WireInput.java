@@ -219,7 +219,8 @@ final class WireInput extends Input {
 
   void enter() {
     if (++depth > WireLimits.MAX_DEPTH) {
-      throw new MalformedMessageException("records nested deeper than " + WireLimits.MAX_DEPTH);
+      throw new MalformedMessageException(
+          "the received message nests records deeper than the maximum of " + WireLimits.MAX_DEPTH);
     }
   }
 

@@ -105,7 +105,8 @@ final class WireOutput extends Output {
   /** Enters a nested record, and enforces the reader's depth limit. */
   void enter() {
     if (++depth > WireLimits.MAX_DEPTH) {
-      throw new IllegalArgumentException("records nested deeper than " + WireLimits.MAX_DEPTH);
+      throw new IllegalArgumentException(
+          "the message to send nests records deeper than the maximum of " + WireLimits.MAX_DEPTH);
     }
   }
 

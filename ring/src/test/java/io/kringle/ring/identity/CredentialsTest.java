@@ -158,7 +158,7 @@ class CredentialsTest {
     String first = pem.substring(0, pem.indexOf("-----BEGIN", 1));
 
     assertThatThrownBy(() -> Credentials.admitted(node, first))
-        .hasMessage("it lacks the certificate of the ring");
+        .hasMessage("the credentials lack the certificate of the ring key that issued them");
   }
 
   @ParameterizedTest

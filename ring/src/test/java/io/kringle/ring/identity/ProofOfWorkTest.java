@@ -54,7 +54,8 @@ class ProofOfWorkTest {
     }
 
     assertThat(reason(check(Credentials.withProofOfWork(key, nonce, new ProofOfWork(3)))))
-        .matches("node .{40} has an id with \\d bits of work, but this ring requires 10 .*");
+        .matches(
+            "node .{40} has an id with \\d bits of proof of work, but this ring requires 10 .*");
   }
 
   /** A hash of each nonce in turn: half of the ids have no work, a quarter one bit, and so on. */

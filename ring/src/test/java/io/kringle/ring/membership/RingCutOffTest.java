@@ -17,7 +17,7 @@ class RingCutOffTest extends OneNode {
     assertThat(outcomes)
         .singleElement()
         .asString()
-        .contains("REFUSED", "no responding node", witness.endpoint() + ": " + WHY);
+        .contains("REFUSED", "cannot connect back to this node", witness.endpoint() + ": " + WHY);
     assertThat(world.timers()).isZero();
   }
 

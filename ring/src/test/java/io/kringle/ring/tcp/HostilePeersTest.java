@@ -205,7 +205,8 @@ class HostilePeersTest {
       assertClosed(socket);
     }
     eventually(() -> node.unreachable.size() == 1);
-    assertThat(node.unreachable.get(0).reason()).isEqualTo("timed out in the middle of a frame");
+    assertThat(node.unreachable.get(0).reason())
+        .isEqualTo("timed out waiting for the rest of a partly received message");
   }
 
   @Test
@@ -218,7 +219,8 @@ class HostilePeersTest {
             return node.unreachable.size() == 1;
           });
     }
-    assertThat(node.unreachable.get(0).reason()).isEqualTo("timed out in the middle of a frame");
+    assertThat(node.unreachable.get(0).reason())
+        .isEqualTo("timed out waiting for the rest of a partly received message");
   }
 
   private static void drip(Socket socket) {
@@ -245,7 +247,8 @@ class HostilePeersTest {
       assertClosed(socket);
     }
     eventually(() -> node.unreachable.size() == 1);
-    assertThat(node.unreachable.get(0).reason()).isEqualTo("read timed out: the peer is silent");
+    assertThat(node.unreachable.get(0).reason())
+        .isEqualTo("read timed out: the peer has sent nothing for too long");
   }
 
   @Test

@@ -98,7 +98,7 @@ class PublicHandshakeTest {
   void tooLittleWorkIsRefused() {
     Credentials cheap = credentials(false);
     assertRefused(
-        node(cheap.id(), cheap, Optional.empty()), "bits of work, but this ring requires");
+        node(cheap.id(), cheap, Optional.empty()), "bits of proof of work, but this ring requires");
   }
 
   @Test

@@ -101,7 +101,9 @@ class SchemaEvolutionTest {
   @Test
   void unknownFieldsStandLast() {
     assertThatThrownBy(() -> new KryoCodec(new Schema().add(1000, Misplaced.class)))
-        .hasMessageContaining("Misplaced.unknown keeps unknown fields, so it must be last");
+        .hasMessageContaining(
+            "Misplaced.unknown holds the fields that this version does not know, so it must be the"
+                + " last record component");
   }
 
   private static Message oldEntry() {

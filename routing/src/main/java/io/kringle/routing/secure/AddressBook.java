@@ -92,6 +92,8 @@ public final class AddressBook {
   }
 
   public void checkInvariants() {
-    Invariant.holds(checked.size() <= MAX_ADDRESSES, "the address book stays within its limit");
+    Invariant.holds(
+        checked.size() <= MAX_ADDRESSES,
+        "the address book holds more verified node addresses than its limit allows");
   }
 }

@@ -73,7 +73,8 @@ final class NearestPeerQueries {
 
   void checkInvariants() {
     for (Query request : requests.values()) {
-      Invariant.holds(request.isSet(), "a query for nearby nodes has a deadline");
+      Invariant.holds(
+          request.isSet(), "a query for nearby nodes has no deadline, so it could wait forever");
     }
   }
 

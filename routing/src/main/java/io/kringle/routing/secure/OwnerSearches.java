@@ -188,7 +188,9 @@ public final class OwnerSearches implements RingListener {
   }
 
   public void checkInvariants() {
-    Invariant.holds(inFlight.size() <= MAX_SEARCHES, "key owner searches stay within their limit");
+    Invariant.holds(
+        inFlight.size() <= MAX_SEARCHES,
+        "more searches for the owner of a key are running than the limit allows");
     book.checkInvariants();
     requests.checkInvariants();
     table.checkInvariants();

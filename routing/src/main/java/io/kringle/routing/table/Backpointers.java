@@ -116,9 +116,12 @@ public final class Backpointers implements RingListener {
   }
 
   void checkInvariants() {
-    Invariant.holds(holders.size() <= MAX_HOLDERS, "the list of dependent nodes is bounded");
+    Invariant.holds(
+        holders.size() <= MAX_HOLDERS,
+        "the list of nodes that route through this node has grown beyond its limit");
     Invariant.holds(
         entrusted.values().stream().allMatch(list -> list.size() <= MAX_HOLDERS),
-        "a neighbour's list of the nodes that route through it stays within its limit");
+        "this node's copy of the list of nodes that route through a neighbour has grown beyond its"
+            + " limit");
   }
 }

@@ -110,10 +110,14 @@ public final class Pings {
   }
 
   void checkInvariants() {
-    Invariant.holds(bySequence.size() <= MAX_PINGS, "unanswered pings stay within their limit");
-    Invariant.holds(bySequence.size() == asked.size(), "no node has two unanswered pings");
+    Invariant.holds(
+        bySequence.size() <= MAX_PINGS,
+        "more pings are waiting for a response than the limit allows");
+    Invariant.holds(
+        bySequence.size() == asked.size(),
+        "two pings to the same node are waiting for a response, but only one is allowed");
     for (PendingPing ping : bySequence.values()) {
-      Invariant.holds(ping.isSet(), "an unanswered ping has a timeout");
+      Invariant.holds(ping.isSet(), "a ping that waits for a response has no timeout");
     }
   }
 

@@ -209,11 +209,16 @@ public final class RoutingTable {
         if (each != null) {
           counted++;
           Id id = each.peer.id();
-          Invariant.holds(Digits.shared(self, id) == row, "a route's row matches its node id");
-          Invariant.holds(Digits.at(id, row) == column, "a route's column matches its id");
+          Invariant.holds(
+              Digits.shared(self, id) == row,
+              "a node is in the wrong row of the routing table for its id");
+          Invariant.holds(
+              Digits.at(id, row) == column,
+              "a node is in the wrong column of the routing table for its id");
         }
       }
     }
-    Invariant.holds(counted == size, "the routing table's size equals its entry count");
+    Invariant.holds(
+        counted == size, "the routing table's recorded size differs from its number of entries");
   }
 }

@@ -62,11 +62,11 @@ public final class RingAgreement {
     return arc.to().equals(following.from())
         ? Optional.empty()
         : Optional.of(
-            "between "
+            "the key ranges of the neighbours "
                 + view.self()
                 + " and "
                 + next.self()
-                + " one arc ends at "
+                + " do not meet: one ends at "
                 + arc.to()
                 + " and the other begins at "
                 + following.from());

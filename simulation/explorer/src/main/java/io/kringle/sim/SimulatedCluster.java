@@ -147,7 +147,10 @@ public final class SimulatedCluster<N extends NodeUnderTest> {
       for (SimulatedProcess<N> other : active()) {
         if (!other.equals(newcomer) && arc(other).overlaps(arc)) {
           throw new IllegalStateException(
-              newcomer + " is active too early: " + other + " owns a part of its arc");
+              newcomer
+                  + " began to serve requests too early: "
+                  + other
+                  + " still owns a part of its key range");
         }
       }
     }

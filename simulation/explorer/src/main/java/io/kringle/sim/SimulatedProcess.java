@@ -104,7 +104,8 @@ public final class SimulatedProcess<N extends NodeUnderTest> {
       context.log(this + " has a damaged log, and starts as a new member");
       beNewMember();
     } else {
-      context.log(this + " has a damaged log, and drops the batches after the damage");
+      context.log(
+          this + " has a damaged write-ahead log, and discards the writes after the damage");
       disk.dropDamaged();
     }
   }
@@ -369,7 +370,10 @@ public final class SimulatedProcess<N extends NodeUnderTest> {
       }
       steps++;
       if (steps > MAX_STEPS) {
-        throw new IllegalStateException(self + " is in a message storm: step " + steps);
+        throw new IllegalStateException(
+            self
+                + " is sending or handling messages without end; the number of events has reached "
+                + steps);
       }
     }
 

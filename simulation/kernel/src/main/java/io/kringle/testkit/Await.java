@@ -31,7 +31,7 @@ public final class Await {
   public static <T> T next(BlockingQueue<T> queue) throws InterruptedException {
     T item = queue.poll(LIMIT.toSeconds(), TimeUnit.SECONDS);
     if (item == null) {
-      throw new AssertionError("no next item within " + LIMIT);
+      throw new AssertionError("the test waited for an item, but none arrived within " + LIMIT);
     }
     return item;
   }

@@ -14,6 +14,8 @@ public final class Checkout {
         return folder;
       }
     }
-    throw new IllegalStateException("Not started inside a checkout");
+    throw new IllegalStateException(
+        "cannot find the project's root directory: no parent of the working directory contains"
+            + " .mvn");
   }
 }

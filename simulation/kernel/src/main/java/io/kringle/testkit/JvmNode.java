@@ -71,7 +71,8 @@ public final class JvmNode implements AutoCloseable {
     } catch (TimeoutException silent) {
       process.destroyForcibly();
       throw new IllegalStateException(
-          "not ready within " + limit.toSeconds() + " s: " + lastOutput(log), silent);
+          "the node's process was not ready within " + limit.toSeconds() + " s: " + lastOutput(log),
+          silent);
     } catch (ExecutionException ended) {
       process.destroyForcibly();
       throw new IllegalStateException(
@@ -193,7 +194,8 @@ public final class JvmNode implements AutoCloseable {
     try {
       int exit = new ProcessBuilder("kill", "-" + name, String.valueOf(pid())).start().waitFor();
       if (exit != 0) {
-        throw new IllegalStateException("kill -" + name + " " + pid() + " ended with " + exit);
+        throw new IllegalStateException(
+            "the command kill -" + name + " " + pid() + " failed with exit code " + exit);
       }
     } catch (IOException cannot) {
       throw new UncheckedIOException("cannot signal a JVM", cannot);

@@ -47,7 +47,12 @@ final class MeasuredLatencies implements Latencies {
     String where = file + ", line " + (row + 1);
     if (numbers.length != size) {
       throw new IOException(
-          where + " has " + numbers.length + " numbers, but there are " + size + " lines");
+          where
+              + " has "
+              + numbers.length
+              + " numbers, but the latency matrix must be square and has "
+              + size
+              + " lines");
     }
     long[] oneWay = new long[size];
     for (int column = 0; column < size; column++) {
@@ -66,7 +71,8 @@ final class MeasuredLatencies implements Latencies {
     } catch (NumberFormatException notANumber) {
       throw new IOException(where + " is not a number: " + number, notANumber);
     }
-    throw new IOException(where + " is not from 0 to 60000 milliseconds: " + number);
+    throw new IOException(
+        where + " has a round-trip time that is not between 0 and 60000 milliseconds: " + number);
   }
 
   @Override

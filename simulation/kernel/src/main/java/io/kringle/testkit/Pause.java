@@ -14,7 +14,8 @@ public final class Pause {
   public static void of(Duration duration) throws InterruptedException {
     boolean released = NEVER.await(duration.toNanos(), TimeUnit.NANOSECONDS);
     if (released) {
-      throw new IllegalStateException("a latch that is never counted down was released");
+      throw new IllegalStateException(
+          "a pause ended early: its latch was released, although nothing counts it down");
     }
   }
 }

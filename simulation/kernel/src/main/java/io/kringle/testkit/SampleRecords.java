@@ -100,7 +100,7 @@ public final class SampleRecords {
     } else if (type == Duration.class) {
       return Duration.ofSeconds(3, 4);
     }
-    throw new IllegalStateException("no sample of a " + type);
+    throw new IllegalStateException("cannot generate a sample value of the type " + type);
   }
 
   private <T> T pick(List<T> choices) {

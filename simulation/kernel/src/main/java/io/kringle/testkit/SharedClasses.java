@@ -95,7 +95,8 @@ final class SharedClasses {
     } catch (FileAlreadyExistsException other) {
       return false;
     } catch (IOException cannot) {
-      throw new UncheckedIOException("cannot list classes in " + list, cannot);
+      throw new UncheckedIOException(
+          "cannot write the list of classes for class data sharing to " + list, cannot);
     }
   }
 
@@ -130,7 +131,8 @@ final class SharedClasses {
       waiting.setDaemon(true);
       waiting.start();
     } catch (IOException cannot) {
-      throw new UncheckedIOException("cannot archive classes in " + made, cannot);
+      throw new UncheckedIOException(
+          "cannot create the class data sharing archive " + made, cannot);
     }
   }
 
@@ -140,7 +142,7 @@ final class SharedClasses {
         Files.move(unfinished, made, StandardCopyOption.ATOMIC_MOVE);
       }
     } catch (IOException cannot) {
-      throw new UncheckedIOException("cannot keep the archive " + made, cannot);
+      throw new UncheckedIOException("cannot save the class data sharing archive " + made, cannot);
     }
   }
 }

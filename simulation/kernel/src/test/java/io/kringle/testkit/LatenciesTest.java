@@ -35,11 +35,11 @@ class LatenciesTest {
       delimiter = '|',
       value = {
         "'' | is empty",
-        "0 1/2 | line 2 has 1 numbers, but there are 2 lines",
+        "0 1/2 | line 2 has 1 numbers, but the latency matrix must be square and has 2 lines",
         "0 1/2 x | line 2, number 2 is not a number: x",
-        "0 -1/2 0 | line 1, number 2 is not from 0 to 60000",
-        "0 NaN/2 0 | line 1, number 2 is not from 0",
-        "0 60001/2 0 | line 1, number 2 is not from 0",
+        "0 -1/2 0 | line 1, number 2 has a round-trip time that is not between 0 and 60000",
+        "0 NaN/2 0 | line 1, number 2 has a round-trip time that is not between 0",
+        "0 60001/2 0 | line 1, number 2 has a round-trip time that is not between 0",
       })
   void whatIsNoMatrixIsRefusedAndTheLineNamed(String text, String culprit) throws IOException {
     Path file = file(text);

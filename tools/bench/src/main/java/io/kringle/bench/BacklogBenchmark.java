@@ -75,7 +75,10 @@ public final class BacklogBenchmark {
     long pause =
         TimeUnit.NANOSECONDS.toMillis(
             QueuePause.longest(AttemptFile.ofAll(ring.directory(), BenchRing.COPIES), at));
-    System.out.printf(Locale.ROOT, "the leader killed: longest pause %d ms%n", pause);
+    System.out.printf(
+        Locale.ROOT,
+        "after the queue's leader was killed, task processing paused for at most %d ms%n",
+        pause);
     ring.add(victim.slot());
     ring.await(
         sample -> QueuePause.leader(ring, TaskKillBenchmark.QUEUE).equals(Optional.of(leader)),

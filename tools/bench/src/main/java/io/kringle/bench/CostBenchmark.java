@@ -131,7 +131,8 @@ public final class CostBenchmark {
         next();
       }
       if (!simulation.runUntil(() -> ended == count, LIMIT)) {
-        throw new IllegalStateException(ended + " of " + count + " operations ended");
+        throw new IllegalStateException(
+            ended + " of the benchmark's " + count + " operations completed before the time limit");
       }
     }
 

@@ -89,8 +89,9 @@ public final class TakeoverBenchmark {
     long pause = takeLongest();
     System.out.printf(
         Locale.ROOT,
-        "round %d: the leader of %d of %d sampled keys killed: longest pause %d ms (%d ms before),"
-            + " %d writes acknowledged, %d missing, %d operations failed, load %.1f%n",
+        "round %d: killed the node that led %d of the %d sampled keys; longest pause %d ms (%d ms"
+            + " before the kill), %d writes acknowledged, %d missing, %d operations failed, system"
+            + " load %.1f%n",
         number,
         leads,
         KEYS,

@@ -139,7 +139,10 @@ final class TaskAudit {
     return Arrays.stream(kills, 0, rounds)
         .filter(kill -> kill < before)
         .max()
-        .orElseThrow(() -> new IllegalStateException("a task began twice before the first kill"));
+        .orElseThrow(
+            () ->
+                new IllegalStateException(
+                    "a task started twice although no node had been killed yet"));
   }
 
   /** Returns the first start time of each timer, or 0 if it never started. */

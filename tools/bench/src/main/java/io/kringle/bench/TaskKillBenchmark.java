@@ -132,7 +132,8 @@ public final class TaskKillBenchmark {
     pauses.add(pause);
     System.out.printf(
         Locale.ROOT,
-        "round %d: %s killed: longest pause %d ms, load %.1f%n",
+        "round %d: killed %s of the queue; longest pause in task processing %d ms, system load"
+            + " %.1f%n",
         pauses.size(),
         victim.id().equals(leader) ? "the leader" : "a follower",
         pause,

@@ -144,7 +144,9 @@ final class TaskSource {
   synchronized Optional<String> id(int number) {
     if (number >= timers() && number < issued - RECENT) {
       throw new IllegalStateException(
-          "the queue is " + (issued - number) + " tasks behind: lower --rate");
+          "the workers have fallen "
+              + (issued - number)
+              + " tasks behind the producer: lower --rate");
     }
     return !acknowledged[number] ? Optional.empty() : Optional.ofNullable(ids[index(number)]);
   }

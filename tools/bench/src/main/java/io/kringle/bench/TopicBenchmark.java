@@ -78,7 +78,9 @@ public final class TopicBenchmark {
   private void findKeys() {
     NodeInfo.Replica topic = ring.locate(TOPIC);
     if (topic.leader().equals(Optional.of(ring.node().id()))) {
-      throw new IllegalStateException("the topic is led by the node that publishes");
+      throw new IllegalStateException(
+          "the publishing node is also the topic's leader, so the benchmark would not measure the"
+              + " network hop between them");
     }
     for (int i = 0; keys.size() < KEYS; i++) {
       if (ring.locate("key-" + i).number().equals(topic.number())) {

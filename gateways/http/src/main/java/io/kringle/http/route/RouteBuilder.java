@@ -65,7 +65,10 @@ public final class RouteBuilder {
 
   private RouteBuilder permission(Permission required) {
     if (path.scope().isPresent()) {
-      throw new IllegalArgumentException(path + " lacks an access check for the name in it");
+      throw new IllegalArgumentException(
+          path
+              + " has a key or name in its path, but declares no check that the token may access"
+              + " it");
     }
     permission = required;
     return this;

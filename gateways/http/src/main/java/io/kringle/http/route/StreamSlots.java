@@ -32,7 +32,9 @@ public final class StreamSlots {
   public Slot take(String gauge) {
     if (taken.incrementAndGet() > max) {
       taken.decrementAndGet();
-      throw new ProblemException(503, max + " event streams are open already")
+      throw new ProblemException(
+              503,
+              max + " event streams are open already, which is this node's maximum; retry later")
           .header("Connection", "close");
     }
     long left = Math.max(0, budget - takenBytes.get());

@@ -66,7 +66,8 @@ final class IncomingBody implements RequestBody {
   @Override
   public CompletionStage<Void> read(Reader by) {
     if (bytes > 0) {
-      throw new IllegalStateException("a part of the body has already arrived");
+      throw new IllegalStateException(
+          "cannot start reading the request body: part of it arrived before a reader was set");
     }
     reader = by;
     if (isAwaitingContinue) {

@@ -96,7 +96,9 @@ public final class WorkDispatcher {
     onTimeout(
         item,
         timeout,
-        () -> item.fail(UnfinishedException.lost("the HTTP worker did not reply in time")));
+        () ->
+            item.fail(
+                UnfinishedException.lost("the worker connected over HTTP did not reply in time")));
     return result;
   }
 
@@ -123,11 +125,14 @@ public final class WorkDispatcher {
         return;
       }
     }
-    item.fail(UnfinishedException.notStarted("no HTTP worker had a free slot in time"));
+    item.fail(
+        UnfinishedException.notStarted(
+            "all workers connected over HTTP stayed busy until the timeout"));
   }
 
   private static UnfinishedException noClient() {
-    return UnfinishedException.notStarted("the last HTTP worker left before the work began");
+    return UnfinishedException.notStarted(
+        "the last worker connected over HTTP disconnected before the call or task started");
   }
 
   /**
@@ -289,7 +294,8 @@ public final class WorkDispatcher {
         unanswered.clear();
       }
       UnfinishedException lost =
-          UnfinishedException.lost("the stream of the HTTP worker was closed");
+          UnfinishedException.lost(
+              "the event stream that delivers calls or tasks to the HTTP worker was closed");
       all.values().forEach(each -> each.completeExceptionally(lost));
       all.values().forEach(each -> each.released.complete(null));
     }

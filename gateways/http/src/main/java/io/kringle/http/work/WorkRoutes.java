@@ -72,13 +72,15 @@ public final class WorkRoutes implements RouteProvider {
                     session
                         .worker()
                         .fail(
-                            number, UnfinishedException.notStarted("the HTTP worker declined it"));
+                            number,
+                            UnfinishedException.notStarted(
+                                "the worker connected over HTTP declined the call or task"));
               } else {
                 isRecorded = session.worker().complete(number, body);
               }
               return CompletableFuture.completedFuture(isRecorded);
             }),
-        "no caller is waiting for the result of item " + number);
+        "no caller is waiting any more for the result of the call or task with number " + number);
   }
 
   /** Returns how the body becomes an exception; empty if the request reports no failure. */
@@ -111,7 +113,7 @@ public final class WorkRoutes implements RouteProvider {
   }
 
   private static String reason(byte[] body) {
-    return Utf8.decode(body).orElse("the HTTP worker failed");
+    return Utf8.decode(body).orElse("the worker connected over HTTP reported a failure");
   }
 
   private static CompletionStage<Response> heartbeat(Request request, String stream, String item) {

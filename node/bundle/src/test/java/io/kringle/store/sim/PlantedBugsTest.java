@@ -114,7 +114,7 @@ class PlantedBugsTest {
     // Voters that keep their word for minutes elect no leader in time, which is as it should be.
     boolean hasLongLeases = bug.equals(FORGOTTEN_LEASE) || bug.equals(LONG_LEASES);
     return wrong
-        .filter(found -> !hasLongLeases || !found.startsWith("not healed"))
+        .filter(found -> !hasLongLeases || !found.startsWith("the simulated ring still failed"))
         // A history that takes too long to be checked shows nothing.
         .filter(found -> !found.startsWith("not decided"));
   }

@@ -93,7 +93,10 @@ public final class DataDirectory implements AutoCloseable {
       requireSameId(path, identity, wanted);
       DataDirectory opened = new DataDirectory(path, lock, identity);
       if (Files.exists(opened.left())) {
-        LOG.info("the node of {} has left its ring permanently: it starts as a new member", path);
+        LOG.info(
+            "the node with the data directory {} had left its ring permanently, so it starts as a"
+                + " new member",
+            path);
       }
       return opened;
     } catch (RuntimeException refused) {
@@ -202,7 +205,10 @@ public final class DataDirectory implements AutoCloseable {
   private static void refuseOrphans(Path path) {
     if (Files.exists(path.resolve(RECORDS))) {
       throw ApiFailures.cannotStart(
-          "the data directory " + path + " holds records but no identity.json");
+          "the data directory "
+              + path
+              + " holds records, but identity.json, which names the node that they belong to, is"
+              + " missing");
     }
   }
 

@@ -56,7 +56,8 @@ final class IdentityFile {
       }
       JsonNode incarnation = json.path("incarnation");
       if (!incarnation.isIntegralNumber()) {
-        throw ApiFailures.cannotStart("cannot read " + file + ": no incarnation");
+        throw ApiFailures.cannotStart(
+            "cannot read " + file + ": the field 'incarnation' is missing or is not an integer");
       }
       Optional<Id> ringId =
           Optional.ofNullable(json.get("ringId")).map(node -> Id.ofHex(node.asText()));

@@ -42,7 +42,8 @@ final class PublicIdentity {
       String[] numbers = line.strip().split(" ", -1);
       if (numbers.length != 2) {
         throw new NumberFormatException(
-            "it must contain two numbers; delete it, and the node recomputes them");
+            "the file must contain the two numbers of the node's proof of work; delete it, and the"
+                + " node recomputes them");
       }
       return new Kept(Long.parseLong(numbers[0]), Long.parseLong(numbers[1]));
     }

@@ -109,7 +109,9 @@ final class RevocationFile {
     }
     return found.stream().allMatch(identification::isInForce)
         ? Optional.empty()
-        : Optional.of("no trusted ring key has signed it, or that key has revoked too many nodes");
+        : Optional.of(
+            "the revocation is not signed by a trusted ring key that is still within its limit of"
+                + " revocations");
   }
 
   private void appendMissing() throws IOException {

@@ -108,7 +108,7 @@ final class HandlerPool implements Handlers {
                 return quiet;
               }
               LOG.warn(
-                  "interrupting {} handlers that ran for longer than {}",
+                  "interrupting {} application handlers that are still running after {}",
                   workers.count(),
                   DurationText.of(timeout));
               interrupt();

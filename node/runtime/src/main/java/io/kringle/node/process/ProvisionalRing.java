@@ -62,7 +62,10 @@ final class ProvisionalRing implements RingListener {
     } else if (!isAbandoning
         && ring.map(other -> other.prevailsOver(own)).orElse(true)
         && isItsTurn()) {
-      LOG.info("the seed {} is in another ring: joining that ring", seed);
+      LOG.info(
+          "the seed node {} belongs to a different ring than this node, so this node now joins that"
+              + " ring",
+          seed);
       isAbandoning = true;
       node.abandonRing(abandoned, () -> isAbandoning = false);
     }

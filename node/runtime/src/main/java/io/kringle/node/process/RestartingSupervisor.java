@@ -220,7 +220,7 @@ final class RestartingSupervisor implements Supervisor {
       giveUp(
           new KringleException(
               KringleException.Kind.CANNOT_START,
-              "the node failed too often (kringle.restarts)",
+              "the node failed more often than kringle.restarts allows, and is not restarted again",
               thrown));
       return;
     }

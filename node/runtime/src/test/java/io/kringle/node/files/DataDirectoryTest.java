@@ -145,7 +145,7 @@ class DataDirectoryTest {
   void recordsWithoutAnIdentityAreNotTakenOver() throws IOException {
     Files.createDirectories(temporary.resolve("data/records"));
 
-    assertThatThrownBy(() -> open("data")).hasMessageContaining("records but no identity");
+    assertThatThrownBy(() -> open("data")).hasMessageContaining("records, but identity");
   }
 
   @Test

@@ -21,7 +21,9 @@ final class AcceptorReplies {
 
   void checkInvariants() {
     if (bytes < 0 || bytes > MAX_TOTAL_BYTES) {
-      throw new IllegalStateException("the reply cache's byte count is out of range: " + bytes);
+      throw new IllegalStateException(
+          "the cache of anycast replies has a byte count that is negative or above its limit: "
+              + bytes);
     }
   }
 
@@ -29,7 +31,9 @@ final class AcceptorReplies {
   final class Kept {
     private Result<Message> answer =
         Result.failed(
-            Failure.Kind.OUTCOME_UNKNOWN, "the anycast was resent, but its reply was not cached");
+            Failure.Kind.OUTCOME_UNKNOWN,
+            "the anycast was already delivered, but the subscriber's reply is no longer available"
+                + " to answer this retry");
 
     private int size;
 

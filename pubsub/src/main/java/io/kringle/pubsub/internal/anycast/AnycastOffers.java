@@ -72,11 +72,15 @@ final class AnycastOffers {
     long now = context.world().now();
     Optional<Offered> known = messages.find(offer.id(), now);
     if (offer.bootId() != bootId) {
-      answer.accept(unknown("the subscriber's node restarted during the anycast"));
+      answer.accept(
+          unknown("the subscriber's node restarted before it replied to the anycast message"));
     } else if (known.isPresent()) {
       known.get().offer(offer, answer);
     } else if (messages.isPast(offer.id(), now)) {
-      answer.accept(unknown("the anycast was resent too late: its outcome is unknown"));
+      answer.accept(
+          unknown(
+              "the retry of the anycast arrived too late to tell whether a subscriber had already"
+                  + " handled the message"));
     } else if (messages.hasCapacity(now)) {
       Offered offered = new Offered(order(candidates));
       Duration repeated = Duration.ofMillis(Math.max(0, offer.timeoutMillis()));
@@ -251,7 +255,10 @@ final class AnycastOffers {
     /** The subscriber may have done the work or may still do it, so no other is tried. */
     private void silent() {
       round.answer.give(
-          unknown("a subscriber of " + round.offer.topic() + " did not accept or decline in time"));
+          unknown(
+              "a subscriber of "
+                  + round.offer.topic()
+                  + " neither accepted nor declined the anycast message in time"));
     }
   }
 }

@@ -114,7 +114,8 @@ public final class AnycastOutcome {
       return new Failure(reason.kind(), reason.message() + asked(", "));
     } else if (late) {
       return Failure.of(
-          Failure.Kind.TIMEOUT, "no subscriber accepted in time: " + refused + " refused");
+          Failure.Kind.TIMEOUT,
+          "no subscriber accepted the message in time: " + refused + " refused");
     } else if (refused == 0 && unreached > 0) {
       return Failure.of(
           Failure.Kind.UNAVAILABLE,

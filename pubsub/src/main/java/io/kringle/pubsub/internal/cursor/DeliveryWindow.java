@@ -62,7 +62,11 @@ final class DeliveryWindow {
         size() > options.bufferMessages() || bytes > options.bufferBytes() && size() > 1;
     if (isBeyond || first == null && (bytes != 0 || others != null)) {
       throw new IllegalStateException(
-          "invalid count of unacknowledged bytes: " + bytes + " in " + size() + " messages");
+          "the count of a subscriber's unacknowledged bytes is inconsistent: "
+              + bytes
+              + " bytes are recorded for "
+              + size()
+              + " messages");
     }
   }
 }

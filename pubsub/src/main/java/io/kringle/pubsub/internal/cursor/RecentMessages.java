@@ -144,7 +144,12 @@ public final class RecentMessages {
 
   void checkInvariants() {
     if (size > maxMessages || bytes > maxBytes && size > 1) {
-      throw new IllegalStateException("buffer too large: " + size + " items, " + bytes + " bytes");
+      throw new IllegalStateException(
+          "the buffer of a topic's recent messages exceeds its limit: it holds "
+              + size
+              + " messages and "
+              + bytes
+              + " bytes");
     }
     // Amortizes the full check to constant time.
     if (++checks > size) {
@@ -158,12 +163,17 @@ public final class RecentMessages {
     for (long sequence = base + 1; sequence <= base + size; sequence++) {
       Kept kept = find(sequence);
       if (kept == null || kept.message().sequence() != sequence) {
-        throw new IllegalStateException("the message buffer is missing message " + sequence);
+        throw new IllegalStateException(
+            "the buffer of a topic's recent messages has a gap: it lacks message number "
+                + sequence);
       }
       sum += kept.size();
     }
     if (bytes != sum) {
-      throw new IllegalStateException("the buffer's byte count is wrong: " + bytes);
+      throw new IllegalStateException(
+          "the buffer of a topic's recent messages has a byte count that differs from its contents:"
+              + " "
+              + bytes);
     }
   }
 }

@@ -345,7 +345,12 @@ final class TopicCursor {
     outstanding.checkInvariants(options);
     if (missedFrom > next || isOpen && isClosed || isClosed && !page.isEmpty()) {
       throw new IllegalStateException(
-          "invalid read position in " + source.topic() + ": " + next + ", gap from " + missedFrom);
+          "a subscriber's read state in topic "
+              + source.topic()
+              + " is inconsistent: its next message is "
+              + next
+              + ", and its missed messages start at "
+              + missedFrom);
     }
   }
 }

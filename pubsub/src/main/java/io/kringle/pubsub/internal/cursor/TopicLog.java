@@ -97,7 +97,11 @@ public final class TopicLog {
     history.checkInvariants();
     if (hasBegun() && !early.isEmpty() && early.firstKey() <= last + 1) {
       throw new IllegalStateException(
-          "message " + early.firstKey() + " is buffered although " + last + " has been accepted");
+          "message "
+              + early.firstKey()
+              + " is still held back as out of order, although all messages up to "
+              + last
+              + " have arrived");
     }
   }
 }

@@ -142,7 +142,9 @@ final class GroupDispatcher implements RelaySubscriber {
 
   @Override
   public void received(Event event) {
-    throw new IllegalStateException("a consumer group got an auto-acknowledged message");
+    throw new IllegalStateException(
+        "a consumer group received a message through the auto-acknowledging callback, but groups"
+            + " must acknowledge explicitly");
   }
 
   @Override
@@ -172,7 +174,10 @@ final class GroupDispatcher implements RelaySubscriber {
     } else if (!isOpen) {
       early.add(() -> report(report, responder));
     } else if (members.isFullFor(report)) {
-      responder.fail(Failure.of(Failure.Kind.OVERLOADED, name + " has too many members"));
+      responder.fail(
+          Failure.of(
+              Failure.Kind.OVERLOADED,
+              name + " already has the maximum number of members for a consumer group"));
     } else {
       apply(report, members.heard(report));
       ledger.write(false, written -> confirm(written, responder));

@@ -37,7 +37,9 @@ final class GroupLedger {
 
   private static final Result<Long> STALE =
       Result.failed(
-          Failure.Kind.UNAVAILABLE, "another node has committed the consumer group's offset");
+          Failure.Kind.UNAVAILABLE,
+          "this node's copy of the consumer group's offset is out of date, because another node has"
+              + " committed one since");
 
   private final TopicsContext context;
   private final Id ledger;
@@ -255,7 +257,12 @@ final class GroupLedger {
         || done.size() > CommittedOffset.WINDOW
         || aside.size() > CommittedOffset.MAX_ASIDE) {
       throw new IllegalStateException(
-          "inconsistent group offsets: stored " + written + ", handled " + low + " and " + done);
+          "the consumer group's offsets are inconsistent: the stored offset is "
+              + written
+              + ", all messages up to "
+              + low
+              + " are handled, and so are "
+              + done);
     }
   }
 }

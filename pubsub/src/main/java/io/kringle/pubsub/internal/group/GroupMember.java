@@ -367,7 +367,10 @@ final class GroupMember implements Membership {
     all.addAll(recent);
     if (new LinkedHashSet<>(all).size() != all.size() || recent.size() > RECENT) {
       throw new IllegalStateException(
-          name + " tracks a message twice, or too many: " + List.of(inFlight, done, recent));
+          name
+              + " has inconsistent lists of in-flight, finished and recent messages (each must be"
+              + " bounded and free of duplicates): "
+              + List.of(inFlight, done, recent));
     }
   }
 }

@@ -143,7 +143,9 @@ final class PendingMessages {
       if (ledger.isDone(message.sequence)
           || message.holder != null && !message.holder.inFlight().containsKey(message.sequence)) {
         throw new IllegalStateException(
-            "pending message " + message.sequence + " is acknowledged, or unknown to its holder");
+            "the consumer group's record of pending message "
+                + message.sequence
+                + " contradicts its acknowledgement state or the member that it was assigned to");
       }
     }
   }

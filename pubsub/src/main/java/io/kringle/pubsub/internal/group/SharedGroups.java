@@ -53,7 +53,8 @@ public final class SharedGroups {
       Result<Membership> full =
           Result.failed(
               Failure.Kind.OVERLOADED,
-              members.size() + " group members are already on this node, the maximum");
+              members.size()
+                  + " consumer group members are already on this node, which is the maximum");
       context.later(() -> done.accept(full));
       return;
     }

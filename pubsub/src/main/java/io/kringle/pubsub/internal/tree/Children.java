@@ -90,7 +90,10 @@ public final class Children {
 
   void checkInvariants() {
     if (children.size() > context.config().tree().fanOut() || contains(context.self().id())) {
-      throw new IllegalStateException("invalid children in a topic tree:  " + children.keySet());
+      throw new IllegalStateException(
+          "this node's children in a topic's delivery tree must be within the fan-out limit and"
+              + " exclude the node itself, but are "
+              + children.keySet());
     }
   }
 

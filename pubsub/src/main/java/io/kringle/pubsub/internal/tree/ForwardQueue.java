@@ -66,7 +66,11 @@ final class ForwardQueue {
   void checkInvariants() {
     if (!waiting.isEmpty()) {
       throw new IllegalStateException(
-          topic + ": " + waiting.size() + " messages were not forwarded");
+          topic
+              + ": "
+              + waiting.size()
+              + " messages are still queued, but should already have been forwarded towards the"
+              + " subscribers");
     }
   }
 }

@@ -163,10 +163,18 @@ final class ParentLink {
   void checkInvariants() {
     if (parent != null && (context.isSelf(parent.id()) || path.isEmpty() || isJoining())) {
       throw new IllegalStateException(
-          topic + " has an invalid tree parent " + parent + ", path " + path);
+          topic
+              + " has an inconsistent link to its parent "
+              + parent
+              + " in the topic's delivery tree; the path to the root is "
+              + path);
     }
     if (path.contains(context.self().id())) {
-      throw new IllegalStateException(topic + ": " + context.self() + " is its own ancestor");
+      throw new IllegalStateException(
+          topic
+              + ": the topic's delivery tree has a cycle, because "
+              + context.self()
+              + " is its own ancestor");
     }
   }
 }

@@ -337,11 +337,17 @@ public final class TopicNode {
     up.checkInvariants();
     flow.checkInvariants();
     if (isRoot && (up.isConnected() || up.isJoining())) {
-      throw new IllegalStateException(name + ": the topic tree's root has a parent");
+      throw new IllegalStateException(
+          name
+              + ": this node is the root of the topic's delivery tree, but is also attached to a"
+              + " parent");
     }
     Peer parent = up.parent();
     if (parent != null && children.contains(parent.id())) {
-      throw new IllegalStateException(parent + " is both parent and child in topic " + name);
+      throw new IllegalStateException(
+          parent
+              + " is both the parent and a child of this node in the delivery tree of topic "
+              + name);
     }
   }
 }

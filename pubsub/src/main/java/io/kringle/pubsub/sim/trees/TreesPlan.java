@@ -24,7 +24,10 @@ public record TreesPlan(
     CountLimits.check("--topics", topics, MAX_TOPICS);
     CountLimits.check("--subscribers", subscribers, nodes);
     CountLimits.check("--messages", messages, MAX_MESSAGES);
-    CountLimits.check("subscribers of all topics", (long) topics * subscribers, MAX_SUBSCRIPTIONS);
+    CountLimits.check(
+        "the number of topics times the subscribers per topic",
+        (long) topics * subscribers,
+        MAX_SUBSCRIPTIONS);
     CountLimits.check("deliveries", (long) topics * subscribers * messages, MAX_DELIVERIES);
   }
 

@@ -120,10 +120,14 @@ final class TreesRing {
 
   private Optional<String> unformed() {
     if (refused.isPresent() || joined.size() < size) {
-      return refused.or(() -> Optional.of(size - joined.size() + " nodes are not in the ring"));
+      return refused.or(
+          () ->
+              Optional.of(size - joined.size() + " simulated nodes have not joined the ring yet"));
     }
     long idle = joined.stream().filter(node -> !leads(node, id(node))).count();
-    return idle == 0 ? Optional.empty() : Optional.of(idle + " nodes do not lead their own arc");
+    return idle == 0
+        ? Optional.empty()
+        : Optional.of(idle + " nodes are not yet the leader of their own arc (key range)");
   }
 
   private static boolean leads(StackNode node, Id key) {

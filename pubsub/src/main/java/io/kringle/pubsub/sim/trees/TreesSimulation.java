@@ -83,7 +83,10 @@ public final class TreesSimulation {
       progress.accept(confirmed);
     }
     if (confirmed < all) {
-      throw new IllegalStateException(all - confirmed + " subscriptions were not confirmed");
+      throw new IllegalStateException(
+          all
+              - confirmed
+              + " subscriptions were not confirmed in time, so the measurement cannot start");
     }
   }
 

@@ -54,7 +54,7 @@ public final class Follower {
   private void append(Peer from, LogMessage.Append append) {
     Optional<List<Entry>> entries = read(append);
     if (entries.isEmpty()) {
-      LOG.warn("Ignoring entries from {} for {}: they cannot be decoded", from, replica);
+      LOG.warn("Ignoring Raft log entries from {} for {}: they cannot be decoded", from, replica);
       return;
     }
     if (!acceptsLeader(from, append)) {
@@ -74,7 +74,10 @@ public final class Follower {
     }
     if (!arePossible(append.previous(), entries.get())) {
       LOG.warn(
-          "Ignoring entries from {} for {}: they are not valid after the local log", from, replica);
+          "Ignoring Raft log entries from {} for {}: they are not a valid continuation of this"
+              + " replica's log",
+          from,
+          replica);
       return;
     }
     List<Entry> taken = withinSpace(entries.get());
@@ -92,7 +95,8 @@ public final class Follower {
     boolean leadsItself = message.term() == replica.term() && replica.isLeader();
     if (leadsItself) {
       LOG.warn(
-          "Ignoring {}: it claims to lead {} in term {}, but this node is the leader",
+          "Ignoring a message from {}: it claims to lead {} in Raft term {}, but this node is the"
+              + " leader of that term",
           from,
           replica,
           replica.term());

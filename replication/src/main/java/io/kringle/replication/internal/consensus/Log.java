@@ -72,7 +72,10 @@ public final class Log {
       for (ArcStorage.LogEntry each : read) {
         if (each.index() != last() + 1) {
           throw new IllegalStateException(
-              "the log of arc " + arc + " has a gap before " + each.index());
+              "the Raft log of arc "
+                  + arc
+                  + " would have a gap: entries are missing before index "
+                  + each.index());
         }
         add(decode(each.entry()), each.entry());
       }
@@ -144,7 +147,8 @@ public final class Log {
   private Bytes stored(long index) {
     List<ArcStorage.LogEntry> read = storage.log(arc, index, index, 1);
     if (index <= base || read.isEmpty()) {
-      throw new IllegalStateException("arc " + arc + " has no entry " + index);
+      throw new IllegalStateException(
+          "the Raft log of arc " + arc + " has no entry at index " + index);
     }
     return read.get(0).entry();
   }

@@ -184,7 +184,11 @@ public final class Replica implements Journal.Writer {
 
   void truncateFrom(long index) {
     if (index <= commit) {
-      throw new IllegalStateException(this + " cannot truncate committed entry " + index);
+      throw new IllegalStateException(
+          this
+              + " was asked to remove a committed entry from its Raft log, which Raft forbids; the"
+              + " index is "
+              + index);
     }
     log.truncateFrom(index);
     configurations.truncatedFrom(index);
@@ -391,7 +395,8 @@ public final class Replica implements Journal.Writer {
     log.checkInvariants(applied, commit);
     configurations.latest().checkInvariants();
     if (isLeader() && installing) {
-      throw new IllegalStateException(this + " must not be leader while installing a snapshot");
+      throw new IllegalStateException(
+          this + " is the Raft leader while it installs a snapshot, which only a follower may do");
     }
   }
 

@@ -108,7 +108,8 @@ public final class ArcHealthCheck {
     long live = availability.countReachable();
     if (live < now.majority()) {
       isServed = false;
-      problems.add("no majority: %d of %d members are alive".formatted(live, now.voters().size()));
+      problems.add(
+          "no majority: only %d of the %d replicas are alive".formatted(live, now.voters().size()));
       if (now.voters().stream().anyMatch(availability::isBarred)) {
         problems.add(UnavailableArc.remedy(group.replica.arc));
       }
@@ -133,7 +134,8 @@ public final class ArcHealthCheck {
     if (progress.isInstallingSnapshot() || now.learns(peer)) {
       problems.add(peer.id().brief() + " is catching up");
     } else if (lag >= NOTABLE_LAG && !node.isGone(peer)) {
-      problems.add("%s is %d entries behind".formatted(peer.id().brief(), lag));
+      problems.add(
+          "%s is %d entries behind the leader's Raft log".formatted(peer.id().brief(), lag));
     }
     if (!progress.hasSpace()) {
       problems.add(peer.id().brief() + " is out of space");

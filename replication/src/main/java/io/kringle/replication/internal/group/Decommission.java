@@ -95,7 +95,9 @@ public final class Decommission {
       end(
           Result.failed(
               Failure.Kind.TIMEOUT,
-              "Timed out: " + groups.size() + " arcs were not handed over yet."));
+              "Timed out while leaving the ring: "
+                  + groups.size()
+                  + " arcs (key ranges) were not yet handed over to other nodes."));
     } else {
       node.leavingPeers.add(node.self(), node.world.now());
       for (RaftGroup group : List.copyOf(groups.values())) {
@@ -124,7 +126,9 @@ public final class Decommission {
     tooFew(this::stays).ifPresent(obstacles::add);
     long withoutQuorum = groups.values().stream().filter(this::lacksQuorum).count();
     if (withoutQuorum > 0) {
-      obstacles.add("%d arcs on this node have no majority".formatted(withoutQuorum));
+      obstacles.add(
+          "%d arcs (key ranges) on this node have lost the majority of their replicas"
+              .formatted(withoutQuorum));
     }
     return obstacles;
   }
@@ -137,7 +141,7 @@ public final class Decommission {
     return Optional.of(
         others == 0
             ? "this is the only node, so all records would be lost"
-            : "%d %s would remain, and replicas = %d"
+            : "only %d %s would remain, but each record needs %d replicas"
                 .formatted(others, others == 1 ? "node" : "nodes", node.config.replicas()));
   }
 

@@ -264,7 +264,7 @@ public final class DiskCheck implements ReplicationContext.PromiseGate {
   }
 
   private String reason() {
-    return "the disk is an old copy or has lost writes: it ends at change %d, but peers have seen %d"
+    return "this node's disk is an old copy or has lost writes: its last write has the number %d, but other nodes saw it reach %d"
         .formatted(start, known);
   }
 

@@ -91,13 +91,15 @@ public final class PlannedAbsence {
             .toList();
     if (!shared.isEmpty()) {
       LOG.warn(
-          "{} arcs will have no majority until this node or another member is back, such as {}",
+          "Stopping this node leaves {} arcs (key ranges) without a majority of replicas until it"
+              + " or another replica is back; one of them is {}",
           shared.size(),
           shared.get(0));
     }
     if (!left.isEmpty()) {
       LOG.warn(
-          "Stopping although {} arcs are not ready to run without this node, such as {}",
+          "Stopping this node although {} arcs (key ranges) are not yet ready to continue without"
+              + " it; one of them is {}",
           left.size(),
           left.get(0));
     }

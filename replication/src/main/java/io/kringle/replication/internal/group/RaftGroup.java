@@ -360,7 +360,10 @@ public final class RaftGroup implements RoleTransitions {
   public void checkInvariants() {
     replica.checkInvariants();
     if (replica.isLeader() != term.isPresent()) {
-      throw new IllegalStateException(this + " has leader state that contradicts its Raft role");
+      throw new IllegalStateException(
+          this
+              + " has inconsistent state: the leader's bookkeeping must exist exactly while the"
+              + " replica is the Raft leader");
     }
   }
 

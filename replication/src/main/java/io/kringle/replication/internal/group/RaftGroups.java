@@ -61,7 +61,8 @@ public final class RaftGroups {
   public void checkInvariants() {
     for (RaftGroup group : byArc.values()) {
       if (byStart.get(group.replica.range().from()) != group) {
-        throw new IllegalStateException(group + " is missing from the index of key ranges");
+        throw new IllegalStateException(
+            group + " is missing from this node's index that maps key ranges to Raft groups");
       }
     }
     int count = 0;

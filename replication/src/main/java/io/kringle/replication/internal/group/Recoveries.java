@@ -60,7 +60,9 @@ public final class Recoveries {
               Failure.Kind.INVALID, "this node has no replica of arc %016x".formatted(arc)));
     } else if (inFlight.isPresent()) {
       done.accept(
-          Result.failed(Failure.Kind.OVERLOADED, "another recovery is in progress; retry later"));
+          Result.failed(
+              Failure.Kind.OVERLOADED,
+              "this node is already recovering an arc (key range); retry later"));
     } else {
       Survey survey =
           new Survey(node.world.random().nextLong(), group, consent, done, new TreeMap<>());
@@ -125,7 +127,9 @@ public final class Recoveries {
           .done()
           .accept(
               Result.failed(
-                  Failure.Kind.UNAVAILABLE, "the replica was removed during the recovery"));
+                  Failure.Kind.UNAVAILABLE,
+                  "the recovery was abandoned, because this node's replica of the arc was removed"
+                      + " in the meantime"));
       return;
     }
     Recovery found = new RecoverySurvey(group, List.copyOf(survey.answers().values())).result();
@@ -142,8 +146,9 @@ public final class Recoveries {
   /** Treats the whole log as committed: no majority is left that could decide otherwise. */
   private void forceRecovery(RaftGroup group, Recovery found, Consumer<Result<Recovery>> done) {
     LOG.warn(
-        "Recovering {} without a majority, at entry {} of term {}. Later entries of other members"
-            + " are lost. Previous configuration: {}",
+        "Recovering {} from this replica alone, because the majority is lost. Its Raft log ends at"
+            + " entry {} of term {}; later writes that only other replicas had are lost. Previous"
+            + " members: {}",
         group,
         found.lastIndex(),
         found.lastTerm(),
@@ -153,7 +158,9 @@ public final class Recoveries {
       done.accept(
           Result.failed(
               Failure.Kind.UNAVAILABLE,
-              "the remaining Raft log entries cannot be applied, or they remove this replica"));
+              "cannot recover the arc (key range) on this node, because its replica did not get"
+                  + " through the rest of its Raft log; try the recovery on another node that has a"
+                  + " replica"));
       return;
     }
     Configuration alone =

@@ -97,7 +97,7 @@ public final class RecoverySurvey {
 
   private static String describe(RecoveryMessage.ReplicaInfo held) {
     String log =
-        "its log ends with entry %d of term %d".formatted(held.lastIndex(), held.lastTerm());
+        "its Raft log ends with entry %d of term %d".formatted(held.lastIndex(), held.lastTerm());
     if (held.broken()) {
       return "its disk has failed; " + log;
     }
@@ -112,7 +112,9 @@ public final class RecoverySurvey {
       obstacles.add("the disk of this node has failed");
     }
     if (!RecoveryFence.mayFollow(own.generation())) {
-      obstacles.add("the arc has reached the maximum number of recoveries");
+      obstacles.add(
+          "the arc (key range) cannot be recovered again: it has reached the maximum number of"
+              + " forced recoveries");
     }
     if (group.replica.isRepairing()) {
       obstacles.add("this node has corrupt records");
@@ -139,7 +141,7 @@ public final class RecoverySurvey {
         .findFirst()
         .map(
             held ->
-                "%s has a newer configuration of arc %016x, which may exclude this replica"
+                "%s has a newer list of the members of arc %016x, and this replica may no longer be one of them"
                     .formatted(answer.from(), held.arc()));
   }
 
@@ -156,7 +158,8 @@ public final class RecoverySurvey {
     return there.size() >= now.majority()
             && anyComplete
             && RecoveryFence.hasNext(group.replica.term())
-        ? Optional.of("a majority of the members is available: " + there)
+        ? Optional.of(
+            "no recovery is needed, because a majority of the members is available: " + there)
         : Optional.empty();
   }
 

@@ -229,7 +229,8 @@ public final class SenderVerification {
         report.arc() == group.replica.arc ? report.reply().splits() : List.of();
     if (fence.isPresent()) {
       LOG.warn(
-          "Discarding {}: the arc was recovered without this replica, as reported by {}",
+          "Discarding the local replica of {}: its key range was recovered from another replica"
+              + " after losing its majority, as reported by {}",
           group,
           report.by());
       group.discard(splits, fence.get().generation());

@@ -117,7 +117,7 @@ final class CollectionService {
               Failure.Kind.UNAVAILABLE,
               refusal.get() instanceof ClientMessage.OutOfSpace outOfSpace
                   ? outOfSpace.message()
-                  : "a majority of the replicas is unreachable");
+                  : "a majority of the replicas is unreachable, so the change cannot be committed");
     }
     proposals.propose(op, entry, reply -> done.accept(reply instanceof RecordMessage.WriteReply));
     return Optional.empty();

@@ -139,7 +139,8 @@ public final class RecordService {
         : Optional.of(
             Failure.of(
                 Failure.Kind.UNAVAILABLE,
-                "a leadership transfer or merge is in progress; retry later"));
+                "the key's range is moving to another leader or merging with a neighbouring range;"
+                    + " retry later"));
   }
 
   private void admit(Id id, Runnable write, Consumer<ClientMessage.Reply> done) {

@@ -32,7 +32,9 @@ final class ClientOperation extends Deadline {
   private static final long LAST_RETRY_NANOS = Duration.ofSeconds(1).toNanos();
 
   private static final Failure NO_LEADER =
-      Failure.of(Failure.Kind.UNAVAILABLE, "no leader with a majority of replicas");
+      Failure.of(
+          Failure.Kind.UNAVAILABLE,
+          "the key's range has no leader that can reach a majority of its replicas");
 
   private final OperationClient client;
   private final ReplicationContext node;
@@ -166,7 +168,10 @@ final class ClientOperation extends Deadline {
     } else if (reply instanceof RecordMessage.Forgotten forgotten) {
       restart(forgotten.applied());
     } else if (reply instanceof ClientMessage.Busy) {
-      refusal = Failure.of(Failure.Kind.OVERLOADED, "the leader's queue is full");
+      refusal =
+          Failure.of(
+              Failure.Kind.OVERLOADED,
+              "the node that leads the key's range has too many pending operations; retry later");
       backOff();
     } else if (reply instanceof ClientMessage.OutOfSpace outOfSpace) {
       refusal = Failure.of(Failure.Kind.UNAVAILABLE, outOfSpace.message());
@@ -201,9 +206,10 @@ final class ClientOperation extends Deadline {
       finish(
           Result.failed(
               Failure.Kind.OUTCOME_UNKNOWN,
-              "too many writes to "
+              "the outcome of this write to "
                   + id.brief()
-                  + " followed this one, so its outcome can no longer be determined"));
+                  + " is unknown: so many later writes followed that the store no longer remembers"
+                  + " it"));
     } else {
       sending(applied);
       sent = false;

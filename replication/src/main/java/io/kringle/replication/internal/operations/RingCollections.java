@@ -72,7 +72,9 @@ public final class RingCollections implements ItemCollections {
           reply);
     } catch (MalformedMessageException unreadable) {
       return Result.failed(
-          Failure.Kind.INVALID, "cannot decode the handler's reply: " + unreadable.getMessage());
+          Failure.Kind.INVALID,
+          "cannot decode the reply from the node that leads the collection: "
+              + unreadable.getMessage());
     }
   }
 
@@ -110,7 +112,9 @@ public final class RingCollections implements ItemCollections {
                 change,
                 isDecided -> callbacks.add(() -> done.accept(isDecided)))
         : Optional.of(
-            Failure.of(Failure.Kind.UNAVAILABLE, "this node is not the leader for the collection"));
+            Failure.of(
+                Failure.Kind.UNAVAILABLE,
+                "this node is not the leader of the key range that stores the collection"));
   }
 
   @Override

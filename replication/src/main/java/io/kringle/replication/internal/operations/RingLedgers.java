@@ -92,7 +92,11 @@ public final class RingLedgers implements Ledgers {
 
   private static Result<Appended> appended(long at, ClientMessage.Reply reply) {
     return reply instanceof LedgerMessage.NotNext
-        ? Result.failed(Failure.Kind.REFUSED, "item " + at + " is not the next item of the ledger")
+        ? Result.failed(
+            Failure.Kind.REFUSED,
+            "cannot append at sequence number "
+                + at
+                + ": it is not the next free number of the ledger (append-only log)")
         : OperationClient.as(
             LedgerMessage.Added.class,
             added -> new Appended(added.sequence(), added.audience()),

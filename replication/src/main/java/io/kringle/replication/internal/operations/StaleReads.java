@@ -101,7 +101,8 @@ final class StaleReads {
       if (node.world.now() >= deadline) {
         finish(
             Result.failed(
-                Failure.Kind.UNAVAILABLE, "no replica responded (key id " + id.brief() + ")"));
+                Failure.Kind.UNAVAILABLE,
+                "no replica responded to the read (the hash of the key is " + id.brief() + ")"));
       } else if (hint.isPresent()) {
         asked.add(hint.get().id());
         node.routing.ask(hint.get(), request, attemptOptions(), this::onReply);

@@ -75,7 +75,10 @@ public final class Repair {
   /** Starts repairing a part. If a repair is running, the next audit finds this part again. */
   public void begin(Arc part) {
     if (damaged.isEmpty() && replica.isAlive() && !replica.isInstalling()) {
-      LOG.warn("{} has corrupt records in {}; fetching them from other members", replica, part);
+      LOG.warn(
+          "{} has corrupt records in {}; fetching intact copies from the other replicas",
+          replica,
+          part);
       damaged = Optional.of(part);
       repaired = Optional.empty();
       replica.repairing(true);

@@ -60,7 +60,7 @@ public final class SnapshotReceiver {
   private void offered(Peer from, SnapshotMessage.InstallSnapshot offer) {
     if (!offer.configuration().isValid()) {
       LOG.warn(
-          "Ignoring a snapshot from {} for {}: invalid configuration {}",
+          "Ignoring a Raft snapshot from {} for {}: its list of members is invalid: {}",
           from,
           replica,
           offer.configuration());

@@ -66,7 +66,9 @@ final class AdmissionChecker {
   void asked(List<Long> times) {
     if (times.stream().anyMatch(each -> each > 1)
         || times.stream().filter(each -> each > 0).count() > 4) {
-      violation("one request was refused too often; refusals per node: " + times);
+      violation(
+          "a rejected request was retried more often than allowed; the rejections per node were "
+              + times);
     }
   }
 
@@ -79,7 +81,12 @@ final class AdmissionChecker {
     for (int number = 0; number < calls.size(); number++) {
       Entry call = calls.get(number);
       if (call.ends > 1 || (call.ends == 0 && !call.isOrphan)) {
-        violation("call " + number + " ended " + call.ends + " times");
+        violation(
+            "call "
+                + number
+                + " completed "
+                + call.ends
+                + " times, but every call must complete exactly once");
       }
       long handled = call.handlers.stream().filter(node -> !struck.contains(node)).count();
       boolean isUndisturbed = !struck.contains(call.caller) && !struck.contains(call.owner);

@@ -104,7 +104,8 @@ final class BacklogCheck {
     int second = worker.started.size() - first;
     return unless(
         first == rate && second == rate,
-        "%d and %d tasks started in two periods; expected %d".formatted(first, second, rate));
+        "the rate limit was not met exactly: %d and %d tasks started in two consecutive periods, instead of %d in each"
+            .formatted(first, second, rate));
   }
 
   private static Optional<String> unless(boolean holds, String violation) {

@@ -63,7 +63,8 @@ final class IdempotencyChecker {
   private void handle(StackNode node, String request, Consumer<Result<ServiceResponse>> given) {
     int times = handled.merge(request, 1, Integer::sum);
     if (times > 1) {
-      checker.violation(request + " was handled " + times + " times");
+      checker.violation(
+          request + " was handled " + times + " times, although the service deduplicates requests");
     }
     node.after(
         random.between(SOONEST, MAX_DURATION),
@@ -81,7 +82,12 @@ final class IdempotencyChecker {
   private boolean answered(String request, ServiceResponse answer) {
     ServiceResponse before = answers.putIfAbsent(request, answer);
     if (before != null && !before.equals(answer)) {
-      checker.violation(request + " was answered both by " + before + " and by " + answer);
+      checker.violation(
+          request
+              + " got two different responses, although the service deduplicates requests: "
+              + before
+              + " and "
+              + answer);
     }
     return before == null;
   }

@@ -73,7 +73,8 @@ final class MixedVersionChecker extends ForwardingCollections {
   @Override
   public Optional<Failure> change(Id collection, Change change, Consumer<Boolean> done) {
     if (change.removed().contains(NEW_KEY)) {
-      checker.violation("a node deleted an item whose type it does not know");
+      checker.violation(
+          "a node deleted a stored item of a type from a newer version, which it must preserve");
     }
     if (!isNewer) {
       checkFields(collection, change);
@@ -90,7 +91,9 @@ final class MixedVersionChecker extends ForwardingCollections {
       }
       if (!isNew(item)
           && earlier(collection, change, put.key(), item).anyMatch(MixedVersionChecker::isNew)) {
-        checker.violation("a node dropped an unknown field of " + item);
+        checker.violation(
+            "a node dropped a field from a newer version, which it must preserve, when it rewrote "
+                + item);
       }
     }
   }
@@ -146,7 +149,9 @@ final class MixedVersionChecker extends ForwardingCollections {
       }
       return value.getClass().getConstructor(types).newInstance(values);
     } catch (ReflectiveOperationException impossible) {
-      throw new LinkageError("items are public records", impossible);
+      throw new LinkageError(
+          "cannot access a stored item by reflection, although all item types are public records",
+          impossible);
     }
   }
 }

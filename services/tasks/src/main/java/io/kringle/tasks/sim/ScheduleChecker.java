@@ -89,7 +89,9 @@ final class ScheduleChecker {
     }
     String other = byTime.putIfAbsent(run.time(), run.id());
     if (other != null && !other.equals(run.id())) {
-      checker.violation("there were two tasks for " + Instant.ofEpochMilli(run.time()));
+      checker.violation(
+          "a schedule added two tasks instead of one for its occurrence at "
+              + Instant.ofEpochMilli(run.time()));
     }
   }
 
@@ -98,7 +100,9 @@ final class ScheduleChecker {
     RingSchedules schedules = node.layer(TasksLayer.class).tasks().schedules();
     schedules.find(queue, OFTEN, result -> statusReceived(node, result));
     boolean goesOn = defined.contains(OFTEN) && simulation.now() - lastAdded < MAX_PAUSE.toNanos();
-    return goesOn ? Optional.empty() : Optional.of("a schedule has added no task for " + MAX_PAUSE);
+    return goesOn
+        ? Optional.empty()
+        : Optional.of("a schedule has stalled: it has added no task for a period of " + MAX_PAUSE);
   }
 
   private void statusReceived(StackNode node, Result<Optional<ScheduleStatus>> result) {

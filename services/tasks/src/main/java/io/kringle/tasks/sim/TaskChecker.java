@@ -248,7 +248,7 @@ final class TaskChecker {
     }
     if (status.state() == TaskState.CANCELLED ? !task.mayBeCancelled : task.isCancelled) {
       violation(
-          "%s has an outcome that contradicts the cancel responses: %s"
+          "the final state of task %s contradicts the responses to the requests to cancel it: %s"
               .formatted(task.body, task.said));
     } else if (status.state() == TaskState.EXPIRED) {
       checkExpiry(task, status);
@@ -262,7 +262,10 @@ final class TaskChecker {
         attempts.getOrDefault(status.id(), List.of()).stream().anyMatch(Attempt::counts);
     if (hasBegun || task.options.expireAfter().isEmpty()) {
       measured.add(LOST, 1);
-      violation(task.body + " expired, although it had started or had no expiry");
+      violation(
+          task.body
+              + " was dropped as expired, but only a task that has an expiry and never started may"
+              + " expire");
     }
   }
 

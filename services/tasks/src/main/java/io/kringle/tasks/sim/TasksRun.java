@@ -157,7 +157,8 @@ final class TasksRun {
             .or(() -> random.chance(IS_FLOODED) ? flood() : Optional.empty())
             .or(() -> random.chance(HAS_BACKLOG) ? backlog() : Optional.empty());
     if (config.faults().isEmpty() && measured.count(TaskChecker.OVERLAPPING) > 0) {
-      checker.violation("two attempts of a task overlapped without any fault");
+      checker.violation(
+          "two attempts of one task ran at the same time, although no fault was injected");
     }
     int max = limits.running().map(each -> each * partitions).orElse(Integer.MAX_VALUE);
     if (config.faults().isEmpty() && checker.maxConcurrency() > max) {

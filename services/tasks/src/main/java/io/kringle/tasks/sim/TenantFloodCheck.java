@@ -77,7 +77,10 @@ final class TenantFloodCheck implements TaskPerformer {
     simulation.runUntil(() -> begun.size() >= due.size(), TIMEOUT);
     // A new leader restarts the round.
     if (beforeSmall > BOUND && terms.equals(BacklogCheck.terms(ring))) {
-      return Optional.of("unfair: a tenant's only task began after " + beforeSmall + " others");
+      return Optional.of(
+          "tenants were served unfairly: one tenant's only task had to wait for "
+              + beforeSmall
+              + " tasks of another tenant");
     }
     long late =
         due.entrySet().stream()

@@ -49,7 +49,9 @@ public enum AttackStrategy {
   MIXED {
     @Override
     List<Peer> named(Id key, ColludingNodes colluders) {
-      throw new IllegalStateException("MIXED must be resolved to a strategy per node");
+      throw new IllegalStateException(
+          "the attack MIXED cannot be run directly: each hostile node must first be given one"
+              + " specific attack");
     }
   };
 

@@ -34,7 +34,10 @@ public record EclipsePlan(
     CountLimits.check("--lookups", lookups, MAX_LOOKUPS);
     if (!(hostile * nodes >= 1 && hostile <= MAX_HOSTILE)) {
       throw new IllegalArgumentException(
-          "--hostile must be between 1/nodes and " + MAX_HOSTILE + ", was " + hostile);
+          "--hostile must be a fraction that gives at least one hostile node and is at most "
+              + MAX_HOSTILE
+              + ", was "
+              + hostile);
     }
   }
 }

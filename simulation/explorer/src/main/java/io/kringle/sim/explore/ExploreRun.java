@@ -41,7 +41,8 @@ final class ExploreRun {
   private static final String AGREEMENT = "agreement";
   private static final Figure VIRTUAL_MILLIS = Figure.total("virtual_ms", "virtual time");
 
-  static final Figure SLOWEST_AGREEMENT = agreement("max", 100, "longest time to agree");
+  static final Figure SLOWEST_AGREEMENT =
+      agreement("max", 100, "longest time to agree on one ring after the faults");
   static final List<Figure> FIGURES =
       List.of(
           new Figure("seeds", "same as runs", Figure.RUNS.formula()),
@@ -51,10 +52,14 @@ final class ExploreRun {
           SLOWEST_AGREEMENT,
           new Figure(
               "slowest_seed",
-              "seed that took longest to agree on one ring; -1 if all failed",
+              "random seed of the run whose nodes took longest to agree on one ring; -1 if all runs"
+                  + " failed",
               all -> all.slowestSeed(AGREEMENT)),
           Figure.MESSAGES,
-          new Figure("virtual_s", "virtual time of all runs", all -> VIRTUAL_MILLIS.of(all) / 1e3));
+          new Figure(
+              "virtual_s",
+              "total simulated time of all runs",
+              all -> VIRTUAL_MILLIS.of(all) / 1e3));
 
   static final Duration MAX_AGREEMENT = Duration.ofMinutes(2);
 
@@ -120,7 +125,9 @@ final class ExploreRun {
     boolean all = simulation.runUntil(() -> ring.active().size() == nodes, MAX_GROWTH);
     return all && ring.failedJoins() == 0
         ? Optional.empty()
-        : Optional.of("before any fault: " + ring.disagreement().orElse("a node was refused"));
+        : Optional.of(
+            "before any fault: "
+                + ring.disagreement().orElse("a node's request to join the ring was refused"));
   }
 
   private Optional<String> injectFaults() {
@@ -152,7 +159,8 @@ final class ExploreRun {
     context.log("the nodes agree: " + (disagreement.isPresent() ? "no" : "yes"));
     return disagreement.map(
         reason ->
-            "no agreement %d s after the faults: %s".formatted(agreement.toSeconds(), reason));
+            "the nodes still disagreed about the ring's members %d s after the faults had ended: %s"
+                .formatted(agreement.toSeconds(), reason));
   }
 
   private Optional<String> lookUp() {

@@ -45,7 +45,7 @@ final class LookupChecker {
         .findFirst()
         .map(
             entry ->
-                "the lookup of %s from %s arrived at %s instead of once at %s"
+                "the lookup of key %s from %s arrived at %s, but must arrive exactly once, at the key's owner %s"
                     .formatted(
                         entry.key(), entry.origin(), entry.arrivedAt(), owner(nodes, entry.key())));
   }

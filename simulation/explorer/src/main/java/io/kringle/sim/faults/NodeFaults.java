@@ -162,7 +162,7 @@ final class NodeFaults<N extends NodeUnderTest> {
   private void drift(List<SimulatedProcess<N>> some) {
     for (SimulatedProcess<N> one : some) {
       double rate = random.upTo(2 * MAX_DRIFT) - MAX_DRIFT;
-      context.log("%s has a clock that is off by %.1f %%".formatted(one, 100 * rate));
+      context.log("%s now has a clock whose speed is off by %.1f %%".formatted(one, 100 * rate));
       context.simulation().drift(one.self().id(), rate);
     }
   }

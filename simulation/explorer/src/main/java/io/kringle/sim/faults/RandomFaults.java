@@ -61,7 +61,8 @@ public final class RandomFaults<N extends NodeUnderTest> {
   public void run(Duration duration, Consumer<SimulatedProcess<N>> use) {
     end = context.simulation().now() + duration.toNanos();
     ring.faultsBegin();
-    context.log("faults begin, one every " + mean.toMillis() + " ms on average");
+    context.log(
+        "fault injection begins, with one fault every " + mean.toMillis() + " ms on average");
     next();
     use(use);
     context.simulation().run(duration);

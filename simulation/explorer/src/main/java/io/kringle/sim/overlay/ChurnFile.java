@@ -78,9 +78,9 @@ final class ChurnFile {
     check(
         seconds >= 0 && seconds * NANOS <= duration.toNanos(),
         where
-            + ": seconds must be between 0 and "
+            + ": the time of a join or leave must be between 0 and "
             + seconds(duration)
-            + ", when the lookups end, was "
+            + " seconds (the duration of the lookups), was "
             + text);
     return Duration.ofNanos((long) (seconds * NANOS));
   }
@@ -98,10 +98,14 @@ final class ChurnFile {
     for (Event event : events) {
       String where = file + ", line " + event.line() + ": ";
       if (event.joins()) {
-        check(there.add(event.node()), where + event.node() + " joins, but is already present");
+        check(
+            there.add(event.node()),
+            where + event.node() + " joins, but is already present in the ring");
       } else {
-        check(there.remove(event.node()), where + event.node() + " leaves, but is not present");
-        check(!there.isEmpty(), where + "no node is left");
+        check(
+            there.remove(event.node()),
+            where + event.node() + " leaves, but is not present in the ring");
+        check(!there.isEmpty(), where + "no node is left in the ring after this line");
       }
     }
   }

@@ -39,7 +39,7 @@ public final class MessageTrace implements Simulation.Watcher {
       lines.accept(
           String.format(Locale.ROOT, "%12.6f s  %s -> %s  %s", now / 1e9, from, to, message));
       if (printed == MAX_LINES) {
-        lines.accept("truncated after " + MAX_LINES + " lines");
+        lines.accept("the message trace was cut off after " + MAX_LINES + " lines");
       }
     }
   }

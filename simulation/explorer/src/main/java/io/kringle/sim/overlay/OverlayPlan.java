@@ -45,7 +45,8 @@ public record OverlayPlan(
       throw new IllegalArgumentException("--session and --churn cannot be combined");
     }
     if (session.isEmpty() && sessions != Sessions.EXPONENTIAL) {
-      throw new IllegalArgumentException("--sessions (the distribution) requires --session");
+      throw new IllegalArgumentException(
+          "--sessions (the distribution of node lifetimes) requires --session (their mean)");
     }
   }
 

@@ -49,11 +49,12 @@ final class RepairLookups {
     String log() {
       return String.format(
           Locale.ROOT,
-          "the lookup of %s from %s, begun after %.2f s, %s",
+          "the lookup of key %s from %s, which started %.2f s after the fault, %s",
           key,
           by,
           begun / 1e9,
-          misdelivered.orElse("arrived nowhere within " + Lookup.MAX_DURATION.toSeconds() + " s"));
+          misdelivered.orElse(
+              "did not arrive at any node within " + Lookup.MAX_DURATION.toSeconds() + " s"));
     }
   }
 

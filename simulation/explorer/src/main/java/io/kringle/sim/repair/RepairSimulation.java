@@ -108,7 +108,10 @@ public final class RepairSimulation {
         together
             .agreedAfter()
             .filter(RepairSimulation::isTooLate)
-            .map(after -> "the last disagreement was: " + together.lastDisagreement());
+            .map(
+                after ->
+                    "the nodes agreed on one ring too late; their last disagreement was: "
+                        + together.lastDisagreement());
     return report(new RepairFigures.Split(apart.agreedAfter()), together, late);
   }
 
@@ -139,7 +142,7 @@ public final class RepairSimulation {
         watch.agreedAfter().isPresent()
             ? Optional.empty()
             : Optional.of(
-                "no agreement on one ring within "
+                "the nodes did not agree on one ring within "
                     + MAX_DURATION.toSeconds()
                     + " s: "
                     + watch.lastDisagreement());

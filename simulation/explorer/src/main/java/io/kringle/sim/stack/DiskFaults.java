@@ -103,7 +103,12 @@ final class DiskFaults {
             .disk()
             .rot(new SplittableRandom(context.random().word()))
             .ifPresent(
-                place -> context.log(victim + " has a flipped bit in '" + place.key() + "'"));
+                place ->
+                    context.log(
+                        victim
+                            + " has a bit flipped on its disk, in the record '"
+                            + place.key()
+                            + "'"));
       }
     }
   }

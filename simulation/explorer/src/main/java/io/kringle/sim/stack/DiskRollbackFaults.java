@@ -106,7 +106,7 @@ final class DiskRollbackFaults {
       return;
     }
     SimulatedProcess<StackNode> laggard = fellows.get(0);
-    context.log(laggard + " is killed so that it lags behind");
+    context.log(laggard + " is killed so that its replica falls behind the others");
     laggard.kill();
     Duration lag = context.random().between(MIN_LAG, MAX_LAG);
     context.after(
@@ -114,7 +114,7 @@ final class DiskRollbackFaults {
         () -> {
           if (putBack(victim, copy)) {
             for (SimulatedProcess<StackNode> other : fellows.subList(1, fellows.size())) {
-              context.log(other + " is killed with it");
+              context.log(other + " is killed too, as another replica of the same key range");
               other.kill();
               startSoon(other);
             }
@@ -139,7 +139,7 @@ final class DiskRollbackFaults {
       return false;
     }
     context.log(
-        "%s is stopped, and its disk is rolled back to change %d"
+        "%s is stopped, and its disk is replaced by an older copy that ends at write number %d"
             .formatted(victim, copy.records().sequence()));
     victim.kill();
     victim.putBack(copy);
@@ -158,7 +158,7 @@ final class DiskRollbackFaults {
       boolean isRotten =
           mayForget(victim) && victim.disk().rotLog(new SplittableRandom(context.random().word()));
       if (isRotten) {
-        context.log(victim + " has a flipped bit in its log, and is killed");
+        context.log(victim + " has a bit flipped in its write-ahead log, and is killed");
         victim.kill();
         startSoon(victim);
       }

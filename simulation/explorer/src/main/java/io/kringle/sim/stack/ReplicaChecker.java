@@ -115,7 +115,7 @@ final class ReplicaChecker {
 
   private static Optional<String> gapOrOverlap(List<Replica> leading) {
     if (leading.isEmpty()) {
-      return Optional.of("no arc has a leader");
+      return Optional.of("no arc (key range) of the ring has a Raft leader");
     }
     if (leading.size() == 1) {
       ArcStatus only = leading.get(0).status();
@@ -126,7 +126,7 @@ final class ReplicaChecker {
       Replica next = leading.get((i + 1) % leading.size());
       if (!one.status().arc().to().equals(next.status().arc().from())) {
         return Optional.of(
-            "arcs overlap or leave a gap: %s leads %s, but %s leads %s"
+            "the key ranges of two neighbouring leaders do not meet exactly: %s leads %s, but %s leads %s"
                 .formatted(one.at(), one.status().arc(), next.at(), next.status().arc()));
       }
     }
@@ -141,11 +141,12 @@ final class ReplicaChecker {
               .filter(each -> each.at().equals(member) && each.status().arc().equals(status.arc()))
               .findFirst();
       if (replica.isEmpty()) {
-        return Optional.of(member + " has no replica of " + status);
+        return Optional.of(
+            member + " is listed as a member of a Raft group, but has no replica of it: " + status);
       }
       if (replica.get().status().applied() != status.applied()) {
         return Optional.of(
-            "%s and %s have different applied indexes for %s"
+            "the replicas on %s and %s have applied different numbers of Raft log entries for the key range %s"
                 .formatted(leader.at(), member, status.arc()));
       }
       Optional<String> different =
@@ -160,7 +161,10 @@ final class ReplicaChecker {
     }
     return status.learners().isEmpty()
         ? Optional.empty()
-        : Optional.of(status.learners() + " are still catching up on " + status.arc());
+        : Optional.of(
+            status.learners()
+                + " are new replicas that are still copying the data of the key range "
+                + status.arc());
   }
 
   /** Returns a key whose records differ, if there is one. */
@@ -187,7 +191,8 @@ final class ReplicaChecker {
         .map(
             stray ->
                 stray.at()
-                    + " keeps a replica of an arc of which it is not a member: "
+                    + " still keeps a replica of a key range, although it is not a member of that"
+                    + " range's Raft group: "
                     + stray.status());
   }
 }

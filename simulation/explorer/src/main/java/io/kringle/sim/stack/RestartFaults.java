@@ -33,7 +33,7 @@ final class RestartFaults {
     int count = context.random().between(1, MAX_VICTIMS);
     for (SimulatedProcess<StackNode> one : context.random().some(ring.up(), count)) {
       Duration after = context.random().between(SOONEST, LATEST);
-      context.log("%s is killed, and back after %d ms".formatted(one, after.toMillis()));
+      context.log("%s is killed, and will restart after %d ms".formatted(one, after.toMillis()));
       one.kill();
       context.after(after, one::startIfDown);
     }

@@ -54,7 +54,9 @@ final class SimulatedOperator {
 
   private void report(SimulatedProcess<StackNode> at, UnavailableArc arc, Result<Recovery> result) {
     if (result.fold(Recovery::recovered, failure -> false)) {
-      context.log("the operator recovers %s at %s".formatted(arc.arc(), at));
+      context.log(
+          "the simulated operator recovers the key range %s, which lost its majority, from the replica on %s"
+              .formatted(arc.arc(), at));
     }
   }
 }

@@ -70,7 +70,9 @@ public final class StackHarness {
       ring.add();
     }
     boolean all = simulation.runUntil(() -> ring.active().size() == nodes, MAX_GROWTH);
-    return all ? within(MAX_GROWTH, this::unhealed) : Optional.of("the ring did not form");
+    return all
+        ? within(MAX_GROWTH, this::unhealed)
+        : Optional.of("the simulated nodes did not all join one ring in time");
   }
 
   /** Injects faults for the given time, and then starts a {@link SimulatedOperator}. */
@@ -110,7 +112,8 @@ public final class StackHarness {
       }
     }
     return violation.map(
-        reason -> "no stable ring after %d s: %s".formatted(limit.toSeconds(), reason));
+        reason ->
+            "the ring did not become stable within %d s: %s".formatted(limit.toSeconds(), reason));
   }
 
   private Optional<String> asleep() {
@@ -131,6 +134,9 @@ public final class StackHarness {
       simulation.run(pollInterval);
       still = violation.get();
     }
-    return still.map(reason -> "not healed after %d s: %s".formatted(limit.toSeconds(), reason));
+    return still.map(
+        reason ->
+            "the simulated ring still failed a check after %d s of waiting for it to recover: %s"
+                .formatted(limit.toSeconds(), reason));
   }
 }

@@ -59,7 +59,7 @@ public record StackSettings(StackConfig stack, Duration longestRest) {
   @Override
   public String toString() {
     ReplicationConfig replication = stack.replication();
-    return "log entries %d, tombstone age %d ms, audit interval %d ms, replace after %d ms, read lease %d ms, merge after %d ms, maximum client pause %d ms"
+    return "Raft logs keep %d entries; deleted keys are remembered for %d ms; replicas are compared every %d ms; a dead replica is replaced after %d ms; read leases last %d ms; key ranges merge after %d ms; clients pause for at most %d ms"
         .formatted(
             replication.log().entries(),
             replication.tombstoneAge().toMillis(),

@@ -55,7 +55,7 @@ final class SuspensionFaults {
     Duration duration = context.random().between(MIN_DURATION, MAX_DURATION);
     Duration network = context.random().between(MIN_NETWORK_DELAY, MAX_NETWORK_DELAY);
     context.log(
-        "%s is suspended for %d ms, and its network for %d ms longer"
+        "%s is suspended for %d ms, like a sleeping laptop, and its network stays down for another %d ms"
             .formatted(process, duration.toMillis(), network.toMillis()));
     Id self = process.self().id();
     List<Id> others =

@@ -74,7 +74,7 @@ class ExploreTest {
   @Test
   void aProbeThatIsNeverGivenUpIsFound() {
     Duration timeout = RingConfig.DEFAULT.probe().timeout();
-    assertFound(Faulty.withoutTimers(timeout::equals), 5, "no agreement");
+    assertFound(Faulty.withoutTimers(timeout::equals), 5, "still disagreed");
   }
 
   @Test
@@ -84,12 +84,12 @@ class ExploreTest {
 
   @Test
   void aTieThatIsBrokenTheOtherWayIsFound() {
-    assertFound(Faulty.borderOffByOne(), 10, "instead of once at");
+    assertFound(Faulty.borderOffByOne(), 10, "must arrive exactly once");
   }
 
   @Test
   void aNodeThatIsActiveBeforeItHasAnnouncedItselfIsFound() {
-    assertFound(Faulty.activeBeforeItIsAnnounced(), 5, "active too early");
+    assertFound(Faulty.activeBeforeItIsAnnounced(), 5, "serve requests too early");
   }
 
   /** Some seed fails because of the bug, for such a reason, and does not without it. */

@@ -41,7 +41,8 @@ class ChurnFileTest {
         "1 join         ; line 1 is not 'seconds join|leave node': 1 join",
         "1 join a b     ; line 1 is not 'seconds",
         "soon join a    ; line 1: not a number of seconds: soon",
-        "-1 join a      ; line 1: seconds must be between 0 and 60.0, when the lookups end, was -1",
+        "-1 join a      ; line 1: the time of a join or leave must be between 0 and 60.0 seconds"
+            + " (the duration of the lookups), was -1",
         "NaN join a     ; was NaN",
         "60.1 join a    ; was 60.1",
         "1e300 join a   ; was 1e300",

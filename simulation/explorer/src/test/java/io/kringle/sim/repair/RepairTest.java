@@ -92,7 +92,7 @@ class RepairTest {
         .hasValueSatisfying(
             wrong ->
                 assertThat(wrong)
-                    .startsWith("no agreement on one ring within 600 s: ")
+                    .startsWith("the nodes did not agree on one ring within 600 s: ")
                     .contains(" has the ring neighbours "));
   }
 
@@ -133,7 +133,7 @@ class RepairTest {
         .isEqualTo(new RepairFigures.Crash(5, 2, 1, Duration.ofSeconds(4), Duration.ofSeconds(35)));
     assertThat(lookups.describeLastFailure())
         .hasValueSatisfying(
-            story -> assertThat(story).contains("begun after 4.00 s", "within 30 s"));
+            story -> assertThat(story).contains("started 4.00 s after", "within 30 s"));
   }
 
   private static Peer peer(int number) {

@@ -49,6 +49,6 @@ final class SimulatedOperatorTest {
     simulation.run(Duration.ofSeconds(10));
 
     assertThat(exploration.within(Duration.ofMinutes(2), exploration::unhealed)).isEmpty();
-    assertThat(stage.log().lines()).anyMatch(line -> line.contains("the operator recovers"));
+    assertThat(stage.log().lines()).anyMatch(line -> line.contains("operator recovers"));
   }
 }

@@ -52,7 +52,11 @@ public final class ObservedValues {
     }
     return value.equals(values.get(sighted))
         ? Optional.empty()
-        : Optional.of("one version has two values: " + first.get(sighted) + " and " + operation);
+        : Optional.of(
+            "two operations saw different values for the same version of a key: "
+                + first.get(sighted)
+                + " and "
+                + operation);
   }
 
   private static Optional<String> outOfNothing(List<Operation> history) {
@@ -77,7 +81,9 @@ public final class ObservedValues {
             operation ->
                 "a stale read gives a value that was never written: "
                     + operation
-                    + (isAmong(operation, refused) ? ", and whose write was refused" : ""));
+                    + (isAmong(operation, refused)
+                        ? ", and the write of that value was rejected"
+                        : ""));
   }
 
   private static boolean isRefused(Kind outcome) {

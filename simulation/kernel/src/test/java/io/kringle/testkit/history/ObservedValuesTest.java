@@ -58,7 +58,7 @@ class ObservedValuesTest {
     add(2, 3, put("b"), new Unknown());
     add(4, 5, STALE, read(1, "b"));
     assertThat(contradiction())
-        .hasValueSatisfying(it -> assertThat(it).contains("one version has two values"));
+        .hasValueSatisfying(it -> assertThat(it).contains("different values for the same version"));
   }
 
   @Test
@@ -87,6 +87,6 @@ class ObservedValuesTest {
   void noCallerReadsWhatWasRefused() {
     add(0, 1, put("a"), new Conflict());
     add(2, 3, STALE, read(1, "a"));
-    assertThat(contradiction()).hasValueSatisfying(it -> assertThat(it).contains("was refused"));
+    assertThat(contradiction()).hasValueSatisfying(it -> assertThat(it).contains("was rejected"));
   }
 }

@@ -107,7 +107,8 @@ public final class AnchorBenchmark {
     long enqueuedBy = System.nanoTime();
     while (done() < enqueued.length) {
       if (System.nanoTime() - enqueuedBy > TIMEOUT.toNanos()) {
-        throw new IllegalStateException("tasks have no outcome after " + TIMEOUT);
+        throw new IllegalStateException(
+            "some enqueued tasks have still not finished after " + TIMEOUT);
       }
       LockSupport.parkNanos(LOOK_EVERY_NANOS);
     }

@@ -68,7 +68,11 @@ final class Postgres implements AutoCloseable {
     String data = directory.resolve("data").toString();
     int status = run(directory, "initdb", "--auth=trust", "--username=bench", "-D", data).waitFor();
     if (status != 0) {
-      throw new IOException("initdb ended with " + status + ": see " + directory.resolve("log"));
+      throw new IOException(
+          "PostgreSQL's initdb failed with exit code "
+              + status
+              + ": see "
+              + directory.resolve("log"));
     }
     int port = freePort();
     Process server =

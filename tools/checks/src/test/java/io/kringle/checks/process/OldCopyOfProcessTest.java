@@ -53,7 +53,7 @@ class OldCopyOfProcessTest {
       Await.await().until(() -> ring.log("b").contains("starts as a new member"));
       ring.awaitWhole();
 
-      assertThat(ring.log("b")).contains("ERROR", "the disk is an old copy", "records.aside-1");
+      assertThat(ring.log("b")).contains("ERROR", "disk is an old copy", "records.aside-1");
       assertThat(ring.node("b").id()).isEqualTo(id);
       assertThat(ring.hasBrokenDown()).isFalse();
       for (String name : names) {

@@ -99,7 +99,7 @@ class RecoveryOfProcessesTest {
       assertThat(last.get("/v1/kv/key-1").statusCode()).isEqualTo(503);
       Processes.Ended list = processes.run("arc", "list", "--node", last.base());
       assertThat(list.out().replaceAll("\\s+", " "))
-          .contains(some, "unavailable: ", "no majority: 1 of 3 members are alive");
+          .contains(some, "unavailable: ", "no majority: only 1 of the 3 replicas are alive");
 
       for (String arc : arcs(last, "unavailable")) {
         assertThat(

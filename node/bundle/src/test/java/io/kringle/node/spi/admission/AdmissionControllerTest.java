@@ -116,7 +116,9 @@ class AdmissionControllerTest {
       refusal.ifPresent(
           reason -> {
             assertThat(reason.reason())
-                .contains("cpu usage is 2.0 of a capacity of 2.0", "requests are waiting");
+                .contains(
+                    "the resource cpu is in use: 2.0 of this node's 2.0 units are reserved",
+                    "requests are waiting");
             assertThat(reason.retryAfter()).isBetween(Duration.ofMillis(5), Duration.ofMillis(20));
           });
     }

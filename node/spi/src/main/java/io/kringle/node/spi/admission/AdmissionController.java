@@ -171,7 +171,11 @@ public final class AdmissionController {
   }
 
   private static String tooLarge(String what, String resource) {
-    return "one " + what + " needs more '" + resource + "' than this node has (kringle.capacity)";
+    return "a single "
+        + what
+        + " needs more of the resource '"
+        + resource
+        + "' than this node has in total (kringle.capacity)";
   }
 
   /** Applies a change, advances the queue, and then runs the resulting callbacks. */

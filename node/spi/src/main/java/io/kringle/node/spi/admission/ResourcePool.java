@@ -82,7 +82,7 @@ public final class ResourcePool {
             need ->
                 String.format(
                     Locale.ROOT,
-                    "%s usage is %.1f of a capacity of %.1f",
+                    "the resource %s is in use: %.1f of this node's %.1f units are reserved",
                     need.resource(),
                     used(need.resource()),
                     declared(need)))

@@ -148,7 +148,7 @@ public final class JsonCodec<T> {
     try {
       byte[] json = writer.writeValueAsBytes(value);
       if (Arrays.equals(json, NULL)) {
-        throw new IOException("the value serializes to null");
+        throw new IOException("the value cannot be encoded, because its JSON form is null");
       }
       if (json.length > DefaultMapper.MAX_TOKEN_LENGTH) {
         checkReadLimits(json);

@@ -67,7 +67,9 @@ final class EnqueueHandler {
               .orElseGet(
                   () ->
                       new TaskMessage.Rejected(
-                          Failure.Kind.CLOSED, "the enqueue request is a late duplicate")));
+                          Failure.Kind.CLOSED,
+                          "the enqueue request is a delayed copy of an earlier request, and is"
+                              + " ignored")));
       return;
     }
     if (partition.isDeleting()) {
