@@ -200,8 +200,8 @@ class SimOverlayCommandTest {
         "sim overlay --nodes 5 --duration soon | soon",
         "sim overlay --nodes 5 --session 10ms | --session must be at least 1s, was 10ms",
         "sim overlay --nodes 5 --latencies /nowhere/matrix | cannot read" + " /nowhere/matrix",
-        "sim overlay --nodes 5 --sessions pareto | --sessions (the distribution) requires"
-            + " --session",
+        "sim overlay --nodes 5 --sessions pareto | --sessions (the distribution of node lifetimes)"
+            + " requires --session",
         "sim overlay --nodes 5 --session 1m --sessions weibull | --sessions",
         "sim overlay --nodes 5 --session 1m --churn /nowhere/churn | cannot be combined",
         "sim overlay --nodes 5 --churn /nowhere/churn | cannot read /nowhere/churn",
