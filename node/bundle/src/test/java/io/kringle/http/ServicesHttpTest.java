@@ -217,6 +217,6 @@ final class ServicesHttpTest {
     worker.close();
 
     assertThat(refused.statusCode()).isEqualTo(429);
-    assertThat(refused.body()).contains("needs more 'gpu' than this node has");
+    assertThat(refused.body()).contains("needs more of the resource 'gpu' than this node has");
   }
 }

@@ -108,7 +108,8 @@ class DeduplicatedServiceTest {
     KringleService<String, Integer> huge = service("huge").deduplicated(Duration.ofHours(1));
     Registration tooLarge = huge.needs(ResourceRequest.cpu(10_000)).handle(amount -> 1);
     assertThatThrownBy(() -> Await.join(huge.call("ann", "10", CALL.idempotencyKey("order 1"))))
-        .hasMessageContainingAll("is overloaded", "needs more 'cpu' than this node has");
+        .hasMessageContainingAll(
+            "is overloaded", "needs more of the resource 'cpu' than this node has");
     tooLarge.close();
     huge.handle(amount -> 2);
     Await.await()

@@ -144,7 +144,7 @@ class AdmissionControllerTest {
   @Test
   void whatTheNodeDoesNotHaveIsRefused() {
     assertThat(enter(0, 0, ResourceRequest.of("licence", 1)).orElseThrow().reason())
-        .contains("needs more 'licence' than this node has");
+        .contains("needs more of the resource 'licence' than this node has");
     assertThat(enter(0, 0, ResourceRequest.cpu(3))).isPresent();
   }
 
