@@ -220,7 +220,8 @@ public final class CommandWorker {
         // The command's standard error has been printed already.
         System.err.println(
             run.isCancelled()
-                ? "kringle: a command was terminated because its result is no longer awaited (timeout, cancellation or lost connection)"
+                ? "kringle: a command was terminated because its result is no longer awaited"
+                      + " (timeout, cancellation or lost connection)"
                 : "kringle: " + failed.getMessage());
       }
       send(resultPath + report.query(), report.body());
