@@ -32,12 +32,11 @@ import java.util.ServiceLoader;
  * CompletableFuture.allOf}; the log and {@link #health} then report the blocked event loop.
  *
  * <p><b>Handlers</b> are application code that the node calls: services, subscribers, group
- * members, watch listeners, broadcast listeners, update functions and clock tasks. Handlers may
- * block, because they run on separate threads (virtual threads on JDK 21 and later). The {@code
- * kringle.handlers} settings limit their concurrency. Calls to one subscriber or listener are
- * sequential and in order. Exceptions thrown by handlers are logged to {@code io.kringle.handlers}
- * at level WARN, with a rate limit; an exception thrown by an update function goes to the caller
- * instead.
+ * members, listeners, update functions and clock tasks. Handlers may block, because they run on
+ * separate threads (virtual threads on JDK 21 and later). The {@code kringle.handlers} settings
+ * limit their concurrency. Calls to one subscriber or listener are sequential and in order.
+ * Exceptions thrown by handlers are logged to {@code io.kringle.handlers} at level WARN, with a
+ * rate limit; an exception thrown by an update function goes to the caller instead.
  *
  * <p>Handlers registered through an {@code onLoop()} view run on the node's event loop. They avoid
  * a thread switch, but must not block. The log and {@link #health} name any handler that occupies
@@ -78,6 +77,16 @@ public interface Kringle extends AutoCloseable {
    */
   <T> T feature(Class<T> api);
 
+  /** Returns the API that lists the nodes of the ring, and reports joins and departures. */
+  default KringleMembers members() {
+    return feature(KringleMembers.class);
+  }
+
+  /** Returns the API that tells which keys this node owns, and reports when that changes. */
+  default KringleRing ring() {
+    return feature(KringleRing.class);
+  }
+
   /** Returns the replicated key-value store. */
   default KringleStore store() {
     return feature(KringleStore.class);
@@ -111,14 +120,6 @@ public interface Kringle extends AutoCloseable {
 
   /** Describes this node: its address, its neighbours and the replicas that it stores. */
   KringleFuture<NodeInfo> describe();
-
-  /**
-   * Describes up to 1 000 nodes of the ring, by querying them one at a time in clockwise order.
-   *
-   * @param timeout positive; when it expires, the stage completes with the nodes that have
-   *     responded so far
-   */
-  KringleFuture<RingNodes> nodes(Duration timeout);
 
   /** Returns the nodes that store a key, as reported by the leader of the key's arc. */
   KringleFuture<KeyLocation> locate(String key);

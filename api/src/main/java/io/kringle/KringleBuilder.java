@@ -84,6 +84,23 @@ public interface KringleBuilder {
   }
 
   /**
+   * Sets the name under which the node is {@linkplain KringleMembers listed}: 1 to 64 ASCII
+   * letters, digits or {@code . _ = : -}. By default, the name is the first 8 digits of the node's
+   * id.
+   */
+  default KringleBuilder name(String name) {
+    return set("name", name);
+  }
+
+  /**
+   * Sets up to 32 tags that describe the node to the other {@linkplain KringleMembers members},
+   * such as {@code gpu} or {@code zone=a}. Each tag has the form of a {@link #name}.
+   */
+  default KringleBuilder tags(String... tags) {
+    return set("tags", List.of(tags));
+  }
+
+  /**
    * Sets the number of replicas of each record, from 1 to 9. A record can be read and written while
    * a majority of its replicas is available.
    */

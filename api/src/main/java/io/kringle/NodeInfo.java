@@ -8,8 +8,7 @@ import java.util.OptionalLong;
 /**
  * A node's report of its id, its address and its place in the ring. Ids are 40 hexadecimal digits.
  *
- * @param id the id of the node
- * @param endpoint the address at which other nodes reach the node, as {@code host:port}
+ * @param member the id, address, name, tags, version and state of the node
  * @param ringId the id of the node's ring; empty until the node has joined
  * @param active whether the node has joined its ring
  * @param from the first id that the node owns (inclusive)
@@ -22,8 +21,7 @@ import java.util.OptionalLong;
  *     lists up to 200 task queues of which the node leads a partition
  */
 public record NodeInfo(
-    String id,
-    String endpoint,
+    RingMember member,
     Optional<String> ringId,
     boolean active,
     String from,
@@ -44,6 +42,16 @@ public record NodeInfo(
   /** Returns the names of one kind; empty if the node reports none. */
   public List<String> resources(String kind) {
     return resources.getOrDefault(kind, List.of());
+  }
+
+  /** Returns the id of the node. */
+  public String id() {
+    return member.id();
+  }
+
+  /** Returns the address at which other nodes reach the node, as {@code host:port}. */
+  public String endpoint() {
+    return member.endpoint();
   }
 
   /**

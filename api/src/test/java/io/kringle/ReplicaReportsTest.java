@@ -11,8 +11,7 @@ import org.junit.jupiter.api.Test;
 class ReplicaReportsTest {
   private static NodeInfo node(String id, NodeInfo.Replica... arcs) {
     return new NodeInfo(
-        id,
-        id + ":1",
+        new RingMember(id, id + ":1", id, List.of(), "1", RingMember.State.UP),
         Optional.empty(),
         true,
         "0",
@@ -61,7 +60,7 @@ class ReplicaReportsTest {
   }
 
   private static NodeInfo.Replica met(NodeInfo... nodes) {
-    return new RingNodes(List.of(nodes), false).arcs().get(0);
+    return new MemberList(List.of(), List.of(nodes), false).arcs().get(0);
   }
 
   @Test
@@ -113,7 +112,8 @@ class ReplicaReportsTest {
   @Test
   void theLeaderOfTheHighestTermIsBelievedAndTheOthersAddWhatTheyKnowOfThemselves() {
     List<NodeInfo.Replica> arcs =
-        new RingNodes(
+        new MemberList(
+                List.of(),
                 List.of(
                     node("a", arc("01", "00", 3, "a", "ok")),
                     node("b", arc("01", "00", 4, "b", "ok")),
@@ -127,7 +127,8 @@ class ReplicaReportsTest {
   @Test
   void withoutALeaderWhatAllMembersSayIsTold() {
     List<NodeInfo.Replica> arcs =
-        new RingNodes(
+        new MemberList(
+                List.of(),
                 List.of(
                     node("a", arc("02", "80", 3, "", "unavailable", "no majority")),
                     node("b", arc("02", "80", 4, "", "unavailable", "no majority", "b is empty"))),
@@ -140,7 +141,8 @@ class ReplicaReportsTest {
   @Test
   void arcsComeInTheOrderOfTheirBeginnings() {
     List<NodeInfo.Replica> arcs =
-        new RingNodes(
+        new MemberList(
+                List.of(),
                 List.of(node("a", arc("01", "80", 1, "a", "ok"), arc("02", "00", 1, "a", "ok"))),
                 false)
             .arcs();

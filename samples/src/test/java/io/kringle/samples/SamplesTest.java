@@ -78,6 +78,13 @@ class SamplesTest {
   }
 
   @Test
+  void highScores() throws IOException, InterruptedException {
+    Process process = run(HighScores.class);
+    assertThat(output(process).lines()).startsWith("high score: 900", "arcade-2 [gpu, zone=b] UP");
+    assertThat(process.waitFor()).isZero();
+  }
+
+  @Test
   void bakeryService() throws IOException, InterruptedException {
     Process process = run(BakeryService.class);
 

@@ -72,6 +72,19 @@ final class NodeCommand implements Callable<Integer> {
   private Optional<String> id = Optional.empty();
 
   @Option(
+      names = "--name",
+      paramLabel = "NAME",
+      description = "Name under which the node is listed. Default: the first 8 digits of its id.")
+  private Optional<String> name = Optional.empty();
+
+  @Option(
+      names = "--tag",
+      paramLabel = "TAG",
+      split = ",",
+      description = "Tag that describes the node, such as gpu or zone=a. May be repeated.")
+  private List<String> tags = List.of();
+
+  @Option(
       names = "--insecure",
       description = "Let any node join, without encryption, even on a non-loopback address.")
   private boolean insecure;
@@ -117,6 +130,10 @@ final class NodeCommand implements Callable<Integer> {
     data.ifPresent(path -> settings.put("data", path.toString()));
     http.ifPresent(text -> settings.put("http", text));
     id.ifPresent(text -> settings.put("id", text));
+    name.ifPresent(text -> settings.put("name", text));
+    if (!tags.isEmpty()) {
+      settings.put("tags", tags);
+    }
     if (insecure) {
       settings.put("security.mode", "open");
     }

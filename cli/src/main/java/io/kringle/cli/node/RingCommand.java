@@ -9,8 +9,7 @@ import picocli.CommandLine.Mixin;
 @Command(
     name = "ring",
     description =
-        "Show all nodes with the key ranges that they own, and all arcs (replicated key ranges)"
-            + " with the nodes that store them.")
+        "Show all nodes with their names, tags and ranges, and all arcs with their members.")
 final class RingCommand implements Runnable {
   @Mixin private final ClientOptions node = new ClientOptions();
 

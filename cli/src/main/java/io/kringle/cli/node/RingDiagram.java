@@ -5,6 +5,7 @@ import io.kringle.cli.support.Plural;
 import io.kringle.http.model.RingJson;
 import io.kringle.ring.Arc;
 import io.kringle.ring.Id;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
@@ -43,7 +44,9 @@ public final class RingDiagram {
     for (int i = 0; i < nodes.size(); i++) {
       text.append(lines(drawn ? String.valueOf(letter(i)) : "-", nodes.get(i)));
     }
+    ring.absent().forEach(absent -> text.append(lines(absent)));
     text.append(Plural.of(nodes.size(), "node"));
+    text.append(ring.absent().isEmpty() ? "" : ", and " + ring.absent().size() + " absent");
     text.append(ring.partial() ? "; some nodes did not respond" : "");
     ring.arcs().forEach(arc -> text.append('\n').append(ArcFormatter.format(arc)));
     return text.toString();
@@ -51,7 +54,11 @@ public final class RingDiagram {
 
   private static Node node(RingJson.Node node) {
     Arc arc = new Arc(Id.ofHex(node.arc().from()), Id.ofHex(node.arc().to()));
-    return new Node(Id.ofHex(node.id()), node.endpoint(), arc);
+    return new Node(
+        Id.ofHex(node.id()),
+        node.endpoint(),
+        arc,
+        profile(node.name(), node.state(), node.version(), node.tags()));
   }
 
   private static String lines(String symbol, Node node) {
@@ -63,7 +70,22 @@ public final class RingDiagram {
             node.arc().to().brief(),
             100 * fraction(node.arc()));
     return LineWrapper.lines(
-        "  " + symbol + "  ", INDENT, "  ", List.of(node.id().toString(), node.endpoint(), owns));
+            "  " + symbol + "  ",
+            INDENT,
+            "  ",
+            List.of(node.id().toString(), node.endpoint(), owns))
+        + node.profile();
+  }
+
+  private static String lines(RingJson.Absent node) {
+    return LineWrapper.lines("  ?  ", INDENT, "  ", List.of(node.id(), node.endpoint()))
+        + profile(node.name(), node.state(), node.version(), node.tags());
+  }
+
+  private static String profile(String name, String state, String version, List<String> tags) {
+    List<String> parts = new ArrayList<>(List.of(name, state, "version " + version));
+    tags.forEach(tag -> parts.add("[" + tag + "]"));
+    return LineWrapper.lines(" ".repeat(INDENT), INDENT, "  ", parts);
   }
 
   private static double fraction(Arc arc) {
@@ -116,5 +138,5 @@ public final class RingDiagram {
     return (char) ('A' + index);
   }
 
-  private record Node(Id id, String endpoint, Arc arc) {}
+  private record Node(Id id, String endpoint, Arc arc, String profile) {}
 }

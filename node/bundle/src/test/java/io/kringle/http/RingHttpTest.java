@@ -98,6 +98,12 @@ final class RingHttpTest extends GatewayTest {
 
     JsonNode ring = json(get("/v1/ring/nodes"));
     assertThat(ring.path("nodes").size()).isEqualTo(1);
+    JsonNode listed = ring.path("nodes").path(0);
+    assertThat(listed.path("name").asText()).isEqualTo(node.id().substring(0, 8));
+    assertThat(listed.path("tags").isArray()).isTrue();
+    assertThat(listed.path("version").asText()).isEqualTo(node.members().self().version());
+    assertThat(listed.path("state").asText()).isEqualTo("up");
+    assertThat(ring.path("absent").toString()).isEqualTo("[]");
     assertThat(ring.path("partial").asBoolean(true)).isFalse();
     JsonNode arc = ring.path("arcs").path(0);
     assertThat(arc.path("number").asText()).isEqualTo("0000000000000001");

@@ -30,7 +30,8 @@ final class BeforeJoinTest {
                 .set("stop-timeout", "1s")
                 .beforeJoin(
                     node -> {
-                      assertThat(Await.join(first.nodes(Await.LIMIT)).nodes()).hasSize(1);
+                      assertThat(Await.join(first.members().list(Await.LIMIT)).reports())
+                          .hasSize(1);
                       String id = node.id();
                       node.services().service("echo").handle((request, context) -> request);
                       node.tasks().queue("q", String.class).work(task -> tasks.add(task + id));

@@ -57,7 +57,10 @@ final class BlockingHandlersTest {
     start(Kringle.builder().seeds(first.endpoint()));
     start(Kringle.builder().seeds(first.endpoint()));
     Await.await()
-        .until(() -> nodes.stream().allMatch(node -> join(node.nodes(LONG)).nodes().size() == 3));
+        .until(
+            () ->
+                nodes.stream()
+                    .allMatch(node -> join(node.members().list(LONG)).reports().size() == 3));
     return List.copyOf(nodes);
   }
 
@@ -94,7 +97,7 @@ final class BlockingHandlersTest {
         join(node.store().put("key " + i, "value"));
         assertThat(join(node.store().get("key " + i)).text()).contains("value");
       }
-      assertThat(join(node.nodes(LONG)).nodes()).hasSize(ring.size());
+      assertThat(join(node.members().list(LONG)).reports()).hasSize(ring.size());
     }
     assertThat(end.getCount()).as("the handler is blocked").isEqualTo(1);
   }

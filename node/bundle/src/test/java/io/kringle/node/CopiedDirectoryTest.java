@@ -50,7 +50,8 @@ class CopiedDirectoryTest {
                 nodes.stream()
                     .allMatch(
                         node ->
-                            Await.join(node.nodes(Duration.ofSeconds(5))).nodes().size() == size));
+                            Await.join(node.members().list(Duration.ofSeconds(5))).reports().size()
+                                == size));
   }
 
   /** Of a node that rests for the moment of the copy, and then goes on at its address. */

@@ -80,7 +80,7 @@ class HostileNodeTest {
   }
 
   private static List<NodeInfo> infos() {
-    return Await.join(NODES.get(0).nodes(Duration.ofSeconds(5))).nodes();
+    return Await.join(NODES.get(0).members().list(Duration.ofSeconds(5))).reports();
   }
 
   /** What an attacker would want to change: leaders, their elections, and members. */

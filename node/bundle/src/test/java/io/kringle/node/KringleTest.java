@@ -60,7 +60,9 @@ class KringleTest {
     Await.await()
         .until(
             () ->
-                nodes.stream().allMatch(node -> join(node.nodes(Await.LIMIT)).nodes().size() == 3));
+                nodes.stream()
+                    .allMatch(
+                        node -> join(node.members().list(Await.LIMIT)).reports().size() == 3));
     return List.copyOf(nodes);
   }
 

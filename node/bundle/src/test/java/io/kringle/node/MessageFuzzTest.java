@@ -76,7 +76,7 @@ class MessageFuzzTest {
   }
 
   private static List<NodeInfo> ringOf(Kringle node) {
-    return Await.join(node.nodes(Duration.ofSeconds(5))).nodes();
+    return Await.join(node.members().list(Duration.ofSeconds(5))).reports();
   }
 
   private static boolean hasEnded(Kringle node) {

@@ -3,9 +3,9 @@ package io.kringle.node;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kringle.AnycastOptions;
+import io.kringle.MemberList;
 import io.kringle.NodeInfo;
 import io.kringle.PublishResult;
-import io.kringle.RingNodes;
 import io.kringle.WriteCondition;
 import io.kringle.node.config.StackConfig;
 import io.kringle.pubsub.TopicOperations;
@@ -242,14 +242,14 @@ class NodeStackTest {
   @Test
   void aWalkRoundTheRingMeetsEveryNode() {
     ring(5);
-    List<RingNodes> walks = new ArrayList<>();
+    List<MemberList> walks = new ArrayList<>();
 
     NodeStack stack = nodes.get(1).stack;
-    RingWalk.from(NodeMessage.NodeDescription.of(stack), stack.routing(), () -> true, walks::add);
+    MembersLayer.of(stack).list(stack, Duration.ofSeconds(10), walks::add);
     until(() -> !walks.isEmpty());
 
     assertThat(walks.get(0).partial()).isFalse();
-    assertThat(new TreeSet<>(walks.get(0).nodes().stream().map(NodeInfo::id).toList()))
+    assertThat(new TreeSet<>(walks.get(0).reports().stream().map(NodeInfo::id).toList()))
         .isEqualTo(new TreeSet<>(nodes.stream().map(node -> node.peer.id().toString()).toList()));
   }
 

@@ -55,7 +55,7 @@ class OneRingTest {
                   .singleElement()
                   .matches(Optional::isPresent);
               for (Kringle node : nodes) {
-                assertThat(join(node.nodes(Await.LIMIT)).nodes()).hasSize(nodes.size());
+                assertThat(join(node.members().list(Await.LIMIT)).reports()).hasSize(nodes.size());
                 assertThat(join(node.health()).problems()).isEmpty();
               }
             });

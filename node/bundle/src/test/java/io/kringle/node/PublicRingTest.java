@@ -39,7 +39,8 @@ class PublicRingTest {
       KringleBuilder builder = inPublic();
       NODES.add((i == 0 ? builder : builder.seeds(NODES.get(0).endpoint())).startAndWait());
     }
-    Await.await().until(() -> Await.join(NODES.get(0).nodes(Await.LIMIT)).nodes().size() == 5);
+    Await.await()
+        .until(() -> Await.join(NODES.get(0).members().list(Await.LIMIT)).reports().size() == 5);
   }
 
   @AfterAll

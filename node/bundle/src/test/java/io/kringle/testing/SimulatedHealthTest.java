@@ -21,7 +21,7 @@ final class SimulatedHealthTest {
   }
 
   private static List<String> arcs(SimulatedRing<Kringle> ring, int node) {
-    return ring.get(ring.node(node).nodes(SOON), SOON).arcs().stream()
+    return ring.get(ring.node(node).members().list(SOON), SOON).arcs().stream()
         .map(NodeInfo.Replica::health)
         .distinct()
         .toList();

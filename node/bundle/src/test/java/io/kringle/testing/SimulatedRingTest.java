@@ -114,7 +114,7 @@ final class SimulatedRingTest {
       String third = ring.node(3).id();
       byte[] answer = ring.get(ring.node(0).services().askId(third, "who", utf8(""), SOON), SOON);
       assertThat(answer).asString().isEqualTo(third);
-      assertThat(ring.get(ring.node(5).nodes(SOON), SOON).nodes()).hasSize(7);
+      assertThat(ring.get(ring.node(5).members().list(SOON), SOON).reports()).hasSize(7);
       assertThat(ring.get(ring.node(5).health(), SOON).problems()).isEmpty();
     }
   }
@@ -208,7 +208,7 @@ final class SimulatedRingTest {
       assertThat(sixth).isEqualTo(5);
       ring.get(ring.joined(sixth), LATER);
       ring.await(ring::isWhole, LATER);
-      assertThat(ring.get(ring.node(sixth).nodes(SOON), SOON).nodes()).hasSize(5);
+      assertThat(ring.get(ring.node(sixth).members().list(SOON), SOON).reports()).hasSize(5);
     }
   }
 

@@ -48,7 +48,7 @@ final class TaskRetriesTest {
             .queue("bake", String.class)
             .enqueue("much later", TaskOptions.in("1d")));
     String id =
-        get(ring.node(0).nodes(Duration.ofSeconds(5))).nodes().stream()
+        get(ring.node(0).members().list()).reports().stream()
             .filter(node -> node.resources("queues").contains("bake"))
             .findFirst()
             .orElseThrow()

@@ -10,7 +10,6 @@ import io.kringle.KringleFuture;
 import io.kringle.LeaveProgress;
 import io.kringle.NodeInfo;
 import io.kringle.RecoveryConsent;
-import io.kringle.RingNodes;
 import io.kringle.node.config.NodeConfig;
 import io.kringle.node.spi.ApiFailures;
 import io.kringle.node.spi.Arguments;
@@ -222,23 +221,7 @@ public final class LiveNode implements Kringle {
 
   @Override
   public KringleFuture<NodeInfo> describe() {
-    return calls.read(NodeMessage.NodeDescription::of).thenApply(NodeInfos::of);
-  }
-
-  @Override
-  public KringleFuture<RingNodes> nodes(Duration timeout) {
-    return calls.validating(
-        () -> {
-          KringleClock clock = clock();
-          long end = clock.nanos() + Arguments.timeout(timeout).toNanos();
-          return calls.ask(
-              (stack, done) ->
-                  RingWalk.from(
-                      NodeMessage.NodeDescription.of(stack),
-                      stack.routing(),
-                      () -> clock.nanos() - end < 0,
-                      ring -> done.accept(Result.ok(ring))));
-        });
+    return calls.read(stack -> MembersLayer.of(stack).describe(stack)).thenApply(NodeInfos::of);
   }
 
   @Override

@@ -17,8 +17,7 @@ final class NodeInfos {
 
   static NodeInfo of(NodeMessage.NodeDescription node) {
     return new NodeInfo(
-        node.self().id().toString(),
-        node.self().endpoint().toString(),
+        node.profile().toMember(node.self()),
         node.ringId().map(Object::toString),
         node.active(),
         node.from().toString(),

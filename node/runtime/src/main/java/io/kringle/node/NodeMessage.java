@@ -1,5 +1,7 @@
 package io.kringle.node;
 
+import io.kringle.RingMember;
+import io.kringle.node.spi.MemberSettings;
 import io.kringle.node.spi.ProtocolStack;
 import io.kringle.replication.ArcStatus;
 import io.kringle.ring.Added;
@@ -14,6 +16,54 @@ import java.util.Optional;
 
 /** Messages between nodes that belong to no protocol layer. */
 sealed interface NodeMessage extends Message {
+  /** The maximum length of a list of neighbours: the size of the largest leaf set. */
+  int MAX_PEERS = 64;
+
+  /**
+   * What a node declares about itself. A malformed text is replaced or dropped instead of rejected,
+   * so that a later release may allow more characters.
+   */
+  record Profile(String name, List<String> tags, String version, RingMember.State state) {
+
+    /** Stands for a node that has never responded. */
+    static final Profile UNKNOWN = new Profile("", List.of(), "", RingMember.State.UNREACHABLE);
+
+    public Profile {
+      tags = List.copyOf(Ranges.atMost("tags", MemberSettings.MAX_TAGS, tags));
+    }
+
+    static Profile of(MemberSettings settings, RingMember.State state) {
+      return new Profile(settings.name().orElse(""), settings.tags(), Release.VERSION, state);
+    }
+
+    RingMember toMember(Peer peer) {
+      return toMember(peer.id(), peer.endpoint().toString());
+    }
+
+    RingMember toMember(Id id, String endpoint) {
+      return new RingMember(
+          id.toString(),
+          endpoint,
+          MemberSettings.isWord(name) ? name : MemberSettings.defaultName(id),
+          tags.stream().filter(MemberSettings::isWord).toList(),
+          MemberSettings.isWord(version) ? version : Release.UNKNOWN,
+          state);
+    }
+  }
+
+  /** Asks a node for a {@link MemberReply}, which is much smaller than its description. */
+  record MemberQuery() implements NodeMessage {}
+
+  /** A node's profile, and its leaves on each side. */
+  record MemberReply(Peer self, Profile profile, List<Peer> clockwise, List<Peer> counterClockwise)
+      implements NodeMessage {
+    public MemberReply {
+      clockwise = List.copyOf(Ranges.atMost("clockwise", MAX_PEERS, clockwise));
+      counterClockwise =
+          List.copyOf(Ranges.atMost("counterClockwise", MAX_PEERS, counterClockwise));
+    }
+  }
+
   /** Asks a node for its {@link NodeDescription}. */
   record DescribeNode() implements NodeMessage {}
 
@@ -27,6 +77,7 @@ sealed interface NodeMessage extends Message {
    * @param clockwise its leaves clockwise, nearest first
    * @param counterClockwise its leaves counter-clockwise, nearest first
    * @param arcs its replicas
+   * @param stopped the former leaves that announced a temporary stop, and have not returned
    * @param resources the names that its features report
    */
   record NodeDescription(
@@ -39,6 +90,8 @@ sealed interface NodeMessage extends Message {
       List<Peer> clockwise,
       List<Peer> counterClockwise,
       List<ArcStatus> arcs,
+      Profile profile,
+      List<Peer> stopped,
       @Added List<Resources> resources)
       implements NodeMessage {
 
@@ -46,10 +99,11 @@ sealed interface NodeMessage extends Message {
       clockwise = List.copyOf(clockwise);
       counterClockwise = List.copyOf(counterClockwise);
       arcs = List.copyOf(arcs);
+      stopped = List.copyOf(Ranges.atMost("stopped", MAX_PEERS, stopped));
       resources = List.copyOf(resources);
     }
 
-    static NodeDescription of(ProtocolStack stack) {
+    static NodeDescription of(ProtocolStack stack, Profile profile, List<Peer> stopped) {
       LeafSet leaves = stack.ring().leafSet();
       Arc owned = leaves.arc();
       return new NodeDescription(
@@ -62,6 +116,8 @@ sealed interface NodeMessage extends Message {
           leaves.clockwise(),
           leaves.counterClockwise(),
           stack.records().arcs(),
+          profile,
+          stopped,
           stack.resources().entrySet().stream()
               .map(kind -> new Resources(kind.getKey(), kind.getValue()))
               .toList());

@@ -2,6 +2,7 @@ package io.kringle.node;
 
 import io.kringle.Health;
 import io.kringle.RecoveryConsent;
+import io.kringle.RingMember;
 import io.kringle.node.config.StackConfig;
 import io.kringle.node.spi.Features;
 import io.kringle.node.spi.Layer;
@@ -107,7 +108,7 @@ public final class NodeStack implements ProtocolStack {
     ring.listen(health);
     router.onDeliver(
         NodeMessage.DescribeNode.class,
-        (delivery, request, responder) -> responder.reply(NodeMessage.NodeDescription.of(this)));
+        (delivery, request, responder) -> responder.reply(members().describe(this)));
     router.onDeliver(
         NodeMessage.CountHops.class,
         (delivery, request, responder) ->
@@ -210,16 +211,22 @@ public final class NodeStack implements ProtocolStack {
 
   @Override
   public void leave(boolean forced, Duration within, Consumer<Result<Integer>> done) {
+    members().enter(RingMember.State.LEAVING);
     replication.leave(
         forced,
         within,
         result -> {
+          members().enter(result.isOk() ? RingMember.State.LEFT : RingMember.State.UP);
           if (result.isOk()) {
             ring.leavePermanently(() -> done.accept(result));
           } else {
             done.accept(result);
           }
         });
+  }
+
+  private MembersLayer members() {
+    return layer(MembersLayer.class);
   }
 
   @Override
@@ -239,6 +246,9 @@ public final class NodeStack implements ProtocolStack {
     } else if (message instanceof ReplicationMessage replicated) {
       replication.received(from, replicated);
     } else if (message instanceof RingMessage maintained) {
+      if (maintained instanceof RingMessage.Leaving leaving) {
+        members().farewell(from, leaving.permanent());
+      }
       ring.received(from, maintained);
     } else {
       layers.forEach(layer -> layer.received(from, message));

@@ -1,79 +1,152 @@
 package io.kringle.node;
 
+import io.kringle.KringleMembers;
+import io.kringle.MemberList;
 import io.kringle.NodeInfo;
-import io.kringle.RingNodes;
+import io.kringle.RingMember;
+import io.kringle.RingMember.State;
+import io.kringle.node.NodeMessage.NodeDescription;
+import io.kringle.ring.BoundedMap;
 import io.kringle.ring.Id;
 import io.kringle.ring.Message;
 import io.kringle.ring.Peer;
 import io.kringle.ring.Result;
+import io.kringle.ring.Timer;
+import io.kringle.ring.World;
 import io.kringle.routing.AskOptions;
 import io.kringle.routing.Routing;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.LinkedHashSet;
+import java.util.ArrayDeque;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Queue;
 import java.util.Set;
-import java.util.function.BooleanSupplier;
+import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 
 /**
- * Lists the nodes of the ring by querying one after another, clockwise. It skips an unresponsive
- * node by using the leaf set of the last node that responded. Used in steps of one node.
+ * Lists the nodes of the ring once, by querying every peer that an earlier response names as a leaf
+ * or as a member of a replica group. Each node is named by many others, so a single node cannot
+ * hide one. Used in steps of one node.
  */
 final class RingWalk {
-  static final int MAX_NODES = 1_000;
 
   private static final AskOptions TIMEOUT =
       new AskOptions(Duration.ofSeconds(1), Duration.ofMillis(500));
+  private static final int CONCURRENCY = 16;
 
+  /** Limits the queries that one response can cause. */
+  private static final int MAX_NEW_PEERS = 128;
+
+  private final World world;
   private final Routing routing;
-  private final BooleanSupplier timeLeft;
-  private final Consumer<RingNodes> done;
-  private final List<NodeInfo> met = new ArrayList<>();
-  private final Set<Id> seen = new LinkedHashSet<>();
+  private final BoundedMap<Id, RingMember> lastSeen;
+  private final Consumer<MemberList> done;
+  private final Set<Peer> named = new HashSet<>();
+  private final Queue<Peer> waiting = new ArrayDeque<>();
+  private final Map<Id, NodeDescription> responses = new LinkedHashMap<>();
+  private final Map<Id, Peer> silent = new LinkedHashMap<>();
+  private Id origin = Id.ZERO;
+  private Timer deadline = Timer.NONE;
+  private int inFlight;
+  private boolean finished;
 
-  private RingWalk(Routing routing, BooleanSupplier timeLeft, Consumer<RingNodes> done) {
+  RingWalk(
+      World world,
+      Routing routing,
+      BoundedMap<Id, RingMember> lastSeen,
+      Consumer<MemberList> done) {
+    this.world = world;
     this.routing = routing;
-    this.timeLeft = timeLeft;
+    this.lastSeen = lastSeen;
     this.done = done;
   }
 
-  /** Starts a walk at the given node; it continues while {@code timeLeft} is true. */
-  static void from(
-      NodeMessage.NodeDescription start,
-      Routing routing,
-      BooleanSupplier timeLeft,
-      Consumer<RingNodes> done) {
-    new RingWalk(routing, timeLeft, done).meet(start);
+  void start(NodeDescription self, Duration timeout) {
+    origin = self.self().id();
+    deadline = world.after(timeout, () -> finish(true));
+    accept(self);
+    proceed();
   }
 
-  private void meet(NodeMessage.NodeDescription node) {
-    seen.add(node.self().id());
-    met.add(NodeInfos.of(node));
-    next(node.clockwise(), 0);
+  private void accept(NodeDescription node) {
+    responses.putIfAbsent(node.self().id(), node);
+    silent.remove(node.self().id());
+    Stream<Peer> replicas =
+        node.arcs().stream()
+            .flatMap(arc -> Stream.concat(arc.members().stream(), arc.learners().stream()));
+    List<Peer> peers =
+        Stream.concat(
+                Stream.concat(node.clockwise().stream(), node.counterClockwise().stream()),
+                replicas)
+            .filter(peer -> !named.contains(peer))
+            .distinct()
+            .limit(MAX_NEW_PEERS)
+            .toList();
+    named.addAll(peers);
+    waiting.addAll(peers);
   }
 
-  private void next(List<Peer> clockwise, int index) {
-    if (clockwise.isEmpty()
-        || (index < clockwise.size() && seen.contains(clockwise.get(index).id()))) {
-      done.accept(new RingNodes(met, false));
-    } else if (index == clockwise.size() || met.size() == MAX_NODES || !timeLeft.getAsBoolean()) {
-      done.accept(new RingNodes(met, true));
-    } else {
-      routing.ask(
-          clockwise.get(index),
-          new NodeMessage.DescribeNode(),
-          TIMEOUT,
-          reply -> answered(reply, clockwise, index));
+  private void proceed() {
+    while (!finished && inFlight < CONCURRENCY && !waiting.isEmpty()) {
+      if (responses.containsKey(waiting.element().id())) {
+        waiting.remove();
+      } else if (responses.size() + silent.size() + inFlight < KringleMembers.MAX_MEMBERS) {
+        Peer peer = waiting.remove();
+        inFlight++;
+        routing.ask(peer, new NodeMessage.DescribeNode(), TIMEOUT, reply -> answered(peer, reply));
+      } else {
+        break;
+      }
+    }
+    if (inFlight == 0) {
+      finish(!waiting.isEmpty() || responses.values().stream().anyMatch(this::isBeforeGap));
     }
   }
 
-  private void answered(Result<Message> reply, List<Peer> clockwise, int index) {
+  private void answered(Peer peer, Result<Message> reply) {
+    inFlight--;
     if (reply instanceof Result.Ok<Message> ok
-        && ok.value() instanceof NodeMessage.NodeDescription node) {
-      meet(node);
-    } else {
-      next(clockwise, index + 1);
+        && ok.value() instanceof NodeDescription node
+        && node.self().id().equals(peer.id())) {
+      accept(node);
+    } else if (!responses.containsKey(peer.id())) {
+      silent.putIfAbsent(peer.id(), peer);
     }
+    proceed();
+  }
+
+  /** Whether unknown nodes may follow the silent leaves of a node. */
+  private boolean isBeforeGap(NodeDescription node) {
+    return !node.clockwise().isEmpty()
+        && node.clockwise().stream().noneMatch(leaf -> responses.containsKey(leaf.id()));
+  }
+
+  private void finish(boolean partial) {
+    if (finished) {
+      return;
+    }
+    finished = true;
+    deadline.cancel();
+    Comparator<Id> clockwise = Comparator.comparing(id -> id.minus(origin));
+    Map<Id, NodeInfo> reports = new TreeMap<>(clockwise);
+    Map<Id, RingMember> members = new TreeMap<>(clockwise);
+    silent.forEach((id, peer) -> members.put(id, absent(peer)));
+    responses.forEach((id, node) -> reports.put(id, NodeInfos.of(node)));
+    reports.forEach((id, report) -> members.put(id, report.member()));
+    reports.forEach((id, report) -> lastSeen.putNewest(id, report.member()));
+    done.accept(
+        new MemberList(List.copyOf(members.values()), List.copyOf(reports.values()), partial));
+  }
+
+  private RingMember absent(Peer peer) {
+    boolean stopped = responses.values().stream().anyMatch(node -> node.stopped().contains(peer));
+    return lastSeen
+        .getOrDefault(peer.id(), NodeMessage.Profile.UNKNOWN.toMember(peer))
+        .withState(stopped ? State.STOPPED : State.UNREACHABLE);
   }
 }

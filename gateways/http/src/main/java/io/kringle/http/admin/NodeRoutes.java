@@ -66,7 +66,7 @@ public final class NodeRoutes implements RouteProvider {
 
   private static CompletionStage<Response> nodes(Request request) {
     Duration timeout = request.settings().walkTimeout();
-    return ok(request.after(request.node().nodes(timeout)).thenApply(RingJson.Ring::of));
+    return ok(request.after(request.node().members().list(timeout)).thenApply(RingJson.Ring::of));
   }
 
   private static CompletionStage<Response> leave(Request request) {

@@ -2,22 +2,47 @@ package io.kringle.http.model;
 
 import io.kringle.ArcRecovery;
 import io.kringle.KeyLocation;
+import io.kringle.MemberList;
 import io.kringle.NodeInfo;
-import io.kringle.RingNodes;
+import io.kringle.RingMember;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
+import java.util.Set;
+import java.util.stream.Collectors;
 
 /** The JSON documents that describe nodes, arcs and health. */
 public final class RingJson {
   private RingJson() {}
 
-  /** The response of {@code GET /v1/ring/nodes}. */
-  public record Ring(List<Node> nodes, List<Replica> arcs, boolean partial) {
-    public static Ring of(RingNodes ring) {
+  /** The response of {@code GET /v1/ring/nodes}; {@code absent} members did not respond. */
+  public record Ring(List<Node> nodes, List<Absent> absent, List<Replica> arcs, boolean partial) {
+    public static Ring of(MemberList ring) {
+      Set<String> responded = ring.reports().stream().map(NodeInfo::id).collect(Collectors.toSet());
       return new Ring(
-          ring.nodes().stream().map(Node::of).toList(), replicas(ring.arcs()), ring.partial());
+          ring.reports().stream().map(Node::of).toList(),
+          ring.members().stream()
+              .filter(member -> !responded.contains(member.id()))
+              .map(Absent::of)
+              .toList(),
+          replicas(ring.arcs()),
+          ring.partial());
+    }
+  }
+
+  /** A node that did not respond, but still has a place in the ring or in a replica group. */
+  public record Absent(
+      String id, String endpoint, String name, List<String> tags, String version, String state) {
+    private static Absent of(RingMember member) {
+      return new Absent(
+          member.id(),
+          member.endpoint(),
+          member.name(),
+          member.tags(),
+          member.version(),
+          stateOf(member));
     }
   }
 
@@ -25,6 +50,10 @@ public final class RingJson {
   public record Node(
       String id,
       String endpoint,
+      String name,
+      List<String> tags,
+      String version,
+      String state,
       Optional<String> ringId,
       boolean active,
       Range arc,
@@ -34,6 +63,10 @@ public final class RingJson {
       return new Node(
           node.id(),
           node.endpoint(),
+          node.member().name(),
+          node.member().tags(),
+          node.member().version(),
+          stateOf(node.member()),
           node.ringId(),
           node.active(),
           new Range(node.from(), node.to(), Optional.empty()),
@@ -160,6 +193,10 @@ public final class RingJson {
       boolean ready,
       Optional<List<String>> problems,
       Optional<List<String>> warnings) {}
+
+  private static String stateOf(RingMember member) {
+    return member.state().name().toLowerCase(Locale.ROOT);
+  }
 
   private static List<Replica> replicas(List<NodeInfo.Replica> arcs) {
     return arcs.stream().map(Replica::of).toList();

@@ -20,6 +20,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -99,6 +100,17 @@ class NodeConfigTest {
     assertThatThrownBy(() -> Kringle.builder().advertise("nowhere.invalid:7400").startAndWait())
         .isInstanceOf(KringleException.class)
         .hasMessageContaining("kringle.advertise, nowhere.invalid:7400");
+  }
+
+  @Test
+  void malformedNamesAndTagsAreRefused() {
+    assertThatThrownBy(() -> Kringle.builder().name("my node").settings())
+        .hasMessage("kringle.name must have 1 to 64 letters, digits or . _ = : -, was 'my node'");
+    assertThatThrownBy(() -> Kringle.builder().tags("gpu", "").settings())
+        .hasMessageStartingWith("kringle.tags must each have 1 to 64");
+    String[] many = IntStream.range(0, 33).mapToObj(i -> "tag" + i).toArray(String[]::new);
+    assertThatThrownBy(() -> Kringle.builder().tags(many).settings())
+        .hasMessage("kringle.tags must be at most 32, was 33");
   }
 
   @Test

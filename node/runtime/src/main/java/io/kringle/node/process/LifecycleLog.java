@@ -2,14 +2,11 @@ package io.kringle.node.process;
 
 import io.kringle.Kringle;
 import io.kringle.KringleException;
+import io.kringle.node.Release;
 import io.kringle.node.config.NodeConfig;
 import io.kringle.ring.Event;
-import java.io.IOException;
-import java.io.InputStream;
-import java.io.UncheckedIOException;
 import java.util.Locale;
 import java.util.Optional;
-import java.util.Properties;
 import java.util.concurrent.TimeUnit;
 
 /** Logs when a node starts and stops, outside simulations. Thread-safe. */
@@ -29,7 +26,8 @@ final class LifecycleLog {
     Event event =
         Event.of("node-started")
             .with("node", node.id())
-            .with("version", version())
+            .with("version", Release.VERSION)
+            .with("name", node.members().self().name())
             .with("at", node.endpoint())
             .with("security", securityMode)
             .with("http", node.httpEndpoint().orElse("-"))
@@ -54,18 +52,5 @@ final class LifecycleLog {
                     .orElse(event))
         .map(EventLine::of)
         .ifPresent(EventLog.TO_SLF4J);
-  }
-
-  private static String version() {
-    Properties build = new Properties();
-    try (InputStream in =
-        LifecycleLog.class.getResourceAsStream("/io/kringle/node/version.properties")) {
-      if (in != null) {
-        build.load(in);
-      }
-    } catch (IOException unreadable) {
-      throw new UncheckedIOException(unreadable);
-    }
-    return build.getProperty("version", "unknown");
   }
 }

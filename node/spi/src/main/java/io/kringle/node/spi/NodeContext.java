@@ -22,4 +22,13 @@ public record NodeContext(
     AdmissionController admission,
     KringleClock loopClock,
     MeterRegistry meters,
-    FeatureSettings settings) {}
+    FeatureSettings settings) {
+
+  /**
+   * Returns the configured name and tags of the node. Unlike {@code node().members().self()}, this
+   * may be called before the node has started.
+   */
+  public MemberSettings member() {
+    return settings.get(MemberSettings.class);
+  }
+}

@@ -75,12 +75,13 @@ final class LiveTasks implements KringleTasks, FeatureRuntime {
 
   @Override
   public KringleFuture<List<QueueStatus>> queues() {
-    return node.nodes(LIST_TIMEOUT)
+    return node.members()
+        .list(LIST_TIMEOUT)
         .thenCompose(
             ring -> {
               CompletionStage<List<QueueStatus>> all = CompletableFuture.completedFuture(List.of());
               for (String queue :
-                  ring.nodes().stream()
+                  ring.reports().stream()
                       .flatMap(node -> node.resources(TasksLayer.QUEUES).stream())
                       .collect(Collectors.toCollection(TreeSet::new))) {
                 all = all.thenCombine(status(queue), LiveTasks::with);

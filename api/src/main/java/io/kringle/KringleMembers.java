@@ -1,0 +1,69 @@
+package io.kringle;
+
+import java.time.Duration;
+import java.util.function.Consumer;
+
+/**
+ * Lists the nodes of the ring, and reports when nodes join and depart. All methods are thread-safe
+ * and return immediately.
+ *
+ * <pre>{@code
+ * for (RingMember member : node.members().list().await().members()) {
+ *   System.out.println(member.name() + " " + member.tags() + " " + member.state());
+ * }
+ * Registration listening =
+ *     node.members().listen(change -> System.out.println(change.kind() + " " + change.member()));
+ * }</pre>
+ *
+ * <p>The results are this node's observations, not an agreement among the nodes. Two nodes may see
+ * changes in a different order, and each side of a partition sees the other side depart.
+ */
+public interface KringleMembers {
+
+  /** The maximum number of members that are listed or reported to a listener. */
+  int MAX_MEMBERS = 1_000;
+
+  /** Returns this node. May be called from {@link KringleBuilder#beforeJoin} on. */
+  RingMember self();
+
+  /** Lists the members like {@link #list(Duration)}, with a timeout of 10 seconds. */
+  default KringleFuture<MemberList> list() {
+    return list(Duration.ofSeconds(10));
+  }
+
+  /**
+   * Lists the members by sending one request to each of them. A member that does not respond within
+   * a second is listed as {@code STOPPED} or {@code UNREACHABLE}, until the ring has replaced it.
+   *
+   * @param timeout positive; when it expires, the result is {@linkplain MemberList#partial partial}
+   */
+  KringleFuture<MemberList> list(Duration timeout);
+
+  /**
+   * Adds a listener for changes to the set of {@linkplain RingMember.State#isServing serving}
+   * members. It first receives {@code JOINED} for each current member, including this node, as the
+   * members respond.
+   *
+   * <p>Once a ring of N nodes stops changing, the listener knows exactly the serving members that
+   * this node can reach. The delay depends on the distance:
+   *
+   * <ul>
+   *   <li>The 16 nearest nodes ({@code kringle.ring.leaf-set-size}), and thus all nodes of a ring
+   *       of up to 17: a join is reported within 2 seconds, and a departure as soon as the ring
+   *       detects it.
+   *   <li>All other nodes: a join, or a departure that the ring has detected, is reported within
+   *       N/8 + 10 seconds, plus a second for each 64 nodes that change at the same time.
+   *   <li>{@code UPDATED} is reported within N + 2 seconds.
+   * </ul>
+   *
+   * <p>A state that lasts less than this delay may be missed, and a slow listener receives only the
+   * latest state of each member. While a node has listeners, it sends at most two requests per
+   * second in a stable ring of any size. Without listeners, it sends none. In a ring of more than
+   * {@link #MAX_MEMBERS} nodes, listeners know only that many members.
+   *
+   * @param listener a {@linkplain Kringle handler}: it may block, and its calls are sequential
+   * @return a registration that removes the listener when closed
+   * @throws IllegalStateException if this node already has 256 member listeners
+   */
+  Registration listen(Consumer<MemberChange> listener);
+}

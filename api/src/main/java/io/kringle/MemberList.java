@@ -1,0 +1,30 @@
+package io.kringle;
+
+import java.util.List;
+
+/**
+ * The nodes of a ring, as returned by {@link KringleMembers#list}.
+ *
+ * @param members all nodes in clockwise order, starting with the local node. Includes the nodes
+ *     that did not respond but still have a place in the ring or in a replica group
+ * @param reports the detailed report of each member that responded, in the same order
+ * @param partial whether members may be missing, because the ring has more than 1 000 nodes, the
+ *     timeout expired, or all clockwise neighbours of a node failed to respond
+ */
+public record MemberList(List<RingMember> members, List<NodeInfo> reports, boolean partial) {
+
+  /** Copies the lists. */
+  public MemberList {
+    members = List.copyOf(members);
+    reports = List.copyOf(reports);
+  }
+
+  /**
+   * Returns the arcs that these nodes store, in clockwise order. Each arc appears once, as
+   * described by its leader or, if the leader did not respond, by the member with the most advanced
+   * log. The problems reported by all members are included.
+   */
+  public List<NodeInfo.Replica> arcs() {
+    return ReplicaReports.merge(reports);
+  }
+}

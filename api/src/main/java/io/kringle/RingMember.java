@@ -1,0 +1,61 @@
+package io.kringle;
+
+import java.util.List;
+
+/**
+ * A node of the ring, with its name, tags, version and state.
+ *
+ * <p>Each node declares its own name, tags and version. They are checked for form but are not
+ * authenticated, so do not base access decisions on them. For a member that did not respond, they
+ * are the last values that this node has seen, or else the default name, no tags and the version
+ * {@code unknown}.
+ *
+ * @param id the position of the node on the ring, as 40 hexadecimal digits; unique
+ * @param endpoint the address at which other nodes reach the node, as {@code host:port}
+ * @param name the setting {@code kringle.name}, by default the first 8 digits of the id; not
+ *     necessarily unique
+ * @param tags the setting {@code kringle.tags}, sorted and without duplicates
+ * @param version the release of Kringle that the node runs
+ * @param state what the node is doing
+ */
+public record RingMember(
+    String id, String endpoint, String name, List<String> tags, String version, State state) {
+
+  /** Sorts and copies the tags. */
+  public RingMember {
+    tags = tags.stream().sorted().distinct().toList();
+  }
+
+  /** Returns a copy with another state. */
+  public RingMember withState(State newState) {
+    return new RingMember(id, endpoint, name, tags, version, newState);
+  }
+
+  /** The stages in the life of a member. */
+  public enum State {
+    /** The node has started, and does not own any keys yet. */
+    JOINING,
+
+    /** The node is in the ring and serves its keys. */
+    UP,
+
+    /**
+     * The node still serves its keys, and hands over its data to {@linkplain Kringle#leave leave}.
+     */
+    LEAVING,
+
+    /** The node was {@linkplain Kringle#stop stopped} gracefully, and may return. */
+    STOPPED,
+
+    /** The node does not respond, and the reason is unknown. It may return. */
+    UNREACHABLE,
+
+    /** The node has left the ring permanently. */
+    LEFT;
+
+    /** Returns whether a node in this state serves keys: it is {@link #UP} or {@link #LEAVING}. */
+    public boolean isServing() {
+      return this == UP || this == LEAVING;
+    }
+  }
+}

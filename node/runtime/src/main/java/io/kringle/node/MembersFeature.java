@@ -1,0 +1,70 @@
+package io.kringle.node;
+
+import io.kringle.KringleMembers;
+import io.kringle.KringleRing;
+import io.kringle.node.spi.Feature;
+import io.kringle.node.spi.FeatureRuntime;
+import io.kringle.node.spi.Handlers;
+import io.kringle.node.spi.Layer;
+import io.kringle.node.spi.LayerContext;
+import io.kringle.node.spi.MemberSettings;
+import io.kringle.node.spi.NodeContext;
+import io.kringle.node.spi.ProtocolStack;
+import io.kringle.ring.Schema;
+import io.kringle.ring.settings.SettingsReader;
+import java.util.List;
+import java.util.Map;
+
+/** Installs {@link KringleMembers} and {@link KringleRing}, which every node has. */
+public final class MembersFeature implements Feature {
+
+  /** First, so that a node reports that it stops before the other layers begin to stop. */
+  @Override
+  public int order() {
+    return 0;
+  }
+
+  @Override
+  public void messages(Schema schema) {
+    schema
+        .add(290, NodeMessage.Profile.class)
+        .addCarried(291, NodeMessage.MemberQuery.class)
+        .addCarried(292, NodeMessage.MemberReply.class);
+  }
+
+  @Override
+  public List<Record> settings(SettingsReader reader) {
+    return List.of(reader.read("", MemberSettings.class));
+  }
+
+  @Override
+  public Layer layer(LayerContext context) {
+    return new MembersLayer(context).listen();
+  }
+
+  @Override
+  public FeatureRuntime runtime(NodeContext context) {
+    Handlers handlers = context.handlerPools().get();
+    LiveMembers members = new LiveMembers(context, handlers);
+    return new Api(members, new LiveRing(context.calls(), handlers, members::isServing));
+  }
+
+  private record Api(LiveMembers members, LiveRing ring) implements FeatureRuntime {
+
+    @Override
+    public Map<Class<?>, Object> apis() {
+      return Map.of(KringleMembers.class, members, KringleRing.class, ring);
+    }
+
+    @Override
+    public void attach(ProtocolStack stack) {
+      members.attach(stack);
+      ring.attach(stack);
+    }
+
+    @Override
+    public void close() {
+      members.close();
+    }
+  }
+}

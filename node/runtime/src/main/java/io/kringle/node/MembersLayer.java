@@ -1,0 +1,142 @@
+package io.kringle.node;
+
+import io.kringle.KringleMembers;
+import io.kringle.MemberList;
+import io.kringle.RingMember;
+import io.kringle.RingMember.State;
+import io.kringle.node.spi.Layer;
+import io.kringle.node.spi.LayerContext;
+import io.kringle.node.spi.MemberSettings;
+import io.kringle.node.spi.MetricsSnapshot;
+import io.kringle.node.spi.ProtocolStack;
+import io.kringle.ring.BoundedMap;
+import io.kringle.ring.Id;
+import io.kringle.ring.LeafSet;
+import io.kringle.ring.Peer;
+import io.kringle.ring.RingListener;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+
+/**
+ * Describes this node to other nodes, and remembers what they said about themselves. It sends
+ * nothing of its own accord; {@link RingWalk} and {@link MemberMonitor} do, on demand.
+ */
+final class MembersLayer implements Layer, RingListener {
+
+  private final LayerContext context;
+
+  /** {@code STOPPED} or {@code LEFT} for the leaves that announced it and have not returned. */
+  private final BoundedMap<Peer, State> farewells = new BoundedMap<>(NodeMessage.MAX_PEERS);
+
+  /** The latest response of each member, to name it when it no longer responds. */
+  private final BoundedMap<Id, RingMember> lastSeen = new BoundedMap<>(KringleMembers.MAX_MEMBERS);
+
+  private State state = State.JOINING;
+  private Consumer<State> stateListener = changed -> {};
+  private Optional<MemberMonitor> monitor = Optional.empty();
+
+  MembersLayer(LayerContext context) {
+    this.context = context;
+  }
+
+  static MembersLayer of(ProtocolStack stack) {
+    return stack.layer(MembersLayer.class);
+  }
+
+  /** Connects this layer to the ring and to routing, and returns it. */
+  MembersLayer listen() {
+    context.ring().listen(this);
+    context
+        .routing()
+        .onDeliver(
+            NodeMessage.MemberQuery.class,
+            (delivery, query, responder) -> responder.reply(reply()));
+    return this;
+  }
+
+  private NodeMessage.MemberReply reply() {
+    LeafSet leaves = context.ring().leafSet();
+    return new NodeMessage.MemberReply(
+        leaves.self(), profile(), leaves.clockwise(), leaves.counterClockwise());
+  }
+
+  private NodeMessage.Profile profile() {
+    return NodeMessage.Profile.of(context.settings().get(MemberSettings.class), state);
+  }
+
+  NodeMessage.NodeDescription describe(ProtocolStack stack) {
+    List<Peer> stopped =
+        farewells.keySet().stream().filter(peer -> farewells.get(peer) == State.STOPPED).toList();
+    return NodeMessage.NodeDescription.of(stack, profile(), stopped);
+  }
+
+  void list(ProtocolStack stack, Duration timeout, Consumer<MemberList> done) {
+    new RingWalk(context.world(), context.routing(), lastSeen, done)
+        .start(describe(stack), timeout);
+  }
+
+  /** Sets the listener for this node's state, and calls it with the current state. */
+  void onStateChange(Consumer<State> listener) {
+    stateListener = listener;
+    listener.accept(state);
+  }
+
+  /** Changes this node's state, unless the node has stopped or left. */
+  void enter(State next) {
+    if (state != State.STOPPED && state != State.LEFT) {
+      state = next.isServing() && !context.ring().isActive() ? State.JOINING : next;
+      stateListener.accept(state);
+    }
+  }
+
+  /** Starts to keep {@code table} up to date, unless that has been started before. */
+  void startMonitor(MemberTable table) {
+    if (monitor.isEmpty()) {
+      MemberMonitor started = new MemberMonitor(context, this::reply, table, lastSeen);
+      monitor = Optional.of(started);
+      started.start();
+    }
+  }
+
+  void stopMonitor() {
+    monitor.ifPresent(MemberMonitor::stop);
+    monitor = Optional.empty();
+  }
+
+  /** Notes a peer's announcement that it departs. Called before the ring drops the peer. */
+  void farewell(Peer from, boolean permanent) {
+    if (context.ring().leafSet().contains(from.id())) {
+      farewells.putNewest(from, permanent ? State.LEFT : State.STOPPED);
+    }
+  }
+
+  @Override
+  public void joined() {
+    enter(State.UP);
+  }
+
+  @Override
+  public void arrived(Peer peer) {
+    farewells.keySet().removeIf(each -> each.id().equals(peer.id()));
+    monitor.ifPresent(running -> running.arrived(peer));
+  }
+
+  @Override
+  public void departed(Peer peer, boolean inherited) {
+    monitor.ifPresent(
+        running -> running.departed(peer, farewells.getOrDefault(peer, State.UNREACHABLE)));
+  }
+
+  @Override
+  public void stop(Runnable done) {
+    enter(State.STOPPED);
+    done.run();
+  }
+
+  @Override
+  public void metrics(MetricsSnapshot metrics) {
+    metrics.gauge("members.monitored", monitor.map(MemberMonitor::size).orElse(0));
+  }
+}

@@ -1,0 +1,30 @@
+package io.kringle.node;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
+import java.util.Properties;
+
+/** Provides the version of Kringle that this JVM runs. */
+public final class Release {
+
+  /** Stands for a version that is not known. */
+  static final String UNKNOWN = "unknown";
+
+  /** The version that the build recorded. */
+  public static final String VERSION = read();
+
+  private Release() {}
+
+  private static String read() {
+    Properties build = new Properties();
+    try (InputStream in = Release.class.getResourceAsStream("version.properties")) {
+      if (in != null) {
+        build.load(in);
+      }
+    } catch (IOException unreadable) {
+      throw new UncheckedIOException(unreadable);
+    }
+    return build.getProperty("version", UNKNOWN);
+  }
+}
