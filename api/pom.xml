@@ -15,8 +15,14 @@
   <name>Kringle api</name>
   <description>The Java API: all types that an application imports, and what parts of a node are given of it.</description>
 
-  <!-- Not optional: reflection on an interface, as by a proxy, needs every type that the interface names. -->
   <dependencies>
+    <!-- Optional: only JacksonCodec names it, and no other type of the API leads to that class. -->
+    <dependency>
+      <groupId>com.fasterxml.jackson.core</groupId>
+      <artifactId>jackson-databind</artifactId>
+      <optional>true</optional>
+    </dependency>
+    <!-- Not optional: reflection on an interface, as by a proxy, needs every type that the interface names. -->
     <dependency>
       <groupId>io.micrometer</groupId>
       <artifactId>micrometer-core</artifactId>

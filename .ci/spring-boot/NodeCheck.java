@@ -28,8 +28,8 @@ final class NodeCheck {
     ((Logger) LoggerFactory.getLogger(Logger.ROOT_LOGGER_NAME)).setLevel(Level.ERROR);
     try (Kringle first = builder().http("127.0.0.1:0").startAndWait();
         Kringle second = builder().seeds(first.endpoint()).startAndWait()) {
-      join(first.store().of(Order.class).put("order", ORDER));
-      expect(ORDER, join(second.store().of(Order.class).get("order")).orElseThrow());
+      join(first.store().map("orders", Order.class).put("order", ORDER));
+      expect(ORDER, join(second.store().map("orders", Order.class).get("order")).orElseThrow());
       expect(ORDER, join(echo(second).call("key", ORDER, CallOptions.timeout("30s"))));
 
       CompletableFuture<Order> task = new CompletableFuture<>();

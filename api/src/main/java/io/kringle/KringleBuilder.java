@@ -166,6 +166,13 @@ public interface KringleBuilder {
   KringleBuilder meterRegistry(MeterRegistry registry);
 
   /**
+   * Sets the codec for the objects of maps, typed topics, services and tasks. Pass {@link
+   * JacksonCodec#of JacksonCodec.of(mapper)} to use the application's {@code ObjectMapper}. The
+   * default is JSON with support for {@code java.time} and {@code Optional}.
+   */
+  KringleBuilder codec(KringleCodec codec);
+
+  /**
    * Adds a callback that registers handlers before the node joins its ring. A node owns keys as
    * soon as it has joined, so the first requests to a service that is registered after {@link
    * #start} fail with {@code NO_SERVICE}.

@@ -35,6 +35,10 @@ public class KringleException extends RuntimeException implements Cloneable {
     INVALID,
     /** Every attempt of an update conflicted with another write. Nothing was written. */
     RETRIES_EXHAUSTED,
+    /** The value to increment is not a 64-bit decimal integer. Nothing was written. */
+    NOT_A_NUMBER,
+    /** The result of an increment does not fit 64 bits. Nothing was written. */
+    OVERFLOW,
     /** No subscriber accepted the anycast. */
     NO_ACCEPTOR,
     /** A queue is full. The operation did not take effect; retry with back-off. */

@@ -6,8 +6,8 @@ import java.util.function.BiFunction;
 import java.util.function.Function;
 
 /**
- * A named service with typed requests and responses. Both are sent as JSON, so each type must be a
- * record or a class that Jackson can serialize and deserialize. A {@code byte[]} is sent unchanged.
+ * A named service with typed requests and responses. The node's {@link KringleCodec} converts both,
+ * by default to JSON. A {@code byte[]} is sent unchanged.
  *
  * <pre>{@code
  * record Order(String customer, int items) {}

@@ -5,6 +5,7 @@ import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
@@ -17,8 +18,8 @@ import java.util.function.Function;
  * <pre>{@code
  * KringleStore store = node.store();
  * store.put("greeting", "hello").await();
- * store.updateText("greeting", text -> text.map(old -> old + ", ring")).await();
- * String greeting = store.get("greeting").await().text().orElseThrow();
+ * store.updateText("greeting", old -> Update.set(old.orElse("") + ", ring")).await();
+ * long visits = store.increment("visits", 1).await();
  * }</pre>
  *
  * <p>A key is 1 to 1 024 bytes of UTF-8. A value is at most {@code kringle.store.max-value} bytes
@@ -184,21 +185,23 @@ public interface KringleStore {
   /**
    * Atomically updates a value with optimistic concurrency control. Reads the value, applies {@code
    * change}, and writes the result if no other write intervened. After a conflict, the update
-   * starts again with the newer value, up to 20 times.
+   * starts again with the newer value, up to 20 times. The function can also delete the value or
+   * write nothing, and a new value keeps expiry and content type; see {@link Update}.
    *
    * <p>Fails with {@code RETRIES_EXHAUSTED} after the last conflict, with {@code REFUSED} if {@code
    * change} throws, and with {@code UNAVAILABLE} if the whole update takes more than ten times
    * {@code kringle.store.timeout}. In these cases nothing was written.
    *
-   * @param change receives the current value, or empty if there is none, and returns the new value,
-   *     or empty to write nothing. It may be called several times and may block
-   * @return the entry after the update
+   * @param change receives the current value, or empty if there is none. It may be called several
+   *     times and may block
    */
-  KringleFuture<StoreEntry> update(String key, Function<Optional<byte[]>, Optional<byte[]>> change);
+  KringleFuture<UpdateResult<StoreEntry>> update(
+      String key, Function<Optional<byte[]>, Update<byte[]>> change);
 
   /** Atomically updates a value as UTF-8 text, like {@link #update}. */
-  default KringleFuture<StoreEntry> updateText(
-      String key, Function<Optional<String>, Optional<String>> change) {
+  default KringleFuture<UpdateResult<StoreEntry>> updateText(
+      String key, Function<Optional<String>, Update<String>> change) {
+    Objects.requireNonNull(change, "the change is null");
     return update(
         key,
         bytes ->
@@ -208,12 +211,55 @@ public interface KringleStore {
   }
 
   /**
-   * Returns a typed view of the store, which stores objects as JSON.
+   * Atomically adds to a counter, and returns its new value. The key's leader applies the addition,
+   * so concurrent increments never conflict. An increment takes effect once, even if the node has
+   * to resend it to a new leader.
    *
-   * @param type a type that Jackson can serialize and deserialize, such as a record, a bean, a
-   *     number or a string
+   * <p>A counter is a value that holds a 64-bit integer as decimal text; a key without a value
+   * counts as 0. An increment creates a version, and keeps expiry and content type. It fails
+   * without effect with {@code NOT_A_NUMBER} or {@code OVERFLOW}.
+   *
+   * @param delta the amount to add; may be negative
    */
-  <T> KringleObjects<T> of(Class<T> type);
+  KringleFuture<Long> increment(String key, long delta);
+
+  /** Makes the current value expire after the given time; see {@link #setExpiry}. */
+  default KringleFuture<WriteResult> expire(String key, Duration timeToLive) {
+    return setExpiry(key, WriteCondition.NONE, Optional.of(timeToLive));
+  }
+
+  /** Removes the expiry of the current value; see {@link #setExpiry}. */
+  default KringleFuture<WriteResult> persist(String key) {
+    return setExpiry(key, WriteCondition.NONE, Optional.empty());
+  }
+
+  /**
+   * Sets or removes the expiry of the current value, without sending the value. Like any write,
+   * this creates a version: watches receive the same value again, near caches drop the entry, and a
+   * write that expects the old version conflicts. {@link StoreEntry#timeToLive} reads the expiry.
+   *
+   * @param condition the precondition on the key. {@link WriteResult#written} is false if it does
+   *     not hold, or if the key has no value
+   * @param timeToLive from 1 ms to 100 years, counted from now; empty for no expiry
+   */
+  KringleFuture<WriteResult> setExpiry(
+      String key, WriteCondition condition, Optional<Duration> timeToLive);
+
+  /**
+   * Returns a named map of objects, whose keys are stored under the prefix {@code name/}.
+   *
+   * @param name a valid key that does not contain {@code /} or start with {@code .}
+   * @param type a type that the node's {@link KringleCodec} can convert, or {@code byte[]}
+   * @throws IllegalArgumentException if the name is malformed
+   */
+  <V> KringleMap<V> map(String name, Class<V> type);
+
+  /**
+   * Returns a named map of a generic type, like {@link #map(String, Class)}.
+   *
+   * @throws IllegalArgumentException if the name is malformed
+   */
+  <V> KringleMap<V> map(String name, TypeToken<V> type);
 
   /**
    * Watches a key. The listener first receives the current entry and then the changes, even across
@@ -249,8 +295,8 @@ public interface KringleStore {
       Function<List<StoreChange>, CompletionStage<?>> listener);
 
   /**
-   * Returns a view of this store with a near cache. {@link #get} and typed reads are served from
-   * this node's memory where possible; all other operations go to the ring.
+   * Returns a view of this store with a near cache. {@link #get} and {@link #getAll} are served
+   * from this node's memory where possible; all other operations go to the ring.
    *
    * <p>Cached reads are not linearizable. A cached entry was current at some point within the last
    * {@link NearCacheOptions#maxStaleness}, and typically within one network delay. It is never

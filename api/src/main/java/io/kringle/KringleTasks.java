@@ -26,8 +26,8 @@ import java.util.List;
 public interface KringleTasks {
 
   /**
-   * Returns the queue with the given name. Tasks are stored as JSON, so the type must be a record
-   * or a class that Jackson can serialize and deserialize. A {@code byte[]} is stored unchanged.
+   * Returns the queue with the given name. The node's {@link KringleCodec} converts the tasks, by
+   * default to JSON. A {@code byte[]} is stored unchanged.
    */
   <T> KringleQueue<T> queue(String name, Class<T> type);
 

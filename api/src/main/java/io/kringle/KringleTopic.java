@@ -4,9 +4,9 @@ import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 
 /**
- * A topic with typed messages. Messages are sent as JSON, so the type must be a record or a class
- * that Jackson can serialize and deserialize. A {@code byte[]} is sent unchanged. Different
- * versions of a type interoperate as described for {@link KringleService}.
+ * A topic with typed messages. The node's {@link KringleCodec} converts them, by default to JSON. A
+ * {@code byte[]} is sent unchanged. Different versions of a type interoperate as described for
+ * {@link KringleService}.
  *
  * <pre>{@code
  * record Shipped(String order, Instant at) {}

@@ -51,7 +51,7 @@ public final class ServiceException extends KringleException {
    * Creates an error.
    *
    * @param code 1 to 64 ASCII letters, digits, dots, underscores and hyphens
-   * @param body serialized like a response: as JSON, except that a {@code byte[]} is sent unchanged
+   * @param body serialized like a response, by the node's codec; a {@code byte[]} is sent unchanged
    * @throws IllegalArgumentException if the code is malformed
    */
   public ServiceException(String code, Object body) {

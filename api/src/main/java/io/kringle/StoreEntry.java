@@ -1,10 +1,11 @@
 package io.kringle;
 
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.Optional;
 
 /**
- * A key with its value and version.
+ * A key with its value, version and expiry.
  *
  * @param key the key
  * @param version 1 after the first write, incremented by each later write or deletion; 0 if the key
@@ -12,13 +13,19 @@ import java.util.Optional;
  * @param value the value; empty if the key was deleted or never written. The array must not be
  *     modified
  * @param contentType the content type that the writer specified, if any
+ * @param timeToLive the time that the value had left when it was read, at least 1 ms; empty if it
+ *     does not expire
  */
 public record StoreEntry(
-    String key, long version, Optional<byte[]> value, Optional<String> contentType) {
+    String key,
+    long version,
+    Optional<byte[]> value,
+    Optional<String> contentType,
+    Optional<Duration> timeToLive) {
 
-  /** Creates an entry without a content type. */
+  /** Creates an entry without a content type or expiry. */
   public StoreEntry(String key, long version, Optional<byte[]> value) {
-    this(key, version, value, Optional.empty());
+    this(key, version, value, Optional.empty(), Optional.empty());
   }
 
   /** Returns whether the key has a value. */

@@ -11,7 +11,8 @@ import java.util.Optional;
  * @param reason a human-readable reason why the task is waiting or why its last attempt failed; may
  *     be empty. For an exception, it gives the class and message of the exception and of its root
  *     cause
- * @param output the handler's result: a {@code byte[]} unchanged, any other type as JSON
+ * @param output the handler's result: a {@code byte[]} unchanged, any other type as the node's
+ *     codec wrote it
  * @param body the task itself, encoded in the same way. {@link KringleQueue#find} returns it for
  *     waiting, running and dead tasks; {@link KringleQueue#list} never does
  */

@@ -5,9 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kringle.cli.support.Exit;
 import io.kringle.testkit.JvmNode;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.io.PrintStream;
 import java.io.PrintWriter;
 import java.io.StringWriter;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -18,8 +21,10 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Isolated;
 
 /** The commands that talk to a node, with one that is a process of its own. */
+@Isolated("it looks at what commands print")
 class CommandsOnARealNodeTest {
   @TempDir static Path directory;
   private static JvmNode node;
@@ -65,6 +70,33 @@ class CommandsOnARealNodeTest {
     assertThat(run("put", "k".repeat(2_000), "v")).isEqualTo(Exit.USAGE);
     assertThat(run("put", "k", "v", "--ttl", "0s")).isEqualTo(Exit.USAGE);
     assertThat(err.toString()).doesNotContain("\tat ");
+  }
+
+  private String output(String... arguments) {
+    PrintStream original = System.out;
+    ByteArrayOutputStream printed = new ByteArrayOutputStream();
+    System.setOut(new PrintStream(printed, true, StandardCharsets.UTF_8));
+    try {
+      assertThat(run(arguments)).isEqualTo(Exit.DONE);
+    } finally {
+      System.setOut(original);
+    }
+    return printed.toString(StandardCharsets.UTF_8).strip();
+  }
+
+  @Test
+  void incrementAndExpiryPrintTextOrJson() {
+    assertThat(run("expiry", "hits")).isEqualTo(Exit.NOT_FOUND);
+    assertThat(run("increment", "hits", "-5")).isEqualTo(Exit.DONE);
+    assertThat(output("increment", "hits")).isEqualTo("-4");
+    assertThat(output("increment", "hits", "6", "--json"))
+        .isEqualTo("{\"key\":\"hits\",\"value\":2}");
+    assertThat(run("increment", "hits", "" + Long.MAX_VALUE)).isEqualTo(Exit.FAILED);
+    assertThat(run("expiry", "hits", "--ttl", "1h")).isEqualTo(Exit.DONE);
+    assertThat(output("expiry", "hits", "--json")).contains("\"version\":4,\"ttlMillis\":");
+    assertThat(run("expiry", "hits", "--ttl", "1h", "--remove")).isEqualTo(Exit.USAGE);
+    assertThat(run("expiry", "hits", "--remove")).isEqualTo(Exit.DONE);
+    assertThat(output("expiry", "hits")).isEqualTo("never");
   }
 
   @Test

@@ -58,6 +58,8 @@ class MainTest {
             "get",
             "put",
             "delete",
+            "increment",
+            "expiry",
             "locate",
             "ring",
             "arc",

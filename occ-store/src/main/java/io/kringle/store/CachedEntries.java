@@ -8,6 +8,7 @@ import io.kringle.ring.Bytes;
 import io.kringle.ring.Id;
 import io.kringle.ring.World;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.Optional;
 
 /**
@@ -15,18 +16,24 @@ import java.util.Optional;
  * the way in and out. Eviction uses randomness that does not come from the node's {@code World}.
  */
 final class CachedEntries {
-  private final Cache<String, KeyValues.Entry> cache;
+  private final World world;
+  private final Cache<String, Cached> cache;
+
+  /** An entry, with the time to which its time to live refers. */
+  private record Cached(KeyValues.Entry entry, long since) {}
 
   CachedEntries(World world, NearCacheOptions options) {
     // A minimum weight per entry enforces the limit on the count.
     long min = options.maxBytes() / options.maxEntries();
+    this.world = world;
     this.cache =
         Caffeine.newBuilder()
             .ticker(world::now)
             .executor(Runnable::run)
             .maximumWeight(options.maxBytes())
-            .<String, KeyValues.Entry>weigher(
-                (key, entry) -> (int) Math.min(Integer.MAX_VALUE, Math.max(min, bytes(entry))))
+            .<String, Cached>weigher(
+                (key, cached) ->
+                    (int) Math.min(Integer.MAX_VALUE, Math.max(min, bytes(cached.entry()))))
             .expireAfterWrite(options.maxAge())
             .build();
   }
@@ -41,27 +48,29 @@ final class CachedEntries {
         entry.key(),
         entry.version(),
         entry.value().map(value -> Bytes.of(value.array().clone())),
-        entry.contentType());
+        entry.contentType(),
+        entry.timeToLive());
   }
 
   Optional<KeyValues.Entry> find(String key) {
-    return Optional.ofNullable(cache.getIfPresent(key)).map(CachedEntries::copy);
+    return Optional.ofNullable(cache.getIfPresent(key))
+        .map(cached -> copy(cached.entry()).after(Duration.ofNanos(world.now() - cached.since())));
   }
 
   void put(KeyValues.Entry entry) {
-    cache.put(entry.key(), copy(entry));
+    cache.put(entry.key(), new Cached(copy(entry), world.now()));
   }
 
   void dropOlder(String key, long version) {
-    KeyValues.Entry held = cache.getIfPresent(key);
-    if (held != null && held.version() < version) {
+    Cached held = cache.getIfPresent(key);
+    if (held != null && held.entry().version() < version) {
       cache.invalidate(key);
     }
   }
 
   boolean hasAtLeast(String key, long version) {
-    KeyValues.Entry held = cache.getIfPresent(key);
-    return held != null && held.version() >= version;
+    Cached held = cache.getIfPresent(key);
+    return held != null && held.entry().version() >= version;
   }
 
   void dropAll(Arc arc) {

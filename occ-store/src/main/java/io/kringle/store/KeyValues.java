@@ -1,5 +1,6 @@
 package io.kringle.store;
 
+import io.kringle.Update;
 import io.kringle.WriteCondition;
 import io.kringle.replication.ArcStatus;
 import io.kringle.replication.Records;
@@ -70,7 +71,7 @@ public interface KeyValues {
     put(new Write(key, condition, Optional.of(value), timeToLive), done);
   }
 
-  /** Applies a write that has a value. */
+  /** Applies a write that has a value or an edit. */
   void put(Write write, Consumer<Result<WriteOutcome>> done);
 
   /** Deletes a value if the condition holds. The outcome has the version of the tombstone. */
@@ -78,7 +79,7 @@ public interface KeyValues {
 
   /**
    * Reads a value, applies {@code resolver}, and writes the result if no other write intervened.
-   * Retries with back-off after a conflict. The new value has no time to live.
+   * Retries with back-off after a conflict.
    *
    * @param done receives the current entry, even if the resolver wrote nothing; {@code
    *     RETRIES_EXHAUSTED} after {@link UpdateOptions#attempts} conflicts; {@code REFUSED} if the
@@ -118,13 +119,13 @@ public interface KeyValues {
   /** Computes a new value from the current one. May run several times, and must not block. */
   @FunctionalInterface
   interface Resolver {
-    /** Returns the new value, or empty to write nothing. */
-    Optional<Bytes> resolve(Entry current);
+    /** Returns what to write. */
+    Update<Bytes> resolve(Entry current);
 
     /** Calls {@link #resolve}, and turns any exception into {@code REFUSED}. */
     // Justification: an exception in application code is a result, not a broken invariant.
     @SuppressWarnings("IllegalCatch")
-    default Result<Optional<Bytes>> result(Entry current) {
+    default Result<Update<Bytes>> result(Entry current) {
       try {
         return Result.ok(resolve(current));
       } catch (RuntimeException mistake) {
@@ -137,10 +138,10 @@ public interface KeyValues {
   @FunctionalInterface
   interface AsyncResolver {
     /**
-     * Calls {@code done} once, within a step: with the new value, with empty to write nothing, or
-     * with a failure, whose message is then prefixed with the key.
+     * Calls {@code done} once, within a step: with what to write, or with a failure, whose message
+     * is then prefixed with the key.
      */
-    void resolve(Entry current, Consumer<Result<Optional<Bytes>>> done);
+    void resolve(Entry current, Consumer<Result<Update<Bytes>>> done);
 
     static AsyncResolver inTheStep(Resolver resolver) {
       return (current, done) -> done.accept(resolver.result(current));
@@ -152,10 +153,23 @@ public interface KeyValues {
    *
    * @param version 0 if the key was never written
    * @param value empty if the key was deleted or never written
+   * @param timeToLive the time until the value expires; empty if it does not
    */
-  record Entry(String key, long version, Optional<Bytes> value, Optional<String> contentType) {
+  record Entry(
+      String key,
+      long version,
+      Optional<Bytes> value,
+      Optional<String> contentType,
+      Optional<Duration> timeToLive) {
     public Entry(String key, long version, Optional<Bytes> value) {
-      this(key, version, value, Optional.empty());
+      this(key, version, value, Optional.empty(), Optional.empty());
+    }
+
+    /** Returns this entry as of a later time. The time to live does not fall below 1 ms. */
+    Entry after(Duration elapsed) {
+      Optional<Duration> left =
+          timeToLive.map(time -> Duration.ofMillis(Math.max(1, time.minus(elapsed).toMillis())));
+      return new Entry(key, version, value, contentType, left);
     }
   }
 

@@ -197,9 +197,24 @@ public final class NearCache implements KeyValues {
     };
   }
 
-  private static Optional<Entry> written(Write write, WriteOutcome outcome) {
+  /** Returns the entry that a write has created. After an edit, only its version is known here. */
+  private Optional<Entry> written(Write write, WriteOutcome outcome) {
+    if (write.edit().isPresent()) {
+      if (outcome instanceof WriteOutcome.Written written) {
+        onVersion(write.key(), written.version());
+      } else if (outcome instanceof WriteOutcome.Incremented sum) {
+        onVersion(write.key(), sum.version());
+      }
+      return Optional.empty();
+    }
     return outcome instanceof WriteOutcome.Written written
-        ? Optional.of(new Entry(write.key(), written.version(), write.value(), write.contentType()))
+        ? Optional.of(
+            new Entry(
+                write.key(),
+                written.version(),
+                write.value(),
+                write.contentType(),
+                write.timeToLive()))
         : Optional.empty();
   }
 

@@ -116,7 +116,11 @@ public final class Store implements KeyValues {
             .map(
                 each ->
                     new Entry(
-                        each.key(), each.version(), Optional.of(each.value()), each.contentType()))
+                        each.key(),
+                        each.version(),
+                        Optional.of(each.value()),
+                        each.contentType(),
+                        each.timeToLive()))
             .toList();
     return new Page(entries, found.next().map(ScanCursor::write));
   }
@@ -143,7 +147,7 @@ public final class Store implements KeyValues {
           updatesInFlight--;
           done.accept(result);
         };
-    new Update(this, key, resolver, options, finish).begin();
+    new OptimisticUpdate(this, key, resolver, options, finish).begin();
   }
 
   private Optional<Failure> tooManyUpdates() {
@@ -163,6 +167,6 @@ public final class Store implements KeyValues {
   }
 
   static Entry entry(String key, Versioned found) {
-    return new Entry(key, found.version(), found.value(), found.contentType());
+    return new Entry(key, found.version(), found.value(), found.contentType(), found.timeToLive());
   }
 }

@@ -20,7 +20,7 @@ final class StoreLimits {
     this.maxValueBytes = config.maxValueBytes();
   }
 
-  Optional<Failure> ofValue(String key, Bytes value) {
+  private Optional<Failure> ofValue(String key, Bytes value) {
     return value.size() <= maxValueBytes
         ? Optional.empty()
         : Optional.of(

@@ -139,7 +139,11 @@ final class FakeRecords implements Records {
                         value ->
                             found.add(
                                 new Scan.Listed(
-                                    key, stored(key).version(), value, Optional.empty()))));
+                                    key,
+                                    stored(key).version(),
+                                    value,
+                                    Optional.empty(),
+                                    Optional.empty()))));
     Optional<Scan.Position> next =
         found.stream()
             .reduce((one, other) -> other)

@@ -6,8 +6,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.kringle.NearCacheOptions;
+import io.kringle.Update;
 import io.kringle.WriteCondition;
-import io.kringle.node.spi.json.JsonCodec;
 import io.kringle.replication.Versioned;
 import io.kringle.replication.Write;
 import io.kringle.replication.WriteOutcome;
@@ -217,7 +217,7 @@ final class NearCacheTest {
     confirm();
     elsewhere(3, "v");
     this.<KeyValues.Updated>soon(
-        done -> cache.update("k", now -> Optional.of(bytes("w")), UpdateOptions.DEFAULT, done));
+        done -> cache.update("k", now -> Update.set(bytes("w")), UpdateOptions.DEFAULT, done));
     long before = reads();
     assertThat(get("k")).isEqualTo(entry(4, "w"));
     assertThat(reads()).isEqualTo(before);
@@ -243,7 +243,7 @@ final class NearCacheTest {
     records.failNextWrite(Failure.of(Failure.Kind.OUTCOME_UNKNOWN, "silence"), false);
     Result<KeyValues.Updated> unknown =
         outcome(
-            done -> cache.update("k", now -> Optional.of(bytes("w")), UpdateOptions.DEFAULT, done));
+            done -> cache.update("k", now -> Update.set(bytes("w")), UpdateOptions.DEFAULT, done));
     assertThat(failure(unknown).kind()).isEqualTo(Failure.Kind.OUTCOME_UNKNOWN);
     Result<WriteOutcome> conflict =
         outcome(done -> cache.put("k", bytes("w"), WriteCondition.version(1), done));
@@ -262,24 +262,6 @@ final class NearCacheTest {
     assertThat(get("k")).isEqualTo(entry(1, "v"));
     get("k").value().orElseThrow().array()[0] = 'X';
     assertThat(get("k")).isEqualTo(entry(1, "v"));
-  }
-
-  @Test
-  void anEntityIsDecodedAnewAtEachRead() {
-    confirm();
-    Entities<List<?>> lists = new Entities<>(cache, listCodec());
-    this.<WriteOutcome>soon(done -> cache.put("k", bytes("[1]"), WriteCondition.NONE, done));
-    List<?> one =
-        this.<Entities.Entity<List<?>>>soon(done -> lists.get("k", done)).value().orElseThrow();
-    one.clear();
-    assertThat(this.<Entities.Entity<List<?>>>soon(done -> lists.get("k", done)).value())
-        .hasValueSatisfying(list -> assertThat(list).hasSize(1));
-    assertThat(reads()).isZero();
-  }
-
-  @SuppressWarnings({"unchecked", "rawtypes"}) // Justification: List.class has no type parameter.
-  private static JsonCodec<List<?>> listCodec() {
-    return new JsonCodec<>((Class) List.class);
   }
 
   @Test

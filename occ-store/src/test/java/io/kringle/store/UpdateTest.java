@@ -4,6 +4,7 @@ import static io.kringle.store.StoreFixture.failure;
 import static io.kringle.store.StoreFixture.value;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.kringle.Update;
 import io.kringle.replication.Versioned;
 import io.kringle.ring.Bytes;
 import io.kringle.ring.Failure;
@@ -43,7 +44,7 @@ final class UpdateTest {
   private Resolver to(String next) {
     return current -> {
       seen.add(current);
-      return Optional.of(bytes(next));
+      return Update.set(bytes(next));
     };
   }
 
@@ -95,7 +96,7 @@ final class UpdateTest {
   @Test
   void anAbandonedUpdateWritesNothingAndIsNoError() {
     records.store("k", 3, Optional.of(bytes("old")));
-    assertThat(value(update(current -> Optional.empty(), UpdateOptions.DEFAULT)))
+    assertThat(value(update(current -> Update.none(), UpdateOptions.DEFAULT)))
         .isEqualTo(new Updated(new Entry("k", 3, Optional.of(bytes("old"))), false, 1));
     assertThat(records.calls).hasSize(1).allMatch(call -> call.startsWith("read"));
   }
@@ -104,7 +105,7 @@ final class UpdateTest {
   void aResolverMayAbandonAfterAConflict() {
     records.overtakeNextWrites("k", 1);
     Resolver ifNeverWritten =
-        current -> current.version() == 0 ? Optional.of(bytes("new")) : Optional.empty();
+        current -> current.version() == 0 ? Update.set(bytes("new")) : Update.none();
     assertThat(value(update(ifNeverWritten, UpdateOptions.DEFAULT)))
         .isEqualTo(new Updated(new Entry("k", 1, Optional.of(bytes("other"))), false, 2));
   }
@@ -216,28 +217,28 @@ final class UpdateTest {
     }
   }
 
-  private static Optional<Bytes> countUp(Entry current) {
+  private static Update<Bytes> countUp(Entry current) {
     int count = Integer.parseInt(current.value().orElseThrow().toUtf8());
-    return Optional.of(bytes(Integer.toString(count + 1)));
+    return Update.set(bytes(Integer.toString(count + 1)));
   }
 
   @Test
   void aResolverThatTakesItsTimeIsWaitedForAndMeetsWhatWasWrittenMeanwhile() {
     records.store("k", 3, Optional.of(bytes("old")));
-    List<Consumer<Result<Optional<Bytes>>>> asked = new ArrayList<>();
+    List<Consumer<Result<Update<Bytes>>>> asked = new ArrayList<>();
     List<Result<Updated>> results = new ArrayList<>();
     store.update(
         "k",
-        (Entry current, Consumer<Result<Optional<Bytes>>> done) -> asked.add(done),
+        (Entry current, Consumer<Result<Update<Bytes>>> done) -> asked.add(done),
         UpdateOptions.DEFAULT,
         results::add);
     fixture.simulation.run(Duration.ofSeconds(20));
     records.store("k", 4, Optional.of(bytes("meanwhile")));
-    asked.get(0).accept(Result.ok(Optional.of(bytes("new"))));
+    asked.get(0).accept(Result.ok(Update.set(bytes("new"))));
     fixture.simulation.run(Duration.ofSeconds(5));
     assertThat(asked).as("again after the conflict").hasSize(2);
-    asked.get(0).accept(Result.ok(Optional.of(bytes("twice"))));
-    asked.get(1).accept(Result.ok(Optional.of(bytes("new"))));
+    asked.get(0).accept(Result.ok(Update.set(bytes("twice"))));
+    asked.get(1).accept(Result.ok(Update.set(bytes("new"))));
     fixture.simulation.run(Duration.ofSeconds(60));
     assertThat(results).hasSize(1);
     assertThat(value(results.get(0)).attempts()).isEqualTo(2);
@@ -246,17 +247,17 @@ final class UpdateTest {
 
   @Test
   void aResolverThatNeverEndsEndsTheUpdateOnce() {
-    List<Consumer<Result<Optional<Bytes>>>> asked = new ArrayList<>();
+    List<Consumer<Result<Update<Bytes>>>> asked = new ArrayList<>();
     List<Result<Updated>> results = new ArrayList<>();
     store.update(
         "k",
-        (Entry current, Consumer<Result<Optional<Bytes>>> done) -> asked.add(done),
+        (Entry current, Consumer<Result<Update<Bytes>>> done) -> asked.add(done),
         UpdateOptions.DEFAULT,
         results::add);
     fixture.simulation.run(Duration.ofMinutes(10));
     assertThat(results).hasSize(1);
     assertThat(failure(results.get(0)).kind()).isEqualTo(Kind.UNAVAILABLE);
-    asked.get(0).accept(Result.ok(Optional.of(bytes("late"))));
+    asked.get(0).accept(Result.ok(Update.set(bytes("late"))));
     fixture.simulation.run(Duration.ofMinutes(1));
     assertThat(results).hasSize(1);
     assertThat(records.stored("k").version()).isZero();

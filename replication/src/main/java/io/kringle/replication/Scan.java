@@ -5,6 +5,7 @@ import io.kringle.ring.Bytes;
 import io.kringle.ring.Id;
 import io.kringle.ring.Message;
 import io.kringle.spi.MediaType;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 
@@ -39,8 +40,13 @@ public record Scan(Position from, String prefix, int limit) {
    */
   public record Position(Id id, String key) {}
 
-  /** A record that has a value, with its optional content type. */
-  public record Listed(String key, long version, Bytes value, @Added Optional<String> contentType)
+  /** A record that has a value, with its optional content type and remaining time to live. */
+  public record Listed(
+      String key,
+      long version,
+      Bytes value,
+      @Added Optional<String> contentType,
+      @Added Optional<Duration> timeToLive)
       implements Message {
     /** Checks the content type. */
     public Listed {

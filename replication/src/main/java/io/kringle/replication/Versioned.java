@@ -1,6 +1,7 @@
 package io.kringle.replication;
 
 import io.kringle.ring.Bytes;
+import java.time.Duration;
 import java.util.Optional;
 
 /**
@@ -9,13 +10,18 @@ import java.util.Optional;
  * @param version 1, 2, 3, …; 0 if the record was never written
  * @param value empty if the record was never written, or is deleted
  * @param contentType the media type of the value, if given
+ * @param timeToLive the time until the value expires, as of the read; empty if it does not
  */
-public record Versioned(long version, Optional<Bytes> value, Optional<String> contentType) {
+public record Versioned(
+    long version,
+    Optional<Bytes> value,
+    Optional<String> contentType,
+    Optional<Duration> timeToLive) {
   /** A record that was never written. */
   public static final Versioned NEVER = new Versioned(0, Optional.empty());
 
-  /** Creates a result without a content type. */
+  /** Creates a result without a content type or expiry. */
   public Versioned(long version, Optional<Bytes> value) {
-    this(version, value, Optional.empty());
+    this(version, value, Optional.empty(), Optional.empty());
   }
 }

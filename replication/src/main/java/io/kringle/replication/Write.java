@@ -15,17 +15,29 @@ import java.util.Optional;
  * @param value the new value; empty deletes, which leaves a tombstone with its own version
  * @param timeToLive positive, with millisecond precision; empty: the value never expires
  * @param contentType the optional {@link MediaType} of the value
+ * @param edit empty: the write replaces the whole record
  */
 public record Write(
     String key,
     WriteCondition condition,
     Optional<Bytes> value,
     Optional<Duration> timeToLive,
-    @Added Optional<String> contentType) {
+    @Added Optional<String> contentType,
+    @Added Optional<Edit> edit) {
 
   /** Checks the content type. */
   public Write {
     MediaType.check(contentType);
+  }
+
+  /** Creates a write that replaces the whole record. */
+  public Write(
+      String key,
+      WriteCondition condition,
+      Optional<Bytes> value,
+      Optional<Duration> timeToLive,
+      Optional<String> contentType) {
+    this(key, condition, value, timeToLive, contentType, Optional.empty());
   }
 
   /** Creates a write without a content type. */
@@ -37,5 +49,23 @@ public record Write(
   /** Creates a write without a content type or time to live. */
   public Write(String key, WriteCondition condition, Optional<Bytes> value) {
     this(key, condition, value, Optional.empty());
+  }
+
+  /** Returns a write that adds to a counter. */
+  public static Write increment(String key, long delta) {
+    Optional<Edit> edit = Optional.of(new Edit.Increment(delta));
+    return new Write(
+        key, WriteCondition.NONE, Optional.empty(), Optional.empty(), Optional.empty(), edit);
+  }
+
+  /** Returns a write that sets the expiry of the current value, or removes it. */
+  public static Write expiry(String key, WriteCondition condition, Optional<Duration> timeToLive) {
+    Optional<Edit> edit = Optional.of(new Edit.ExpiryOnly());
+    return new Write(key, condition, Optional.empty(), timeToLive, Optional.empty(), edit);
+  }
+
+  /** Returns whether the write has an edit of the given type. */
+  public boolean is(Class<? extends Edit> type) {
+    return edit.isPresent() && type.isInstance(edit.get());
   }
 }

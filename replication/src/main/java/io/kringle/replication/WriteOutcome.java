@@ -13,4 +13,13 @@ public sealed interface WriteOutcome {
    * @param present whether the record had a value
    */
   record Conflict(long version, boolean present) implements WriteOutcome {}
+
+  /** An increment took effect as {@code version}, and the counter then had this value. */
+  record Incremented(long version, long value) implements WriteOutcome {}
+
+  /** An increment had no effect, because the value is not a 64-bit integer. */
+  record NotANumber() implements WriteOutcome {}
+
+  /** An increment had no effect, because the sum with the current {@code value} exceeds 64 bits. */
+  record Overflow(long value) implements WriteOutcome {}
 }

@@ -33,7 +33,11 @@ public record Failure(Kind kind, String message) {
     /** The node is shutting down. */
     CLOSED,
     /** A service reported an expected error of the application. */
-    SERVICE_ERROR
+    SERVICE_ERROR,
+    /** The value to increment is not a 64-bit integer. */
+    NOT_A_NUMBER,
+    /** The result of an increment does not fit 64 bits. */
+    OVERFLOW
   }
 
   public static Failure of(Kind kind, String message) {

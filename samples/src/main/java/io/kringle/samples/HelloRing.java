@@ -3,6 +3,7 @@ package io.kringle.samples;
 import io.kringle.CallOptions;
 import io.kringle.Kringle;
 import io.kringle.KringleService;
+import io.kringle.Update;
 import java.time.Duration;
 import java.util.Locale;
 
@@ -14,7 +15,7 @@ public final class HelloRing {
   public static void main(String[] arguments) {
     try (Kringle node = Kringle.builder().startAndWait()) {
       node.store().put("greeting", "hello").await();
-      node.store().updateText("greeting", text -> text.map(old -> old + ", ring")).await();
+      node.store().updateText("greeting", old -> Update.set(old.orElse("") + ", ring")).await();
 
       node.topics().subscribe("news", message -> System.out.println(message.text())).await();
       node.topics().publish("news", "fresh kringles").await();

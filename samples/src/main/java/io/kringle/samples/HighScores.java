@@ -8,6 +8,7 @@ import io.kringle.KringleFuture;
 import io.kringle.KringleRing;
 import io.kringle.KringleService;
 import io.kringle.RingMember;
+import io.kringle.Update;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -128,7 +129,7 @@ public final class HighScores {
     node.store()
         .updateText(
             PREFIX + game,
-            saved -> Optional.of("" + Math.max(points, saved.map(Integer::valueOf).orElse(points))))
+            saved -> Update.set("" + Math.max(points, saved.map(Integer::valueOf).orElse(points))))
         .whenComplete(
             (entry, failure) -> {
               if (failure != null) {

@@ -4,7 +4,6 @@ import io.kringle.CallOptions;
 import io.kringle.Kringle;
 import io.kringle.KringleService;
 import java.time.Duration;
-import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 
 /**
@@ -29,10 +28,7 @@ public final class TicketService {
   }
 
   private CompletionStage<Integer> increment(String queue) {
-    return node.store()
-        .of(Integer.class)
-        .update("queue " + queue, last -> Optional.of(last.orElse(0) + 1))
-        .thenApply(Optional::orElseThrow);
+    return node.store().map("tickets", Long.class).increment(queue, 1).thenApply(Math::toIntExact);
   }
 
   /** Requests three numbers for the queue named by the first argument. */

@@ -59,6 +59,15 @@ class SamplesTest {
   }
 
   @Test
+  void mapsAndCounters() throws IOException, InterruptedException {
+    Process process = run(MapsAndCounters.class);
+
+    assertThat(output(process).lines())
+        .containsExactly("Cart[item=kringle, quantity=3]", "true", "true", "1");
+    assertThat(process.waitFor()).isZero();
+  }
+
+  @Test
   void wordService() throws IOException, InterruptedException {
     Process process = run(WordService.class, "yeast", "rye");
 

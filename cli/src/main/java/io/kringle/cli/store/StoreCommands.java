@@ -10,6 +10,8 @@ public final class StoreCommands {
           GetCommand.class,
           PutCommand.class,
           DeleteCommand.class,
+          IncrementCommand.class,
+          ExpiryCommand.class,
           ScanCommand.class,
           LoadCommand.class,
           WatchCommand.class);

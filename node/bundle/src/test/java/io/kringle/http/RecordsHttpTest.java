@@ -336,4 +336,41 @@ final class RecordsHttpTest extends GatewayTest {
     assertProblem(get("/v1/kv?limit=0"), 400);
     assertProblem(get("/v1/kv?after=nowhere"), 400);
   }
+
+  private static HttpResponse<String> increment(String keyAndQuery, String body) {
+    return send(at("/v1/counters/" + keyAndQuery).POST(BodyPublishers.ofString(body)));
+  }
+
+  @Test
+  void aCounterIsIncrementedOrTheRefusalIsExplained() {
+    assertThat(json(increment("hits/a", "")).path("value").asLong()).isEqualTo(1);
+    assertThat(json(increment("hits/a?by=-3", "")).path("value").asLong()).isEqualTo(-2);
+    assertProblem(increment("hits/a?by=" + Long.MIN_VALUE, ""), 409);
+    assertProblem(increment("hits/a?by=9223372036854775808", ""), 400);
+    assertProblem(increment("hits/a?by=1.5", ""), 400);
+    assertProblem(increment("hits/a", "5"), 400);
+    assertProblem(
+        send(at("/v1/counters/hits/a").header("If-Match", "\"2\"").POST(BodyPublishers.noBody())),
+        400);
+    assertThat(get("/v1/kv/hits/a").body()).isEqualTo("-2");
+    put("/v1/kv/hits/a", "many");
+    assertProblem(increment("hits/a", ""), 409);
+  }
+
+  @Test
+  void expiryIsReadSetAndRemovedWithoutTheValue() {
+    String path = "/v1/expiry/session";
+    assertProblem(get(path), 404);
+    assertProblem(put(path + "?ttl=1h", ""), 404);
+    assertProblem(delete(path), 404);
+    put("/v1/kv/session", "data");
+    assertProblem(put(path, ""), 400);
+    assertProblem(put(path + "?ttl=1h", "", "If-Match", "\"7\""), 412);
+    assertThat(tag(put(path + "?ttl=1h", "", "If-Match", "\"1\""))).isEqualTo("\"2\"");
+    assertThat(json(get(path)).path("ttlMillis").asLong()).isBetween(1L, 3_600_000L);
+    assertProblem(delete(path, "If-Match", "\"1\""), 412);
+    assertThat(delete(path).statusCode()).isEqualTo(204);
+    assertThat(json(get(path)).has("ttlMillis")).isFalse();
+    assertThat(get("/v1/kv/session").body()).isEqualTo("data");
+  }
 }

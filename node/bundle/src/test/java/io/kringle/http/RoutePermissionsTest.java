@@ -38,6 +38,10 @@ class RoutePermissionsTest {
       GET /v1/kv/{key...} read
       PUT /v1/kv/{key...} write
       DELETE /v1/kv/{key...} write
+      POST /v1/counters/{key...} write
+      GET /v1/expiry/{key...} read
+      PUT /v1/expiry/{key...} write
+      DELETE /v1/expiry/{key...} write
       POST /v1/kv:batch read,write
       GET /v1/watch read
       POST /v1/topics/{topic} publish

@@ -9,9 +9,12 @@ import io.kringle.GroupOptions;
 import io.kringle.Kringle;
 import io.kringle.KringleBuilder;
 import io.kringle.KringleException;
+import io.kringle.MapEntry;
 import io.kringle.StoreEntry;
 import io.kringle.TopicHandler;
 import io.kringle.TopicMessage;
+import io.kringle.Update;
+import io.kringle.UpdateResult;
 import io.kringle.testkit.Await;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -121,7 +124,7 @@ final class BlockingHandlersTest {
     await(begun);
 
     join(node.services().service("quick").call("key", new byte[0], CallOptions.timeout(LONG)));
-    join(node.store().updateText("key", text -> Optional.of("value")));
+    join(node.store().updateText("key", text -> Update.set("value")));
     BlockingQueue<String> heard = new LinkedBlockingQueue<>();
     join(node.topics().subscribe("topic", message -> heard.add(message.text())));
     join(node.topics().publish("topic", "hello"));
@@ -277,28 +280,28 @@ final class BlockingHandlersTest {
   @Test
   void aChangeOfAnUpdateThatBlocksHoldsUpNothing() {
     Kringle node = start(Kringle.builder());
-    CompletionStage<StoreEntry> update =
+    CompletionStage<UpdateResult<StoreEntry>> update =
         node.store()
             .updateText(
                 "text",
                 before -> {
                   block();
-                  return Optional.of(before.orElse("") + "!");
+                  return Update.set(before.orElse("") + "!");
                 });
-    CompletionStage<Optional<Integer>> count =
+    CompletionStage<UpdateResult<MapEntry<Integer>>> count =
         node.store()
-            .of(Integer.class)
+            .map("numbers", Integer.class)
             .update(
                 "count",
                 before -> {
                   block();
-                  return Optional.of(before.orElse(0) + 1);
+                  return Update.set(before.orElse(0) + 1);
                 });
     await(begun);
     goesOn(List.of(node));
     end.countDown();
-    assertThat(join(update).text()).contains("!");
-    assertThat(join(count)).contains(1);
+    assertThat(join(update).entry().text()).contains("!");
+    assertThat(join(count).entry().value()).contains(1);
   }
 
   @Test

@@ -9,12 +9,13 @@ import io.kringle.GroupOptions;
 import io.kringle.Kringle;
 import io.kringle.KringleBuilder;
 import io.kringle.KringleException;
-import io.kringle.KringleObjects;
+import io.kringle.KringleMap;
 import io.kringle.KringleServices;
 import io.kringle.LeaveProgress;
 import io.kringle.StoreEntry;
 import io.kringle.TopicHandler;
 import io.kringle.TopicMessage;
+import io.kringle.Update;
 import io.kringle.WriteResult;
 import io.kringle.testkit.Await;
 import io.kringle.testkit.FreeAddresses;
@@ -137,12 +138,12 @@ class KringleTest {
     List<Kringle> ring = ringOfThree();
     List<CompletionStage<?>> updates = new ArrayList<>();
     for (int i = 0; i < 15; i++) {
-      KringleObjects<Integer> numbers = ring.get(i % 3).store().of(Integer.class);
-      updates.add(numbers.update("counter", count -> Optional.of(count.orElse(0) + 1)));
+      KringleMap<Integer> numbers = ring.get(i % 3).store().map("numbers", Integer.class);
+      updates.add(numbers.update("counter", count -> Update.set(count.orElse(0) + 1)));
     }
     updates.forEach(KringleTest::join);
 
-    assertThat(join(ring.get(0).store().of(Integer.class).get("counter"))).contains(15);
+    assertThat(join(ring.get(0).store().map("numbers", Integer.class).get("counter"))).contains(15);
   }
 
   @Test

@@ -6,6 +6,7 @@ import io.kringle.AnycastOptions;
 import io.kringle.MemberList;
 import io.kringle.NodeInfo;
 import io.kringle.PublishResult;
+import io.kringle.Update;
 import io.kringle.WriteCondition;
 import io.kringle.node.config.StackConfig;
 import io.kringle.pubsub.TopicOperations;
@@ -32,7 +33,6 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.TreeSet;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
@@ -165,9 +165,9 @@ class NodeStackTest {
     assertThat(get(3, "counter").value()).contains(Bytes.utf8("25"));
   }
 
-  private Optional<Bytes> increment(KeyValues.Entry entry) {
+  private Update<Bytes> increment(KeyValues.Entry entry) {
     int count = entry.value().map(Bytes::toUtf8).map(Integer::parseInt).orElse(0);
-    return Optional.of(Bytes.utf8(String.valueOf(count + 1)));
+    return Update.set(Bytes.utf8(String.valueOf(count + 1)));
   }
 
   @Test

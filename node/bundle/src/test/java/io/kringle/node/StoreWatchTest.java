@@ -104,7 +104,7 @@ final class StoreWatchTest {
     join(node.store().put("k", value + "!"));
     Await.await()
         .untilAsserted(() -> assertThat(join(cached.get("k")).text()).contains(value + "!"));
-    join(cached.of(String.class).put("json", value));
-    assertThat(join(cached.of(String.class).get("json"))).contains(value);
+    join(cached.map("texts", String.class).put("json", value));
+    assertThat(join(cached.map("texts", String.class).get("json"))).contains(value);
   }
 }

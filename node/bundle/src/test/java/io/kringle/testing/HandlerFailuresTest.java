@@ -150,7 +150,7 @@ final class HandlerFailuresTest {
     assertThat(
             failureOf(
                 node.store()
-                    .of(String.class)
+                    .map("texts", String.class)
                     .update(
                         "key",
                         old -> {

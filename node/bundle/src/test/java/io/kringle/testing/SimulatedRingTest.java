@@ -9,8 +9,9 @@ import io.kringle.KeyResult;
 import io.kringle.Kringle;
 import io.kringle.KringleClock;
 import io.kringle.KringleException;
-import io.kringle.KringleObjects;
+import io.kringle.KringleMap;
 import io.kringle.StoreEntry;
+import io.kringle.Update;
 import io.kringle.WriteResult;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -87,14 +88,14 @@ final class SimulatedRingTest {
   @Test
   void anObjectIsThereForItsTime() {
     try (SimulatedRing<Kringle> ring = ring(3)) {
-      KringleObjects<Integer> numbers = ring.node(1).store().of(Integer.class);
+      KringleMap<Integer> numbers = ring.node(1).store().map("numbers", Integer.class);
       ring.get(numbers.put("short", 1, Duration.ofSeconds(30)), SOON);
       ring.get(numbers.put("updated", 1, Duration.ofSeconds(30)), SOON);
-      assertThat(ring.get(numbers.update("updated", n -> n.map(i -> i + 1)), SOON)).contains(2);
+      ring.get(numbers.update("updated", n -> Update.set(2).withoutExpiry()), SOON);
       assertThat(ring.get(numbers.get("short"), SOON)).contains(1);
       ring.run(Duration.ofSeconds(31));
       assertThat(ring.get(numbers.get("short"), SOON)).isEmpty();
-      assertThat(ring.get(numbers.get("updated"), SOON)).as("an update makes it stay").contains(2);
+      assertThat(ring.get(numbers.get("updated"), SOON)).contains(2);
     }
   }
 

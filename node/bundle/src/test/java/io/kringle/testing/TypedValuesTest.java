@@ -5,13 +5,14 @@ import static org.assertj.core.api.Assertions.assertThatNullPointerException;
 
 import io.kringle.CallOptions;
 import io.kringle.Kringle;
-import io.kringle.KringleObjects;
+import io.kringle.KringleMap;
 import io.kringle.KringleQueue;
 import io.kringle.KringleService;
 import io.kringle.KringleTopic;
 import io.kringle.Schedule;
 import io.kringle.SubscribeOptions;
 import io.kringle.TaskOptions;
+import io.kringle.Update;
 import java.math.BigDecimal;
 import java.time.Duration;
 import java.time.Instant;
@@ -49,16 +50,19 @@ final class TypedValuesTest {
 
   @Test
   void theStoreKeepsAValueThroughPutAndUpdate() {
-    KringleObjects<Order> orders = node.store().of(Order.class);
+    KringleMap<Order> orders = node.store().map("orders", Order.class);
     get(orders.put("order", ORDER.withTotal("100.0")));
-    assertThat(get(orders.update("order", old -> old.map(order -> order.withTotal("100.00")))))
+    assertThat(
+            get(orders.update("order", old -> Update.set(old.orElseThrow().withTotal("100.00"))))
+                .entry()
+                .value())
         .contains(ORDER);
     assertThat(get(orders.get("order"))).contains(ORDER);
   }
 
   @Test
   void aNullValueThrowsAndLeavesTheKeyReadable() {
-    KringleObjects<Order> orders = node.store().of(Order.class);
+    KringleMap<Order> orders = node.store().map("orders", Order.class);
     get(orders.put("order", ORDER));
     assertThatNullPointerException().isThrownBy(() -> orders.put("order", null));
     assertThatNullPointerException().isThrownBy(() -> orders.put("order", null, MINUTE));

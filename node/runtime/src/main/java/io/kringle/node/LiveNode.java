@@ -22,6 +22,7 @@ import io.kringle.node.spi.OperationTimers;
 import io.kringle.node.spi.ProtocolStack;
 import io.kringle.node.spi.admission.AdmissionController;
 import io.kringle.node.spi.admission.Capacity;
+import io.kringle.node.spi.json.PayloadTypes;
 import io.kringle.replication.ArcStatus;
 import io.kringle.replication.Recovery;
 import io.kringle.ring.Id;
@@ -71,7 +72,7 @@ public final class LiveNode implements Kringle {
   private volatile Optional<KringleException> startFailure = Optional.empty();
   private volatile Map<String, Frontend.Server> frontends = Map.of();
 
-  public LiveNode(NodeConfig config, Platform platform) {
+  public LiveNode(NodeConfig config, Platform platform, PayloadTypes payloadTypes) {
     this.platform = platform;
     platform.bind(meters.registry());
     KringleClock time = platform.clock();
@@ -95,7 +96,8 @@ public final class LiveNode implements Kringle {
             admission,
             platform.loopClock(),
             meters.registry(),
-            config.layers().features());
+            config.layers().features(),
+            payloadTypes);
     features = Features.all().stream().map(feature -> feature.runtime(context)).toList();
     features.forEach(feature -> apis.putAll(feature.apis()));
     leaving = new LeaveOperation(calls, platform.clock(), this::endLeft);

@@ -1,6 +1,7 @@
 package io.kringle.store.http;
 
 import static io.kringle.http.route.ProblemException.badRequest;
+import static io.kringle.http.route.Responses.json;
 import static io.kringle.http.route.Responses.ok;
 import static io.kringle.http.route.Responses.problem;
 
@@ -18,6 +19,7 @@ import io.kringle.http.route.Parameters;
 import io.kringle.http.route.Request;
 import io.kringle.http.server.Response;
 import io.kringle.spi.MediaType;
+import java.math.BigInteger;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -114,6 +116,75 @@ final class RecordHandlers {
                 result.written() || mustExist
                     ? written(result, 204)
                     : tagged(notFound(key), result.version()));
+  }
+
+  static CompletionStage<Response> increment(Request request, String key) {
+    if (!Precondition.of(request.http()).existence().equals(WriteCondition.NONE)) {
+      throw badRequest("an increment is unconditional; remove If-Match and If-None-Match");
+    }
+    String text = request.query().text("by").orElse("1");
+    if (!text.matches("-?[0-9]{1,19}") || new BigInteger(text).bitLength() >= Long.SIZE) {
+      throw badRequest("by must be a 64-bit integer, was '" + text + "'");
+    }
+    // The delta is not read from the body, so a client that sends it there must not add 1.
+    return request.read(
+        body -> {
+          if (body.length > 0) {
+            throw badRequest("an increment has no body; pass the amount as ?by=N");
+          }
+          return ok(
+              request
+                  .node()
+                  .store()
+                  .increment(key, Long.parseLong(text))
+                  .thenApply(value -> new StoreJson.Counter(key, value)));
+        });
+  }
+
+  static CompletionStage<Response> getExpiry(Request request, String key) {
+    return request
+        .after(request.node().store().get(key))
+        .thenApply(
+            entry -> {
+              Optional<Long> millis = entry.timeToLive().map(Duration::toMillis);
+              return tagged(
+                  entry.isPresent()
+                      ? json(200, new StoreJson.Expiry(key, entry.version(), millis))
+                      : notFound(key),
+                  entry.version());
+            });
+  }
+
+  static CompletionStage<Response> putExpiry(Request request, String key) {
+    Optional<Duration> ttl = request.query().duration("ttl", Retention.MIN_AGE, Retention.MAX_AGE);
+    if (ttl.isEmpty()) {
+      throw badRequest("the parameter ttl is required; DELETE removes the expiry");
+    }
+    return setExpiry(request, key, ttl);
+  }
+
+  static CompletionStage<Response> deleteExpiry(Request request, String key) {
+    return setExpiry(request, key, Optional.empty());
+  }
+
+  private static CompletionStage<Response> setExpiry(
+      Request request, String key, Optional<Duration> ttl) {
+    Precondition condition = Precondition.of(request.http());
+    if (condition.existence().equals(WriteCondition.ABSENT)) {
+      throw badRequest("If-None-Match: * does not apply to an expiry");
+    }
+    KringleStore store = request.node().store();
+    CompletionStage<WriteResult> changed =
+        condition.versions().isEmpty()
+            ? store.setExpiry(key, WriteCondition.NONE, ttl)
+            : atVersion(
+                store,
+                key,
+                condition.versions(),
+                version -> store.setExpiry(key, WriteCondition.version(version), ttl));
+    return changed.thenApply(
+        result ->
+            result.present() ? written(result, 204) : tagged(notFound(key), result.version()));
   }
 
   /** Writes if the record has one of the versions. The store compares with a single version. */

@@ -15,6 +15,7 @@ import java.util.List;
 /** Declares the HTTP endpoints of the key-value store. */
 public final class StoreRoutes implements RouteProvider {
   private static final String KEY = "/v1/kv/{key...:KEY}";
+  private static final String EXPIRY = "/v1/expiry/{key...:KEY}";
 
   @Override
   public List<Route> routes() {
@@ -32,6 +33,20 @@ public final class StoreRoutes implements RouteProvider {
             .statuses(200, 201, 412, 413, 415)
             .to(RecordHandlers::put),
         delete(KEY, WRITE, "deletes a record").statuses(204, 404, 412).to(RecordHandlers::delete),
+        post("/v1/counters/{key...:KEY}", WRITE, "increments a [counter](#counters)")
+            .parameters("by")
+            .statuses(200, 409, 413, 415)
+            .to(RecordHandlers::increment),
+        get(EXPIRY, READ, "reads the [expiry](#expiry) of a record")
+            .statuses(200, 404)
+            .to(RecordHandlers::getExpiry),
+        put(EXPIRY, WRITE, "sets the expiry of a record")
+            .parameters("ttl")
+            .statuses(204, 404, 412)
+            .to(RecordHandlers::putExpiry),
+        delete(EXPIRY, WRITE, "removes the expiry of a record")
+            .statuses(204, 404, 412)
+            .to(RecordHandlers::deleteExpiry),
         post("/v1/kv:batch", READ, "reads, writes and deletes [many records](#batches)")
             .scope(Scope.HANDLER, WRITE)
             .statuses(200, 413, 415)

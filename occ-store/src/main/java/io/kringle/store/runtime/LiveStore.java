@@ -2,14 +2,18 @@ package io.kringle.store.runtime;
 
 import io.kringle.KeyResult;
 import io.kringle.KringleFuture;
-import io.kringle.KringleObjects;
+import io.kringle.KringleMap;
 import io.kringle.KringleStore;
+import io.kringle.Names;
 import io.kringle.NearCacheOptions;
 import io.kringle.StoreChange;
 import io.kringle.StoreEntry;
 import io.kringle.StorePage;
 import io.kringle.StoreWatch;
 import io.kringle.StoreWrite;
+import io.kringle.TypeToken;
+import io.kringle.Update;
+import io.kringle.UpdateResult;
 import io.kringle.WriteCondition;
 import io.kringle.WriteResult;
 import io.kringle.node.spi.ApiFailures;
@@ -18,7 +22,7 @@ import io.kringle.node.spi.CallQueue;
 import io.kringle.node.spi.FailureDetails;
 import io.kringle.node.spi.Handlers;
 import io.kringle.node.spi.ProtocolStack;
-import io.kringle.node.spi.json.JsonCodec;
+import io.kringle.node.spi.json.PayloadTypes;
 import io.kringle.replication.WatchTarget;
 import io.kringle.replication.Write;
 import io.kringle.replication.WriteOutcome;
@@ -49,13 +53,14 @@ record LiveStore(
     StoreWatches watches,
     Function<ProtocolStack, KeyValues> values,
     Handlers handlers,
-    Handlers watchers)
+    Handlers watchers,
+    PayloadTypes types)
     implements KringleStore {
   private static final int PAGE = 500;
 
   @Override
   public KringleStore onLoop() {
-    return new LiveStore(calls, watches, values, handlers.onLoop(), watchers.onLoop());
+    return new LiveStore(calls, watches, values, handlers.onLoop(), watchers.onLoop(), types);
   }
 
   @Override
@@ -109,7 +114,7 @@ record LiveStore(
     List<String> asked = List.copyOf(keys);
     return calls
         .<List<Result<KeyValues.Entry>>>ask(
-            "get_all", (stack, done) -> StoreLayer.store(stack).getAll(asked, done))
+            "get_all", (stack, done) -> values.apply(stack).getAll(asked, done))
         .thenApply(
             found ->
                 IntStream.range(0, asked.size())
@@ -124,7 +129,7 @@ record LiveStore(
           List<Write> asked = writes.stream().map(LiveStore::write).toList();
           return calls
               .<List<Result<WriteOutcome>>>ask(
-                  "write_all", (stack, done) -> StoreLayer.store(stack).writeAll(asked, done))
+                  "write_all", (stack, done) -> values.apply(stack).writeAll(asked, done))
               .thenApply(
                   outcomes ->
                       IntStream.range(0, asked.size())
@@ -157,12 +162,16 @@ record LiveStore(
   }
 
   @Override
-  public KringleFuture<StoreEntry> update(
-      String key, Function<Optional<byte[]>, Optional<byte[]>> change) {
-    Arguments.key(key);
+  public KringleFuture<UpdateResult<StoreEntry>> update(
+      String key, Function<Optional<byte[]>, Update<byte[]>> change) {
     Objects.requireNonNull(change, "the change is null");
-    KeyValues.Resolver resolver =
-        entry -> change.apply(entry.value().map(Bytes::array)).map(Bytes::of);
+    return updateEntry(key, current -> change.apply(current.value()));
+  }
+
+  KringleFuture<UpdateResult<StoreEntry>> updateEntry(
+      String key, Function<StoreEntry, Update<byte[]>> change) {
+    Arguments.key(key);
+    KeyValues.Resolver resolver = current -> change.apply(entry(current)).map(Bytes::of);
     FailureDetails details = new FailureDetails();
     return calls
         .<KeyValues.Updated>ask(
@@ -172,7 +181,7 @@ record LiveStore(
                 values
                     .apply(stack)
                     .update(key, elsewhere(stack, resolver, details), UpdateOptions.DEFAULT, done))
-        .thenApply(updated -> entry(updated.entry()));
+        .thenApply(updated -> new UpdateResult<>(updated.written(), entry(updated.entry())));
   }
 
   /**
@@ -180,32 +189,87 @@ record LiveStore(
    *
    * @param details receives the exception if the resolver throws
    */
-  KeyValues.AsyncResolver elsewhere(
+  private KeyValues.AsyncResolver elsewhere(
       ProtocolStack stack, KeyValues.Resolver resolver, FailureDetails details) {
     return (current, done) ->
         handlers.run(
             "a change of '" + current.key() + "'",
             () -> {
-              Result<Optional<Bytes>> made = resolve(resolver, current, details);
+              Result<Update<Bytes>> made = resolve(resolver, current, details);
               calls.enter(stack, () -> done.accept(made));
             });
   }
 
   // Justification for the broad catch: the caller of the update gets the exception as a cause.
   @SuppressWarnings("IllegalCatch")
-  private static Result<Optional<Bytes>> resolve(
+  private static Result<Update<Bytes>> resolve(
       KeyValues.Resolver resolver, KeyValues.Entry current, FailureDetails details) {
     try {
       return Result.ok(resolver.resolve(current));
+    } catch (InvalidValueException invalid) {
+      details.setCause(invalid);
+      return Result.failed(Failure.Kind.INVALID, "failed: " + invalid.getMessage());
     } catch (Throwable thrown) {
       details.setCause(thrown);
       return Result.failed(Failure.Kind.REFUSED, "threw " + ApiFailures.reason(thrown));
     }
   }
 
+  /** Tells a value that the codec rejects during an update from an exception of the function. */
+  static final class InvalidValueException extends RuntimeException {
+    InvalidValueException(RuntimeException cause) {
+      super(cause.getMessage(), cause);
+    }
+  }
+
   @Override
-  public <T> KringleObjects<T> of(Class<T> type) {
-    return new LiveObjects<>(this, new JsonCodec<>(type));
+  public KringleFuture<Long> increment(String key, long delta) {
+    Write write = Write.increment(Arguments.key(key), delta);
+    return calls.ask(
+        "increment",
+        (stack, done) ->
+            values
+                .apply(stack)
+                .put(
+                    write,
+                    result -> done.accept(result.then(outcome -> sum(key, delta, outcome)))));
+  }
+
+  private static Result<Long> sum(String key, long delta, WriteOutcome outcome) {
+    if (outcome instanceof WriteOutcome.Incremented sum) {
+      return Result.ok(sum.value());
+    }
+    String refusal = "cannot increment " + Names.abbreviate(key) + ": ";
+    return outcome instanceof WriteOutcome.Overflow overflow
+        ? Result.failed(
+            Failure.Kind.OVERFLOW,
+            refusal + overflow.value() + " + " + delta + " does not fit 64 bits")
+        : Result.failed(
+            Failure.Kind.NOT_A_NUMBER,
+            refusal + "its value is not a 64-bit decimal integer; put one, or delete the key");
+  }
+
+  @Override
+  public KringleFuture<WriteResult> setExpiry(
+      String key, WriteCondition condition, Optional<Duration> timeToLive) {
+    Write write =
+        Write.expiry(
+            Arguments.key(key),
+            Objects.requireNonNull(condition, "the condition is null"),
+            Objects.requireNonNull(timeToLive, "the time to live is null"));
+    return calls
+        .<WriteOutcome>ask("set_expiry", (stack, done) -> values.apply(stack).put(write, done))
+        .thenApply(outcome -> result(outcome, true));
+  }
+
+  @Override
+  public <V> KringleMap<V> map(String name, Class<V> type) {
+    return new LiveMap<>(this, name, types.of(type));
+  }
+
+  @Override
+  public <V> KringleMap<V> map(String name, TypeToken<V> type) {
+    return new LiveMap<>(this, name, types.of(type));
   }
 
   @Override
@@ -249,8 +313,8 @@ record LiveStore(
   }
 
   @Override
-  public KringleStore nearCache(NearCacheOptions options) {
-    return new LiveStore(calls, watches, new NearCacheProvider(options), handlers, watchers);
+  public LiveStore nearCache(NearCacheOptions options) {
+    return new LiveStore(calls, watches, new NearCacheProvider(options), handlers, watchers, types);
   }
 
   @Override
@@ -291,7 +355,11 @@ record LiveStore(
 
   private static StoreEntry entry(KeyValues.Entry entry) {
     return new StoreEntry(
-        entry.key(), entry.version(), entry.value().map(Bytes::array), entry.contentType());
+        entry.key(),
+        entry.version(),
+        entry.value().map(Bytes::array),
+        entry.contentType(),
+        entry.timeToLive());
   }
 
   private static WriteResult result(WriteOutcome outcome, boolean presentThen) {

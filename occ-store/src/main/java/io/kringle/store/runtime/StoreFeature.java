@@ -37,7 +37,13 @@ public final class StoreFeature implements Feature {
     StoreWatches watches = new StoreWatches(context.calls());
     Supplier<Handlers> pools = context.handlerPools();
     return new Api(
-        new LiveStore(context.calls(), watches, StoreLayer::store, pools.get(), pools.get()),
+        new LiveStore(
+            context.calls(),
+            watches,
+            StoreLayer::store,
+            pools.get(),
+            pools.get(),
+            context.payloadTypes()),
         watches);
   }
 

@@ -2,6 +2,7 @@ package io.kringle.store.sim;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.kringle.Update;
 import io.kringle.WriteCondition;
 import io.kringle.replication.WriteOutcome;
 import io.kringle.ring.Bytes;
@@ -25,8 +26,11 @@ import io.kringle.testkit.history.Operation.Get;
 import io.kringle.testkit.history.Operation.GetStale;
 import io.kringle.testkit.history.Operation.IfAbsent;
 import io.kringle.testkit.history.Operation.IfVersion;
+import io.kringle.testkit.history.Operation.Increment;
+import io.kringle.testkit.history.Operation.Incremented;
 import io.kringle.testkit.history.Operation.Outcome;
 import io.kringle.testkit.history.Operation.Read;
+import io.kringle.testkit.history.Operation.SetExpiry;
 import io.kringle.testkit.history.Operation.Unknown;
 import io.kringle.testkit.history.Operation.Write;
 import io.kringle.testkit.history.Operation.Written;
@@ -130,31 +134,57 @@ final class StoreCalls {
 
   private Request write(
       SimulatedProcess<StackNode> at, String key, Write write, Optional<Duration> timeToLive) {
-    Request request = history.begin(client, at, notes(key, write, new Unknown(), timeToLive));
+    Optional<Bytes> value = write.value().map(StoreCalls::bytes);
+    return send(
+        at,
+        write,
+        new io.kringle.replication.Write(key, wire(write.condition()), value, timeToLive));
+  }
+
+  Request increment(SimulatedProcess<StackNode> at, String key, long delta) {
+    return send(at, new Increment(delta), io.kringle.replication.Write.increment(key, delta));
+  }
+
+  Request setExpiry(SimulatedProcess<StackNode> at, String key, Optional<Duration> timeToLive) {
+    return send(
+        at,
+        new SetExpiry(newValue()),
+        io.kringle.replication.Write.expiry(key, WriteCondition.NONE, timeToLive));
+  }
+
+  private Request send(
+      SimulatedProcess<StackNode> at, Call call, io.kringle.replication.Write write) {
+    String key = write.key();
+    Request request =
+        history.begin(client, at, notes(key, call, new Unknown(), write.timeToLive()));
     Consumer<Result<WriteOutcome>> done =
         result ->
             request.complete(
                 result.fold(StoreCalls::answer, StoreCalls::answer),
                 notes(
-                    key, write, result.fold(StoreCalls::outcome, StoreCalls::outcome), timeToLive));
-    write
-        .value()
-        .map(StoreCalls::bytes)
-        .ifPresentOrElse(
-            value -> store(at).put(key, value, wire(write.condition()), timeToLive, done),
-            () -> store(at).delete(key, wire(write.condition()), done));
+                    key,
+                    call,
+                    result.fold(StoreCalls::outcome, StoreCalls::outcome),
+                    write.timeToLive()));
+    if (write.value().isEmpty() && write.edit().isEmpty()) {
+      store(at).delete(key, write.condition(), done);
+    } else {
+      store(at).put(write, done);
+    }
     return request;
   }
 
   /** Returns the observations of a write, including the later expiry of its value. */
   private static List<Observation> notes(
-      String key, Write write, Outcome outcome, Optional<Duration> timeToLive) {
+      String key, Call call, Outcome outcome, Optional<Duration> timeToLive) {
     List<Observation> notes = new ArrayList<>();
-    notes.add(new Observation(key, write, outcome));
+    notes.add(new Observation(key, call, outcome));
     boolean isThere = outcome instanceof Written || outcome instanceof Unknown;
     if (isThere && timeToLive.isPresent()) {
       Duration min = Duration.ofNanos((long) (SLOWEST_CLOCK * timeToLive.get().toNanos()));
-      notes.add(new Observation(key, new Expire(write.value().orElseThrow()), new Unknown(), min));
+      String label =
+          call instanceof SetExpiry set ? set.label() : ((Write) call).value().orElseThrow();
+      notes.add(new Observation(key, new Expire(label), new Unknown(), min));
     }
     return notes;
   }
@@ -171,10 +201,13 @@ final class StoreCalls {
   }
 
   private static Answer answer(WriteOutcome outcome) {
-    return outcome instanceof WriteOutcome.Written ? Answer.OK : Answer.CONFLICT;
+    return outcome(outcome) instanceof Conflict ? Answer.CONFLICT : Answer.OK;
   }
 
   private static Outcome outcome(WriteOutcome outcome) {
+    if (outcome instanceof WriteOutcome.Incremented sum) {
+      return new Incremented(sum.version(), sum.value());
+    }
     return outcome instanceof WriteOutcome.Written written
         ? new Written(written.version())
         : new Conflict();
@@ -217,11 +250,11 @@ final class StoreCalls {
       return request;
     }
 
-    private Optional<Bytes> resolve(KeyValues.Entry current, String value) {
+    private Update<Bytes> resolve(KeyValues.Entry current, String value) {
       latest.ifPresent(write -> noticed.add(new Observation(key, write, new Conflict())));
       noticed.add(new Observation(key, new Get(), read(current)));
       latest = Optional.of(new Write(Optional.of(value), new IfVersion(current.version())));
-      return Optional.of(bytes(value));
+      return Update.set(bytes(value)).withoutExpiry();
     }
 
     private void complete(Request request, Result<KeyValues.Updated> result) {

@@ -17,6 +17,9 @@ import java.util.Optional;
  * node, so that this node gets requests right after a restart. The rest go to any healthy node.
  */
 final class StoreClient {
+  /** The key of the clients that increment. Its values are not unique, so others only scan it. */
+  static final String COUNTER = "counter";
+
   private static final Duration MIN_REST = Duration.ofMillis(1);
   private static final Duration MIN_TTL = Duration.ofMillis(30);
 
@@ -37,6 +40,7 @@ final class StoreClient {
       RunContext context,
       SimulatedCluster<StackNode> ring,
       List<String> keys,
+      List<String> allKeys,
       Duration longestRest,
       StoreHistory history) {
     this.context = context;
@@ -44,7 +48,7 @@ final class StoreClient {
     this.keys = keys;
     this.longestRest = longestRest;
     this.calls = new StoreCalls(number, history);
-    this.walk = new StoreScanner(number, history, keys);
+    this.walk = new StoreScanner(number, history, allKeys);
   }
 
   void begin() {
@@ -76,6 +80,9 @@ final class StoreClient {
   }
 
   private Request ask(SimulatedProcess<StackNode> at, String key) {
+    if (key.equals(COUNTER)) {
+      return count(at);
+    }
     return switch (context.random().between(0, 13)) {
       case 0, 1, 2 -> calls.get(at, key);
       case 3 -> calls.getStale(at, key);
@@ -87,6 +94,23 @@ final class StoreClient {
       case 10 -> calls.delete(at, key, new IfVersion(calls.lastVersion(key)));
       case 11 -> walk.step(at, context.random().between(1, keys.size()));
       default -> calls.update(at, key);
+    };
+  }
+
+  /** Mostly increments; now and then replaces the counter by text, or lets it expire. */
+  private Request count(SimulatedProcess<StackNode> at) {
+    return switch (context.random().between(0, 24)) {
+      case 0, 1, 2 -> calls.get(at, COUNTER);
+      case 3 -> calls.getStale(at, COUNTER);
+      case 4, 5 ->
+          calls.setExpiry(at, COUNTER, Optional.of(context.random().between(MIN_TTL, MAX_TTL)));
+      case 6 -> calls.setExpiry(at, COUNTER, Optional.empty());
+      case 7 ->
+          context.random().chance(0.25)
+              ? calls.put(at, COUNTER, new Always())
+              : calls.delete(at, COUNTER, new Always());
+      case 8 -> calls.increment(at, COUNTER, context.random().chance(0.25) ? Long.MAX_VALUE : -1);
+      default -> calls.increment(at, COUNTER, context.random().between(-500, 1_000));
     };
   }
 }

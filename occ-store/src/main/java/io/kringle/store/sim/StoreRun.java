@@ -45,6 +45,13 @@ final class StoreRun {
       new WorkloadOption("--clients", "The number of concurrent clients", 1, 100, 5);
   static final WorkloadOption KEYS =
       new WorkloadOption("--keys", "The number of keys that the clients share", 1, 1_000, 3);
+  static final WorkloadOption COUNTING_CLIENTS =
+      new WorkloadOption(
+          "--counting-clients",
+          "The number of further clients that increment one counter and change its expiry",
+          0,
+          100,
+          2);
 
   static final Duration MAX_HEALING = Duration.ofMinutes(2);
 
@@ -69,6 +76,7 @@ final class StoreRun {
   private final StackHarness harness;
   private final SimulatedCluster<StackNode> ring;
   private final StoreHistory history;
+  private final List<String> plainKeys;
   private final List<String> keys;
   private final Optional<StoreWatcher> watcher;
   private final Measurements measured = new Measurements();
@@ -85,7 +93,11 @@ final class StoreRun {
     harness = new StackHarness(context, stack, config.nodes(), POLL_INTERVAL);
     ring = harness.ring();
     history = new StoreHistory(simulation::now, measured);
-    keys = IntStream.range(0, config.get(KEYS)).mapToObj(number -> "key " + number).toList();
+    plainKeys = IntStream.range(0, config.get(KEYS)).mapToObj(number -> "key " + number).toList();
+    keys =
+        config.get(COUNTING_CLIENTS) == 0
+            ? plainKeys
+            : Stream.concat(plainKeys.stream(), Stream.of(StoreClient.COUNTER)).toList();
     boolean isWatched = config.seed() % WATCHED_INTERVAL == 0;
     watcher = isWatched ? Optional.of(new StoreWatcher(context, ring)) : Optional.empty();
   }
@@ -108,8 +120,9 @@ final class StoreRun {
 
   private Optional<String> serveUnderFaults() {
     List<StoreClient> clients = new ArrayList<>();
-    for (int i = 0; i < config.get(CLIENTS); i++) {
-      clients.add(new StoreClient(i, context, ring, keys, settings.longestRest(), history));
+    for (int i = 0; i < clientCount(); i++) {
+      List<String> own = i < config.get(CLIENTS) ? plainKeys : List.of(StoreClient.COUNTER);
+      clients.add(new StoreClient(i, context, ring, own, keys, settings.longestRest(), history));
     }
     clients.forEach(StoreClient::begin);
     watcher.ifPresent(StoreWatcher::begin);
@@ -127,6 +140,11 @@ final class StoreRun {
                 : Optional.of(
                     "a simulated client was still waiting for a response after the faults had"
                         + " ended"));
+  }
+
+  /** Returns the number of clients, which is also the number of the final reader. */
+  private int clientCount() {
+    return config.get(CLIENTS) + config.get(COUNTING_CLIENTS);
   }
 
   private void poll() {
@@ -150,13 +168,13 @@ final class StoreRun {
   }
 
   private Optional<String> readOnce() {
-    StoreCalls reader = new StoreCalls(config.get(CLIENTS), history);
+    StoreCalls reader = new StoreCalls(clientCount(), history);
     for (String key : keys) {
       if (!isAnswered(() -> reader.get(random.pick(ring.awake()), key))) {
         return Optional.of(key + " cannot be read");
       }
     }
-    StoreScanner walk = new StoreScanner(config.get(CLIENTS), history, keys);
+    StoreScanner walk = new StoreScanner(clientCount(), history, keys);
     do {
       if (!isAnswered(() -> walk.step(random.pick(ring.awake()), keys.size()))) {
         return Optional.of(
@@ -178,7 +196,8 @@ final class StoreRun {
 
   private Optional<String> checkFinalRead(String key) {
     Read last = lastRead(key);
-    if (StoreChecker.isLost(operationsOf(key), last)) {
+    // The counter may have expired whatever its last write was; linearizability covers it.
+    if (!key.equals(StoreClient.COUNTER) && StoreChecker.isLost(operationsOf(key), last)) {
       measured.add(StoreHistory.LOST_WRITES, 1);
       return Optional.of(
           "an acknowledged write of %s is lost: the final read is %s".formatted(key, last));
@@ -200,7 +219,7 @@ final class StoreRun {
 
   private Read lastRead(String key) {
     return operationsOf(key).stream()
-        .filter(operation -> operation.client() == config.get(CLIENTS))
+        .filter(operation -> operation.client() == clientCount())
         .flatMap(
             operation ->
                 operation.outcome() instanceof Read read ? Stream.of(read) : Stream.empty())

@@ -19,14 +19,19 @@ public final class StoreWorkload implements Workload {
 
   @Override
   public String description() {
-    return "Run clients that read and write a few keys under random faults. Check that no"
-        + " acknowledged write is lost, that all replicas are equal, and that the history is"
-        + " linearizable.";
+    return "Run clients that read, write and increment a few keys under random faults. Check that"
+        + " no acknowledged write is lost, that all replicas are equal, and that the history"
+        + " is linearizable.";
   }
 
   @Override
   public List<WorkloadOption> options() {
-    return List.of(WorkloadOption.NODES, WorkloadOption.SECONDS, StoreRun.CLIENTS, StoreRun.KEYS);
+    return List.of(
+        WorkloadOption.NODES,
+        WorkloadOption.SECONDS,
+        StoreRun.CLIENTS,
+        StoreRun.KEYS,
+        StoreRun.COUNTING_CLIENTS);
   }
 
   @Override

@@ -20,10 +20,10 @@ final class LiveTopic<M> implements KringleTopic<M> {
   private final String name;
   private final PayloadType<M> messages;
 
-  LiveTopic(LiveTopics topics, String name, Class<M> type) {
+  LiveTopic(LiveTopics topics, String name, PayloadType<M> messages) {
     this.topics = topics;
     this.name = Arguments.topic(name);
-    this.messages = PayloadType.of(type);
+    this.messages = messages;
   }
 
   @Override

@@ -17,6 +17,7 @@ import io.kringle.TopicSubscription;
 import io.kringle.node.spi.Arguments;
 import io.kringle.node.spi.CallQueue;
 import io.kringle.node.spi.Handlers;
+import io.kringle.node.spi.json.PayloadTypes;
 import io.kringle.pubsub.GroupName;
 import io.kringle.pubsub.TopicOperations;
 import io.kringle.ring.Bytes;
@@ -36,22 +37,23 @@ import java.util.concurrent.Flow;
 record LiveTopics(
     CallQueue calls,
     Handlers handlers,
+    PayloadTypes types,
     Set<LiveSubscription> subscriptions,
     Set<LiveMembership> memberships)
     implements KringleTopics {
 
-  LiveTopics(CallQueue calls, Handlers handlers) {
-    this(calls, handlers, ConcurrentHashMap.newKeySet(), ConcurrentHashMap.newKeySet());
+  LiveTopics(CallQueue calls, Handlers handlers, PayloadTypes types) {
+    this(calls, handlers, types, ConcurrentHashMap.newKeySet(), ConcurrentHashMap.newKeySet());
   }
 
   @Override
   public KringleTopics onLoop() {
-    return new LiveTopics(calls, handlers.onLoop(), subscriptions, memberships);
+    return new LiveTopics(calls, handlers.onLoop(), types, subscriptions, memberships);
   }
 
   @Override
   public <M> KringleTopic<M> topic(String name, Class<M> type) {
-    return new LiveTopic<>(this, name, type);
+    return new LiveTopic<>(this, name, types.of(type));
   }
 
   @Override

@@ -47,7 +47,7 @@ public final class TopicsFeature implements Feature {
   @Override
   public FeatureRuntime runtime(NodeContext context) {
     return new Api(
-        new LiveTopics(context.calls(), context.handlerPools().get()),
+        new LiveTopics(context.calls(), context.handlerPools().get(), context.payloadTypes()),
         new LiveBroadcasts(context.calls(), context.handlerPools().get()));
   }
 

@@ -1,6 +1,7 @@
 package io.kringle.replication.messages;
 
 import io.kringle.Retention;
+import io.kringle.replication.Edit;
 import io.kringle.replication.ItemCollections;
 import io.kringle.replication.Write;
 import io.kringle.ring.Added;
@@ -29,7 +30,8 @@ public sealed interface Entry extends Message {
   default boolean hasValue() {
     return this instanceof AddItems
         || (this instanceof ChangeCollection change && change.addsData())
-        || (this instanceof Put put && put.write().value().isPresent());
+        || (this instanceof Put put
+            && (put.write().value().isPresent() || put.write().is(Edit.Increment.class)));
   }
 
   /** Returns whether the entry removes data. */
@@ -38,7 +40,9 @@ public sealed interface Entry extends Message {
         || this instanceof Collect
         || this instanceof KeepItems
         || (this instanceof ChangeCollection change && !change.removed().isEmpty())
-        || (this instanceof Put put && put.write().value().isEmpty());
+        || (this instanceof Put put
+            && put.write().value().isEmpty()
+            && put.write().edit().isEmpty());
   }
 
   /** Returns the id of the single record, ledger or collection that the entry changes, if any. */

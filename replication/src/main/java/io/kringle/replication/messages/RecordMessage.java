@@ -12,6 +12,7 @@ import io.kringle.ring.Message;
 import io.kringle.ring.Ranges;
 import io.kringle.routing.SentOnce;
 import io.kringle.spi.MediaType;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 
@@ -112,19 +113,25 @@ public sealed interface RecordMessage extends ClientMessage {
   }
 
   /** The reply to a read of one key. */
-  public record ReadReply(long version, Optional<Bytes> value, @Added Optional<String> contentType)
+  public record ReadReply(
+      long version,
+      Optional<Bytes> value,
+      @Added Optional<String> contentType,
+      @Added Optional<Duration> timeToLive)
       implements RecordMessage, Reply {
     public ReadReply {
       Ranges.notNegative("a version", version);
       MediaType.check(contentType);
+      FieldRanges.require(FieldRanges.validateTtl(timeToLive));
     }
 
     public static ReadReply of(Versioned record) {
-      return new ReadReply(record.version(), record.value(), record.contentType());
+      return new ReadReply(
+          record.version(), record.value(), record.contentType(), record.timeToLive());
     }
 
     public Versioned versioned() {
-      return new Versioned(version, value, contentType);
+      return new Versioned(version, value, contentType, timeToLive);
     }
 
     public int bytes() {

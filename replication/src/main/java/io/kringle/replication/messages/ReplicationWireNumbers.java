@@ -4,6 +4,7 @@ import io.kringle.Retention;
 import io.kringle.WriteCondition;
 import io.kringle.replication.ArcHealth;
 import io.kringle.replication.ArcStatus;
+import io.kringle.replication.Edit;
 import io.kringle.replication.ItemCollections;
 import io.kringle.replication.Scan;
 import io.kringle.replication.Write;
@@ -130,6 +131,12 @@ public final class ReplicationWireNumbers {
         .addCarried(308, ItemCollections.Item.class)
         .addCarried(309, CollectionMessage.CollectionRequest.class)
         .addCarried(310, CollectionMessage.CollectionReply.class)
-        .addCarried(311, Entry.Tick.class);
+        .addCarried(311, Entry.Tick.class)
+        .add(312, Edit.Increment.class)
+        .add(313, Edit.ExpiryOnly.class)
+        .add(314, Edit.KeepExpiry.class)
+        .add(315, WriteOutcome.Incremented.class)
+        .add(316, WriteOutcome.NotANumber.class)
+        .add(317, WriteOutcome.Overflow.class);
   }
 }

@@ -1,7 +1,10 @@
 package io.kringle.replication.messages;
 
 import io.kringle.WriteCondition;
+import io.kringle.replication.Edit;
+import io.kringle.replication.Records;
 import io.kringle.replication.Versioned;
+import io.kringle.replication.Write;
 import io.kringle.replication.WriteOutcome;
 import io.kringle.ring.Added;
 import io.kringle.ring.Bytes;
@@ -46,6 +49,12 @@ public record StoredState(
     implements Stored {
   /** The maximum number of operations that a record remembers. */
   static final int DEDUP_WINDOW = 16;
+
+  /**
+   * The same after an increment. Many increments of one key are in flight at once, and all of them
+   * are retried after a leader change. The value is small, so the record still fits a message.
+   */
+  static final int COUNTER_DEDUP_WINDOW = 256;
 
   private static final long NEVER = 0;
   private static final long IMMEDIATELY = 1;
@@ -119,8 +128,22 @@ public record StoredState(
         : this;
   }
 
+  /** Returns the outcome that a write would have now. */
+  public WriteOutcome evaluate(Write write, TombstoneWatermark watermark) {
+    WriteOutcome outcome = evaluate(write.condition(), watermark);
+    if (write.edit().isEmpty() || !(outcome instanceof WriteOutcome.Written written)) {
+      return outcome;
+    }
+    if (write.edit().get() instanceof Edit.Increment increment) {
+      return CounterValue.add(value, increment.delta(), written.version());
+    }
+    return write.is(Edit.ExpiryOnly.class) && value.isEmpty()
+        ? new WriteOutcome.Conflict(version, false)
+        : outcome;
+  }
+
   /** Returns the outcome that a write with this condition would have now. */
-  public WriteOutcome evaluate(WriteCondition condition, TombstoneWatermark watermark) {
+  WriteOutcome evaluate(WriteCondition condition, TombstoneWatermark watermark) {
     boolean met;
     if (condition instanceof WriteCondition.AtVersion at) {
       met = at.version() == version;
@@ -151,22 +174,53 @@ public record StoredState(
       }
     }
     remembered.add(new CompletedOp(put.op(), entryIndex, outcome, ended));
-    long lost = remembered.size() > DEDUP_WINDOW ? remembered.remove(0).index() : forgotten;
+    long lost = forgotten;
+    int window = window(put.write(), outcome);
+    while (remembered.size() > window) {
+      lost = remembered.remove(0).index();
+    }
+    if (outcome instanceof WriteOutcome.Incremented sum) {
+      Optional<Bytes> counter = Optional.of(CounterValue.encode(sum.value()));
+      return new StoredState(
+          entryIndex,
+          entryIndex,
+          sum.version(),
+          counter,
+          put.time(),
+          expires,
+          remembered,
+          lost,
+          contentType);
+    }
     if (!(outcome instanceof WriteOutcome.Written written)) {
       return new StoredState(
           entryIndex, changed, version, value, put.time(), expires, remembered, lost, contentType);
     }
-    long end = put.write().timeToLive().map(ttl -> end(put.time(), ttl)).orElse(NEVER);
+    Write write = put.write();
+    boolean keepsValue = write.is(Edit.ExpiryOnly.class);
+    long end =
+        write.is(Edit.KeepExpiry.class) && write.value().isPresent()
+            ? expires
+            : write.timeToLive().map(ttl -> end(put.time(), ttl)).orElse(NEVER);
     return new StoredState(
         entryIndex,
         entryIndex,
         written.version(),
-        put.write().value(),
+        keepsValue ? value : write.value(),
         put.time(),
         end,
         remembered,
         lost,
-        put.write().value().flatMap(present -> put.write().contentType()));
+        keepsValue ? contentType : write.value().flatMap(present -> write.contentType()));
+  }
+
+  /** Returns how many outcomes to keep. A counter keeps its outcomes until a value replaces it. */
+  private int window(Write write, WriteOutcome outcome) {
+    if (outcome instanceof WriteOutcome.Incremented) {
+      return COUNTER_DEDUP_WINDOW;
+    }
+    boolean isReplaced = outcome instanceof WriteOutcome.Written && write.value().isPresent();
+    return isReplaced ? DEDUP_WINDOW : Math.max(DEDUP_WINDOW, done.size());
   }
 
   /** Returns the next version; it saturates. */
@@ -186,7 +240,17 @@ public record StoredState(
     }
   }
 
-  public Versioned versioned() {
-    return new Versioned(version, value, contentType);
+  /** Returns the remaining time to live at the arc's time {@code now}, within the valid range. */
+  public Optional<Duration> timeToLive(long now) {
+    if (expires == NEVER || value.isEmpty()) {
+      return Optional.empty();
+    }
+    long left = expires <= now ? 1 : Math.min(expires - now, Records.MAX_TTL.toMillis());
+    return Optional.of(Duration.ofMillis(left));
+  }
+
+  /** Returns the record as a reader sees it at the arc's time {@code now}. */
+  public Versioned versioned(long now) {
+    return new Versioned(version, value, contentType, timeToLive(now));
   }
 }

@@ -89,7 +89,7 @@ final class StoredStateTest {
     WriteOutcome conflict = before.evaluate(WriteCondition.version(1), TombstoneWatermark.NONE);
     StoredState after = before.after(30, put(3), conflict);
     assertThat(conflict).isEqualTo(new WriteOutcome.Conflict(2, true));
-    assertThat(after.versioned()).isEqualTo(before.versioned());
+    assertThat(after.versioned(0)).isEqualTo(before.versioned(0));
     assertThat(after.outcomeOf(new OpId(7, 3))).contains(conflict);
     assertThat(after.index()).isEqualTo(30);
   }

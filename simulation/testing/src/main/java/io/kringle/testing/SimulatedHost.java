@@ -3,6 +3,7 @@ package io.kringle.testing;
 import io.kringle.Kringle;
 import io.kringle.node.Schemas;
 import io.kringle.node.config.NodeConfig;
+import io.kringle.node.spi.json.PayloadTypes;
 import io.kringle.ring.Endpoint;
 import io.kringle.ring.Message;
 import io.kringle.ring.wire.KryoCodec;
@@ -15,14 +16,17 @@ final class SimulatedHost {
   private final KryoCodec codec = new KryoCodec(Schemas.all());
   private final NodeConfig config;
   private final Consumer<Kringle> beforeJoin;
+  private final PayloadTypes payloadTypes;
   private final Simulation simulation;
 
   /** Creates a host without nodes. Settings for addresses, directories and HTTP are ignored. */
   public SimulatedHost(long seed, NodeConfig config) {
-    this(seed, config, node -> {});
+    this(seed, config, PayloadTypes.DEFAULT, node -> {});
   }
 
-  SimulatedHost(long seed, NodeConfig config, Consumer<Kringle> beforeJoin) {
+  SimulatedHost(
+      long seed, NodeConfig config, PayloadTypes payloadTypes, Consumer<Kringle> beforeJoin) {
+    this.payloadTypes = payloadTypes;
     this.beforeJoin = beforeJoin;
     this.config = config;
     simulation = new Simulation(seed, this::throughBytes);
@@ -43,6 +47,7 @@ final class SimulatedHost {
    */
   public SimulatedInstance start(
       Endpoint at, SimulatedDirectory directory, List<Endpoint> seeds, NodeLog log) {
-    return new SimulatedInstance(simulation, codec, config, at, directory, seeds, log, beforeJoin);
+    return new SimulatedInstance(
+        simulation, codec, config, at, directory, seeds, log, payloadTypes, beforeJoin);
   }
 }

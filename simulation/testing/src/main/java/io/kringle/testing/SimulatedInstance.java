@@ -7,6 +7,7 @@ import io.kringle.node.config.NodeConfig;
 import io.kringle.node.config.StackConfig;
 import io.kringle.node.files.Identity;
 import io.kringle.node.spi.Step;
+import io.kringle.node.spi.json.PayloadTypes;
 import io.kringle.replication.ArcStorage;
 import io.kringle.ring.Codec;
 import io.kringle.ring.Endpoint;
@@ -48,6 +49,7 @@ final class SimulatedInstance {
       SimulatedDirectory directory,
       List<Endpoint> seeds,
       NodeLog log,
+      PayloadTypes payloadTypes,
       Consumer<Kringle> beforeJoin) {
     this.simulation = simulation;
     this.config = config;
@@ -69,7 +71,7 @@ final class SimulatedInstance {
               return log.watching(stack);
             });
     parts = assembled.join();
-    kringle = new LiveNode(config, new SimulatedPlatform(this));
+    kringle = new LiveNode(config, new SimulatedPlatform(this), payloadTypes);
     entered = kringle.begin(beforeJoin);
   }
 

@@ -1,7 +1,9 @@
 package io.kringle.testing;
 
 import io.kringle.Kringle;
+import io.kringle.KringleCodec;
 import io.kringle.node.config.NodeConfig;
+import io.kringle.node.spi.json.PayloadTypes;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
@@ -18,6 +20,7 @@ public final class SimulatedRingBuilder<S> {
   private final Function<Kringle, S> service;
   private int nodes = 5;
   private long seed = 1;
+  private PayloadTypes payloadTypes = PayloadTypes.DEFAULT;
   private Consumer<Kringle> beforeJoin = node -> {};
 
   private SimulatedRingBuilder(Map<String, Object> settings, Function<Kringle, S> service) {
@@ -57,16 +60,21 @@ public final class SimulatedRingBuilder<S> {
     return this;
   }
 
+  /** Sets the codec of every node, as {@link io.kringle.KringleBuilder#codec} does. */
+  public SimulatedRingBuilder<S> codec(KringleCodec codec) {
+    payloadTypes = new PayloadTypes(Optional.of(codec));
+    return this;
+  }
+
   /**
    * Sets the factory of the service, which is called each time a node has started and joined the
    * ring. Callbacks run one at a time. The service must not block, start threads, or read any clock
    * but {@link Kringle#clock}.
    */
   public <T> SimulatedRingBuilder<T> service(Function<Kringle, T> application) {
-    return new SimulatedRingBuilder<>(settings, application)
-        .nodes(nodes)
-        .seed(seed)
-        .beforeJoin(beforeJoin);
+    SimulatedRingBuilder<T> copy = new SimulatedRingBuilder<>(settings, application);
+    copy.payloadTypes = payloadTypes;
+    return copy.nodes(nodes).seed(seed).beforeJoin(beforeJoin);
   }
 
   /**
@@ -86,7 +94,7 @@ public final class SimulatedRingBuilder<S> {
   public SimulatedRing<S> start() {
     NodeConfig config = NodeConfig.load(Optional.empty(), settings);
     SimulatedRing<S> ring =
-        new SimulatedRing<>(new SimulatedHost(seed, config, beforeJoin), service);
+        new SimulatedRing<>(new SimulatedHost(seed, config, payloadTypes, beforeJoin), service);
     ring.form(nodes);
     return ring;
   }

@@ -12,10 +12,11 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 
 /**
- * Measures the store's throughput of reads, writes and conditional updates for each durability. It
- * uses the Java API of one of three nodes in three processes, with three replicas and by default
- * 100-byte values under 10 000 keys. Prints rounds in turn and their medians, and the ratio of each
- * median rate to that of {@code memory} in the same run.
+ * Measures the store's throughput of reads, writes, conditional updates and increments for each
+ * durability. It uses the Java API of one of three nodes in three processes, with three replicas
+ * and by default 100-byte values under 10 000 keys. Prints rounds in turn and their medians, and
+ * the ratio of each median rate to that of {@code memory} in the same run. All increments go to one
+ * key, and their rate is also given as a share of the put rate.
  */
 public final class StoreBenchmark {
 
@@ -71,6 +72,10 @@ public final class StoreBenchmark {
         }
       }
       measured.forEach((what, rounds) -> print(what, inFlight, rounds));
+      printIncrementShare(
+          inFlight,
+          measured.getOrDefault("increment", List.of()),
+          measured.getOrDefault("put", List.of()));
     }
     return true;
   }
@@ -80,8 +85,10 @@ public final class StoreBenchmark {
       case "get" -> () -> ring.node().store().get(nextKey());
       case "put" -> this::put;
       case "update" -> this::update;
+      case "increment" -> () -> ring.node().store().increment("counter", 1);
       default ->
-          throw new IllegalArgumentException("--what must be get, put or update, not " + what);
+          throw new IllegalArgumentException(
+              "--what must be get, put, update or increment, not " + what);
     };
   }
 
@@ -118,5 +125,18 @@ public final class StoreBenchmark {
         .add(median)
         .add("ratio=%.2f", median.rate() / references.getOrDefault(row, Double.NaN))
         .printWithLoad();
+  }
+
+  private void printIncrementShare(
+      int inFlight, List<Load.Measured> increments, List<Load.Measured> puts) {
+    if (!increments.isEmpty() && !puts.isEmpty()) {
+      double share =
+          Rounds.sortForMedian(increments, Load.Measured::rate).rate()
+              / Rounds.sortForMedian(puts, Load.Measured::rate).rate();
+      new ResultLine()
+          .add("durability=%s what=increment/put in-flight=%d", durability, inFlight)
+          .add("ratio=%.2f target=0.50", share)
+          .printWithLoad();
+    }
   }
 }

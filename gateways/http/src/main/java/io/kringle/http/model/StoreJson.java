@@ -17,6 +17,14 @@ public final class StoreJson {
   /** The response of {@code GET /v1/kv}; {@code next} is the cursor of the next page. */
   public record Page(List<Entry> records, Optional<String> next) {}
 
+  /** The response of {@code POST /v1/counters/{key}}. */
+  public record Counter(String key, long value) {}
+
+  /**
+   * The response of {@code GET /v1/expiry/{key}}; the time is absent if the value does not expire.
+   */
+  public record Expiry(String key, long version, Optional<Long> ttlMillis) {}
+
   /** The request of {@code POST /v1/kv:batch}. */
   public record Batch(@JsonProperty(required = true) List<Operation> operations) {}
 

@@ -67,6 +67,7 @@ public final class ProblemException extends RuntimeException {
     return switch (kind) {
       case INVALID -> 400;
       case NO_ACCEPTOR, NO_SERVICE -> 404;
+      case NOT_A_NUMBER, OVERFLOW -> 409;
       case TOO_LARGE -> 413;
       case SERVICE_ERROR -> 422;
       case REFUSED -> 502;

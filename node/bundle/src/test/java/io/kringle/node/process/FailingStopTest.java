@@ -6,6 +6,7 @@ import io.kringle.Kringle;
 import io.kringle.node.LiveNode;
 import io.kringle.node.Platform;
 import io.kringle.node.config.NodeConfig;
+import io.kringle.node.spi.json.PayloadTypes;
 import io.kringle.spi.Frontend;
 import io.kringle.testkit.Await;
 import java.lang.reflect.Proxy;
@@ -44,7 +45,7 @@ final class FailingStopTest {
                     method.getName().equals(replaced)
                         ? result.get()
                         : method.invoke(real, arguments));
-    return Await.join(new LiveNode(config, platform).begin(node -> {}));
+    return Await.join(new LiveNode(config, platform, PayloadTypes.DEFAULT).begin(node -> {}));
   }
 
   private static void assertStops(Kringle node) {

@@ -33,6 +33,7 @@ class PlantedBugsTest {
   private static final String FORGOTTEN_LEASE = "a lease forgotten in a restart";
   private static final String LEADERS_STAY = "leaders that stay";
   private static final String WRONG_CLOCK = "a clock outside the bound";
+  private static final String DOUBLED_INCREMENT = "an increment applied twice";
   private static final String OLD_DISK = "an old disk not recognised";
 
   /** Named one by one, as a seed is another run when one more kind of fault is drawn from. */
@@ -71,7 +72,8 @@ class PlantedBugsTest {
       case WRONG_CLOCK -> PlantedLeaseBugs.clockOutsideTheBound();
       case "a takeover that skips the read of a majority" -> PlantedBugs.takeoverWithoutALook();
       case "a tombstone collected too early" -> PlantedBugs.tombstoneForgotten(codec);
-      case "an operation id forgotten" -> PlantedBugs.operationIdForgotten(codec);
+      case "an operation id forgotten", DOUBLED_INCREMENT ->
+          PlantedBugs.operationIdForgotten(codec);
       case "merged before the other half has stopped" -> PlantedBugs.mergedTooEarly(codec);
       case "a record forgotten in a merge" -> new ForgetfulMerge(codec, Forgotten.RECORD);
       case "outcomes forgotten in a merge" -> new ForgetfulMerge(codec, Forgotten.OUTCOMES);
@@ -95,13 +97,19 @@ class PlantedBugsTest {
     return switch (bug) {
       case FORGOTTEN_LEASE -> ofLeases(seed, 80, 12, 1);
       case WRONG_CLOCK -> ofLeases(seed, 40, 4, 3);
-      case OLD_DISK -> RunConfig.of(seed, OF_DISKS);
-      default -> RunConfig.of(seed, FAULTS);
+      case OLD_DISK -> withoutCounter(seed, OF_DISKS);
+      case DOUBLED_INCREMENT ->
+          RunConfig.of(seed, FAULTS).with(StoreRun.CLIENTS, 1).with(StoreRun.COUNTING_CLIENTS, 8);
+      default -> withoutCounter(seed, FAULTS);
     };
   }
 
+  private static RunConfig withoutCounter(long seed, Set<FaultKind> faults) {
+    return RunConfig.of(seed, faults).with(StoreRun.COUNTING_CLIENTS, 0);
+  }
+
   private static RunConfig ofLeases(long seed, int seconds, int clients, int keys) {
-    return RunConfig.of(seed, OF_LEASES)
+    return withoutCounter(seed, OF_LEASES)
         .with(WorkloadOption.NODES, 3)
         .with(WorkloadOption.SECONDS, seconds)
         .with(StoreRun.CLIENTS, clients)
@@ -130,6 +138,7 @@ class PlantedBugsTest {
     "a takeover that skips the read of a majority, 19",
     "a tombstone collected too early, 4",
     "an operation id forgotten, 5",
+    DOUBLED_INCREMENT + ", 1",
     OLD_DISK + ", 63",
     "merged before the other half has stopped, 183",
     "a record forgotten in a merge, 2",

@@ -2,6 +2,7 @@ package io.kringle.node.process;
 
 import io.kringle.Kringle;
 import io.kringle.KringleBuilder;
+import io.kringle.KringleCodec;
 import io.kringle.KringleException;
 import io.kringle.KringleFuture;
 import io.kringle.node.LiveNode;
@@ -9,6 +10,7 @@ import io.kringle.node.config.NodeConfig;
 import io.kringle.node.config.NodeSettings;
 import io.kringle.node.spi.ApiFailures;
 import io.kringle.node.spi.NodeFuture;
+import io.kringle.node.spi.json.PayloadTypes;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
@@ -33,6 +35,8 @@ public final class NodeBuilder implements KringleBuilder {
   private Optional<Path> file = Optional.empty();
 
   private Optional<Executor> callbacks = Optional.empty();
+
+  private PayloadTypes payloadTypes = PayloadTypes.DEFAULT;
 
   private Optional<MeterRegistry> registry = Optional.empty();
 
@@ -90,6 +94,12 @@ public final class NodeBuilder implements KringleBuilder {
   }
 
   @Override
+  public KringleBuilder codec(KringleCodec codec) {
+    payloadTypes = new PayloadTypes(Optional.of(codec));
+    return this;
+  }
+
+  @Override
   public KringleBuilder beforeJoin(Consumer<Kringle> setup) {
     beforeJoin = beforeJoin.andThen(setup);
     return this;
@@ -103,14 +113,14 @@ public final class NodeBuilder implements KringleBuilder {
     } catch (IllegalArgumentException invalid) {
       return failed(ApiFailures.invalid(invalid));
     }
-    return start(config, callbacks, beforeJoin);
+    return start(config, callbacks, payloadTypes, beforeJoin);
   }
 
   /** Checks first, so that a refused wait leaves no node running. */
   @Override
   public Kringle startAndWait() {
     EventLoopThread.checkMayBlock();
-    return start(read().config(), callbacks, beforeJoin).await();
+    return start(read().config(), callbacks, payloadTypes, beforeJoin).await();
   }
 
   @Override
@@ -125,13 +135,16 @@ public final class NodeBuilder implements KringleBuilder {
 
   /** Starts a node with settings that have been read already. */
   public static KringleFuture<Kringle> start(NodeConfig config, Optional<Executor> callbacks) {
-    return start(config, callbacks, node -> {});
+    return start(config, callbacks, PayloadTypes.DEFAULT, node -> {});
   }
 
   private static KringleFuture<Kringle> start(
-      NodeConfig config, Optional<Executor> callbacks, Consumer<Kringle> beforeJoin) {
+      NodeConfig config,
+      Optional<Executor> callbacks,
+      PayloadTypes payloadTypes,
+      Consumer<Kringle> beforeJoin) {
     try {
-      LiveNode node = new LiveNode(config, new ProcessPlatform(config, callbacks));
+      LiveNode node = new LiveNode(config, new ProcessPlatform(config, callbacks), payloadTypes);
       CompletionStage<Kringle> started = node.begin(beforeJoin);
       keepJvmAlive(node.ended());
       // Leaves the supervisor's thread, on which a callback that closes the node would deadlock.

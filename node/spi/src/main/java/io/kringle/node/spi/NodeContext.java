@@ -3,6 +3,7 @@ package io.kringle.node.spi;
 import io.kringle.Kringle;
 import io.kringle.KringleClock;
 import io.kringle.node.spi.admission.AdmissionController;
+import io.kringle.node.spi.json.PayloadTypes;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.util.function.Supplier;
 
@@ -14,6 +15,7 @@ import java.util.function.Supplier;
  * @param handlerPools creates a separate thread pool for one kind of application handler
  * @param admission reserves processors, memory and other resources for handlers
  * @param loopClock runs its tasks on the event loop, where no handler can delay them
+ * @param payloadTypes serializes the application's objects
  */
 public record NodeContext(
     Kringle node,
@@ -22,7 +24,8 @@ public record NodeContext(
     AdmissionController admission,
     KringleClock loopClock,
     MeterRegistry meters,
-    FeatureSettings settings) {
+    FeatureSettings settings,
+    PayloadTypes payloadTypes) {
 
   /**
    * Returns the configured name and tags of the node. Unlike {@code node().members().self()}, this

@@ -105,7 +105,13 @@ final class PageReader {
       bytes += key.length() + state.value().get().size();
       isFull = found.size() == request.limit() || (!found.isEmpty() && bytes > CHUNK_BYTES);
       if (!isFull) {
-        found.add(new Scan.Listed(key, state.version(), state.value().get(), state.contentType()));
+        found.add(
+            new Scan.Listed(
+                key,
+                state.version(),
+                state.value().get(),
+                state.contentType(),
+                state.timeToLive(replica.clock.now())));
       }
     }
   }

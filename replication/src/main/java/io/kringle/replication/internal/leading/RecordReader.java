@@ -40,7 +40,7 @@ final class RecordReader {
     } else if (state.get().isExpired(replica.clock.now())) {
       expireFirst(List.of(key), reply -> read(key, reply), done);
     } else {
-      done.accept(RecordMessage.ReadReply.of(state.get().versioned()));
+      done.accept(RecordMessage.ReadReply.of(state.get().versioned(replica.clock.now())));
     }
   }
 
@@ -69,7 +69,8 @@ final class RecordReader {
             }
             found.add(
                 new RecordMessage.ReadAllReply.At(
-                    each.getKey(), RecordMessage.ReadReply.of(record.versioned())));
+                    each.getKey(),
+                    RecordMessage.ReadReply.of(record.versioned(replica.clock.now()))));
           },
           () -> damaged.add(id));
     }

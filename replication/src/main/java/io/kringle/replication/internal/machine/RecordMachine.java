@@ -109,7 +109,7 @@ public final class RecordMachine {
       return new ClientMessage.Dropped();
     }
     StoredState before = state.asOf(put.time(), index);
-    WriteOutcome outcome = before.evaluate(put.write().condition(), watermark);
+    WriteOutcome outcome = before.evaluate(put.write(), watermark);
     buffer.put(id, put.write().key(), before.after(index, put, outcome));
     return new RecordMessage.WriteReply(outcome, index);
   }

@@ -14,7 +14,6 @@ import io.kringle.replication.messages.ClientMessage;
 import io.kringle.replication.messages.CollectionMessage;
 import io.kringle.replication.messages.LedgerMessage;
 import io.kringle.replication.messages.RecordMessage;
-import io.kringle.replication.messages.StoredState;
 import io.kringle.replication.messages.WatchMessage;
 import io.kringle.ring.Id;
 import io.kringle.ring.Peer;
@@ -224,8 +223,12 @@ public final class OperationServer {
     return groups
         .at(id)
         .filter(group -> group.consistency.holds())
-        .flatMap(group -> group.replica.read(id, key))
-        .map(StoredState::versioned);
+        .flatMap(
+            group ->
+                group
+                    .replica
+                    .read(id, key)
+                    .map(state -> state.versioned(group.replica.clock.now())));
   }
 
   /** Returns the service for an id if this node leads it; otherwise replies with a hint. */

@@ -60,7 +60,7 @@ public final class CallsFeature implements Feature {
             context.settings().get(CallsConfig.class),
             context.admission(),
             clock::nanos,
-            new HandlerResults(context.meters()));
+            new HandlerResults(context.meters(), context.payloadTypes()));
     ServiceCalls outgoing = new ServiceCalls(clock::nanos, context.meters());
     return new Api(
         new LiveServices(
@@ -68,7 +68,8 @@ public final class CallsFeature implements Feature {
             dispatcher,
             context.handlerPools().get(),
             outgoing,
-            new InFlightRequests()),
+            new InFlightRequests(),
+            context.payloadTypes()),
         dispatcher);
   }
 

@@ -3,7 +3,7 @@ package io.kringle.calls.runtime;
 import io.kringle.ServiceException;
 import io.kringle.calls.ServiceResponse;
 import io.kringle.node.spi.ApiFailures;
-import io.kringle.node.spi.json.PayloadType;
+import io.kringle.node.spi.json.PayloadTypes;
 import io.kringle.ring.Bytes;
 import io.kringle.ring.Failure;
 import io.kringle.ring.Id;
@@ -19,15 +19,15 @@ import org.jspecify.annotations.Nullable;
  */
 final class HandlerResults {
 
-  private static final PayloadType<Object> BODIES = PayloadType.of(Object.class);
-
+  private final PayloadTypes types;
   private final Counter errors;
   private final Counter failures;
 
   /** The call that a handler has handled, and the log for its exception. */
   record HandledCall(Id caller, CallMessage.ServiceRequest request, Consumer<Throwable> log) {}
 
-  HandlerResults(MeterRegistry registry) {
+  HandlerResults(MeterRegistry registry, PayloadTypes types) {
+    this.types = types;
     errors = registry.counter("kringle.service.errors");
     failures = registry.counter("kringle.service.failures");
   }
@@ -53,7 +53,7 @@ final class HandlerResults {
   private Result<ServiceResponse> expected(HandledCall call, ServiceException error) {
     byte[] body;
     try {
-      body = error.rawBody() instanceof byte[] bytes ? bytes : BODIES.write(error.rawBody());
+      body = types.write(error.rawBody());
     } catch (IllegalArgumentException unserializable) {
       return logged(call, unserializable);
     }

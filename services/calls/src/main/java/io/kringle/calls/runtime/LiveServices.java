@@ -13,7 +13,7 @@ import io.kringle.node.spi.FailureDetails;
 import io.kringle.node.spi.Handlers;
 import io.kringle.node.spi.ProtocolStack;
 import io.kringle.node.spi.json.MalformedEntityException;
-import io.kringle.node.spi.json.PayloadType;
+import io.kringle.node.spi.json.PayloadTypes;
 import io.kringle.ring.Bytes;
 import io.kringle.ring.Failure;
 import io.kringle.ring.Id;
@@ -34,12 +34,13 @@ record LiveServices(
     ServiceDispatcher dispatcher,
     Handlers handlers,
     ServiceCalls outgoing,
-    InFlightRequests inFlight)
+    InFlightRequests inFlight,
+    PayloadTypes types)
     implements KringleServices {
 
   @Override
   public KringleServices onLoop() {
-    return new LiveServices(calls, dispatcher, handlers.onLoop(), outgoing, inFlight);
+    return new LiveServices(calls, dispatcher, handlers.onLoop(), outgoing, inFlight, types);
   }
 
   /**
@@ -55,8 +56,8 @@ record LiveServices(
     return new LiveService<>(
         this,
         Objects.requireNonNull(name),
-        PayloadType.of(request),
-        PayloadType.of(answer),
+        types.of(request),
+        types.of(answer),
         ServiceOptions.DEFAULT);
   }
 
@@ -138,8 +139,7 @@ record LiveServices(
     return answered;
   }
 
-  private static <A> Result<A> read(
-      Message reply, Function<byte[], A> answer, FailureDetails details) {
+  private <A> Result<A> read(Message reply, Function<byte[], A> answer, FailureDetails details) {
     if (!(reply instanceof CallMessage.ServiceReply given)) {
       return Result.failed(Failure.Kind.INVALID, "unexpected response from a service: " + reply);
     }
@@ -154,18 +154,17 @@ record LiveServices(
     }
   }
 
-  private static <A> Result<A> error(String code, Bytes body, FailureDetails details) {
+  private <A> Result<A> error(String code, Bytes body, FailureDetails details) {
     if (!ServiceException.isCode(code) || body.size() > ServiceException.MAX_BODY_BYTES) {
       return Result.failed(Failure.Kind.INVALID, "the service reported a malformed error");
     }
-    details.setException(
-        () -> ServiceException.received(code, body.array(), LiveServices::readErrorBody));
+    details.setException(() -> ServiceException.received(code, body.array(), this::readErrorBody));
     return Result.failed(Failure.Kind.SERVICE_ERROR, code);
   }
 
-  private static Object readErrorBody(byte[] body, Class<?> type) {
+  private Object readErrorBody(byte[] body, Class<?> type) {
     try {
-      return PayloadType.of(type).read(body);
+      return types.of(type).read(body);
     } catch (MalformedEntityException mismatch) {
       throw new KringleException(
           KringleException.Kind.INVALID, "invalid error body: " + mismatch.getMessage(), mismatch);

@@ -15,7 +15,7 @@ import io.kringle.node.spi.MetricsSnapshot;
 import io.kringle.node.spi.NodeContext;
 import io.kringle.node.spi.ProtocolStack;
 import io.kringle.node.spi.admission.AdmissionController;
-import io.kringle.node.spi.json.PayloadType;
+import io.kringle.node.spi.json.PayloadTypes;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -38,6 +38,7 @@ final class LiveTasks implements KringleTasks, FeatureRuntime {
   private final KringleClock clock;
   private final Kringle node;
   private final QueueMeters meters;
+  private final PayloadTypes types;
 
   /** A closed worker stays here until its last task has ended. */
   private final Set<LiveWorker> work = ConcurrentHashMap.newKeySet();
@@ -50,6 +51,7 @@ final class LiveTasks implements KringleTasks, FeatureRuntime {
     admission = context.admission();
     clock = context.loopClock();
     node = context.node();
+    types = context.payloadTypes();
     meters = new QueueMeters(context.meters());
   }
 
@@ -66,11 +68,7 @@ final class LiveTasks implements KringleTasks, FeatureRuntime {
   @Override
   public <T> KringleQueue<T> queue(String name, Class<T> type) {
     return new LiveQueue<>(
-        this,
-        calls,
-        Objects.requireNonNull(name, "the name is null"),
-        PayloadType.of(type),
-        List.of());
+        this, calls, Objects.requireNonNull(name, "the name is null"), types.of(type), List.of());
   }
 
   @Override
@@ -106,7 +104,8 @@ final class LiveTasks implements KringleTasks, FeatureRuntime {
 
     TaskAdmission resources = new TaskAdmission(admission, clock, queue, needs);
     LiveWorker begun =
-        new LiveWorker(calls, clock, handlers, queue, fitting, resources, handler, work::remove);
+        new LiveWorker(
+            calls, clock, handlers, types, queue, fitting, resources, handler, work::remove);
     work.add(begun);
     if (isStopping) {
       begun.close();

@@ -10,7 +10,7 @@ import io.kringle.node.spi.ApiFailures;
 import io.kringle.node.spi.CallQueue;
 import io.kringle.node.spi.Handlers;
 import io.kringle.node.spi.ProtocolStack;
-import io.kringle.node.spi.json.PayloadType;
+import io.kringle.node.spi.json.PayloadTypes;
 import io.kringle.ring.Bytes;
 import io.kringle.tasks.TaskPerformer;
 import io.kringle.tasks.internal.worker.QueueWorker;
@@ -31,10 +31,10 @@ import org.slf4j.LoggerFactory;
 /** Runs the tasks that this node receives from one queue, each on a handler thread. */
 final class LiveWorker implements Registration {
   private static final Logger LOG = LoggerFactory.getLogger(LiveWorker.class);
-  private static final PayloadType<Object> RESULTS = PayloadType.of(Object.class);
 
   private final CallQueue calls;
   private final KringleClock clock;
+  private final PayloadTypes types;
   private final String queue;
   private final int concurrency;
   private final TaskAdmission resources;
@@ -66,6 +66,7 @@ final class LiveWorker implements Registration {
       CallQueue calls,
       KringleClock clock,
       Handlers handlers,
+      PayloadTypes types,
       String queue,
       int concurrency,
       TaskAdmission resources,
@@ -73,6 +74,7 @@ final class LiveWorker implements Registration {
       Consumer<LiveWorker> over) {
     this.calls = calls;
     this.clock = clock;
+    this.types = types;
     this.queue = queue;
     this.concurrency = concurrency;
     this.resources = resources;
@@ -280,7 +282,7 @@ final class LiveWorker implements Registration {
 
   /** An oversized result is dropped, but the attempt succeeds: a retry would not help. */
   private TaskPerformer.Outcome done(Optional<?> result) {
-    Optional<Bytes> bytes = result.map(LiveWorker::bytes);
+    Optional<Bytes> bytes = result.map(types::write).map(Bytes::of);
     Optional<Bytes> kept = bytes.filter(all -> all.size() <= KringleQueue.MAX_RESULT_BYTES);
     if (bytes.isPresent() && kept.isEmpty()) {
       LOG.warn(
@@ -291,11 +293,6 @@ final class LiveWorker implements Registration {
           KringleQueue.MAX_RESULT_BYTES);
     }
     return new TaskPerformer.Outcome.Done(kept);
-  }
-
-  /** Serializes a result as JSON, except that {@code byte[]} is passed through. */
-  private static Bytes bytes(Object result) {
-    return Bytes.of(result instanceof byte[] bytes ? bytes : RESULTS.write(result));
   }
 
   /** Returns whether the handler has decided on the retry, and its message says all there is. */

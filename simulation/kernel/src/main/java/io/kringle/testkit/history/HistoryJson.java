@@ -17,9 +17,12 @@ import io.kringle.testkit.history.Operation.Get;
 import io.kringle.testkit.history.Operation.GetStale;
 import io.kringle.testkit.history.Operation.IfAbsent;
 import io.kringle.testkit.history.Operation.IfVersion;
+import io.kringle.testkit.history.Operation.Increment;
+import io.kringle.testkit.history.Operation.Incremented;
 import io.kringle.testkit.history.Operation.Nothing;
 import io.kringle.testkit.history.Operation.Outcome;
 import io.kringle.testkit.history.Operation.Read;
+import io.kringle.testkit.history.Operation.SetExpiry;
 import io.kringle.testkit.history.Operation.Unknown;
 import io.kringle.testkit.history.Operation.Write;
 import io.kringle.testkit.history.Operation.Written;
@@ -62,6 +65,12 @@ final class HistoryJson {
     if (call instanceof Expire) {
       return "expire";
     }
+    if (call instanceof Increment) {
+      return "increment";
+    }
+    if (call instanceof SetExpiry) {
+      return "set_expiry";
+    }
     return call instanceof GetStale ? "get_stale" : "get";
   }
 
@@ -76,6 +85,10 @@ final class HistoryJson {
       }
     } else if (call instanceof Expire expire) {
       json.put("value", expire.value());
+    } else if (call instanceof Increment increment) {
+      json.put("delta", increment.delta());
+    } else if (call instanceof SetExpiry set) {
+      json.put("label", set.label());
     }
     return json;
   }
@@ -87,6 +100,8 @@ final class HistoryJson {
       json.put("version", read.version()).put("value", read.value().orElse(null));
     } else if (outcome instanceof Written written) {
       json.put("version", written.version());
+    } else if (outcome instanceof Incremented sum) {
+      json.put("version", sum.version()).put("value", sum.value());
     }
     return json;
   }
@@ -129,6 +144,8 @@ final class HistoryJson {
           case "get" -> new Get();
           case "get_stale" -> new GetStale();
           case "expire" -> new Expire(arguments.text("value"));
+          case "increment" -> new Increment(arguments.number("delta"));
+          case "set_expiry" -> new SetExpiry(arguments.text("label"));
           case "put" -> new Write(Optional.of(arguments.text("value")), condition(arguments));
           case "delete" -> new Write(Optional.empty(), condition(arguments));
           default -> throw new IllegalArgumentException("unknown operation '" + operation + "'");
@@ -155,6 +172,7 @@ final class HistoryJson {
           case "read" -> new Read(result.number("version"), result.textOrNull("value"));
           case "nothing" -> new Nothing();
           case "written" -> new Written(result.number("version"));
+          case "incremented" -> new Incremented(result.number("version"), result.number("value"));
           case "conflict" -> new Conflict();
           case "failed" -> new Failed();
           case "unknown" -> new Unknown();

@@ -1,6 +1,7 @@
 package io.kringle.testkit.history;
 
 import io.kringle.testkit.history.Operation.GetStale;
+import io.kringle.testkit.history.Operation.Incremented;
 import io.kringle.testkit.history.Operation.Kind;
 import io.kringle.testkit.history.Operation.Outcome;
 import io.kringle.testkit.history.Operation.Read;
@@ -155,6 +156,9 @@ public final class Linearizability {
       Outcome outcome = operations.get(operation).outcome();
       if (outcome instanceof Written written) {
         return written.version() - 1;
+      }
+      if (outcome instanceof Incremented incremented) {
+        return incremented.version() - 1;
       }
       return outcome instanceof Read read && read.version() > 0 ? read.version() : Long.MAX_VALUE;
     }

@@ -1,6 +1,8 @@
 package io.kringle.testkit.history;
 
 import io.kringle.testkit.history.Operation.GetStale;
+import io.kringle.testkit.history.Operation.Increment;
+import io.kringle.testkit.history.Operation.Incremented;
 import io.kringle.testkit.history.Operation.Kind;
 import io.kringle.testkit.history.Operation.Read;
 import io.kringle.testkit.history.Operation.Write;
@@ -14,7 +16,8 @@ import java.util.Set;
 
 /**
  * Checks the values that clients read, even in stale reads. Each version of a key has one value,
- * and a stale read returns only values whose write was requested before the read returned.
+ * and a stale read returns only values whose write was requested before the read returned. The
+ * values of a key that is incremented are not known in advance, so only the first rule applies.
  */
 public final class ObservedValues {
   private final Map<Sighted, Optional<String>> values = new HashMap<>();
@@ -39,6 +42,9 @@ public final class ObservedValues {
     if (operation.outcome() instanceof Read read && read.version() > 0) {
       return seen(operation, read.version(), read.value());
     }
+    if (operation.outcome() instanceof Incremented sum) {
+      return seen(operation, sum.version(), Optional.of(Long.toString(sum.value())));
+    }
     return operation.outcome() instanceof Written written && operation.call() instanceof Write write
         ? seen(operation, written.version(), write.value())
         : Optional.empty();
@@ -62,7 +68,11 @@ public final class ObservedValues {
   private static Optional<String> outOfNothing(List<Operation> history) {
     Map<Wanted, Long> wanted = new HashMap<>();
     Set<Wanted> refused = new HashSet<>();
+    Set<String> counters = new HashSet<>();
     for (Operation operation : history) {
+      if (operation.call() instanceof Increment) {
+        counters.add(operation.key());
+      }
       if (operation.call() instanceof Write write && write.value().isPresent()) {
         Wanted value = new Wanted(operation.key(), write.value().get());
         if (isRefused(operation.outcome().kind())) {
@@ -73,7 +83,9 @@ public final class ObservedValues {
       }
     }
     return history.stream()
-        .filter(operation -> operation.call() instanceof GetStale)
+        .filter(
+            operation ->
+                operation.call() instanceof GetStale && !counters.contains(operation.key()))
         .filter(operation -> operation.outcome() instanceof Read)
         .filter(operation -> !isWanted(operation, (Read) operation.outcome(), wanted))
         .findFirst()

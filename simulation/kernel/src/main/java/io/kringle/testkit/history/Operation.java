@@ -26,7 +26,10 @@ public record Operation(
         switch (outcome.kind()) {
           case READ -> call instanceof Get || call instanceof GetStale;
           case NOTHING -> call instanceof Get;
-          case WRITTEN, CONFLICT -> call instanceof Write;
+          case WRITTEN -> call instanceof Write || call instanceof SetExpiry;
+          case INCREMENTED -> call instanceof Increment;
+          case CONFLICT ->
+              call instanceof Write || call instanceof SetExpiry || call instanceof Increment;
           case FAILED -> !(call instanceof Expire);
           case UNKNOWN -> true;
         };
@@ -48,12 +51,27 @@ public record Operation(
    * The expiry of a value, which the store may delete from {@link Operation#invoked} on. No client
    * requests it, and its outcome is always {@link Unknown}.
    *
-   * @param value a value that no other write of this key has
+   * @param value the value of the {@link Write}, or the label of the {@link SetExpiry}, that set
+   *     the expiry; no other operation on this key has it
    */
   public record Expire(String value) implements Call {}
 
   /** Writes a value if a condition holds. An empty value deletes the key. */
   public record Write(Optional<String> value, Condition condition) implements Call {}
+
+  /**
+   * Adds to a decimal value, or to 0 if there is none, and keeps the expiry. The outcome is a
+   * {@link Conflict} if the value or the sum is not a 64-bit integer.
+   */
+  public record Increment(long delta) implements Call {}
+
+  /**
+   * Replaces or removes the expiry of the current value. The outcome is a {@link Conflict} if there
+   * is no value.
+   *
+   * @param label identifies the new expiry in an {@link Expire}
+   */
+  public record SetExpiry(String label) implements Call {}
 
   /** The condition of a write. */
   public sealed interface Condition {}
@@ -80,6 +98,8 @@ public record Operation(
     NOTHING,
     /** See {@link Written}. */
     WRITTEN,
+    /** See {@link Incremented}. */
+    INCREMENTED,
     /** See {@link Conflict}. */
     CONFLICT,
     /** See {@link Failed}. */
@@ -109,6 +129,14 @@ public record Operation(
     @Override
     public Kind kind() {
       return Kind.WRITTEN;
+    }
+  }
+
+  /** The increment took effect, and created this version with this value. */
+  public record Incremented(long version, long value) implements Outcome {
+    @Override
+    public Kind kind() {
+      return Kind.INCREMENTED;
     }
   }
 

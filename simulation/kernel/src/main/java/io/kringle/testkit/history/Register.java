@@ -7,9 +7,12 @@ import io.kringle.testkit.history.Operation.Condition;
 import io.kringle.testkit.history.Operation.Conflict;
 import io.kringle.testkit.history.Operation.Expire;
 import io.kringle.testkit.history.Operation.IfVersion;
+import io.kringle.testkit.history.Operation.Increment;
+import io.kringle.testkit.history.Operation.Incremented;
 import io.kringle.testkit.history.Operation.Nothing;
 import io.kringle.testkit.history.Operation.Outcome;
 import io.kringle.testkit.history.Operation.Read;
+import io.kringle.testkit.history.Operation.SetExpiry;
 import io.kringle.testkit.history.Operation.Unknown;
 import io.kringle.testkit.history.Operation.Write;
 import io.kringle.testkit.history.Operation.Written;
@@ -22,13 +25,19 @@ import java.util.Optional;
  *     lower bound of the next version
  * @param isExact whether the version is known
  * @param isForgotten whether the register was deleted and reads as never written
+ * @param expiry the value or label of the operation that last set or removed the expiry
  */
 record Register(
-    Counting counting, long version, boolean isExact, boolean isForgotten, Optional<String> value) {
+    Counting counting,
+    long version,
+    boolean isExact,
+    boolean isForgotten,
+    Optional<String> value,
+    Optional<String> expiry) {
 
   /** Returns a register that was never written. */
   static Register ofNothing(Counting counting) {
-    return new Register(counting, 0, true, false, Optional.empty());
+    return new Register(counting, 0, true, false, Optional.empty(), Optional.empty());
   }
 
   /** Returns the register after an operation, or empty if the outcome is impossible here. */
@@ -40,9 +49,17 @@ record Register(
       return value.isEmpty() ? Optional.of(this) : Optional.empty();
     }
     if (call instanceof Expire expire) {
-      return value.equals(Optional.of(expire.value()))
-          ? Optional.of(next(Optional.empty()))
+      return expiry.equals(Optional.of(expire.value()))
+          ? Optional.of(next(Optional.empty(), Optional.empty()))
           : Optional.empty();
+    }
+    if (call instanceof Increment increment) {
+      return after(increment, outcome);
+    }
+    if (call instanceof SetExpiry set) {
+      return value.isPresent()
+          ? changed(outcome, value, Optional.of(set.label()))
+          : refused(outcome);
     }
     return call instanceof Write write ? after(write, outcome) : Optional.of(this);
   }
@@ -51,18 +68,41 @@ record Register(
     if (outcome instanceof Conflict) {
       return unlike(write.condition());
     }
-    Optional<Register> met = where(write.condition());
-    if (outcome instanceof Written written) {
-      return met.filter(register -> register.mayGive(written.version()))
-          .map(register -> register.with(written.version(), write.value()));
-    }
-    return outcome instanceof Unknown
-        ? met.map(register -> register.next(write.value()))
-        : Optional.empty();
+    return where(write.condition())
+        .flatMap(met -> met.changed(outcome, write.value(), write.value()));
   }
 
-  private Register with(long known, Optional<String> written) {
-    return new Register(counting, known, true, false, written);
+  private Optional<Register> after(Increment increment, Outcome outcome) {
+    long sum;
+    try {
+      sum = Math.addExact(value.map(Long::parseLong).orElse(0L), increment.delta());
+    } catch (NumberFormatException | ArithmeticException noSum) {
+      return refused(outcome);
+    }
+    Optional<String> written = Optional.of(Long.toString(sum));
+    if (outcome instanceof Incremented seen) {
+      return seen.value() == sum
+          ? changed(new Written(seen.version()), written, expiry)
+          : Optional.empty();
+    }
+    return changed(outcome, written, expiry);
+  }
+
+  private Optional<Register> refused(Outcome outcome) {
+    return outcome instanceof Conflict ? Optional.of(this) : Optional.empty();
+  }
+
+  /** Returns the register after a change, or empty if the outcome rules the change out. */
+  private Optional<Register> changed(
+      Outcome outcome, Optional<String> newValue, Optional<String> newExpiry) {
+    if (outcome instanceof Written written && mayGive(written.version())) {
+      return Optional.of(with(written.version(), newValue, newExpiry));
+    }
+    return outcome instanceof Unknown ? Optional.of(next(newValue, newExpiry)) : Optional.empty();
+  }
+
+  private Register with(long known, Optional<String> newValue, Optional<String> newExpiry) {
+    return new Register(counting, known, true, false, newValue, newExpiry);
   }
 
   long leastVersion() {
@@ -90,9 +130,9 @@ record Register(
   }
 
   /** Returns the register after a change whose version no client saw. */
-  private Register next(Optional<String> written) {
+  private Register next(Optional<String> newValue, Optional<String> newExpiry) {
     return new Register(
-        counting, stepsOn() ? version + 1 : leastNext() - 1, stepsOn(), false, written);
+        counting, stepsOn() ? version + 1 : leastNext() - 1, stepsOn(), false, newValue, newExpiry);
   }
 
   /** Returns the register with an exact version, if that version is possible. */
@@ -104,7 +144,7 @@ record Register(
       return Optional.of(forgotten());
     }
     boolean mayBe = isExact ? wanted == version : wanted > version;
-    return mayBe ? Optional.of(with(wanted, value)) : Optional.empty();
+    return mayBe ? Optional.of(with(wanted, value, expiry)) : Optional.empty();
   }
 
   private boolean mayForget() {
@@ -112,7 +152,7 @@ record Register(
   }
 
   private Register forgotten() {
-    return new Register(counting, version, isExact, true, value);
+    return new Register(counting, version, isExact, true, value, expiry);
   }
 
   /** Returns the register if the condition can hold. */

@@ -16,9 +16,12 @@ import io.kringle.testkit.history.Operation.Get;
 import io.kringle.testkit.history.Operation.GetStale;
 import io.kringle.testkit.history.Operation.IfAbsent;
 import io.kringle.testkit.history.Operation.IfVersion;
+import io.kringle.testkit.history.Operation.Increment;
+import io.kringle.testkit.history.Operation.Incremented;
 import io.kringle.testkit.history.Operation.Nothing;
 import io.kringle.testkit.history.Operation.Outcome;
 import io.kringle.testkit.history.Operation.Read;
+import io.kringle.testkit.history.Operation.SetExpiry;
 import io.kringle.testkit.history.Operation.Unknown;
 import io.kringle.testkit.history.Operation.Write;
 import io.kringle.testkit.history.Operation.Written;
@@ -88,7 +91,9 @@ class HistoryFileTest {
             of(2, new Get(), new Nothing(), 6_500_000, 7_300_000),
             of(1, new GetStale(), a, 6_500_000, 7_400_000),
             of(1, new Expire("b"), new Unknown(), 7_000_000, 7_000_000),
-            new Operation(2, "\u00e6ble", new Get(), nothingEver, 8_000_000, 8_100_000));
+            new Operation(2, "\u00e6ble", new Get(), nothingEver, 8_000_000, 8_100_000),
+            new Operation(0, "n", new Increment(5), new Incremented(1, 5), 0, 1_000_000),
+            new Operation(0, "n", new SetExpiry("x"), new Written(2), 2_000_000, 3_000_000));
     HistoryLine ofARun = new HistoryLine(Optional.of(17L), of(0, new Get(), new Unknown(), 0, 0));
     return Stream.concat(
             operations.stream().map(operation -> new HistoryLine(Optional.empty(), operation)),

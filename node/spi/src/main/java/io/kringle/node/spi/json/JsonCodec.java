@@ -10,6 +10,7 @@ import com.fasterxml.jackson.databind.ObjectWriter;
 import io.kringle.ring.Bytes;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.lang.reflect.Type;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.Objects;
@@ -33,13 +34,16 @@ import java.util.Optional;
  *
  * @param <T> a record, or a class that Jackson can serialize and deserialize
  */
+// Justification for the broad catches: a deserializer of the application may throw anything.
+@SuppressWarnings("IllegalCatch")
 public final class JsonCodec<T> {
   private static final byte[] NULL = "null".getBytes(StandardCharsets.US_ASCII);
 
-  private final Class<T> type;
+  private final String typeName;
   private final ObjectReader values;
   private final ObjectReader exactValues;
   private final ObjectWriter writer;
+  private final ObjectWriter treeWriter;
   private final ObjectMapper mapper;
 
   /**
@@ -50,16 +54,23 @@ public final class JsonCodec<T> {
   }
 
   /** Creates a codec with a custom mapper. Unknown fields are always accepted. */
-  public JsonCodec(Class<T> type, ObjectMapper mapper) {
-    this.type = type;
+  public JsonCodec(Type type, ObjectMapper mapper) {
+    this.typeName = type instanceof Class<?> raw ? raw.getSimpleName() : type.getTypeName();
     this.mapper = mapper;
     this.values =
         mapper
-            .readerFor(type)
+            .readerFor(mapper.constructType(type))
             .without(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
             .with(DeserializationFeature.FAIL_ON_TRAILING_TOKENS);
     this.exactValues = values.with(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES);
-    this.writer = mapper.writer();
+    // The elements of a generic type get their type ids only from the declared type.
+    this.writer =
+        type instanceof Class<?> ? mapper.writer() : mapper.writerFor(mapper.constructType(type));
+    this.treeWriter = mapper.writer().withoutRootName();
+  }
+
+  boolean hasMapperOf(JsonCodec<?> other) {
+    return mapper == other.mapper;
   }
 
   /**
@@ -74,7 +85,7 @@ public final class JsonCodec<T> {
         throw new IOException("the JSON is null");
       }
       return value;
-    } catch (IOException e) {
+    } catch (IOException | RuntimeException e) {
       throw malformed(json, e);
     }
   }
@@ -83,7 +94,7 @@ public final class JsonCodec<T> {
   Optional<T> readExactly(Bytes json) {
     try {
       return Optional.ofNullable(exactValues.readValue(json.array()));
-    } catch (IOException mismatch) {
+    } catch (IOException | RuntimeException mismatch) {
       return Optional.empty();
     }
   }
@@ -99,7 +110,7 @@ public final class JsonCodec<T> {
       }
       JsonNode after = parse(bytes(value));
       UnknownProperties.copy(parse(Bytes.of(whole.toByteArray())), parse(bytes(before)), after);
-      return bytes(after);
+      return bytes(treeWriter, after);
     } catch (IOException e) {
       throw malformed(original, e);
     }
@@ -124,7 +135,7 @@ public final class JsonCodec<T> {
   public Bytes merge(Bytes original, T value) {
     JsonNode before = parse(bytes(read(original)));
     JsonNode after = parse(bytes(value));
-    return bytes(JsonMerge.merge(parse(original), before, after));
+    return bytes(treeWriter, JsonMerge.merge(parse(original), before, after));
   }
 
   private JsonNode parse(Bytes json) {
@@ -136,17 +147,20 @@ public final class JsonCodec<T> {
     }
   }
 
-  private MalformedEntityException malformed(Bytes json, IOException e) {
+  private MalformedEntityException malformed(Bytes json, Exception e) {
     return new MalformedEntityException(
-        "cannot deserialize " + json + " of JSON as " + type.getSimpleName() + ": " + firstLine(e),
-        e);
+        "cannot deserialize " + json + " of JSON as " + typeName + ": " + firstLine(e), e);
+  }
+
+  private Bytes bytes(Object value) {
+    return bytes(writer, value);
   }
 
   /** Rejects JSON that {@link #read} would reject for any type. */
-  private Bytes bytes(Object value) {
+  private Bytes bytes(ObjectWriter with, Object value) {
     Objects.requireNonNull(value, "the value is null");
     try {
-      byte[] json = writer.writeValueAsBytes(value);
+      byte[] json = with.writeValueAsBytes(value);
       if (Arrays.equals(json, NULL)) {
         throw new IOException("the value cannot be encoded, because its JSON form is null");
       }
@@ -156,7 +170,7 @@ public final class JsonCodec<T> {
       return Bytes.of(json);
     } catch (IOException e) {
       throw new IllegalArgumentException(
-          type.getSimpleName() + " cannot be written as JSON: " + firstLine(e), e);
+          typeName + " cannot be written as JSON: " + firstLine(e), e);
     }
   }
 
@@ -168,7 +182,7 @@ public final class JsonCodec<T> {
   }
 
   /** Drops Jackson's second line, which describes the source. */
-  private static String firstLine(IOException e) {
+  private static String firstLine(Exception e) {
     return String.valueOf(e.getMessage()).lines().findFirst().orElse("");
   }
 }

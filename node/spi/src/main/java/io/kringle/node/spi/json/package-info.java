@@ -1,4 +1,4 @@
-/** JSON encoding of application objects that preserves unknown fields. */
+/** Serializes application objects, by default as JSON that preserves unknown fields. */
 @NullMarked
 package io.kringle.node.spi.json;
 

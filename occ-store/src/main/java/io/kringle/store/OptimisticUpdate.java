@@ -1,7 +1,9 @@
 package io.kringle.store;
 
 import io.kringle.Names;
+import io.kringle.Update;
 import io.kringle.WriteCondition;
+import io.kringle.replication.Edit;
 import io.kringle.replication.Versioned;
 import io.kringle.replication.Write;
 import io.kringle.replication.WriteOutcome;
@@ -21,7 +23,7 @@ import java.util.function.Consumer;
  * Runs one optimistic update: reads, resolves, and writes if the version is unchanged. After a
  * conflict it backs off and reads again, because a conflict reports the version but not the value.
  */
-final class Update {
+final class OptimisticUpdate {
   private final Store store;
   private final String key;
   private final AsyncResolver resolver;
@@ -31,8 +33,9 @@ final class Update {
   private final long startedAt;
 
   private int attempts;
+  private long readAt;
 
-  Update(
+  OptimisticUpdate(
       Store store,
       String key,
       AsyncResolver resolver,
@@ -57,13 +60,14 @@ final class Update {
 
   private void resolve(Entry current) {
     attempts++;
+    readAt = store.world.now();
     Resolving resolving = new Resolving(current);
     resolver.resolve(current, resolving);
     resolving.await();
   }
 
   /** One run of the resolver, which ends with its first result or a timeout. */
-  private final class Resolving implements Consumer<Result<Optional<Bytes>>> {
+  private final class Resolving implements Consumer<Result<Update<Bytes>>> {
     private final Entry current;
     private boolean over;
     private Optional<Timer> late = Optional.empty();
@@ -92,48 +96,67 @@ final class Update {
     }
 
     @Override
-    public void accept(Result<Optional<Bytes>> resolved) {
+    public void accept(Result<Update<Bytes>> resolved) {
       if (over) {
         return;
       }
       over = true;
       late.ifPresent(Timer::cancel);
-      if (resolved instanceof Result.Failed<Optional<Bytes>> failed) {
+      if (resolved instanceof Result.Failed<Update<Bytes>> failed) {
         Failure failure = failed.failure();
         fail(
             Failure.of(
                 failure.kind(),
                 "the update function for " + Names.abbreviate(key) + " " + failure.message()));
-      } else if (resolved instanceof Result.Ok<Optional<Bytes>> ok) {
+      } else if (resolved instanceof Result.Ok<Update<Bytes>> ok) {
         resolved(current, ok.value());
       }
     }
   }
 
-  private void resolved(Entry current, Optional<Bytes> next) {
-    if (next.isPresent()) {
-      write(current.version(), next.get());
-    } else {
+  private void resolved(Entry current, Update<Bytes> update) {
+    if (!update.writes() || (update.value().isEmpty() && current.value().isEmpty())) {
       done.accept(Result.ok(new Updated(current, false, attempts)));
-    }
-  }
-
-  private void write(long version, Bytes value) {
-    Optional<Failure> tooLarge = store.limits.ofValue(key, value);
-    if (tooLarge.isPresent()) {
-      fail(tooLarge.get());
       return;
     }
-    Write write = new Write(key, WriteCondition.version(version), Optional.of(value));
-    store.records.write(write, store.timeout, outcome -> onWrite(value, outcome));
+    Write write = writeFor(current, update);
+    store
+        .limits
+        .ofWrite(write)
+        .ifPresentOrElse(
+            this::fail,
+            () ->
+                store.records.write(
+                    write, store.timeout, result -> onWrite(current, write, result)));
   }
 
-  private void onWrite(Bytes value, Result<WriteOutcome> result) {
+  /** The replicas keep the expiry themselves, because a resent time to live would postpone it. */
+  private Write writeFor(Entry current, Update<Bytes> update) {
+    WriteCondition unchanged = WriteCondition.version(current.version());
+    if (update.value().isEmpty()) {
+      return new Write(key, unchanged, Optional.empty());
+    }
+    boolean keepsExpiry = update.keepsExpiry() && current.timeToLive().isPresent();
+    return new Write(
+        key,
+        unchanged,
+        update.value(),
+        update.timeToLive(),
+        update.contentType(current.contentType()),
+        keepsExpiry ? Optional.of(new Edit.KeepExpiry()) : Optional.empty());
+  }
+
+  private void onWrite(Entry previous, Write write, Result<WriteOutcome> result) {
     if (result instanceof Result.Failed<WriteOutcome> failed) {
       fail(failed.failure());
     } else if (result instanceof Result.Ok<WriteOutcome> ok
         && ok.value() instanceof WriteOutcome.Written written) {
-      Entry entry = new Entry(key, written.version(), Optional.of(value));
+      Optional<Duration> timeToLive =
+          write.is(Edit.KeepExpiry.class)
+              ? previous.after(Duration.ofNanos(store.world.now() - readAt)).timeToLive()
+              : write.timeToLive();
+      Entry entry =
+          new Entry(key, written.version(), write.value(), write.contentType(), timeToLive);
       done.accept(Result.ok(new Updated(entry, true, attempts)));
     } else {
       onConflict();

@@ -1,0 +1,157 @@
+package io.kringle;
+
+import java.time.Duration;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.function.Function;
+
+/**
+ * A named, typed part of the replicated store.
+ *
+ * <pre>{@code
+ * record Order(String item, int quantity) {}
+ * KringleMap<Order> orders = node.store().map("orders", Order.class);
+ * orders.put("42", new Order("kringle", 2), Duration.ofDays(30)).await();
+ * MapEntry<Order> entry = orders.getEntry("42").await();
+ * orders.putIfVersion("42", new Order("kringle", 3), entry.version()).await();
+ * }</pre>
+ *
+ * <p>The key {@code 42} of the map {@code orders} is the key {@code orders/42} of the store, and
+ * that whole key has at most 1 024 bytes. The node's {@link KringleCodec} converts the values. With
+ * the default codec, a value reads back equal, including {@code java.time}, {@code Optional} and
+ * {@code BigDecimal} components.
+ *
+ * <p>Each method has the guarantees, limits, threads and failures of its namesake in {@link
+ * KringleStore}. In addition, a value that cannot be encoded or decoded fails with {@code INVALID}.
+ * A map is a thread-safe handle without state, and need not be closed.
+ *
+ * @param <V> the type of the values
+ */
+public interface KringleMap<V> {
+
+  /** Returns the name of this map. */
+  String name();
+
+  /** Reads a value. The result is empty if the key has none. */
+  default KringleFuture<Optional<V>> get(String key) {
+    return getEntry(key).thenApply(MapEntry::value);
+  }
+
+  /** Reads a value with its version and expiry. */
+  KringleFuture<MapEntry<V>> getEntry(String key);
+
+  /** Reads from any replica, without requiring a majority. The entry may be out of date. */
+  KringleFuture<MapEntry<V>> getStale(String key);
+
+  /** Reads up to 4 096 keys, and returns the results in the order of the keys. */
+  KringleFuture<List<KeyResult<MapEntry<V>>>> getAll(Collection<String> keys);
+
+  /**
+   * Reads one page of the keys that have a value. A complete scan visits all keys of the store,
+   * including those of other maps, but transfers only the matches.
+   *
+   * @param after the {@link MapPage#next} cursor of the previous page; empty for the first page
+   * @param prefix the key prefix; empty for all keys of this map
+   * @param limit the maximum number of entries on the page, 1 to 1 000
+   */
+  KringleFuture<MapPage<V>> scan(Optional<String> after, String prefix, int limit);
+
+  /** Performs an action, which may block, for each entry in turn, and returns their number. */
+  KringleFuture<Long> forEach(Consumer<MapEntry<V>> action);
+
+  /** Writes a value, replacing any current value and expiry. */
+  default KringleFuture<WriteResult> put(String key, V value) {
+    return put(key, value, WriteCondition.NONE, Optional.empty());
+  }
+
+  /** Writes a value that expires after the given time, from 1 ms to 100 years. */
+  default KringleFuture<WriteResult> put(String key, V value, Duration timeToLive) {
+    return put(key, value, WriteCondition.NONE, Optional.of(timeToLive));
+  }
+
+  /**
+   * Writes a value if a condition holds.
+   *
+   * @param timeToLive from 1 ms to 100 years; empty for no expiry
+   */
+  KringleFuture<WriteResult> put(
+      String key, V value, WriteCondition condition, Optional<Duration> timeToLive);
+
+  /** Writes a value if the key has none. */
+  default KringleFuture<WriteResult> putIfAbsent(String key, V value) {
+    return put(key, value, WriteCondition.ABSENT, Optional.empty());
+  }
+
+  /** Writes a value if the key already has one. */
+  default KringleFuture<WriteResult> putIfPresent(String key, V value) {
+    return put(key, value, WriteCondition.PRESENT, Optional.empty());
+  }
+
+  /** Writes a value if the key has the {@linkplain MapEntry#version version}. */
+  default KringleFuture<WriteResult> putIfVersion(String key, V value, long version) {
+    return put(key, value, WriteCondition.version(version), Optional.empty());
+  }
+
+  /** Writes up to 4 096 keys independently, and returns the results in iteration order. */
+  KringleFuture<List<KeyResult<WriteResult>>> putAll(Map<String, ? extends V> values);
+
+  /** Deletes a value. {@link WriteResult#written} is false if the key had none. */
+  KringleFuture<WriteResult> delete(String key);
+
+  /** Deletes a value if the key has the {@linkplain MapEntry#version version}. */
+  KringleFuture<WriteResult> deleteIfVersion(String key, long version);
+
+  /**
+   * Deletes all values, page by page, and returns their number. This costs a complete {@link #scan}
+   * and is not atomic: a value that is written meanwhile may survive. After a failure some values
+   * may remain, and the call can be repeated.
+   */
+  KringleFuture<Long> clear();
+
+  /**
+   * Atomically updates a value, like {@link KringleStore#update}. With a JSON codec, stored fields
+   * that the type does not declare are preserved.
+   *
+   * @param change receives the current value, or empty if there is none. It may be called several
+   *     times and may block
+   */
+  KringleFuture<UpdateResult<MapEntry<V>>> update(
+      String key, Function<Optional<V>, Update<V>> change);
+
+  /**
+   * Adds to a counter, like {@link KringleStore#increment}. The counter is stored as decimal text
+   * whatever the codec; a map of {@code Long} with a JSON codec reads it as its value.
+   */
+  KringleFuture<Long> increment(String key, long delta);
+
+  /** Makes the current value expire after the given time; see {@link KringleStore#setExpiry}. */
+  default KringleFuture<WriteResult> expire(String key, Duration timeToLive) {
+    return setExpiry(key, WriteCondition.NONE, Optional.of(timeToLive));
+  }
+
+  /** Removes the expiry of the current value; see {@link KringleStore#setExpiry}. */
+  default KringleFuture<WriteResult> persist(String key) {
+    return setExpiry(key, WriteCondition.NONE, Optional.empty());
+  }
+
+  /** Sets or removes the expiry if a condition holds, like {@link KringleStore#setExpiry}. */
+  KringleFuture<WriteResult> setExpiry(
+      String key, WriteCondition condition, Optional<Duration> timeToLive);
+
+  /** Watches a key. The listener receives its current state and then its changes, and may block. */
+  KringleFuture<StoreWatch> watch(String key, Consumer<MapChange<V>> listener);
+
+  /** Watches the keys with a prefix, or all keys of this map if the prefix is empty. */
+  KringleFuture<StoreWatch> watchPrefix(String prefix, Consumer<MapChange<V>> listener);
+
+  /**
+   * Returns a view of this map with a {@linkplain KringleStore#nearCache near cache}. Create the
+   * view once and reuse it. Each read decodes a new object, so callers share no mutable state.
+   *
+   * @param options their prefix is relative to this map
+   */
+  KringleMap<V> nearCache(NearCacheOptions options);
+}

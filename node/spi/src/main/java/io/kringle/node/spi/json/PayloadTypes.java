@@ -1,0 +1,40 @@
+package io.kringle.node.spi.json;
+
+import io.kringle.JacksonCodec;
+import io.kringle.KringleCodec;
+import io.kringle.TypeToken;
+import java.lang.reflect.Type;
+import java.util.Objects;
+import java.util.Optional;
+
+/**
+ * Provides the serializers for an application's types, according to the node's codec.
+ *
+ * @param codec the application's codec; empty for {@link DefaultMapper}
+ */
+public record PayloadTypes(Optional<KringleCodec> codec) {
+  public static final PayloadTypes DEFAULT = new PayloadTypes(Optional.empty());
+
+  public <T> PayloadType<T> of(Class<T> type) {
+    return create(Objects.requireNonNull(type, "the type is null"));
+  }
+
+  public <T> PayloadType<T> of(TypeToken<T> token) {
+    return create(token.type());
+  }
+
+  /** Serializes a value that has no declared type. */
+  public byte[] write(Object value) {
+    return create(value.getClass()).write(value);
+  }
+
+  private <T> PayloadType<T> create(Type type) {
+    if (type == byte[].class) {
+      return new CodecPayload<>(CodecPayload.BYTES, type);
+    }
+    KringleCodec chosen = codec.orElseGet(() -> JacksonCodec.of(DefaultMapper.INSTANCE));
+    return chosen instanceof JacksonCodec jackson && jackson.isJson()
+        ? new JsonPayload<>(new JsonCodec<>(type, jackson.mapper()), jackson.contentType())
+        : new CodecPayload<>(chosen, type);
+  }
+}

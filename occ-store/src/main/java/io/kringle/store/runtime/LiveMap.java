@@ -1,0 +1,312 @@
+package io.kringle.store.runtime;
+
+import io.kringle.KeyResult;
+import io.kringle.KringleException;
+import io.kringle.KringleFuture;
+import io.kringle.KringleMap;
+import io.kringle.MapChange;
+import io.kringle.MapEntry;
+import io.kringle.MapPage;
+import io.kringle.Names;
+import io.kringle.NearCacheOptions;
+import io.kringle.StoreChange;
+import io.kringle.StoreEntry;
+import io.kringle.StorePage;
+import io.kringle.StoreWatch;
+import io.kringle.StoreWrite;
+import io.kringle.Update;
+import io.kringle.UpdateResult;
+import io.kringle.WriteCondition;
+import io.kringle.WriteResult;
+import io.kringle.node.spi.ApiFailures;
+import io.kringle.node.spi.Arguments;
+import io.kringle.node.spi.json.MalformedEntityException;
+import io.kringle.node.spi.json.PayloadType;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import java.util.function.Function;
+
+/**
+ * Implements {@link KringleMap} on the byte store: adds a prefix to keys, and converts values.
+ *
+ * <p>A name contains no slash and the prefix ends with one, so no key belongs to two maps.
+ */
+final class LiveMap<V> implements KringleMap<V> {
+  private static final int CLEAR_PAGE = 1_000;
+
+  private final LiveStore store;
+  private final String name;
+  private final String prefix;
+  private final PayloadType<V> type;
+
+  LiveMap(LiveStore store, String name, PayloadType<V> type) {
+    Names.check(name);
+    // Kringle keeps its own records, such as access tokens, under a name with a leading dot.
+    if (name.contains("/") || name.startsWith(".")) {
+      throw new IllegalArgumentException(
+          "the name of a map must not contain '/' or start with '.', was "
+              + Names.abbreviate(name));
+    }
+    this.store = store;
+    this.name = name;
+    this.prefix = name + "/";
+    this.type = type;
+  }
+
+  @Override
+  public String name() {
+    return name;
+  }
+
+  @Override
+  public KringleFuture<MapEntry<V>> getEntry(String key) {
+    return store.get(storeKey(key)).thenApply(this::entry);
+  }
+
+  @Override
+  public KringleFuture<MapEntry<V>> getStale(String key) {
+    return store.getStale(storeKey(key)).thenApply(this::entry);
+  }
+
+  @Override
+  public KringleFuture<List<KeyResult<MapEntry<V>>>> getAll(Collection<String> keys) {
+    return store
+        .getAll(keys.stream().map(this::storeKey).toList())
+        .thenApply(results -> results(results, this::entry));
+  }
+
+  @Override
+  public KringleFuture<MapPage<V>> scan(Optional<String> after, String keyPrefix, int limit) {
+    return store
+        .scan(after, storeKey(keyPrefix), limit)
+        .thenApply(
+            page -> new MapPage<>(page.entries().stream().map(this::entry).toList(), page.next()));
+  }
+
+  @Override
+  public KringleFuture<Long> forEach(Consumer<MapEntry<V>> action) {
+    Objects.requireNonNull(action, "the action is null");
+    return store.forEach(prefix, stored -> action.accept(entry(stored)));
+  }
+
+  @Override
+  public KringleFuture<WriteResult> put(
+      String key, V value, WriteCondition condition, Optional<Duration> timeToLive) {
+    return store
+        .calls()
+        .validating(
+            () ->
+                store.put(
+                    storeKey(key), type.write(value), condition, timeToLive, type.contentType()));
+  }
+
+  @Override
+  public KringleFuture<List<KeyResult<WriteResult>>> putAll(Map<String, ? extends V> values) {
+    return store
+        .calls()
+        .validating(() -> store.writeAll(values.entrySet().stream().map(this::write).toList()))
+        .thenApply(results -> results(results, Function.identity()));
+  }
+
+  private StoreWrite write(Map.Entry<String, ? extends V> entry) {
+    return new StoreWrite(
+        storeKey(entry.getKey()),
+        Optional.of(type.write(entry.getValue())),
+        WriteCondition.NONE,
+        Optional.empty(),
+        type.contentType());
+  }
+
+  @Override
+  public KringleFuture<WriteResult> delete(String key) {
+    return store.delete(storeKey(key));
+  }
+
+  @Override
+  public KringleFuture<WriteResult> deleteIfVersion(String key, long version) {
+    return store.deleteIfVersion(storeKey(key), version);
+  }
+
+  @Override
+  public KringleFuture<Long> clear() {
+    CompletableFuture<Long> total = new CompletableFuture<>();
+    clear(Optional.empty(), 0, total);
+    return store.calls().expose(total);
+  }
+
+  /**
+   * Completes {@code total} directly, because a chain of one stage per page could overflow the
+   * stack.
+   */
+  private void clear(Optional<String> after, long deleted, CompletableFuture<Long> total) {
+    var unused =
+        store
+            .scan(after, prefix, CLEAR_PAGE)
+            .thenCompose(
+                page ->
+                    deleteAll(page)
+                        .thenAccept(
+                            count -> {
+                              if (page.next().isPresent()) {
+                                clear(page.next(), deleted + count, total);
+                              } else {
+                                total.complete(deleted + count);
+                              }
+                            }))
+            .whenComplete(
+                (done, failure) -> {
+                  if (failure != null) {
+                    total.completeExceptionally(ApiFailures.cause(failure));
+                  }
+                });
+  }
+
+  private KringleFuture<Long> deleteAll(StorePage page) {
+    return store
+        .writeAll(page.entries().stream().map(each -> StoreWrite.delete(each.key())).toList())
+        .thenApply(results -> results.stream().filter(each -> each.get().written()).count());
+  }
+
+  @Override
+  public KringleFuture<UpdateResult<MapEntry<V>>> update(
+      String key, Function<Optional<V>, Update<V>> change) {
+    Objects.requireNonNull(change, "the change is null");
+    return store
+        .updateEntry(storeKey(key), stored -> encode(stored, change.apply(current(stored))))
+        .thenApply(result -> new UpdateResult<>(result.written(), entry(result.entry())));
+  }
+
+  private Optional<V> current(StoreEntry stored) {
+    try {
+      return stored.value().map(type::read);
+    } catch (MalformedEntityException malformed) {
+      throw new LiveStore.InvalidValueException(malformed);
+    }
+  }
+
+  private Update<byte[]> encode(StoreEntry stored, Update<V> update) {
+    try {
+      return stored.isPresent()
+          ? update.map(value -> type.replace(stored.value().orElseThrow(), value))
+          : update.map(type::write).withContentType(update.contentType(type.contentType()));
+    } catch (IllegalArgumentException unwritable) {
+      throw new LiveStore.InvalidValueException(unwritable);
+    }
+  }
+
+  @Override
+  public KringleFuture<Long> increment(String key, long delta) {
+    return store.increment(storeKey(key), delta);
+  }
+
+  @Override
+  public KringleFuture<WriteResult> setExpiry(
+      String key, WriteCondition condition, Optional<Duration> timeToLive) {
+    return store.setExpiry(storeKey(key), condition, timeToLive);
+  }
+
+  @Override
+  public KringleFuture<StoreWatch> watch(String key, Consumer<MapChange<V>> listener) {
+    return store.watch(storeKey(key), decoding(listener));
+  }
+
+  @Override
+  public KringleFuture<StoreWatch> watchPrefix(String keyPrefix, Consumer<MapChange<V>> listener) {
+    return store.watchPrefix(storeKey(keyPrefix), decoding(listener));
+  }
+
+  private Consumer<StoreChange> decoding(Consumer<MapChange<V>> listener) {
+    Objects.requireNonNull(listener, "the listener is null");
+    return change -> listener.accept(change(change));
+  }
+
+  private MapChange<V> change(StoreChange change) {
+    if (change instanceof StoreChange.Entry entry) {
+      String key = mapKey(entry.key());
+      try {
+        return new MapChange.Entry<>(key, entry.version(), decode(entry.key(), entry.value()));
+      } catch (KringleException undecodable) {
+        return new MapChange.Undecodable<>(key, entry.version(), undecodable);
+      }
+    }
+    if (change instanceof StoreChange.Reset reset) {
+      return (MapChange.Reset<V>) key -> reset.affects(storeKey(key));
+    }
+    return new MapChange.Current<>();
+  }
+
+  @Override
+  public KringleMap<V> nearCache(NearCacheOptions options) {
+    return new LiveMap<>(
+        store.nearCache(options.withPrefix(storeKey(options.prefix()))), name, type);
+  }
+
+  private String storeKey(String key) {
+    return prefix + Arguments.key(key);
+  }
+
+  private String mapKey(String storeKey) {
+    return storeKey.substring(prefix.length());
+  }
+
+  private <T, R> List<KeyResult<R>> results(List<KeyResult<T>> results, Function<T, R> conversion) {
+    return results.stream()
+        .map(
+            each ->
+                new KeyResult<>(mapKey(each.key()), each.value().map(conversion), each.failure()))
+        .toList();
+  }
+
+  private Optional<V> decode(String storeKey, Optional<byte[]> value) {
+    try {
+      return value.map(type::read);
+    } catch (MalformedEntityException malformed) {
+      throw new KringleException(
+          KringleException.Kind.INVALID,
+          "cannot read the value of " + Names.abbreviate(storeKey) + ": " + malformed.getMessage(),
+          malformed);
+    }
+  }
+
+  private MapEntry<V> entry(StoreEntry stored) {
+    return new LazyEntry<>(this, stored);
+  }
+
+  private record LazyEntry<V>(LiveMap<V> map, StoreEntry stored) implements MapEntry<V> {
+    @Override
+    public String key() {
+      return map.mapKey(stored.key());
+    }
+
+    @Override
+    public long version() {
+      return stored.version();
+    }
+
+    @Override
+    public boolean isPresent() {
+      return stored.isPresent();
+    }
+
+    @Override
+    public Optional<V> value() {
+      return map.decode(stored.key(), stored.value());
+    }
+
+    @Override
+    public Optional<Duration> timeToLive() {
+      return stored.timeToLive();
+    }
+
+    @Override
+    public String toString() {
+      return stored.key() + " at version " + version();
+    }
+  }
+}

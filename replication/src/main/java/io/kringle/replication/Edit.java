@@ -1,0 +1,20 @@
+package io.kringle.replication;
+
+/**
+ * Makes a {@link Write} change only a part of a record. An edit is evaluated when its log entry is
+ * applied, so the leader appends it without waiting for earlier writes to the same key.
+ */
+public sealed interface Edit {
+
+  /**
+   * Adds to the value, a 64-bit integer in decimal ASCII, and keeps expiry and content type. A key
+   * without a value counts as 0.
+   */
+  record Increment(long delta) implements Edit {}
+
+  /** Applies the write's time to live, and keeps value and content type. Requires a value. */
+  record ExpiryOnly() implements Edit {}
+
+  /** Applies the write's value and content type, and keeps the expiry. */
+  record KeepExpiry() implements Edit {}
+}
