@@ -33,6 +33,7 @@
     <module>pubsub</module>
     <module>services/calls</module>
     <module>services/tasks</module>
+    <module>services/leases</module>
     <module>gateways/auth</module>
     <module>gateways/http</module>
     <module>node/runtime</module>
@@ -172,6 +173,11 @@
       <dependency>
         <groupId>io.kringle</groupId>
         <artifactId>kringle-tasks</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.kringle</groupId>
+        <artifactId>kringle-leases</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

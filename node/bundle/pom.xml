@@ -43,6 +43,10 @@
       <groupId>io.kringle</groupId>
       <artifactId>kringle-tasks</artifactId>
     </dependency>
+    <dependency>
+      <groupId>io.kringle</groupId>
+      <artifactId>kringle-leases</artifactId>
+    </dependency>
 
     <dependency>
       <groupId>io.kringle</groupId>

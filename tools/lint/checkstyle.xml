@@ -22,7 +22,7 @@
   <!-- Locks are for the edges: nothing else in the protocol modules is shared between threads. -->
   <module name="SuppressionSingleFilter">
     <property name="checks" value="IllegalToken"/>
-    <property name="files" value="^(?!.*[\\/](ring|routing|replication|occ-store|pubsub|calls|tasks|storage)[\\/]src[\\/]main[\\/]java[\\/]).*$"/>
+    <property name="files" value="^(?!.*[\\/](ring|routing|replication|occ-store|pubsub|calls|tasks|leases|storage)[\\/]src[\\/]main[\\/]java[\\/]).*$"/>
   </module>
   <module name="SuppressionSingleFilter">
     <property name="checks" value="IllegalToken"/>

@@ -112,6 +112,11 @@ public interface Kringle extends AutoCloseable {
     return feature(KringleTasks.class);
   }
 
+  /** Returns the API for leases and pools, which give a resource one holder at a time. */
+  default KringleLeases leases() {
+    return feature(KringleLeases.class);
+  }
+
   /**
    * Returns this node's clock. Code that uses no other clock also runs in the virtual time of a
    * simulation.

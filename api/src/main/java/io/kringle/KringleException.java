@@ -46,7 +46,9 @@ public class KringleException extends RuntimeException implements Cloneable {
     /** The node is closed or is closing. */
     CLOSED,
     /** A service reported an expected error. The exception is a {@link ServiceException}. */
-    SERVICE_ERROR
+    SERVICE_ERROR,
+    /** The lease is not held with this token: it has expired, or was released or revoked. */
+    NOT_HELD
   }
 
   /** Creates an exception with a one-line message that gives the reason. */

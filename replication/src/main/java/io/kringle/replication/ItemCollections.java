@@ -147,8 +147,13 @@ public interface ItemCollections {
     boolean hasDeadline(Arc range);
   }
 
-  /** Identifies a period of leadership by the arc's number and its Raft term. */
-  record LeaderTerm(long arc, long term) {}
+  /**
+   * Identifies a period of leadership by the arc's number and its Raft term.
+   *
+   * @param recoveries how often the arc was recovered; each recovery may have lost committed
+   *     changes
+   */
+  record LeaderTerm(long arc, long term, int recoveries) {}
 
   /** An item, whose key has 1 to 1 024 bytes of UTF-8. */
   record Item(String key, Bytes value) {}

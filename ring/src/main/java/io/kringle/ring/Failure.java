@@ -37,7 +37,9 @@ public record Failure(Kind kind, String message) {
     /** The value to increment is not a 64-bit integer. */
     NOT_A_NUMBER,
     /** The result of an increment does not fit 64 bits. */
-    OVERFLOW
+    OVERFLOW,
+    /** The lease is not held with this token: it has expired, or was released or revoked. */
+    NOT_HELD
   }
 
   public static Failure of(Kind kind, String message) {

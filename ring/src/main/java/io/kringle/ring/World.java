@@ -15,7 +15,7 @@ public interface World {
 
   /**
    * Reads a clock that also advances within a step, and while the process or machine is suspended.
-   * Only differences are meaningful.
+   * Only differences are meaningful. Unlike the other methods, it may be called from any thread.
    */
   long clock();
 

@@ -3,6 +3,7 @@ package io.kringle.node;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.kringle.leases.messages.LeaseMessage;
 import io.kringle.pubsub.messages.RingWideMessage;
 import io.kringle.pubsub.messages.TreeMessage;
 import io.kringle.replication.messages.ReplicationMessage;
@@ -32,6 +33,7 @@ class MessageRolesTest {
           ReplicationMessage.class,
           TreeMessage.class,
           RingWideMessage.class,
+          LeaseMessage.Granted.class,
           LivenessProbe.class,
           LivenessReply.class,
           RevocationsKnown.class,

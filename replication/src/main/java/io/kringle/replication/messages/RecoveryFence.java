@@ -35,7 +35,7 @@ public record RecoveryFence(long arc, Id from, Id to, long generation, List<Peer
 
   /** Creates the fence of a replica that continues alone from this configuration. */
   static RecoveryFence by(long arc, Configuration before, RandomGenerator random) {
-    long recoveries = 1 + (before.generation() >>> (CHANGE_BITS + DRAWN_BITS));
+    long recoveries = 1L + recoveries(before.generation());
     long lineage = recoveries << DRAWN_BITS | random.nextInt(1 << DRAWN_BITS);
     List<Peer> former = new ArrayList<>(before.members());
     before.fence().ifPresent(earlier -> former.addAll(earlier.former()));
@@ -45,6 +45,11 @@ public record RecoveryFence(long arc, Id from, Id to, long generation, List<Peer
         before.to(),
         lineage << CHANGE_BITS,
         former.stream().distinct().limit(MAX_FORMER).toList());
+  }
+
+  /** Returns the number of recoveries before a generation. */
+  public static int recoveries(long generation) {
+    return (int) (generation >>> (CHANGE_BITS + DRAWN_BITS));
   }
 
   /** Returns the lineage of a generation; 0 before any recovery. */
@@ -69,7 +74,7 @@ public record RecoveryFence(long arc, Id from, Id to, long generation, List<Peer
 
   /** Whether an arc of this generation can be recovered once more. */
   public static boolean mayFollow(long generation) {
-    return generation >>> (CHANGE_BITS + DRAWN_BITS) < MAX_RECOVERIES;
+    return recoveries(generation) < MAX_RECOVERIES;
   }
 
   public Arc range() {

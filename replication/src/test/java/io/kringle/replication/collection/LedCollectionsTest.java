@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 
 /** Whatever names clients make up, memory is bounded, and what is in use stays. */
 final class LedCollectionsTest {
-  private static final ItemCollections.LeaderTerm TERM = new ItemCollections.LeaderTerm(1, 1);
+  private static final ItemCollections.LeaderTerm TERM = new ItemCollections.LeaderTerm(1, 1, 0);
 
   private final List<Id> ended = new ArrayList<>();
   private final LedCollections<Known> collections =
@@ -65,7 +65,8 @@ final class LedCollectionsTest {
   @Test
   void anotherTermBeginsAnew() {
     Known before = collections.of(Id.ZERO, TERM);
-    assertThat(collections.of(Id.ZERO, new ItemCollections.LeaderTerm(1, 2))).isNotSameAs(before);
+    assertThat(collections.of(Id.ZERO, new ItemCollections.LeaderTerm(1, 2, 0)))
+        .isNotSameAs(before);
     assertThat(ended).containsExactly(Id.ZERO);
   }
 }

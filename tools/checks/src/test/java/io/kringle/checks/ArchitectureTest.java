@@ -71,10 +71,13 @@ final class ArchitectureTest {
     layers.put(
         "tasks", List.of("api", "auth", "http", "ring", "routing", "replication", "node.spi"));
 
+    layers.put(
+        "leases", List.of("api", "auth", "http", "ring", "routing", "replication", "node.spi"));
     layers.put("node", List.of("api", "ring", "routing", "replication", "storage", "node.spi"));
     layers.put(
         "testing", List.of("api", "ring", "testkit", "replication", "storage", "node.spi", "node"));
-    layers.put("sim", allBut(layers, "auth", "http", "store", "pubsub", "calls", "tasks"));
+    layers.put(
+        "sim", allBut(layers, "auth", "http", "store", "pubsub", "calls", "tasks", "leases"));
     layers.put("cli", List.of("api", "ring", "http", "node.spi", "node", "sim", "testkit"));
     layers.put("bench", allBut(layers, "sim", "cli"));
     layers.put("actors", List.of("api"));
@@ -137,7 +140,8 @@ final class ArchitectureTest {
               "io.kringle.store..",
               "io.kringle.pubsub..",
               "io.kringle.calls..",
-              "io.kringle.tasks..")
+              "io.kringle.tasks..",
+              "io.kringle.leases..")
           .and()
           .resideOutsideOfPackages("io.kringle.ring.tcp..", "io.kringle.*.http..")
           .should()
@@ -188,7 +192,11 @@ final class ArchitectureTest {
   @Test
   void onlyTheRoutesOfAFeatureKnowTheGateway() {
     String[] features = {
-      "io.kringle.store..", "io.kringle.pubsub..", "io.kringle.calls..", "io.kringle.tasks.."
+      "io.kringle.store..",
+      "io.kringle.pubsub..",
+      "io.kringle.calls..",
+      "io.kringle.tasks..",
+      "io.kringle.leases.."
     };
     noClasses()
         .that()

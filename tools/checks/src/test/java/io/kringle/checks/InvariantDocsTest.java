@@ -47,7 +47,12 @@ final class InvariantDocsTest {
 
   @ParameterizedTest
   @ValueSource(
-      strings = {"docs/internals/store.md", "docs/internals/topics.md", "docs/internals/tasks.md"})
+      strings = {
+        "docs/internals/store.md",
+        "docs/internals/topics.md",
+        "docs/internals/tasks.md",
+        "docs/internals/leases.md"
+      })
   void everyInvariantNamesExistingTests(String document) throws IOException {
     Map<String, String> sources = sources();
     List<String> numbers = new ArrayList<>();

@@ -68,6 +68,7 @@ public final class ProblemException extends RuntimeException {
       case INVALID -> 400;
       case NO_ACCEPTOR, NO_SERVICE -> 404;
       case NOT_A_NUMBER, OVERFLOW -> 409;
+      case NOT_HELD -> 409;
       case TOO_LARGE -> 413;
       case SERVICE_ERROR -> 422;
       case REFUSED -> 502;

@@ -1,30 +1,35 @@
 package io.kringle.node.process;
 
+import java.util.Objects;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.LongSupplier;
 
 /**
  * A monotonic clock that includes the time for which the machine was suspended. The system's
  * monotonic clock ({@code CLOCK_MONOTONIC} on Linux) stops then, so a leader would trust an expired
  * lease. This clock therefore adds any forward jump of the wall clock between two readings. A
- * manual jump ends a lease early, which is safe. Not thread-safe.
+ * manual jump ends a lease early, which is safe. Thread-safe and lock-free.
  */
 final class BootTimeClock {
   /** Smaller jumps are ticks or corrections of the wall clock, and are ignored. */
   private static final long MIN_LEAP = TimeUnit.MILLISECONDS.toNanos(5);
 
+  /** The wall clock's resolution makes its offset vary by this much. */
+  private static final long JITTER = TimeUnit.MILLISECONDS.toNanos(1);
+
   private final LongSupplier nanos;
   private final LongSupplier wallMillis;
 
-  /** The offset of the wall clock at the last reading. */
-  private long ahead;
+  private final AtomicReference<Offsets> offsets;
 
-  private long slept;
+  /** How far the wall clock is ahead of the monotonic clock, and the sum of its forward jumps. */
+  private record Offsets(long ahead, long slept) {}
 
   BootTimeClock(LongSupplier nanos, LongSupplier wallMillis) {
     this.nanos = nanos;
     this.wallMillis = wallMillis;
-    this.ahead = wallNanos() - nanos.getAsLong();
+    this.offsets = new AtomicReference<>(new Offsets(wallNanos() - nanos.getAsLong(), 0));
   }
 
   private long wallNanos() {
@@ -32,12 +37,20 @@ final class BootTimeClock {
   }
 
   long now() {
-    long time = nanos.getAsLong();
-    long leap = wallNanos() - time - ahead;
-    ahead += leap;
-    if (leap > MIN_LEAP) {
-      slept += leap;
+    while (true) {
+      Offsets known = Objects.requireNonNull(offsets.get());
+      long time = nanos.getAsLong();
+      long leap = wallNanos() - time - known.ahead();
+      if (Math.abs(leap) <= JITTER) {
+        return time + known.slept();
+      }
+      // A thread that was descheduled between its two readings would see a jump.
+      boolean isAccurate = nanos.getAsLong() - time <= JITTER;
+      Offsets next =
+          new Offsets(known.ahead() + leap, known.slept() + (leap > MIN_LEAP ? leap : 0));
+      if (isAccurate && offsets.compareAndSet(known, next)) {
+        return time + next.slept();
+      }
     }
-    return time + slept;
   }
 }

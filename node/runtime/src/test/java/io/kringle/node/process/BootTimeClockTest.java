@@ -3,6 +3,9 @@ package io.kringle.node.process;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class BootTimeClockTest {
@@ -42,5 +45,21 @@ class BootTimeClockTest {
       pass(Duration.ofMillis(10), Duration.ofMillis(i % 2 == 0 ? 12 : 9));
       assertThat(since(before)).isEqualTo(Duration.ofMillis(10L * (i + 1)));
     }
+  }
+
+  @Test
+  void aDelayBetweenTheTwoReadingsIsNoSuspension() {
+    Deque<Duration> delays = new ArrayDeque<>(List.of(Duration.ZERO, Duration.ofSeconds(1)));
+    BootTimeClock delayed =
+        new BootTimeClock(
+            () -> nanos,
+            () -> {
+              Duration delay = delays.isEmpty() ? Duration.ZERO : delays.remove();
+              pass(delay, delay);
+              return wallMillis;
+            });
+
+    assertThat(delayed.now()).isEqualTo(nanos);
+    assertThat(delayed.now()).isEqualTo(nanos);
   }
 }

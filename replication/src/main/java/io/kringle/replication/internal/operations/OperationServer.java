@@ -14,6 +14,7 @@ import io.kringle.replication.messages.ClientMessage;
 import io.kringle.replication.messages.CollectionMessage;
 import io.kringle.replication.messages.LedgerMessage;
 import io.kringle.replication.messages.RecordMessage;
+import io.kringle.replication.messages.RecoveryFence;
 import io.kringle.replication.messages.WatchMessage;
 import io.kringle.ring.Id;
 import io.kringle.ring.Peer;
@@ -103,7 +104,12 @@ public final class OperationServer {
     return groups
         .at(id)
         .filter(group -> group.service().filter(RecordService::isSettled).isPresent())
-        .map(group -> new ItemCollections.LeaderTerm(group.replica.arc, group.replica.term()));
+        .map(
+            group ->
+                new ItemCollections.LeaderTerm(
+                    group.replica.arc,
+                    group.replica.term(),
+                    RecoveryFence.recoveries(group.replica.generation())));
   }
 
   /** Returns the service for an id, if the local replica leads and has applied all commits. */

@@ -290,7 +290,7 @@ final class FakeCollections implements ItemCollections {
   @Override
   public Optional<LeaderTerm> term(Id collection) {
     Shelf here = shared.collection(collection);
-    return here.isLedBy(this) ? Optional.of(new LeaderTerm(1, here.epoch)) : Optional.empty();
+    return here.isLedBy(this) ? Optional.of(new LeaderTerm(1, here.epoch, 0)) : Optional.empty();
   }
 
   @Override

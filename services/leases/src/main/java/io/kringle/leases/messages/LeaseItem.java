@@ -1,0 +1,124 @@
+package io.kringle.leases.messages;
+
+import io.kringle.ring.Added;
+import io.kringle.ring.Id;
+import io.kringle.ring.Message;
+import io.kringle.ring.Peer;
+import io.kringle.ring.UnknownFields;
+import java.util.Optional;
+
+/** A replicated item in a shard of leases. Times are milliseconds on the arc's clock. */
+public sealed interface LeaseItem extends Message {
+
+  /** The start of every key. */
+  String PREFIX = "l";
+
+  /** Returns the key of the item in its collection. */
+  String key();
+
+  /**
+   * A place in the line for a lease, which becomes the lease when it is granted.
+   *
+   * @param token the position in line and the fencing token; never reused
+   * @param resource what was granted; empty while waiting
+   * @param revokedAt for a revoked ticket, the time of its last renewal
+   */
+  record Ticket(
+      long token,
+      LeaseMessage.Acquire request,
+      Optional<String> resource,
+      long grantedAt,
+      Optional<Long> revokedAt,
+      @Added UnknownFields unknown)
+      implements LeaseItem {
+
+    @Override
+    public String key() {
+      return PREFIX + "t" + Long.toHexString(token);
+    }
+
+    public long session() {
+      return request.session();
+    }
+
+    public Peer node() {
+      return request.node();
+    }
+
+    public boolean isHeld() {
+      return resource.isPresent();
+    }
+
+    public Ticket granted(String what, long time) {
+      return new Ticket(token, request, Optional.of(what), time, revokedAt, unknown);
+    }
+
+    public Ticket revoked(long lastRenewal) {
+      return new Ticket(token, request, resource, grantedAt, Optional.of(lastRenewal), unknown);
+    }
+  }
+
+  /** Makes a resource a member of a pool. */
+  record PoolResource(String pool, String resource) implements LeaseItem {
+
+    @Override
+    public String key() {
+      return PREFIX + "r" + Id.ofKey(pool.length() + ":" + pool + resource);
+    }
+  }
+
+  /**
+   * States that no leader has confirmed a renewal that it received from a session after {@code
+   * since}. A new leader therefore need not restart the session's leases.
+   */
+  record Silence(long session, long since) implements LeaseItem {
+
+    @Override
+    public String key() {
+      return PREFIX + "s" + Long.toHexString(session);
+    }
+  }
+
+  /**
+   * The source of a shard's tokens, and the only item that outlives its leases. A token is an epoch
+   * followed by a count. Whatever may have lost tickets, such as a recovery or a restore from a
+   * backup, must {@linkplain #nextEpoch start a new epoch}.
+   *
+   * @param last the last token that was issued, or the start of the epoch
+   * @param recoveries the number of recoveries of the arc that {@code last} accounts for
+   * @param isRecovering whether grants must wait, because lost leases may still be valid
+   */
+  record TokenCounter(long last, int recoveries, boolean isRecovering, @Added UnknownFields unknown)
+      implements LeaseItem {
+
+    /** The counter of an unused shard. */
+    public static final TokenCounter INITIAL = new TokenCounter(0, 0, false, UnknownFields.NONE);
+
+    /** Keeps tokens below 2^53, which every JSON parser reads exactly, for 2 047 epochs. */
+    private static final int COUNT_BITS = 42;
+
+    @Override
+    public String key() {
+      return PREFIX + "c";
+    }
+
+    public TokenCounter next() {
+      return new TokenCounter(last + 1, recoveries, isRecovering, unknown);
+    }
+
+    /** Skips one epoch per new recovery, as the start of an earlier epoch may have been lost. */
+    public TokenCounter nextEpoch(int arcRecoveries) {
+      long epoch = (last >> COUNT_BITS) + Math.max(1, arcRecoveries - recoveries);
+      return new TokenCounter(epoch << COUNT_BITS, arcRecoveries, true, unknown);
+    }
+
+    public TokenCounter recovered() {
+      return new TokenCounter(last, recoveries, false, unknown);
+    }
+
+    /** Returns whether a token belongs to the current epoch. */
+    public boolean isCurrent(long token) {
+      return token >> COUNT_BITS == last >> COUNT_BITS;
+    }
+  }
+}

@@ -1,0 +1,179 @@
+package io.kringle.leases.messages;
+
+import io.kringle.KringleLeases;
+import io.kringle.ring.Failure;
+import io.kringle.ring.Message;
+import io.kringle.ring.Peer;
+import io.kringle.ring.Ranges;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * A message between a node and the leader of a shard of leases. A request may arrive several times
+ * and at several leaders; its {@code id} identifies the copies.
+ */
+public sealed interface LeaseMessage extends Message {
+
+  /**
+   * Requests a ticket. Answered by {@link Queued} or {@link Taken}.
+   *
+   * @param session shared by the tickets that one node renews; a detached lease has its own id
+   * @param mayWait whether to join the line if nothing is free
+   * @param node receives the {@link Granted}
+   */
+  record Acquire(
+      long id,
+      long session,
+      String name,
+      boolean isPool,
+      long ttlMillis,
+      boolean mayWait,
+      String holder,
+      Peer node)
+      implements LeaseMessage {
+
+    public Acquire {
+      LeaseFields.name("name", name);
+      LeaseFields.name("holder", holder);
+      LeaseFields.ttl(ttlMillis);
+    }
+
+    public boolean isDetached() {
+      return session == id;
+    }
+  }
+
+  /**
+   * Confirms a ticket, and counts as a renewal.
+   *
+   * @param resource empty while the ticket waits
+   * @param arc the number of the shard's arc
+   */
+  record Queued(long token, Optional<String> resource, long ttlMillis, long arc)
+      implements LeaseMessage {
+
+    public Queued {
+      LeaseFields.ttl(ttlMillis);
+    }
+  }
+
+  /** Reports that nothing is free, and that no ticket was issued. */
+  record Taken() implements LeaseMessage {}
+
+  /** Notifies a waiter of its grant. Sent directly and once; renewals repeat it. */
+  record Granted(long id, long token, String resource) implements LeaseMessage {}
+
+  /** Renews tickets in all listed shards that share the addressed shard's arc. */
+  record Renew(List<ShardTickets> shards) implements LeaseMessage {
+
+    public Renew {
+      shards = Ranges.atMost("shards", LeaseFields.SHARDS, shards);
+    }
+  }
+
+  /** The tokens that a node renews in one shard. */
+  record ShardTickets(int shard, List<Long> held, List<Long> waiting) {
+
+    public ShardTickets {
+      LeaseFields.shard(shard);
+      held = List.copyOf(held);
+      waiting = List.copyOf(waiting);
+    }
+  }
+
+  /** Answers {@link Renew}. Shards that are not listed are on other arcs, and were not renewed. */
+  record Renewed(long arc, List<ShardRenewal> shards) implements LeaseMessage {
+
+    public Renewed {
+      shards = Ranges.atMost("shards", LeaseFields.SHARDS, shards);
+    }
+  }
+
+  /** Confirms all of a shard's {@link ShardTickets} except the {@code lost} tokens. */
+  record ShardRenewal(int shard, List<Long> lost, List<Granted> granted) {
+
+    public ShardRenewal {
+      LeaseFields.shard(shard);
+      lost = List.copyOf(lost);
+      granted = List.copyOf(granted);
+    }
+  }
+
+  /** Removes the tickets of these {@link Acquire} requests, whether they wait or are held. */
+  record Withdraw(List<Long> ids) implements LeaseMessage {
+
+    /** Bounds the size of the resulting change. */
+    public static final int MAX_IDS = 128;
+
+    public Withdraw {
+      ids = Ranges.atMost("ids", MAX_IDS, ids);
+    }
+  }
+
+  /** Acts on the lease that has a token. A renewal is answered by {@link Queued}. */
+  record ByToken(long id, Action action, String name, long token) implements LeaseMessage {
+
+    /** What to do with the lease. */
+    public enum Action {
+      RENEW,
+      RELEASE,
+      REVOKE
+    }
+
+    public ByToken {
+      LeaseFields.name("name", name);
+    }
+  }
+
+  /** Adds a resource to a pool, or removes it. */
+  record ChangePool(long id, String pool, String resource, boolean isAdded)
+      implements LeaseMessage {
+
+    public ChangePool {
+      LeaseFields.name("pool", pool);
+      LeaseFields.name("resource", resource);
+    }
+  }
+
+  /** Requests a {@link Listing} of a shard's held leases, or of its pools. */
+  record ListNames(boolean ofPools, String prefix, String after, int limit)
+      implements LeaseMessage {
+
+    public ListNames {
+      LeaseFields.nameOrEmpty("prefix", prefix);
+      LeaseFields.nameOrEmpty("cursor", after);
+      Ranges.within("limit", limit, 1, KringleLeases.MAX_PAGE);
+    }
+  }
+
+  /** Requests a {@link Listing} of the resources of one pool. */
+  record ListResources(String pool, String after, int limit) implements LeaseMessage {
+
+    public ListResources {
+      LeaseFields.name("pool", pool);
+      LeaseFields.nameOrEmpty("cursor", after);
+      Ranges.within("limit", limit, 1, KringleLeases.MAX_PAGE);
+    }
+  }
+
+  /** One page in name order. The totals are those of a pool, and zero for {@link ListNames}. */
+  record Listing(List<Listed> rows, int size, int free, int waiters) implements LeaseMessage {
+
+    public Listing {
+      rows = Ranges.atMost("rows", KringleLeases.MAX_PAGE, rows);
+    }
+  }
+
+  /** A lease, a pool or a resource in a {@link Listing}. */
+  record Listed(String name, boolean isRemoved, Optional<Holding> holding) {}
+
+  /** The holder of a {@link Listed} lease or resource. */
+  record Holding(
+      String holder, long token, long ageMillis, long ttlMillis, boolean isRevoked, int waiters) {}
+
+  /** Reports that a request has taken effect. */
+  record Applied() implements LeaseMessage {}
+
+  /** Reports that a request had no effect. */
+  record Denied(Failure.Kind kind, String reason) implements LeaseMessage {}
+}

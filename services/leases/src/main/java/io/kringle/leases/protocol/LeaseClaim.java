@@ -1,0 +1,83 @@
+package io.kringle.leases.protocol;
+
+import io.kringle.leases.messages.LeaseMessage;
+import io.kringle.ring.Result;
+import io.kringle.ring.Timer;
+import java.util.Optional;
+import java.util.function.Consumer;
+
+/** A node's state for one lease that it waits for or holds. Used on the event loop only. */
+public final class LeaseClaim {
+
+  enum State {
+    WAITING,
+    HELD,
+    ENDED
+  }
+
+  /** The user of a granted lease. */
+  public interface Holder {
+
+    /**
+     * Reports that the lease is now valid until a later time of {@link
+     * io.kringle.ring.World#clock}.
+     *
+     * @return false if the holder no longer uses the lease, which then is not renewed again
+     */
+    boolean extended(long validUntil);
+
+    /** Reports that the lease has expired, was revoked, or is released because the node stops. */
+    void lost();
+  }
+
+  final LeaseRequest request;
+  final int shard;
+  final long validityNanos;
+  final Consumer<Result<Optional<LeaseClaim>>> done;
+
+  State state = State.WAITING;
+  long id;
+
+  /** Zero until the leader has issued a ticket. */
+  long token;
+
+  /** Invariant: no leader removes the ticket before this time, unless it is withdrawn. */
+  long validUntil;
+
+  /** The last grant heard of. It may arrive before the ticket, or belong to an expired ticket. */
+  Optional<LeaseMessage.Granted> grant = Optional.empty();
+
+  Optional<Holder> holder = Optional.empty();
+  boolean isOverdue;
+  Timer timeout = Timer.NONE;
+
+  LeaseClaim(LeaseRequest request, Consumer<Result<Optional<LeaseClaim>>> done) {
+    this.request = request;
+    this.done = done;
+    shard = LeaseShards.of(request.name());
+    validityNanos = LeaseRequest.validity(request.ttl()).toNanos();
+  }
+
+  boolean isGranted() {
+    return token != 0 && grant.isPresent() && grant.get().token() == token;
+  }
+
+  public LeaseRequest request() {
+    return request;
+  }
+
+  /** Returns the grant of a claim that was granted. It does not change afterwards. */
+  public LeaseMessage.Granted grant() {
+    return grant.orElseThrow();
+  }
+
+  /** Returns the end of the lease's validity, on {@link io.kringle.ring.World#clock}. */
+  public long validUntil() {
+    return validUntil;
+  }
+
+  /** Sets the user of the lease. Call it in the step of the grant. */
+  public void heldBy(Holder user) {
+    holder = Optional.of(user);
+  }
+}

@@ -1,0 +1,362 @@
+package io.kringle.leases.protocol;
+
+import io.kringle.leases.messages.LeaseMessage;
+import io.kringle.leases.protocol.LeaseClaim.State;
+import io.kringle.node.spi.MetricsSnapshot;
+import io.kringle.replication.collection.CollectionContext;
+import io.kringle.ring.Failure;
+import io.kringle.ring.Invariant;
+import io.kringle.ring.Result;
+import io.kringle.ring.World;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+
+/**
+ * Acquires, holds and releases leases for the callers on one node.
+ *
+ * <p>A waiter renews its ticket just as a holder does. So a grant needs no round trip: it is valid
+ * for as long as the ticket, counted from the sending of the last confirmed renewal.
+ */
+public final class LeaseClient {
+
+  /** How long a stopping node waits for its releases. Unreleased leases expire. */
+  private static final Duration STOP_TIMEOUT = Duration.ofSeconds(2);
+
+  private static final Failure STOPPING = Failure.of(Failure.Kind.CLOSED, "the node is stopping");
+  private static final Failure NO_RESPONSE =
+      Failure.of(Failure.Kind.UNAVAILABLE, "the lease's leader did not respond in time");
+
+  private final CollectionContext node;
+  private final World world;
+  private final LeaseShards shards;
+  private final int maxClaims;
+  private final ClaimRenewer renewer;
+
+  /** The claims that wait or are held, by request id. */
+  private final Map<Long, LeaseClaim> claims = new LinkedHashMap<>();
+
+  /** Random, and drawn at first use; zero before. Request ids count up from it. */
+  private long session;
+
+  private long requests;
+  private boolean isDraining;
+  private int withdrawals;
+  private Optional<Runnable> whenStopped = Optional.empty();
+  private long acquired;
+  private long lost;
+
+  LeaseClient(CollectionContext node, LeaseShards shards, int maxClaims) {
+    this.node = node;
+    this.world = node.world();
+    this.shards = shards;
+    this.maxClaims = maxClaims;
+    renewer = new ClaimRenewer(world, shards, claims.values(), new RenewalOutcomes());
+  }
+
+  long nextId() {
+    if (session == 0) {
+      session = world.random().nextLong() | 1;
+    }
+    return session + ++requests;
+  }
+
+  /**
+   * Acquires a lease.
+   *
+   * @param done called once, in a later step: with the claim when it is granted, or with empty if
+   *     the wait ends first
+   */
+  public LeaseClaim acquire(LeaseRequest request, Consumer<Result<Optional<LeaseClaim>>> done) {
+    LeaseClaim claim = new LeaseClaim(request, done);
+    if (isDraining || claims.size() >= maxClaims) {
+      String full = "this node holds or waits for " + maxClaims + " leases (leases.max-per-node)";
+      Failure failure = isDraining ? STOPPING : Failure.of(Failure.Kind.OVERLOADED, full);
+      claim.state = State.ENDED;
+      world.after(Duration.ZERO, () -> done.accept(Result.failed(failure)));
+      return claim;
+    }
+    if (request.maxWait().isZero()) {
+      waitEnded(claim);
+    } else {
+      claim.timeout = world.after(request.maxWait(), () -> waitEnded(claim));
+    }
+    enqueue(claim);
+    return claim;
+  }
+
+  /** Gives a claim that has no ticket yet, or has a grant to confirm, time for a response. */
+  private void waitEnded(LeaseClaim claim) {
+    claim.isOverdue = true;
+    if (claim.token != 0 && !claim.isGranted()) {
+      giveUp(claim, Result.ok(Optional.empty()));
+    } else {
+      claim.timeout =
+          world.after(LeaseShards.TIMEOUT, () -> giveUp(claim, Result.failed(NO_RESPONSE)));
+    }
+  }
+
+  /** Joins the end of the line under a new id. */
+  private void enqueue(LeaseClaim claim) {
+    claim.id = nextId();
+    claim.token = 0;
+    claims.put(claim.id, claim);
+    LeaseRequest request = claim.request;
+    send(
+        claim,
+        new LeaseMessage.Acquire(
+            claim.id,
+            request.detachedHolder().isPresent() ? claim.id : session,
+            request.name(),
+            request.isPool(),
+            request.ttl().toMillis(),
+            !request.maxWait().isZero(),
+            request.detachedHolder().orElseGet(() -> node.ring().self().id().toString()),
+            node.ring().self()));
+  }
+
+  private void send(LeaseClaim claim, LeaseMessage.Acquire request) {
+    if (claim.state != State.WAITING) {
+      return;
+    }
+    long sentAt = world.clock();
+    shards.request(
+        claim.shard,
+        request,
+        LeaseShards.TIMEOUT,
+        result -> {
+          if (claim.state != State.WAITING) {
+            // This request may have overtaken its withdrawal.
+            withdraw(claim.shard, List.of(claim.id), ignored -> {});
+          } else if (result instanceof Result.Failed<LeaseMessage> failed) {
+            onFailure(claim, request, failed.failure());
+          } else if (result instanceof Result.Ok<LeaseMessage> ok
+              && ok.value() instanceof LeaseMessage.Queued queued) {
+            onQueued(claim, queued, sentAt);
+          } else {
+            giveUp(claim, Result.ok(Optional.empty()));
+          }
+        });
+  }
+
+  private void onFailure(LeaseClaim claim, LeaseMessage.Acquire request, Failure failure) {
+    Failure.Kind kind = failure.kind();
+    if (kind == Failure.Kind.NOT_HELD) {
+      requeue(claim);
+    } else if (kind != Failure.Kind.UNAVAILABLE && kind != Failure.Kind.OUTCOME_UNKNOWN) {
+      giveUp(claim, Result.failed(failure));
+    } else if (claim.isOverdue) {
+      giveUp(claim, Result.failed(Failure.Kind.UNAVAILABLE, failure.message()));
+    } else {
+      world.after(LeaseShards.RETRY_DELAY, () -> send(claim, request));
+    }
+  }
+
+  private void onQueued(LeaseClaim claim, LeaseMessage.Queued queued, long sentAt) {
+    claim.token = queued.token();
+    claim.validUntil = sentAt + claim.validityNanos;
+    if (queued.resource().isPresent()) {
+      claim.grant =
+          Optional.of(new LeaseMessage.Granted(claim.id, claim.token, queued.resource().get()));
+    }
+    renewer.located(claim.shard, queued.arc());
+    renewer.schedule(claim);
+    if (claim.isGranted()) {
+      deliverOrRenew(claim);
+    } else if (claim.isOverdue) {
+      giveUp(claim, Result.ok(Optional.empty()));
+    }
+  }
+
+  void onGranted(LeaseMessage.Granted grant) {
+    LeaseClaim claim = claims.get(grant.id());
+    if (claim != null && !claim.isGranted()) {
+      claim.grant = Optional.of(grant);
+      if (claim.isGranted()) {
+        deliverOrRenew(claim);
+      }
+    }
+  }
+
+  private void deliverOrRenew(LeaseClaim claim) {
+    deliverIfFresh(claim);
+    if (claim.state == State.WAITING) {
+      renewer.renewNow(claim);
+    }
+  }
+
+  /** A caller receives a lease only with at least half of its validity left. */
+  private void deliverIfFresh(LeaseClaim claim) {
+    if (claim.validUntil - world.clock() >= claim.validityNanos / 2) {
+      claim.timeout.cancel();
+      claim.state = State.HELD;
+      if (claim.request.detachedHolder().isPresent()) {
+        end(claim);
+      }
+      acquired++;
+      claim.done.accept(Result.ok(Optional.of(claim)));
+    }
+  }
+
+  private void requeue(LeaseClaim claim) {
+    claims.remove(claim.id);
+    withdraw(claim.shard, List.of(claim.id), ignored -> {});
+    enqueue(claim);
+  }
+
+  private void giveUp(LeaseClaim claim, Result<Optional<LeaseClaim>> result) {
+    end(claim);
+    // A request that could not wait and found nothing free has left no ticket.
+    if (!result.isOk() || !claim.request.maxWait().isZero()) {
+      withdraw(claim.shard, List.of(claim.id), ignored -> {});
+    }
+    claim.done.accept(result);
+  }
+
+  private void end(LeaseClaim claim) {
+    claim.state = State.ENDED;
+    claim.timeout.cancel();
+    claims.remove(claim.id);
+  }
+
+  /**
+   * Ends a claim, whether it waits, is held or was lost. The holder must have stopped using the
+   * lease. A waiting claim completes with empty.
+   */
+  public void release(LeaseClaim claim, Consumer<Result<LeaseMessage>> done) {
+    boolean wasWaiting = claim.state == State.WAITING;
+    end(claim);
+    withdraw(claim.shard, List.of(claim.id), done);
+    if (wasWaiting) {
+      claim.done.accept(Result.ok(Optional.empty()));
+    }
+  }
+
+  private void withdraw(int shard, List<Long> ids, Consumer<Result<LeaseMessage>> done) {
+    withdrawals++;
+    shards.request(
+        shard,
+        new LeaseMessage.Withdraw(ids),
+        LeaseShards.TIMEOUT,
+        result -> {
+          done.accept(result);
+          if (--withdrawals == 0) {
+            stopped();
+          }
+        });
+  }
+
+  /** Continues to renew a lease that an earlier instance of this node held. */
+  public LeaseClaim adopt(LeaseRequest request, LeaseMessage.Granted grant, long validUntil) {
+    LeaseClaim claim = new LeaseClaim(request, none -> {});
+    claim.state = State.HELD;
+    claim.id = grant.id();
+    claim.token = grant.token();
+    claim.grant = Optional.of(grant);
+    claim.validUntil = validUntil;
+    claims.put(claim.id, claim);
+    renewer.schedule(claim);
+    return claim;
+  }
+
+  /** Fails all waiting and future claims, because the node stops. Held leases are still renewed. */
+  public void drain() {
+    isDraining = true;
+    for (LeaseClaim claim : List.copyOf(claims.values())) {
+      if (claim.state == State.WAITING) {
+        giveUp(claim, Result.failed(STOPPING));
+      }
+    }
+  }
+
+  /** Takes all leases from their holders, and releases them. */
+  public void releaseAll() {
+    drain();
+    Map<Integer, List<Long>> byShard = new TreeMap<>();
+    for (LeaseClaim claim : List.copyOf(claims.values())) {
+      end(claim);
+      claim.holder.ifPresent(LeaseClaim.Holder::lost);
+      byShard.computeIfAbsent(claim.shard, none -> new ArrayList<>()).add(claim.id);
+    }
+    int max = LeaseMessage.Withdraw.MAX_IDS;
+    byShard.forEach(
+        (shard, ids) -> {
+          for (int from = 0; from < ids.size(); from += max) {
+            withdraw(shard, ids.subList(from, Math.min(ids.size(), from + max)), ignored -> {});
+          }
+        });
+  }
+
+  void stop(Runnable done) {
+    releaseAll();
+    if (withdrawals == 0) {
+      done.run();
+    } else {
+      whenStopped = Optional.of(done);
+      world.after(STOP_TIMEOUT, this::stopped);
+    }
+  }
+
+  private void stopped() {
+    Optional<Runnable> done = whenStopped;
+    whenStopped = Optional.empty();
+    done.ifPresent(Runnable::run);
+  }
+
+  private final class RenewalOutcomes implements ClaimRenewer.Outcomes {
+
+    @Override
+    public void renewed(LeaseClaim claim, long sentAt) {
+      long until = sentAt + claim.validityNanos;
+      if (claim.state == State.HELD && claim.validUntil - world.clock() <= 0) {
+        lost(claim);
+      } else if (until - claim.validUntil > 0) {
+        claim.validUntil = until;
+        if (claim.state == State.WAITING && claim.isGranted()) {
+          deliverIfFresh(claim);
+        } else if (claim.holder.isPresent() && !claim.holder.get().extended(until)) {
+          end(claim);
+        }
+      }
+    }
+
+    @Override
+    public void granted(LeaseMessage.Granted grant) {
+      onGranted(grant);
+    }
+
+    /** A lost lease is not released here: its holder may need the remaining time to stop. */
+    @Override
+    public void lost(LeaseClaim claim) {
+      if (claim.state == State.WAITING) {
+        requeue(claim);
+      } else {
+        end(claim);
+        lost++;
+        claim.holder.ifPresent(LeaseClaim.Holder::lost);
+      }
+    }
+  }
+
+  void metrics(MetricsSnapshot metrics) {
+    long held = claims.values().stream().filter(claim -> claim.state == State.HELD).count();
+    metrics
+        .gauge("leases.held", (double) held)
+        .gauge("leases.waiting", (double) (claims.size() - held))
+        .counter("leases.acquired", acquired)
+        .counter("leases.lost", lost)
+        .counter("leases.renewals", renewer.requests());
+  }
+
+  void checkInvariants() {
+    for (LeaseClaim claim : claims.values()) {
+      Invariant.holds(claim.state != State.ENDED, "an ended claim is still renewed");
+      Invariant.holds(claim.state != State.HELD || claim.isGranted(), "a held claim has no grant");
+    }
+  }
+}

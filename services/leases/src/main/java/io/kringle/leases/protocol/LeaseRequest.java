@@ -1,0 +1,40 @@
+package io.kringle.leases.protocol;
+
+import io.kringle.DurationText;
+import io.kringle.KringleLeases;
+import io.kringle.leases.messages.LeaseFields;
+import java.time.Duration;
+import java.util.Optional;
+
+/**
+ * The validated arguments of a call that acquires a lease.
+ *
+ * @param maxWait zero to give up if nothing is free
+ * @param detachedHolder the holder's name, if the holder renews the lease itself
+ */
+public record LeaseRequest(
+    String name, boolean isPool, Duration ttl, Duration maxWait, Optional<String> detachedHolder) {
+
+  public LeaseRequest {
+    LeaseFields.name("name", name);
+    detachedHolder.ifPresent(holder -> LeaseFields.name("holder", holder));
+    if (ttl.compareTo(KringleLeases.MIN_TTL) < 0 || ttl.compareTo(KringleLeases.MAX_TTL) > 0) {
+      throw new IllegalArgumentException(
+          "the ttl must be between 1s and 24h, was " + DurationText.of(ttl));
+    }
+    if (maxWait.isNegative()) {
+      throw new IllegalArgumentException(
+          "the wait must not be negative, was " + DurationText.of(maxWait));
+    }
+    ttl = Duration.ofMillis(ttl.toMillis());
+    maxWait = maxWait.compareTo(KringleLeases.FOREVER) > 0 ? KringleLeases.FOREVER : maxWait;
+  }
+
+  /**
+   * Returns the part of a time to live on which a holder may rely. The holder's time ends before
+   * the leader's unless their clock rates differ by more than an eighth.
+   */
+  public static Duration validity(Duration ttl) {
+    return Duration.ofMillis(ttl.toMillis() * 8 / 9);
+  }
+}

@@ -1,0 +1,140 @@
+package io.kringle.leases.protocol;
+
+import io.kringle.leases.messages.LeaseItem;
+import io.kringle.leases.messages.LeaseMessage;
+import io.kringle.leases.messages.LeaseMessage.ShardRenewal;
+import io.kringle.leases.messages.LeaseMessage.ShardTickets;
+import io.kringle.replication.ItemCollections;
+import io.kringle.replication.collection.CollectionContext;
+import io.kringle.replication.collection.LedCollections;
+import io.kringle.ring.Arc;
+import io.kringle.ring.Failure;
+import io.kringle.ring.Id;
+import io.kringle.ring.Message;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+
+/** Serves the shards of leases that this node leads. */
+final class LeaseServer implements ItemCollections.Handler, ShardLeader.Observer {
+
+  private final CollectionContext node;
+  private final Consumer<LeaseMessage.Granted> localGrants;
+  private final LedCollections<ShardLeader> leaders;
+  private boolean isLoadScheduled;
+  private long expired;
+
+  LeaseServer(
+      CollectionContext node, Duration recoveryDelay, Consumer<LeaseMessage.Granted> localGrants) {
+    this.node = node;
+    this.localGrants = localGrants;
+    leaders =
+        new LedCollections<>(
+            node, (id, term) -> new ShardLeader(node, id, term, recoveryDelay, this));
+  }
+
+  @Override
+  public void onRequest(Id collection, Message request, Consumer<Message> answer) {
+    Optional<ItemCollections.LeaderTerm> term = node.collections().term(collection);
+    if (term.isEmpty() || !LeaseShards.IDS.contains(collection)) {
+      answer.accept(new LeaseMessage.Denied(Failure.Kind.UNAVAILABLE, "no such shard is led here"));
+    } else if (request instanceof LeaseMessage.Renew renew) {
+      renew(term.get(), renew, answer);
+    } else {
+      leaders.of(collection, term.get()).onRequest(request, answer);
+    }
+  }
+
+  /** Leadership is confirmed only for the addressed arc, so shards of other arcs are left out. */
+  private void renew(
+      ItemCollections.LeaderTerm term, LeaseMessage.Renew renew, Consumer<Message> answer) {
+    List<ShardTickets> here =
+        renew.shards().stream()
+            .filter(each -> node.collections().term(idOf(each)).equals(Optional.of(term)))
+            .toList();
+    List<Optional<ShardRenewal>> results = new ArrayList<>();
+    Runnable answerIfComplete =
+        () -> {
+          if (results.size() == here.size()) {
+            answer.accept(
+                new LeaseMessage.Renewed(
+                    term.arc(), results.stream().flatMap(Optional::stream).toList()));
+          }
+        };
+    answerIfComplete.run();
+    for (ShardTickets tickets : here) {
+      leaders
+          .of(idOf(tickets), term)
+          .renew(
+              tickets,
+              result -> {
+                results.add(result);
+                answerIfComplete.run();
+              });
+    }
+  }
+
+  private static Id idOf(ShardTickets tickets) {
+    return LeaseShards.IDS.get(tickets.shard());
+  }
+
+  @Override
+  public void onLeadershipChanged() {
+    leaders.changed();
+    if (!isLoadScheduled) {
+      isLoadScheduled = true;
+      node.world().after(Duration.ZERO, this::load);
+    }
+  }
+
+  /** Starts the clocks of leases and recoveries with the term, not with the first request. */
+  private void load() {
+    isLoadScheduled = false;
+    String counter = LeaseItem.TokenCounter.INITIAL.key();
+    for (Id shard : LeaseShards.IDS) {
+      node.collections()
+          .term(shard)
+          .filter(
+              term -> term.recoveries() > 0 || node.collections().item(shard, counter).isPresent())
+          .ifPresent(term -> leaders.of(shard, term));
+    }
+  }
+
+  @Override
+  public void onItemsFound(Id collection) {
+    // Shards are loaded when the term starts, and have their own timers.
+  }
+
+  @Override
+  public boolean hasDeadline(Arc range) {
+    return leaders.hasDeadline(range);
+  }
+
+  @Override
+  public void granted(LeaseItem.Ticket ticket) {
+    if (ticket.node().id().equals(node.ring().self().id())) {
+      localGrants.accept(ShardLeader.notice(ticket));
+    } else {
+      node.world().send(ticket.node(), ShardLeader.notice(ticket));
+    }
+  }
+
+  @Override
+  public void expired(LeaseItem.Ticket ticket) {
+    expired++;
+  }
+
+  long expiredCount() {
+    return expired;
+  }
+
+  List<String> warnings() {
+    return leaders.all().stream().flatMap(each -> each.warning().stream()).limit(1).toList();
+  }
+
+  void checkInvariants() {
+    leaders.all().forEach(ShardLeader::checkInvariants);
+  }
+}

@@ -1,0 +1,86 @@
+package io.kringle.leases.protocol;
+
+import io.kringle.leases.messages.LeaseFields;
+import io.kringle.leases.messages.LeaseMessage;
+import io.kringle.replication.ItemCollections;
+import io.kringle.replication.collection.CollectionContext;
+import io.kringle.ring.Failure;
+import io.kringle.ring.Id;
+import io.kringle.ring.Message;
+import io.kringle.ring.Result;
+import java.time.Duration;
+import java.util.List;
+import java.util.function.Consumer;
+import java.util.stream.IntStream;
+
+/**
+ * Maps lease names to a fixed set of item collections, the shards, and sends requests to their
+ * leaders. A fixed set lets all names of a shard share one token counter, so a released lease
+ * leaves nothing behind.
+ */
+final class LeaseShards {
+
+  /** The kind of the collections that hold leases. The number is persisted. */
+  static final ItemCollections.Kind KIND = new ItemCollections.Kind(3);
+
+  /** The collection of each shard. */
+  static final List<Id> IDS =
+      IntStream.range(0, LeaseFields.SHARDS)
+          .mapToObj(shard -> KIND.collection("leases/" + shard))
+          .toList();
+
+  static final Duration TIMEOUT = Duration.ofSeconds(5);
+  static final Duration RETRY_DELAY = Duration.ofMillis(100);
+
+  /** A retry with less time could turn a definite failure into an unknown outcome. */
+  private static final Duration MIN_ATTEMPT = Duration.ofSeconds(1);
+
+  private final CollectionContext node;
+
+  LeaseShards(CollectionContext node) {
+    this.node = node;
+  }
+
+  static int of(String name) {
+    return Math.floorMod(Id.ofKey(name).low(), LeaseFields.SHARDS);
+  }
+
+  /** Sends a request. Retries within the timeout while the leader cannot accept changes. */
+  void request(
+      int shard, LeaseMessage request, Duration timeout, Consumer<Result<LeaseMessage>> done) {
+    long deadline = node.world().now() + timeout.toNanos();
+    node.collections()
+        .request(
+            IDS.get(shard),
+            request,
+            timeout,
+            result -> {
+              Duration left = Duration.ofNanos(deadline - node.world().now()).minus(RETRY_DELAY);
+              if (isUnavailable(result) && left.compareTo(MIN_ATTEMPT) >= 0) {
+                node.world().after(RETRY_DELAY, () -> request(shard, request, left, done));
+              } else {
+                done.accept(result.then(LeaseShards::unwrap));
+              }
+            });
+  }
+
+  private static boolean isUnavailable(Result<Message> result) {
+    return result instanceof Result.Ok<Message> ok
+        && ok.value() instanceof LeaseMessage.Denied denied
+        && denied.kind() == Failure.Kind.UNAVAILABLE;
+  }
+
+  private static Result<LeaseMessage> unwrap(Message reply) {
+    return reply instanceof LeaseMessage.Denied denied
+        ? Result.failed(denied.kind(), denied.reason())
+        : as(LeaseMessage.class, reply);
+  }
+
+  static <R> Result<R> as(Class<R> type, Message reply) {
+    return type.isInstance(reply)
+        ? Result.ok(type.cast(reply))
+        : Result.failed(
+            Failure.Kind.REFUSED,
+            "unexpected response from the leader: " + reply.getClass().getSimpleName());
+  }
+}

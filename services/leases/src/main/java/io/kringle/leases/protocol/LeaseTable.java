@@ -1,0 +1,205 @@
+package io.kringle.leases.protocol;
+
+import io.kringle.leases.messages.LeaseItem;
+import io.kringle.leases.messages.LeaseItem.PoolResource;
+import io.kringle.leases.messages.LeaseItem.Silence;
+import io.kringle.leases.messages.LeaseItem.Ticket;
+import io.kringle.leases.messages.LeaseItem.TokenCounter;
+import io.kringle.replication.collection.CollectionView;
+import io.kringle.ring.Failure;
+import io.kringle.ring.Invariant;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+
+/**
+ * Holds the items of one shard in the leader's memory, with indexes. Edits are visible at once, and
+ * must be committed in the same step.
+ */
+final class LeaseTable {
+
+  private final CollectionView view;
+  private final Map<String, LeaseItem> items = new HashMap<>();
+
+  /** What each edited key held before the uncommitted edits. */
+  private final Map<String, Optional<LeaseItem>> undo = new LinkedHashMap<>();
+
+  private final Map<Long, Ticket> byToken = new LinkedHashMap<>();
+  private final Map<Long, Ticket> byRequest = new HashMap<>();
+  private final Map<Long, Integer> ticketsPerSession = new LinkedHashMap<>();
+  private final Map<Long, Silence> silences = new HashMap<>();
+  private final NavigableMap<String, LeaseLine> leases = new TreeMap<>();
+  private final NavigableMap<String, LeaseLine> pools = new TreeMap<>();
+  private TokenCounter counter = TokenCounter.INITIAL;
+
+  /** Loads the items. If the arc was recovered since they were written, a new epoch starts. */
+  LeaseTable(CollectionView view, int recoveries) {
+    this.view = view;
+    view.from(LeaseItem.class, LeaseItem.PREFIX, LeaseItem.PREFIX, Integer.MAX_VALUE)
+        .forEach(found -> index(found.item()));
+    // Every leader derives the same epoch, so it can wait for the next write of the counter.
+    index(counter.recoveries() == recoveries ? counter : counter.nextEpoch(recoveries));
+  }
+
+  TokenCounter counter() {
+    return counter;
+  }
+
+  Collection<Ticket> tickets() {
+    return byToken.values();
+  }
+
+  Optional<Ticket> ticket(long token) {
+    return Optional.ofNullable(byToken.get(token));
+  }
+
+  Optional<Ticket> ticketOfRequest(long id) {
+    return Optional.ofNullable(byRequest.get(id));
+  }
+
+  /** Returns the sessions that have tickets. */
+  Set<Long> sessions() {
+    return ticketsPerSession.keySet();
+  }
+
+  Optional<Silence> silence(long session) {
+    return Optional.ofNullable(silences.get(session));
+  }
+
+  NavigableMap<String, LeaseLine> lines(boolean ofPools) {
+    return ofPools ? pools : leases;
+  }
+
+  /** Returns the line of a lease or pool; an empty one if it is not in use. */
+  LeaseLine line(String name, boolean isPool) {
+    LeaseLine line = lines(isPool).get(name);
+    return line == null ? new LeaseLine(name, isPool) : line;
+  }
+
+  LeaseLine line(Ticket ticket) {
+    return line(ticket.request().name(), ticket.request().isPool());
+  }
+
+  /** Returns whether a ticket can be renewed: it is neither revoked nor of an earlier epoch. */
+  boolean isRenewable(Ticket ticket) {
+    return ticket.revokedAt().isEmpty() && counter.isCurrent(ticket.token());
+  }
+
+  int size() {
+    return items.size();
+  }
+
+  /** Returns the number of keys with uncommitted edits. */
+  int edits() {
+    return undo.size();
+  }
+
+  void put(LeaseItem item) {
+    clear(item.key());
+    index(item);
+  }
+
+  void remove(LeaseItem item) {
+    clear(item.key());
+    if (item instanceof Ticket ticket && !sessions().contains(ticket.session())) {
+      silence(ticket.session()).ifPresent(this::remove);
+    }
+  }
+
+  private void clear(String key) {
+    undo.putIfAbsent(key, Optional.ofNullable(items.get(key)));
+    unindex(key);
+  }
+
+  /** Proposes the edits as one change. If that is rejected, rolls them back and returns why. */
+  Optional<Failure> commit(boolean addsData) {
+    if (undo.isEmpty()) {
+      return Optional.empty();
+    }
+    CollectionView.WriteBatch batch = view.draft();
+    for (String key : undo.keySet()) {
+      Optional.ofNullable(items.get(key))
+          .ifPresentOrElse(item -> batch.put(key, item), () -> batch.remove(key));
+    }
+    if (addsData) {
+      batch.markAddsData();
+    }
+    Optional<Failure> rejection = view.change(batch);
+    if (rejection.isPresent()) {
+      rollBack();
+    }
+    undo.clear();
+    return rejection;
+  }
+
+  private void rollBack() {
+    undo.keySet().forEach(this::unindex);
+    undo.values().forEach(before -> before.ifPresent(this::index));
+    undo.clear();
+  }
+
+  /** Runs an action once everything proposed so far is committed; never if the term ends first. */
+  void whenCommitted(Runnable action) {
+    view.whenDecided(action);
+  }
+
+  private void index(LeaseItem item) {
+    items.put(item.key(), item);
+    if (item instanceof Ticket ticket) {
+      byToken.put(ticket.token(), ticket);
+      byRequest.put(ticket.request().id(), ticket);
+      ticketsPerSession.merge(ticket.session(), 1, Integer::sum);
+      retain(line(ticket)).add(ticket);
+    } else if (item instanceof PoolResource member) {
+      retain(line(member.pool(), true)).add(member.resource());
+    } else if (item instanceof Silence silence) {
+      silences.put(silence.session(), silence);
+    } else if (item instanceof TokenCounter next) {
+      counter = next;
+    }
+  }
+
+  private void unindex(String key) {
+    LeaseItem item = items.remove(key);
+    if (item instanceof Ticket ticket) {
+      byToken.remove(ticket.token());
+      byRequest.remove(ticket.request().id());
+      ticketsPerSession.computeIfPresent(ticket.session(), (id, n) -> n == 1 ? null : n - 1);
+      LeaseLine line = line(ticket);
+      line.remove(ticket);
+      dropIfUnused(line);
+    } else if (item instanceof PoolResource member) {
+      LeaseLine line = line(member.pool(), true);
+      line.remove(member.resource());
+      dropIfUnused(line);
+    } else if (item instanceof Silence silence) {
+      silences.remove(silence.session());
+    }
+  }
+
+  private LeaseLine retain(LeaseLine line) {
+    lines(line.isPool).put(line.name, line);
+    return line;
+  }
+
+  private void dropIfUnused(LeaseLine line) {
+    if (line.isUnused()) {
+      lines(line.isPool).remove(line.name);
+    }
+  }
+
+  void checkInvariants() {
+    Invariant.holds(undo.isEmpty(), "an edit has outlasted its step");
+    Invariant.holds(sessions().containsAll(silences.keySet()), "a silent session has no tickets");
+    for (Ticket ticket : tickets()) {
+      Invariant.holds(ticket.token() <= counter.last(), "a token is ahead of the counter");
+    }
+    leases.values().forEach(LeaseLine::checkInvariants);
+    pools.values().forEach(LeaseLine::checkInvariants);
+  }
+}

@@ -1,0 +1,174 @@
+package io.kringle.leases.protocol;
+
+import io.kringle.leases.LeasesConfig;
+import io.kringle.leases.messages.LeaseFields;
+import io.kringle.leases.messages.LeaseMessage;
+import io.kringle.leases.messages.LeaseMessage.ByToken;
+import io.kringle.leases.messages.LeaseMessage.Listed;
+import io.kringle.leases.messages.LeaseMessage.Listing;
+import io.kringle.node.spi.Layer;
+import io.kringle.node.spi.MetricsSnapshot;
+import io.kringle.replication.collection.CollectionContext;
+import io.kringle.ring.Failure;
+import io.kringle.ring.Message;
+import io.kringle.ring.Peer;
+import io.kringle.ring.Result;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.function.Consumer;
+import java.util.function.LongSupplier;
+
+/**
+ * The lease protocol of one node, which both holds leases and leads shards of them. Called in steps
+ * of the node; each callback runs once, in a later step.
+ */
+public final class LeasesLayer implements Layer {
+
+  /** Divides the number of shards. */
+  private static final int PARALLEL_QUERIES = 8;
+
+  private final CollectionContext node;
+  private final LeaseShards shards;
+  private final LeaseClient client;
+  private final LeaseServer server;
+
+  public LeasesLayer(CollectionContext node, LeasesConfig config) {
+    this.node = node;
+    shards = new LeaseShards(node);
+    client = new LeaseClient(node, shards, config.maxPerNode());
+    server = new LeaseServer(node, config.recoveryDelay(), client::onGranted);
+    node.collections().register(LeaseShards.KIND, server);
+  }
+
+  public LeaseClient client() {
+    return client;
+  }
+
+  /** Returns the thread-safe clock on which the validity of leases is measured. */
+  public LongSupplier clock() {
+    return node.world()::clock;
+  }
+
+  /** Renews a detached lease. */
+  public void renew(String name, long token, Consumer<Result<LeaseMessage.Queued>> done) {
+    ByToken request = new ByToken(client.nextId(), ByToken.Action.RENEW, name, token);
+    request(LeaseShards.of(name), request, LeaseMessage.Queued.class, done);
+  }
+
+  /** Releases a detached lease. */
+  public void release(String name, long token, Consumer<Result<LeaseMessage.Applied>> done) {
+    change(name, new ByToken(client.nextId(), ByToken.Action.RELEASE, name, token), done);
+  }
+
+  public void revoke(String name, long token, Consumer<Result<LeaseMessage.Applied>> done) {
+    change(name, new ByToken(client.nextId(), ByToken.Action.REVOKE, name, token), done);
+  }
+
+  public void changePool(
+      String pool, String resource, boolean isAdded, Consumer<Result<LeaseMessage.Applied>> done) {
+    change(pool, new LeaseMessage.ChangePool(client.nextId(), pool, resource, isAdded), done);
+  }
+
+  private void change(
+      String name, LeaseMessage request, Consumer<Result<LeaseMessage.Applied>> done) {
+    request(LeaseShards.of(name), request, LeaseMessage.Applied.class, done);
+  }
+
+  /** Sends a query to the shard of one name. */
+  public void query(String name, LeaseMessage query, Consumer<Result<Listing>> done) {
+    query(LeaseShards.of(name), query, done);
+  }
+
+  private void query(int shard, LeaseMessage query, Consumer<Result<Listing>> done) {
+    request(
+        shard,
+        query,
+        Listing.class,
+        result -> done.accept(result.fold(Result::ok, LeasesLayer::withoutEffect)));
+  }
+
+  private static Result<Listing> withoutEffect(Failure failure) {
+    return failure.kind() == Failure.Kind.OUTCOME_UNKNOWN
+        ? Result.failed(Failure.Kind.UNAVAILABLE, failure.message())
+        : Result.failed(failure);
+  }
+
+  /** Merges one page from all shards, and fails if any shard does not respond. */
+  public void list(LeaseMessage.ListNames query, Consumer<Result<List<Listed>>> done) {
+    list(query, 0, List.of(), done);
+  }
+
+  /** Asks a few shards at a time, so that their pages cannot fill a send queue. */
+  private void list(
+      LeaseMessage.ListNames query,
+      int first,
+      List<Listed> found,
+      Consumer<Result<List<Listed>>> done) {
+    if (first == LeaseFields.SHARDS) {
+      done.accept(Result.ok(found));
+      return;
+    }
+    List<Result<Listing>> pages = new ArrayList<>();
+    for (int shard = first; shard < first + PARALLEL_QUERIES; shard++) {
+      query(
+          shard,
+          query,
+          page -> {
+            pages.add(page);
+            if (pages.size() == PARALLEL_QUERIES) {
+              merge(found, pages, query.limit())
+                  .proceed(done, rows -> list(query, first + PARALLEL_QUERIES, rows, done));
+            }
+          });
+    }
+  }
+
+  private static Result<List<Listed>> merge(
+      List<Listed> found, List<Result<Listing>> pages, int limit) {
+    List<Listed> rows = new ArrayList<>(found);
+    List<Failure> failures = new ArrayList<>();
+    pages.forEach(page -> page.fold(listing -> rows.addAll(listing.rows()), failures::add));
+    return failures.isEmpty()
+        ? Result.ok(rows.stream().sorted(Comparator.comparing(Listed::name)).limit(limit).toList())
+        : Result.failed(failures.get(0));
+  }
+
+  private <R> void request(
+      int shard, LeaseMessage request, Class<R> type, Consumer<Result<R>> done) {
+    shards.request(
+        shard,
+        request,
+        LeaseShards.TIMEOUT,
+        result -> done.accept(result.then(reply -> LeaseShards.as(type, reply))));
+  }
+
+  @Override
+  public void received(Peer from, Message message) {
+    if (message instanceof LeaseMessage.Granted grant) {
+      client.onGranted(grant);
+    }
+  }
+
+  @Override
+  public void stop(Runnable done) {
+    client.stop(done);
+  }
+
+  @Override
+  public List<String> health() {
+    return server.warnings();
+  }
+
+  @Override
+  public void metrics(MetricsSnapshot metrics) {
+    client.metrics(metrics);
+    metrics.counter("leases.expired", server.expiredCount());
+  }
+
+  @Override
+  public void checkInvariants() {
+    client.checkInvariants();
+    server.checkInvariants();
+  }
+}

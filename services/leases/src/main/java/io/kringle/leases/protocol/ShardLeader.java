@@ -1,0 +1,366 @@
+package io.kringle.leases.protocol;
+
+import io.kringle.DurationText;
+import io.kringle.KringleLeases;
+import io.kringle.KringlePool;
+import io.kringle.Names;
+import io.kringle.leases.messages.LeaseItem.PoolResource;
+import io.kringle.leases.messages.LeaseItem.Ticket;
+import io.kringle.leases.messages.LeaseMessage;
+import io.kringle.leases.messages.LeaseMessage.Acquire;
+import io.kringle.leases.messages.LeaseMessage.Applied;
+import io.kringle.leases.messages.LeaseMessage.ByToken;
+import io.kringle.leases.messages.LeaseMessage.ChangePool;
+import io.kringle.leases.messages.LeaseMessage.Denied;
+import io.kringle.leases.messages.LeaseMessage.Granted;
+import io.kringle.leases.messages.LeaseMessage.ShardRenewal;
+import io.kringle.leases.messages.LeaseMessage.ShardTickets;
+import io.kringle.replication.ItemCollections;
+import io.kringle.replication.collection.CollectionContext;
+import io.kringle.replication.collection.CollectionView;
+import io.kringle.replication.collection.LedCollections;
+import io.kringle.ring.BoundedMap;
+import io.kringle.ring.Failure;
+import io.kringle.ring.Id;
+import io.kringle.ring.Message;
+import io.kringle.ring.Timer;
+import io.kringle.ring.UnknownFields;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Consumer;
+
+/**
+ * Grants, renews and reclaims the leases of one shard, for one leader term. Each request is at most
+ * one atomic change, and no response or notification leaves before that change is committed.
+ */
+final class ShardLeader implements LedCollections.Led {
+
+  /** The maximum number of tickets and pool resources in a shard. */
+  private static final int MAX_ITEMS = 32_768;
+
+  /** Bounds the size of one change. A later sweep continues the work. */
+  private static final int MAX_EDITS = 256;
+
+  private static final int REMEMBERED_REQUESTS = 1_024;
+  private static final long MIN_SWEEP_PAUSE_NANOS = Duration.ofMillis(20).toNanos();
+
+  private final CollectionContext node;
+  private final Id collection;
+  private final ItemCollections.LeaderTerm term;
+  private final Observer observer;
+  private final LeaseTable table;
+  private final LeaseExpiry expiry;
+  private final long recoveryEnd;
+
+  /** Recently finished requests, whose late copies must have no effect. */
+  private final Set<Long> finished = BoundedMap.newSet(REMEMBERED_REQUESTS);
+
+  /** The grants among the uncommitted edits. */
+  private final List<Ticket> granted = new ArrayList<>();
+
+  private Timer sweep = Timer.NONE;
+  private Optional<Long> sweepAt = Optional.empty();
+
+  /** Learns of committed events. */
+  interface Observer {
+
+    void granted(Ticket ticket);
+
+    void expired(Ticket ticket);
+  }
+
+  ShardLeader(
+      CollectionContext node,
+      Id collection,
+      ItemCollections.LeaderTerm term,
+      Duration recoveryDelay,
+      Observer observer) {
+    this.node = node;
+    this.collection = collection;
+    this.term = term;
+    this.observer = observer;
+    table = new LeaseTable(new CollectionView(node, collection), term.recoveries());
+    expiry = new LeaseExpiry(node, collection, table);
+    recoveryEnd = node.world().now() + recoveryDelay.toNanos();
+    sweepWithin(0);
+  }
+
+  void onRequest(Message request, Consumer<Message> answer) {
+    LeaseMessage reply = respond(request);
+    table.whenCommitted(() -> answer.accept(reply));
+  }
+
+  private LeaseMessage respond(Message request) {
+    if (request instanceof Acquire acquire) {
+      return acquire(acquire);
+    } else if (request instanceof LeaseMessage.Withdraw withdraw) {
+      withdraw.ids().forEach(id -> table.ticketOfRequest(id).ifPresent(this::remove));
+      return finish(withdraw.ids(), false);
+    } else if (request instanceof ByToken command) {
+      return finished.contains(command.id()) ? new Applied() : onToken(command);
+    } else if (request instanceof ChangePool change) {
+      return finished.contains(change.id()) ? new Applied() : changePool(change);
+    } else if (request instanceof LeaseMessage.ListNames query) {
+      return new LeaseListings(table, expiry.arcTime()).names(query);
+    } else if (request instanceof LeaseMessage.ListResources query) {
+      return new LeaseListings(table, expiry.arcTime()).resources(query);
+    }
+    return new Denied(Failure.Kind.INVALID, "not a request for a shard of leases");
+  }
+
+  private LeaseMessage acquire(Acquire request) {
+    Optional<Ticket> known = table.ticketOfRequest(request.id());
+    if (finished.contains(request.id()) || known.filter(t -> !table.isRenewable(t)).isPresent()) {
+      return new Denied(Failure.Kind.NOT_HELD, "the request was withdrawn or revoked");
+    }
+    if (known.isPresent()) {
+      return confirm(known.get(), false);
+    }
+    LeaseLine line = table.line(request.name(), request.isPool());
+    if (line.resources.isEmpty()) {
+      return new Denied(
+          Failure.Kind.REFUSED,
+          "the pool " + Names.abbreviate(line.name) + " has no resources; add one first");
+    }
+    if (!request.mayWait() && table.counter().isRecovering()) {
+      return new Denied(Failure.Kind.UNAVAILABLE, describeRecovery());
+    }
+    boolean isFree = !line.free.isEmpty() && line.waiters.isEmpty();
+    if (!isFree && !request.mayWait()) {
+      finished.add(request.id());
+      return new LeaseMessage.Taken();
+    }
+    if (table.size() >= MAX_ITEMS) {
+      return full();
+    }
+    table.put(table.counter().next());
+    Ticket ticket =
+        new Ticket(
+            table.counter().last(),
+            request,
+            Optional.empty(),
+            0,
+            Optional.empty(),
+            UnknownFields.NONE);
+    if (isFree && !table.counter().isRecovering()) {
+      ticket = ticket.granted(line.free.first(), expiry.arcTime());
+    }
+    table.put(ticket);
+    return confirm(ticket, true);
+  }
+
+  private LeaseMessage confirm(Ticket ticket, boolean isNew) {
+    expiry.renew(ticket);
+    return commit(isNew)
+        .orElseGet(
+            () ->
+                new LeaseMessage.Queued(
+                    ticket.token(), ticket.resource(), ticket.request().ttlMillis(), term.arc()));
+  }
+
+  /** Renews tickets, and reports the result once it is committed; empty if nothing is confirmed. */
+  void renew(ShardTickets tickets, Consumer<Optional<ShardRenewal>> done) {
+    List<Long> lost = new ArrayList<>();
+    List<Granted> grants = new ArrayList<>();
+    tickets.held().forEach(token -> renew(token, lost));
+    for (long token : tickets.waiting()) {
+      renew(token, lost).filter(Ticket::isHeld).map(ShardLeader::notice).ifPresent(grants::add);
+    }
+    Optional<ShardRenewal> result =
+        commit(false).isEmpty()
+            ? Optional.of(new ShardRenewal(tickets.shard(), lost, grants))
+            : Optional.empty();
+    table.whenCommitted(() -> done.accept(result));
+  }
+
+  private Optional<Ticket> renew(long token, List<Long> lost) {
+    Optional<Ticket> ticket = table.ticket(token).filter(table::isRenewable);
+    ticket.ifPresentOrElse(expiry::renew, () -> lost.add(token));
+    return ticket;
+  }
+
+  static Granted notice(Ticket ticket) {
+    return new Granted(ticket.request().id(), ticket.token(), ticket.resource().orElseThrow());
+  }
+
+  private LeaseMessage onToken(ByToken command) {
+    Ticket ticket = table.ticket(command.token()).orElse(null);
+    if (ticket == null || !ticket.isHeld() || !ticket.request().name().equals(command.name())) {
+      return notHeld(command, "has expired, was released, or never existed");
+    }
+    if (command.action() == ByToken.Action.REVOKE) {
+      table.put(ticket.revoked(expiry.lastRenewal(ticket)));
+    } else if (!ticket.request().isDetached()) {
+      return notHeld(command, "belongs to a node, which renews it; it can only be revoked");
+    } else if (command.action() == ByToken.Action.RELEASE) {
+      remove(ticket);
+    } else {
+      return table.isRenewable(ticket) ? confirm(ticket, false) : notHeld(command, "was revoked");
+    }
+    return finish(List.of(command.id()), false);
+  }
+
+  private static Denied notHeld(ByToken command, String reason) {
+    String name = Names.abbreviate(command.name());
+    return new Denied(
+        Failure.Kind.NOT_HELD,
+        "the lease " + name + " with token " + command.token() + " " + reason);
+  }
+
+  private LeaseMessage changePool(ChangePool change) {
+    LeaseLine line = table.line(change.pool(), true);
+    PoolResource member = new PoolResource(change.pool(), change.resource());
+    boolean isMember = line.resources.contains(change.resource());
+    if (change.isAdded() && !isMember) {
+      if (line.resources.size() >= KringlePool.MAX_RESOURCES) {
+        return new Denied(
+            Failure.Kind.OVERLOADED,
+            "a pool has at most " + KringlePool.MAX_RESOURCES + " resources; use several pools");
+      }
+      if (table.size() >= MAX_ITEMS) {
+        return full();
+      }
+      table.put(member);
+      grantNext(table.line(change.pool(), true));
+    } else if (!change.isAdded() && isMember) {
+      table.remove(member);
+    }
+    return finish(List.of(change.id()), change.isAdded());
+  }
+
+  private static Denied full() {
+    return new Denied(
+        Failure.Kind.OVERLOADED,
+        "the shard of this name has " + MAX_ITEMS + " leases, waiters and resources; release some");
+  }
+
+  private void remove(Ticket ticket) {
+    table.remove(ticket);
+    grantNext(table.line(ticket));
+  }
+
+  /** Grants a free resource to the first waiter, unless the waiter is about to be removed. */
+  private void grantNext(LeaseLine line) {
+    line.next()
+        .filter(first -> !table.counter().isRecovering() && expiry.remaining(first) > 0)
+        .map(first -> first.granted(line.free.first(), expiry.arcTime()))
+        .ifPresent(
+            ticket -> {
+              table.put(ticket);
+              granted.add(ticket);
+            });
+  }
+
+  private LeaseMessage finish(List<Long> requests, boolean addsData) {
+    Optional<LeaseMessage> denial = commit(addsData);
+    if (denial.isEmpty()) {
+      finished.addAll(requests);
+    }
+    return denial.orElseGet(Applied::new);
+  }
+
+  /** Proposes the edits, and returns the response if they are rejected. */
+  private Optional<LeaseMessage> commit(boolean addsData) {
+    List<Ticket> grants = List.copyOf(granted);
+    granted.clear();
+    Optional<Failure> rejection = table.commit(addsData);
+    if (rejection.isEmpty() && !grants.isEmpty()) {
+      table.whenCommitted(() -> grants.forEach(observer::granted));
+    }
+    if (hasDeadline()) {
+      sweepWithin(KringleLeases.MIN_TTL.toNanos());
+    }
+    return rejection.map(failure -> new Denied(failure.kind(), failure.message()));
+  }
+
+  private void sweepWithin(long nanos) {
+    long due = node.world().now() + nanos;
+    if (sweepAt.filter(earlier -> earlier - due <= 0).isEmpty()) {
+      sweep.cancel();
+      sweepAt = Optional.of(due);
+      sweep = node.world().after(Duration.ofNanos(nanos), this::sweep);
+    }
+  }
+
+  /** Removes expired tickets, makes outstanding grants, and records silent sessions. */
+  private void sweep() {
+    sweepAt = Optional.empty();
+    if (!node.collections().term(collection).equals(Optional.of(term))) {
+      return;
+    }
+    long untilRecovered = recoveryEnd - node.world().now();
+    if (table.counter().isRecovering() && untilRecovered <= 0) {
+      table.put(table.counter().recovered());
+    }
+    List<Ticket> expired =
+        table.tickets().stream()
+            .filter(ticket -> expiry.remaining(ticket) <= 0)
+            .limit(MAX_EDITS / 2)
+            .toList();
+    expired.forEach(table::remove);
+    for (Ticket waiter : table.tickets().stream().filter(each -> !each.isHeld()).toList()) {
+      if (table.edits() < MAX_EDITS) {
+        grantNext(table.line(waiter));
+      }
+    }
+    expiry.recordSilences(MAX_EDITS);
+    boolean isUnfinished = table.edits() >= MAX_EDITS;
+    if (commit(false).isPresent()) {
+      sweepWithin(LeaseShards.RETRY_DELAY.toNanos());
+      return;
+    }
+    table.whenCommitted(() -> expired.stream().filter(Ticket::isHeld).forEach(observer::expired));
+    expiry.prune();
+    long next = isUnfinished ? 0 : expiry.untilNext();
+    next = table.counter().isRecovering() ? Math.min(next, untilRecovered) : next;
+    if (next != Long.MAX_VALUE) {
+      sweepWithin(Math.max(MIN_SWEEP_PAUSE_NANOS, next));
+    }
+  }
+
+  /** Returns a warning if leases of this shard are delayed by a recovery. */
+  Optional<String> warning() {
+    return table.counter().isRecovering() && hasDeadline()
+        ? Optional.of(describeRecovery())
+        : Optional.empty();
+  }
+
+  private String describeRecovery() {
+    long seconds = Duration.ofNanos(Math.max(0, recoveryEnd - node.world().now())).toSeconds() + 1;
+    return "arc %016x was recovered, and grants no lease for another %s (leases.recovery-delay)"
+        .formatted(term.arc(), DurationText.of(Duration.ofSeconds(seconds)));
+  }
+
+  @Override
+  public Id collection() {
+    return collection;
+  }
+
+  @Override
+  public ItemCollections.LeaderTerm term() {
+    return term;
+  }
+
+  /** There are few shards, so none needs to be evicted. */
+  @Override
+  public boolean isIdle() {
+    return false;
+  }
+
+  @Override
+  public boolean hasDeadline() {
+    return !table.tickets().isEmpty();
+  }
+
+  @Override
+  public void end() {
+    sweep.cancel();
+  }
+
+  void checkInvariants() {
+    table.checkInvariants();
+  }
+}

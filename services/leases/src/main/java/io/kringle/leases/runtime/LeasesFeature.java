@@ -1,0 +1,46 @@
+package io.kringle.leases.runtime;
+
+import io.kringle.leases.LeasesConfig;
+import io.kringle.leases.messages.LeaseWireNumbers;
+import io.kringle.leases.protocol.LeasesLayer;
+import io.kringle.node.spi.Feature;
+import io.kringle.node.spi.FeatureRuntime;
+import io.kringle.node.spi.Layer;
+import io.kringle.node.spi.LayerContext;
+import io.kringle.node.spi.NodeContext;
+import io.kringle.replication.collection.CollectionContext;
+import io.kringle.ring.Schema;
+import io.kringle.ring.settings.SettingsReader;
+import java.util.List;
+
+/** Installs leases and pools in a node. */
+public final class LeasesFeature implements Feature {
+
+  @Override
+  public int order() {
+    return 400;
+  }
+
+  @Override
+  public void messages(Schema schema) {
+    LeaseWireNumbers.register(schema);
+  }
+
+  @Override
+  public List<Record> settings(SettingsReader reader) {
+    return List.of(reader.read("leases.", LeasesConfig.class));
+  }
+
+  @Override
+  public Layer layer(LayerContext context) {
+    return new LeasesLayer(
+        new CollectionContext(
+            context.world(), context.codec(), context.ring(), context.collections()),
+        context.settings().get(LeasesConfig.class));
+  }
+
+  @Override
+  public FeatureRuntime runtime(NodeContext context) {
+    return new LiveLeases(context);
+  }
+}

@@ -1,0 +1,324 @@
+package io.kringle.leases.runtime;
+
+import io.kringle.DetachedLease;
+import io.kringle.DurationText;
+import io.kringle.KringleException;
+import io.kringle.KringleFuture;
+import io.kringle.KringleLeases;
+import io.kringle.KringlePool;
+import io.kringle.Lease;
+import io.kringle.LeaseStatus;
+import io.kringle.Names;
+import io.kringle.leases.messages.LeaseFields;
+import io.kringle.leases.messages.LeaseMessage;
+import io.kringle.leases.messages.LeaseMessage.Listed;
+import io.kringle.leases.protocol.LeaseClaim;
+import io.kringle.leases.protocol.LeaseRequest;
+import io.kringle.leases.protocol.LeasesLayer;
+import io.kringle.node.spi.ApiFailures;
+import io.kringle.node.spi.CallQueue;
+import io.kringle.node.spi.FeatureRuntime;
+import io.kringle.node.spi.Handlers;
+import io.kringle.node.spi.NodeContext;
+import io.kringle.node.spi.ProtocolStack;
+import io.kringle.ring.Failure;
+import io.kringle.ring.Result;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.BiConsumer;
+import java.util.function.BiFunction;
+import java.util.function.Consumer;
+import java.util.function.Function;
+
+/** Implements {@link KringleLeases}, and carries this node's leases across its restarts. */
+final class LiveLeases implements KringleLeases, FeatureRuntime {
+
+  private static final String HANDLER = "an action for a lost lease";
+
+  private final NodeContext context;
+  private final CallQueue calls;
+  private final Handlers handlers;
+
+  /** In the order of their grants, which keeps simulations reproducible. */
+  private final Set<LiveLease> held = Collections.synchronizedSet(new LinkedHashSet<>());
+
+  /** The leases of the previous instance of the node. Event loop only. */
+  private List<LiveLease> orphans = List.of();
+
+  LiveLeases(NodeContext context) {
+    this.context = context;
+    calls = context.calls();
+    handlers = context.handlerPools().get();
+  }
+
+  @Override
+  public Map<Class<?>, Object> apis() {
+    return Map.of(KringleLeases.class, this);
+  }
+
+  @Override
+  public KringleFuture<Lease> acquire(String name, Duration ttl, Duration wait) {
+    return acquire(name, false, ttl, wait);
+  }
+
+  KringleFuture<Lease> acquire(String name, boolean isPool, Duration ttl, Duration wait) {
+    return calls.validating(
+        () -> {
+          LeaseRequest request = new LeaseRequest(name, isPool, ttl, wait, Optional.empty());
+          return claim(request, this::hold, lease -> orTimeout(request, lease));
+        });
+  }
+
+  @Override
+  public KringleFuture<Optional<Lease>> tryAcquire(String name, Duration ttl) {
+    return tryAcquire(name, false, ttl);
+  }
+
+  KringleFuture<Optional<Lease>> tryAcquire(String name, boolean isPool, Duration ttl) {
+    return calls.validating(
+        () ->
+            claim(
+                new LeaseRequest(name, isPool, ttl, Duration.ZERO, Optional.empty()),
+                this::hold,
+                Result::ok));
+  }
+
+  @Override
+  public KringleFuture<DetachedLease> acquireDetached(
+      String name, String holder, Duration ttl, Duration wait) {
+    return acquireDetached(name, false, holder, ttl, wait);
+  }
+
+  KringleFuture<DetachedLease> acquireDetached(
+      String name, boolean isPool, String holder, Duration ttl, Duration wait) {
+    return calls.validating(
+        () -> {
+          LeaseRequest request = new LeaseRequest(name, isPool, ttl, wait, Optional.of(holder));
+          return claim(
+              request,
+              (stack, claim) ->
+                  new DetachedLease(
+                      name,
+                      claim.grant().resource(),
+                      claim.grant().token(),
+                      LeaseRequest.validity(ttl)),
+              lease -> orTimeout(request, lease));
+        });
+  }
+
+  /** Acquires a lease. If the caller cancels the future, the claim is given up in any state. */
+  private <L, T> KringleFuture<T> claim(
+      LeaseRequest request,
+      BiFunction<ProtocolStack, LeaseClaim, L> toLease,
+      Function<Optional<L>, Result<T>> toResult) {
+    AtomicReference<Consumer<ProtocolStack>> undo = new AtomicReference<>(stack -> {});
+    KringleFuture<T> future =
+        calls.ask(
+            (stack, done) -> {
+              LeaseClaim claim =
+                  layer(stack)
+                      .client()
+                      .acquire(
+                          request,
+                          result -> {
+                            Result<Optional<L>> lease =
+                                result.map(found -> found.map(each -> toLease.apply(stack, each)));
+                            if (lease.fold(found -> found.orElse(null), failure -> null)
+                                instanceof Lease granted) {
+                              undo.set(current -> granted.close());
+                            }
+                            done.accept(lease.then(toResult));
+                          });
+              undo.set(current -> layer(current).client().release(claim, ignored -> {}));
+            });
+    var unused =
+        future.whenComplete(
+            (lease, failure) -> {
+              if (failure != null && !(failure instanceof KringleException)) {
+                inStep(stack -> Objects.requireNonNull(undo.get()).accept(stack));
+              }
+            });
+    return future;
+  }
+
+  private Lease hold(ProtocolStack stack, LeaseClaim claim) {
+    LiveLease lease =
+        new LiveLease(context, action -> handlers.run(HANDLER, action), stack, claim, held::remove);
+    claim.heldBy(lease);
+    held.add(lease);
+    return lease;
+  }
+
+  private static <L> Result<L> orTimeout(LeaseRequest request, Optional<L> lease) {
+    String form =
+        request.isPool()
+            ? "no resource of the pool %s became free within %s"
+            : "the lease %s did not become free within %s";
+    return lease
+        .map(Result::ok)
+        .orElseGet(
+            () ->
+                Result.failed(
+                    Failure.Kind.TIMEOUT,
+                    form.formatted(
+                        Names.abbreviate(request.name()), DurationText.of(request.maxWait()))));
+  }
+
+  @Override
+  public KringleFuture<DetachedLease> renew(String name, long token) {
+    return this.<LeaseMessage.Queued>ask(name, (layer, done) -> layer.renew(name, token, done))
+        .thenApply(
+            renewed ->
+                new DetachedLease(
+                    name,
+                    renewed.resource().orElse(name),
+                    token,
+                    LeaseRequest.validity(Duration.ofMillis(renewed.ttlMillis()))));
+  }
+
+  @Override
+  public KringleFuture<Void> release(String name, long token) {
+    return change(name, (layer, done) -> layer.release(name, token, done));
+  }
+
+  @Override
+  public KringleFuture<Void> revoke(String name, long token) {
+    return change(name, (layer, done) -> layer.revoke(name, token, done));
+  }
+
+  KringleFuture<Void> change(
+      String name, BiConsumer<LeasesLayer, Consumer<Result<LeaseMessage.Applied>>> operation) {
+    return ask(name, operation).thenRun(() -> {});
+  }
+
+  /** Validates a name, and runs an operation in a step of the node. */
+  <T> KringleFuture<T> ask(String name, BiConsumer<LeasesLayer, Consumer<Result<T>>> operation) {
+    return calls.validating(
+        () -> {
+          LeaseFields.name("name", name);
+          return calls.ask((stack, done) -> operation.accept(layer(stack), done));
+        });
+  }
+
+  @Override
+  public KringleFuture<Optional<LeaseStatus>> status(String name) {
+    return this.<LeaseMessage.Listing>ask(
+            name,
+            (layer, done) ->
+                layer.query(name, new LeaseMessage.ListNames(false, name, "", 1), done))
+        .thenApply(
+            page ->
+                page.rows().stream()
+                    .filter(row -> row.name().equals(name))
+                    .findFirst()
+                    .flatMap(row -> statusOf(name, row)));
+  }
+
+  @Override
+  public KringleFuture<List<LeaseStatus>> list(String prefix, String after, int limit) {
+    return names(false, prefix, after, limit)
+        .thenApply(
+            rows -> rows.stream().flatMap(row -> statusOf(row.name(), row).stream()).toList());
+  }
+
+  @Override
+  public KringleFuture<List<String>> pools(String prefix, String after, int limit) {
+    return names(true, prefix, after, limit)
+        .thenApply(rows -> rows.stream().map(Listed::name).toList());
+  }
+
+  private KringleFuture<List<Listed>> names(
+      boolean ofPools, String prefix, String after, int limit) {
+    return calls.validating(
+        () -> {
+          LeaseMessage.ListNames query = new LeaseMessage.ListNames(ofPools, prefix, after, limit);
+          return calls.ask((stack, done) -> layer(stack).list(query, done));
+        });
+  }
+
+  static Optional<LeaseStatus> statusOf(String name, Listed row) {
+    return row.holding()
+        .map(
+            holding ->
+                new LeaseStatus(
+                    name,
+                    row.name(),
+                    holding.holder(),
+                    holding.token(),
+                    Duration.ofMillis(holding.ageMillis()),
+                    Duration.ofMillis(holding.ttlMillis()),
+                    holding.isRevoked(),
+                    holding.waiters()));
+  }
+
+  @Override
+  public KringlePool pool(String name) {
+    return new LivePool(this, calls, LeaseFields.name("pool", name));
+  }
+
+  @Override
+  public void attach(ProtocolStack stack) {
+    orphans = snapshot();
+  }
+
+  @Override
+  public void restarted() {
+    inStep(
+        stack -> {
+          orphans.forEach(lease -> lease.resume(stack));
+          orphans = List.of();
+        });
+  }
+
+  /** Ends the waits, which could otherwise keep handlers from finishing. */
+  @Override
+  public CompletionStage<Void> drain() {
+    inStep(stack -> layer(stack).client().drain());
+    return CompletableFuture.completedFuture(null);
+  }
+
+  /** Runs the holders' actions on this thread, so that they finish before the leases pass on. */
+  @Override
+  public void close() {
+    snapshot().forEach(lease -> lease.lose(this::runNow));
+    inStep(stack -> layer(stack).client().releaseAll());
+  }
+
+  private void runNow(Runnable action) {
+    var unused =
+        CompletableFuture.runAsync(action, Runnable::run)
+            .whenComplete(
+                (none, thrown) -> {
+                  if (thrown != null) {
+                    handlers.failed(HANDLER, ApiFailures.cause(thrown));
+                  }
+                });
+  }
+
+  private List<LiveLease> snapshot() {
+    return List.of(held.toArray(new LiveLease[0]));
+  }
+
+  /** Runs housekeeping on the event loop, even if the application has reached the call limit. */
+  private void inStep(Consumer<ProtocolStack> task) {
+    var unused =
+        calls.probe(
+            stack -> {
+              task.accept(stack);
+              return true;
+            });
+  }
+
+  private static LeasesLayer layer(ProtocolStack stack) {
+    return stack.layer(LeasesLayer.class);
+  }
+}

@@ -1,0 +1,75 @@
+package io.kringle.leases.runtime;
+
+import io.kringle.DetachedLease;
+import io.kringle.KringleFuture;
+import io.kringle.KringlePool;
+import io.kringle.Lease;
+import io.kringle.PoolStatus;
+import io.kringle.leases.messages.LeaseFields;
+import io.kringle.leases.messages.LeaseMessage;
+import io.kringle.node.spi.CallQueue;
+import java.time.Duration;
+import java.util.Optional;
+
+/** Implements {@link KringlePool}. */
+record LivePool(LiveLeases leases, CallQueue calls, String name) implements KringlePool {
+
+  @Override
+  public KringleFuture<Void> add(String resource) {
+    return change(resource, true);
+  }
+
+  @Override
+  public KringleFuture<Void> remove(String resource) {
+    return change(resource, false);
+  }
+
+  private KringleFuture<Void> change(String resource, boolean isAdded) {
+    return calls.validating(
+        () -> {
+          LeaseFields.name("resource", resource);
+          return leases.change(
+              name, (layer, done) -> layer.changePool(name, resource, isAdded, done));
+        });
+  }
+
+  @Override
+  public KringleFuture<Lease> acquire(Duration ttl, Duration wait) {
+    return leases.acquire(name, true, ttl, wait);
+  }
+
+  @Override
+  public KringleFuture<Optional<Lease>> tryAcquire(Duration ttl) {
+    return leases.tryAcquire(name, true, ttl);
+  }
+
+  @Override
+  public KringleFuture<DetachedLease> acquireDetached(String holder, Duration ttl, Duration wait) {
+    return leases.acquireDetached(name, true, holder, ttl, wait);
+  }
+
+  @Override
+  public KringleFuture<PoolStatus> status(String after, int limit) {
+    return calls.validating(
+        () -> {
+          LeaseMessage query = new LeaseMessage.ListResources(name, after, limit);
+          return leases
+              .<LeaseMessage.Listing>ask(name, (layer, done) -> layer.query(name, query, done))
+              .thenApply(this::statusOf);
+        });
+  }
+
+  private PoolStatus statusOf(LeaseMessage.Listing page) {
+    return new PoolStatus(
+        name,
+        page.size(),
+        page.free(),
+        page.waiters(),
+        page.rows().stream()
+            .map(
+                row ->
+                    new PoolStatus.Member(
+                        row.name(), row.isRemoved(), LiveLeases.statusOf(name, row)))
+            .toList());
+  }
+}

@@ -1,0 +1,5 @@
+/** The thread-safe Java API of leases. */
+@NullMarked
+package io.kringle.leases.runtime;
+
+import org.jspecify.annotations.NullMarked;

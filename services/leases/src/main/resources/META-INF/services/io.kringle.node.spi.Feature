@@ -1,0 +1,1 @@
+io.kringle.leases.runtime.LeasesFeature

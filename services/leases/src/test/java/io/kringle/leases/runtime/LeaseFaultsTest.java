@@ -1,0 +1,162 @@
+package io.kringle.leases.runtime;
+
+import static io.kringle.KringleException.Kind.UNAVAILABLE;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.kringle.KringlePool;
+import io.kringle.Lease;
+import io.kringle.RecoveryConsent;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Tests leases while holders and leaders fail. */
+class LeaseFaultsTest extends LeaseRing {
+
+  private void isolate(int node) {
+    ring.partition(
+        List.of(node), IntStream.range(0, ring.size()).filter(n -> n != node).boxed().toList());
+  }
+
+  @Test
+  void aDeadHolderAndDeadWaitersDelayTheNextWaiterByOneTtl() {
+    start(3);
+    int leader = leaderOf("a");
+    int victim = after(leader, 1);
+    acquire(victim, "a");
+    assertThat(enqueue(victim, "a")).isNotDone();
+    assertThat(enqueue(victim, "a")).isNotDone();
+    CompletableFuture<Lease> waiter = enqueue(after(leader, 2), "a");
+
+    ring.crash(victim);
+    run(4);
+    assertThat(waiter).isNotDone();
+    run(2);
+    assertThat(waiter).isCompleted();
+  }
+
+  @Test
+  void theResourceOfASilentHolderIsReclaimed() {
+    start(3);
+    int leader = leaderOf("p");
+    KringlePool pool = at(leader).pool("p");
+    get(pool.add("x"));
+    Lease silent = get(at(after(leader, 1)).pool("p").acquire(TTL, LIMIT));
+    ring.pause(after(leader, 1), LIMIT);
+
+    assertThat(get(pool.acquire(TTL, Duration.ofSeconds(6))).resource()).isEqualTo("x");
+    assertThat(silent.isValid()).as("although no timer of its node has run").isFalse();
+    assertThat(metric(leader, "leases_expired_total")).isEqualTo(1);
+  }
+
+  /** With distance 0 the holder is the deposed leader, which must not confirm its own renewals. */
+  @ParameterizedTest
+  @ValueSource(ints = {0, 1})
+  void anIsolatedHolderIsToldBeforeTheLeasePassesOn(int distance) {
+    start(3);
+    int leader = leaderOf("a");
+    int victim = after(leader, distance);
+    ring.drift(victim, -0.05);
+    ring.drift(after(victim, 1), 0.05);
+    ring.drift(after(victim, 2), 0.05);
+    List<String> events = new ArrayList<>();
+    Lease holder = acquire(victim, "a");
+    holder.onExpiring(Duration.ofSeconds(1), () -> events.add("expiring " + holder.isValid()));
+    holder.onLost(() -> events.add("lost"));
+    CompletableFuture<?> waiter = enqueue(after(leader, 2), "a").thenRun(() -> events.add("next"));
+
+    isolate(victim);
+    get(waiter);
+
+    assertThat(events).containsExactly("expiring true", "lost", "next");
+    assertFails(UNAVAILABLE, at(victim).tryAcquire("b", TTL));
+  }
+
+  @Test
+  void holdersAndTheOrderOfWaitersSurviveTheCrashOfTheLeader() {
+    start(3);
+    int leader = leaderOf("a");
+    Lease holder = acquire(after(leader, 1), "a");
+    CompletableFuture<Lease> first = enqueue(after(leader, 2), "a");
+    CompletableFuture<Lease> second = enqueue(after(leader, 1), "a");
+
+    ring.crash(leader);
+    run(20);
+    assertThat(holder.isValid()).isTrue();
+    assertThat(first).isNotDone();
+
+    holder.close();
+    assertThat(get(first).token()).isEqualTo(holder.token() + 1);
+    assertThat(second).isNotDone();
+  }
+
+  @Test
+  void leasesSurviveSplitsAndMerges() {
+    start(3);
+    List<CompletableFuture<Lease>> leases =
+        IntStream.range(0, 40)
+            .mapToObj(i -> at(0).acquire("n" + i, TTL, LIMIT).toCompletableFuture())
+            .toList();
+    int first = ring.add();
+    int second = ring.add();
+    run(20);
+    ring.get(ring.leave(first), Duration.ofMinutes(2));
+    ring.get(ring.leave(second), Duration.ofMinutes(2));
+    run(60);
+
+    assertThat(leases).allMatch(lease -> lease.join().isValid());
+    assertThat(get(at(1).list("", "", 100))).hasSize(40);
+  }
+
+  @Test
+  void repeatedLeaderChangesDoNotExtendTheLeaseOfADeadHolder() {
+    start(3);
+    Duration ttl = Duration.ofSeconds(30);
+    get(at(0).acquireDetached("a", "dead", ttl, LIMIT));
+    Duration deadline = ring.now().plus(ttl);
+    while (ring.now().plusSeconds(8).compareTo(deadline) < 0) {
+      int leader = leaderOf("a");
+      get(ring.stop(leader));
+      ring.restart(leader);
+      get(ring.joined(leader));
+      run(2);
+    }
+
+    get(at(0).acquire("a", TTL, LIMIT));
+    assertThat(ring.now()).isBetween(deadline.minusSeconds(1), deadline.plusSeconds(2));
+  }
+
+  @Test
+  void aRecoveryWaitsForLostLeasesAndSkipsTheirTokens() {
+    start(3);
+    int leader = leaderOf("a");
+    int survivor = after(leader, 1);
+    isolate(survivor);
+    Lease lost = acquire(leader, "a");
+    ring.crash(leader);
+    ring.crash(after(leader, 2));
+    ring.heal();
+    run(10);
+
+    get(ring.node(survivor).describe())
+        .arcs()
+        .forEach(
+            arc -> {
+              var recovery = ring.node(survivor).recover(arc.number(), RecoveryConsent.LOSE_WRITES);
+              assertThat(get(recovery).recovered()).isTrue();
+            });
+    CompletableFuture<Lease> waiter = enqueue(survivor, "a");
+    assertFails(UNAVAILABLE, at(survivor).tryAcquire("a", TTL))
+        .withMessageContaining("leases.recovery-delay");
+    assertThat(get(ring.node(survivor).health()).warnings())
+        .anyMatch(warning -> warning.contains("leases.recovery-delay"));
+    assertThat(waiter).isNotDone();
+
+    assertThat(get(waiter).token()).isGreaterThan(lost.token()).isLessThan(1L << 53);
+  }
+}
