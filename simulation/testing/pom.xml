@@ -14,7 +14,7 @@
   <artifactId>kringle-testing</artifactId>
 
   <name>Kringle testing</name>
-  <description>For the tests of applications: a ring of simulated nodes in one thread and in virtual time.</description>
+  <description>For the tests of applications: a ring of simulated nodes in virtual time.</description>
 
   <dependencies>
     <dependency>

@@ -1,10 +1,22 @@
 package io.kringle;
 
+import java.time.Clock;
 import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.time.ZoneId;
 
 /**
  * Provides a node's time and timers. Code that uses only this clock and its timers also runs in the
  * virtual time of a simulation. On a real node, all methods are thread-safe.
+ *
+ * <pre>{@code
+ * KringleClock clock = node.clock();
+ * Instant deadline = clock.now().plusSeconds(10);
+ * while (clock.now().isBefore(deadline) && node.store().get("ready").await().value().isEmpty()) {
+ *   clock.sleep(Duration.ofMillis(200));
+ * }
+ * }</pre>
  */
 public interface KringleClock {
 
@@ -15,8 +27,30 @@ public interface KringleClock {
   long nanos();
 
   /**
-   * Schedules a task to run as a handler of this node after a delay. Tasks run sequentially. The
-   * task does not run if the node stops first.
+   * Returns the time of day. It differs between nodes and may jump in either direction, so measure
+   * elapsed time with {@link #nanos}.
+   */
+  Instant now();
+
+  /** Returns a view of {@link #now} for code that takes a {@link Clock}. */
+  default Clock withZone(ZoneId zone) {
+    InstantSource source = this::now;
+    return source.withZone(zone);
+  }
+
+  /**
+   * Blocks the calling thread. In a simulation, the time is virtual and the nodes run meanwhile.
+   *
+   * @param duration zero or positive
+   * @throws java.util.concurrent.CancellationException if the thread is interrupted, as a handler
+   *     is when its task times out or its node stops. The interrupt status remains set
+   * @throws IllegalStateException if called on a node's event loop
+   */
+  void sleep(Duration duration);
+
+  /**
+   * Schedules a task to run as a handler of this node after a delay. Tasks run sequentially, so a
+   * task that blocks delays the others. The task does not run if the node stops first.
    *
    * @param delay zero or positive
    * @return a registration that cancels the task when closed

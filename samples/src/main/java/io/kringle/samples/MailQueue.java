@@ -2,12 +2,12 @@ package io.kringle.samples;
 
 import io.kringle.EnqueuedTask;
 import io.kringle.Kringle;
+import io.kringle.KringleFuture;
 import io.kringle.KringleQueue;
 import io.kringle.QueueLimits;
 import io.kringle.Schedule;
 import io.kringle.TaskOptions;
 import java.time.Duration;
-import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CountDownLatch;
 import java.util.function.Consumer;
 
@@ -29,7 +29,7 @@ public final class MailQueue {
   }
 
   /** Enqueues a welcome mail with a delay of one second, at most once per customer. */
-  public CompletionStage<EnqueuedTask> welcome(String customer) {
+  public KringleFuture<EnqueuedTask> welcome(String customer) {
     return mails.enqueue(
         new Mail(customer), TaskOptions.in(Duration.ofSeconds(1)).unique("welcome " + customer));
   }

@@ -1,14 +1,12 @@
 package io.kringle.samples;
 
-import io.kringle.CallContext;
 import io.kringle.CallOptions;
 import io.kringle.Kringle;
+import io.kringle.KringleFuture;
 import io.kringle.KringleService;
 import io.kringle.ResourceRequest;
 import java.time.Duration;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
-import java.util.function.BiFunction;
+import java.util.function.UnaryOperator;
 
 /**
  * Creates thumbnails under admission control. Each request reserves a CPU and some memory, and a
@@ -23,19 +21,18 @@ public final class ThumbnailService {
   /**
    * Registers the service on a node.
    *
-   * @param resize creates a thumbnail; its resources stay reserved until the stage completes
+   * @param resize creates a thumbnail; its resources stay reserved until it returns
    */
-  public ThumbnailService(
-      Kringle node, BiFunction<Image, CallContext, CompletionStage<Image>> resize) {
+  public ThumbnailService(Kringle node, UnaryOperator<Image> resize) {
     thumbnails = node.services().service("thumbnails", Image.class, Image.class);
     thumbnails
         .needs(ResourceRequest.cpu(1), ResourceRequest.memory("64MB"))
         .anywhere()
-        .handleAsync(resize);
+        .handle(resize);
   }
 
   /** Requests a thumbnail from any node with free capacity. */
-  public CompletionStage<Image> of(Image image) {
+  public KringleFuture<Image> of(Image image) {
     return thumbnails.call(image.name(), image, CallOptions.timeout(Duration.ofSeconds(5)));
   }
 
@@ -43,11 +40,8 @@ public final class ThumbnailService {
   public static void main(String... arguments) {
     try (Kringle node = Kringle.builder().startAndWait()) {
       ThumbnailService service =
-          new ThumbnailService(
-              node,
-              (image, call) ->
-                  CompletableFuture.completedFuture(new Image(image.name(), image.width() / 10)));
-      System.out.println(service.of(new Image("lake", 4_000)).toCompletableFuture().join());
+          new ThumbnailService(node, image -> new Image(image.name(), image.width() / 10));
+      System.out.println(service.of(new Image("lake", 4_000)).await());
     }
   }
 }

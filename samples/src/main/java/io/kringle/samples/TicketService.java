@@ -2,9 +2,9 @@ package io.kringle.samples;
 
 import io.kringle.CallOptions;
 import io.kringle.Kringle;
+import io.kringle.KringleFuture;
 import io.kringle.KringleService;
 import java.time.Duration;
-import java.util.concurrent.CompletionStage;
 
 /**
  * Issues unique ticket numbers (1, 2, 3, …) to a queue of customers. The node that owns the queue
@@ -19,16 +19,16 @@ public final class TicketService {
   public TicketService(Kringle node) {
     this.node = node;
     tickets = node.services().service("tickets", String.class, Integer.class);
-    tickets.handleAsync((queue, call) -> increment(queue));
+    tickets.handle(this::increment);
   }
 
   /** Requests the next number from the node that owns the queue name. */
-  public CompletionStage<Integer> next(String queue) {
+  public KringleFuture<Integer> next(String queue) {
     return tickets.call(queue, queue, CallOptions.timeout(Duration.ofSeconds(10)));
   }
 
-  private CompletionStage<Integer> increment(String queue) {
-    return node.store().map("tickets", Long.class).increment(queue, 1).thenApply(Math::toIntExact);
+  private int increment(String queue) {
+    return Math.toIntExact(node.store().map("tickets", Long.class).increment(queue, 1).await());
   }
 
   /** Requests three numbers for the queue named by the first argument. */
@@ -38,9 +38,9 @@ public final class TicketService {
         Kringle second = Kringle.builder().seeds(first.endpoint()).startAndWait()) {
       TicketService here = new TicketService(first);
       TicketService there = new TicketService(second);
-      System.out.println(here.next(queue).toCompletableFuture().join());
-      System.out.println(there.next(queue).toCompletableFuture().join());
-      System.out.println(here.next(queue).toCompletableFuture().join());
+      System.out.println(here.next(queue).await());
+      System.out.println(there.next(queue).await());
+      System.out.println(here.next(queue).await());
     }
   }
 }

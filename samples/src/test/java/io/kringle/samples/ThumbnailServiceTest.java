@@ -12,7 +12,6 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
 /** Checks that no node exceeds its capacity, even during a crash and a network partition. */
@@ -29,18 +28,12 @@ class ThumbnailServiceTest {
   private ThumbnailService offer(Kringle node) {
     return new ThumbnailService(
         node,
-        (image, call) -> {
+        image -> {
           begun.add(image);
           maxConcurrency = Math.max(maxConcurrency, running.merge(node.id(), 1, Integer::sum));
-          CompletableFuture<Image> small = new CompletableFuture<>();
-          node.clock()
-              .after(
-                  TAKES,
-                  () -> {
-                    running.merge(node.id(), -1, Integer::sum);
-                    small.complete(new Image(image.name(), image.width() / 10));
-                  });
-          return small;
+          node.clock().sleep(TAKES);
+          running.merge(node.id(), -1, Integer::sum);
+          return new Image(image.name(), image.width() / 10);
         });
   }
 

@@ -8,13 +8,27 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Tests a service on 24 simulated nodes: no number is issued twice. */
+/** Tests a service on simulated nodes: no number is issued twice. */
 class TicketServiceTest {
   private static final Duration BETWEEN_CUSTOMERS = Duration.ofMillis(100);
   private static final Duration MINUTE = Duration.ofMinutes(1);
 
   /** The numbers issued on all nodes. */
   private final List<Integer> drawn = new ArrayList<>();
+
+  @Test
+  void theSequenceContinuesAfterACrash() {
+    try (SimulatedRing<TicketService> ring =
+        SimulatedRing.builder().nodes(5).seed(7).service(TicketService::new).start()) {
+      assertThat(ring.service(0).next("bakery").await()).isEqualTo(1);
+
+      ring.run(Duration.ofSeconds(30));
+      ring.crash(0);
+      ring.await(ring::isWhole, Duration.ofMinutes(1));
+
+      assertThat(ring.service(1).next("bakery").await()).isEqualTo(2);
+    }
+  }
 
   @Test
   void noNumberIsIssuedTwiceDuringAPartition() {

@@ -11,6 +11,7 @@ import io.kringle.StoreWatch;
 import io.kringle.testkit.Await;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
@@ -65,6 +66,7 @@ final class WaitingOnTheLoopTest {
     assertRefused(() -> read().thenApplyAsync(String::valueOf).exceptionally(e -> "").join());
     assertRefused(() -> read().copy().orTimeout(1, TimeUnit.HOURS).join());
     assertRefused(() -> read().minimalCompletionStage().toCompletableFuture().join());
+    assertRefused(() -> NODE.clock().sleep(Duration.ofHours(1)));
     assertRefused(NODE::close);
     assertRefused(() -> Kringle.builder().startAndWait());
 
@@ -85,6 +87,21 @@ final class WaitingOnTheLoopTest {
       assertRefused(
           () -> stage.handle((v, e) -> 0).thenCompose(v -> read()).toCompletableFuture().join());
     }
+  }
+
+  @Test
+  void otherThreadsMaySleepUntilTheyAreInterrupted() {
+    long start = NODE.clock().nanos();
+    NODE.clock().sleep(Duration.ofMillis(20));
+    assertThat(Duration.ofNanos(NODE.clock().nanos() - start))
+        .isGreaterThanOrEqualTo(Duration.ofMillis(20));
+
+    Thread.currentThread().interrupt();
+    Throwable thrown = catchThrowable(() -> NODE.clock().sleep(Duration.ofHours(1)));
+    assertThat(Thread.interrupted()).isTrue();
+    assertThat(thrown).isInstanceOf(CancellationException.class);
+    assertThat(catchThrowable(() -> NODE.clock().sleep(Duration.ofMillis(-1))))
+        .isInstanceOf(IllegalArgumentException.class);
   }
 
   @Test

@@ -301,11 +301,4 @@ final class SimulatedRingTest {
       assertThat(ring.log(1).get(0)).matches("\\(\\d+ earlier events are forgotten\\)");
     }
   }
-
-  @Test
-  void noThreadWaitsInASimulation() {
-    try (SimulatedRing<Kringle> ring = ring(1)) {
-      assertThatThrownBy(() -> ring.node(0).close()).hasMessageContaining("cannot block");
-    }
-  }
 }

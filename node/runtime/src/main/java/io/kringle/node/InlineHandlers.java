@@ -4,10 +4,7 @@ import io.kringle.node.spi.Handlers;
 import java.util.concurrent.Executor;
 import java.util.function.BiConsumer;
 
-/**
- * Runs the application's handlers without a thread pool, directly on the node's event loop or the
- * single thread of a simulation.
- */
+/** Runs the application's handlers without a thread pool, directly on the node's event loop. */
 public final class InlineHandlers implements Handlers {
   private final BiConsumer<String, Runnable> running;
   private final HandlerFailureLog failures;

@@ -81,7 +81,7 @@ public final class LiveNode implements Kringle {
             config.maxCalls(),
             platform.loop(),
             platform.callbacks(),
-            platform::checkMayBlock,
+            platform,
             time::nanos,
             new OperationTimers(meters.registry()));
     AdmissionController admission =

@@ -8,6 +8,7 @@ import io.kringle.node.spi.CallQueue;
 import io.kringle.node.spi.Handlers;
 import io.kringle.node.spi.Mailbox;
 import io.kringle.node.spi.MetricsSnapshot;
+import io.kringle.node.spi.Waiter;
 import io.kringle.spi.Frontend;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.util.Map;
@@ -17,7 +18,7 @@ import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 
 /** The environment of a node: real threads, sockets and files, or a simulation of them. */
-public interface Platform {
+public interface Platform extends Waiter {
 
   /** Returns the executor for tasks that must not run at the same time as a step of the node. */
   Executor loop();
@@ -67,13 +68,6 @@ public interface Platform {
 
   /** Starts the configured front ends, blocks until they listen, and returns them by name. */
   Map<String, Frontend.Server> startFrontends(Kringle node);
-
-  /**
-   * Checks that the current thread may wait for a stage of the node.
-   *
-   * @throws IllegalStateException if the node could not make progress meanwhile
-   */
-  void checkMayBlock();
 
   /** Called when an instance of the node has opened its ports, before it joins the ring. */
   default void started(Kringle node) {}

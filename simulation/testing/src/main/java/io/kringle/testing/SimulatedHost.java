@@ -8,7 +8,10 @@ import io.kringle.ring.Endpoint;
 import io.kringle.ring.Message;
 import io.kringle.ring.wire.KryoCodec;
 import io.kringle.testkit.Simulation;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Locale;
+import java.util.Set;
 import java.util.function.Consumer;
 
 /** Runs complete nodes with the Java API in a {@link Simulation}. Every message is serialized. */
@@ -18,18 +21,21 @@ final class SimulatedHost {
   private final Consumer<Kringle> beforeJoin;
   private final PayloadTypes payloadTypes;
   private final Simulation simulation;
+  private final Lockstep lockstep;
+  private final Set<Endpoint> addresses = new HashSet<>();
 
   /** Creates a host without nodes. Settings for addresses, directories and HTTP are ignored. */
-  public SimulatedHost(long seed, NodeConfig config) {
-    this(seed, config, PayloadTypes.DEFAULT, node -> {});
-  }
-
   SimulatedHost(
-      long seed, NodeConfig config, PayloadTypes payloadTypes, Consumer<Kringle> beforeJoin) {
+      long seed,
+      NodeConfig config,
+      PayloadTypes payloadTypes,
+      Consumer<Kringle> beforeJoin,
+      Lockstep.Options options) {
     this.payloadTypes = payloadTypes;
     this.beforeJoin = beforeJoin;
     this.config = config;
     simulation = new Simulation(seed, this::throughBytes);
+    lockstep = new Lockstep(simulation, options, this::toString);
   }
 
   private Message throughBytes(Message message) {
@@ -41,13 +47,30 @@ final class SimulatedHost {
     return simulation;
   }
 
+  Lockstep lockstep() {
+    return lockstep;
+  }
+
   /**
    * Starts a node. It joins the ring in its directory, or else that of its seeds, or else creates
    * one.
    */
   public SimulatedInstance start(
       Endpoint at, SimulatedDirectory directory, List<Endpoint> seeds, NodeLog log) {
+    addresses.add(at);
     return new SimulatedInstance(
-        simulation, codec, config, at, directory, seeds, log, payloadTypes, beforeJoin);
+        simulation, lockstep, codec, config, at, directory, seeds, log, payloadTypes, beforeJoin);
+  }
+
+  /** Returns the seed and the state of the run, for assertion messages. */
+  @Override
+  public String toString() {
+    return String.format(
+        Locale.ROOT,
+        "seed %d, %d of %d nodes up, after %.3f s",
+        simulation.seed(),
+        simulation.live().size(),
+        addresses.size(),
+        simulation.now() / 1e9);
   }
 }

@@ -1,11 +1,13 @@
 package io.kringle.testing;
 
 import io.kringle.Kringle;
+import io.kringle.KringleFuture;
 import io.kringle.node.LiveNode;
 import io.kringle.node.NodeStack;
 import io.kringle.node.config.NodeConfig;
 import io.kringle.node.config.StackConfig;
 import io.kringle.node.files.Identity;
+import io.kringle.node.spi.NodeFuture;
 import io.kringle.node.spi.Step;
 import io.kringle.node.spi.json.PayloadTypes;
 import io.kringle.replication.ArcStorage;
@@ -24,6 +26,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
+import java.util.function.Function;
 
 /**
  * A running instance of a simulated node, from its start to its crash or stop. After a crash its
@@ -31,6 +34,8 @@ import java.util.function.Consumer;
  */
 final class SimulatedInstance {
   private final Simulation simulation;
+  private final Lockstep lockstep;
+  private final SimulatedHandlers handlers;
   private final NodeConfig config;
   private final SimulatedDirectory directory;
   private final List<Endpoint> seeds;
@@ -43,6 +48,7 @@ final class SimulatedInstance {
 
   SimulatedInstance(
       Simulation simulation,
+      Lockstep lockstep,
       Codec codec,
       NodeConfig config,
       Endpoint at,
@@ -52,6 +58,7 @@ final class SimulatedInstance {
       PayloadTypes payloadTypes,
       Consumer<Kringle> beforeJoin) {
     this.simulation = simulation;
+    this.lockstep = lockstep;
     this.config = config;
     this.directory = directory;
     this.seeds = List.copyOf(seeds);
@@ -71,7 +78,8 @@ final class SimulatedInstance {
               return log.watching(stack);
             });
     parts = assembled.join();
-    kringle = new LiveNode(config, new SimulatedPlatform(this), payloadTypes);
+    handlers = new SimulatedHandlers(new HandlerOwner(node, parts.world()), config, lockstep);
+    kringle = new LiveNode(config, new SimulatedPlatform(this, lockstep, handlers), payloadTypes);
     entered = kringle.begin(beforeJoin);
   }
 
@@ -83,8 +91,11 @@ final class SimulatedInstance {
     return kringle;
   }
 
-  public CompletionStage<Kringle> entered() {
-    return entered;
+  /** Creates the node's service, as a handler, once the node has joined the ring. */
+  <S> KringleFuture<S> whenJoined(Function<Kringle, S> application) {
+    return new NodeFuture<S>(lockstep)
+        .follow(
+            entered.thenApplyAsync(application, call -> handlers.run("the service factory", call)));
   }
 
   public RingView ring() {
@@ -134,5 +145,6 @@ final class SimulatedInstance {
   void end() {
     parts.records().close();
     simulation.kill(node.peer().id());
+    lockstep.unwind();
   }
 }

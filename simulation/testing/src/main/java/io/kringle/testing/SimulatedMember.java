@@ -1,11 +1,11 @@
 package io.kringle.testing;
 
 import io.kringle.Kringle;
+import io.kringle.KringleFuture;
 import io.kringle.ring.Endpoint;
 import io.kringle.ring.Id;
 import io.kringle.ring.RingView;
 import java.util.List;
-import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
@@ -17,7 +17,7 @@ final class SimulatedMember<S> {
   private final SimulatedDirectory directory;
   private final NodeLog log;
   private SimulatedInstance instance;
-  private CompletionStage<S> service;
+  private KringleFuture<S> service;
 
   /** Creates and starts the node. */
   SimulatedMember(
@@ -31,13 +31,13 @@ final class SimulatedMember<S> {
     log = new NodeLog(host.simulation()::now);
     log.add("**", at, "starts");
     instance = host.start(at, directory, seeds, log);
-    service = instance.entered().thenApply(application);
+    service = instance.whenJoined(application);
   }
 
   void restart(SimulatedHost host, List<Endpoint> seeds, Function<Kringle, S> application) {
     log.add("**", at, "starts again");
     instance = host.start(at, directory, seeds, log);
-    service = instance.entered().thenApply(application);
+    service = instance.whenJoined(application);
   }
 
   void end(String how, Consumer<Id> killing) {
@@ -79,7 +79,7 @@ final class SimulatedMember<S> {
   }
 
   /** Returns a stage that completes with the service once the node is in the ring. */
-  CompletionStage<S> service() {
+  KringleFuture<S> service() {
     return service;
   }
 

@@ -4,8 +4,6 @@ import io.kringle.Health;
 import io.kringle.Kringle;
 import io.kringle.KringleClock;
 import io.kringle.Registration;
-import io.kringle.node.HandlerFailureLog;
-import io.kringle.node.InlineHandlers;
 import io.kringle.node.Platform;
 import io.kringle.node.Supervisor;
 import io.kringle.node.spi.CallQueue;
@@ -15,20 +13,25 @@ import io.kringle.node.spi.MetricsSnapshot;
 import io.kringle.spi.Frontend;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 
-/** Runs a node in a simulation. It has one thread, so tasks may run immediately. */
+/** Runs a node in a simulation. One thread runs at a time, so tasks may run immediately. */
 final class SimulatedPlatform implements Platform {
   private final SimulatedInstance instance;
-  private final HandlerFailureLog failures;
+  private final Lockstep lockstep;
+  private final SimulatedHandlers handlers;
+  private final KringleClock clock;
 
-  SimulatedPlatform(SimulatedInstance instance) {
+  SimulatedPlatform(SimulatedInstance instance, Lockstep lockstep, SimulatedHandlers handlers) {
     this.instance = instance;
-    failures = new HandlerFailureLog(() -> instance.world().now());
+    this.lockstep = lockstep;
+    this.handlers = handlers;
+    clock = new VirtualClock(handlers.clockTasks());
   }
 
   @Override
@@ -41,17 +44,14 @@ final class SimulatedPlatform implements Platform {
     return Runnable::run;
   }
 
-  /** An exception in a handler propagates out of the simulation to the test. */
   @Override
   public Handlers handlers() {
-    return new InlineHandlers((handler, call) -> call.run(), failures);
+    return handlers.newPool();
   }
 
   @Override
   public CompletionStage<Void> quiesce(CompletionStage<Void> work) {
-    CompletableFuture<Void> over = work.toCompletableFuture().copy();
-    instance.world().after(instance.config().stopTimeout().dividedBy(2), () -> over.complete(null));
-    return over;
+    return handlers.quiesce(work);
   }
 
   @Override
@@ -61,7 +61,7 @@ final class SimulatedPlatform implements Platform {
 
   @Override
   public void measure(MetricsSnapshot metrics) {
-    // There are no threads.
+    // The threads are the simulation's, not the node's.
   }
 
   @Override
@@ -71,27 +71,17 @@ final class SimulatedPlatform implements Platform {
 
   @Override
   public KringleClock loopClock() {
-    return clock();
+    return new VirtualClock(Runnable::run);
   }
 
   @Override
   public KringleClock clock() {
-    return new KringleClock() {
-      @Override
-      public long nanos() {
-        return instance.world().now();
-      }
-
-      @Override
-      public Registration after(Duration delay, Runnable task) {
-        return instance.world().after(delay, task)::cancel;
-      }
-    };
+    return clock;
   }
 
   @Override
   public Supervisor supervisor(CallQueue calls, Consumer<Mailbox> begun, Runnable restarted) {
-    return new SimulatedSupervisor(instance, calls, begun);
+    return new SimulatedSupervisor(instance, handlers, calls, begun);
   }
 
   @Override
@@ -99,15 +89,47 @@ final class SimulatedPlatform implements Platform {
     return Map.of();
   }
 
-  /** Always fails, because a simulation does not advance while its caller blocks. */
   @Override
   public void checkMayBlock() {
-    throw new IllegalStateException(
-        "cannot block on a simulated node: use thenCompose, or SimulatedRing.get in the test");
+    lockstep.checkMayBlock();
+  }
+
+  @Override
+  public long waitInVirtualTime(CompletableFuture<?> future, long timeoutNanos)
+      throws InterruptedException {
+    return lockstep.waitInVirtualTime(future, timeoutNanos);
   }
 
   @Override
   public CompletionStage<Void> release() {
     return CompletableFuture.completedFuture(null);
+  }
+
+  private final class VirtualClock implements KringleClock {
+    private final Executor tasks;
+
+    VirtualClock(Executor tasks) {
+      this.tasks = tasks;
+    }
+
+    @Override
+    public long nanos() {
+      return instance.world().now();
+    }
+
+    @Override
+    public Instant now() {
+      return Instant.ofEpochMilli(instance.world().wallClock());
+    }
+
+    @Override
+    public void sleep(Duration duration) {
+      lockstep.sleep(duration);
+    }
+
+    @Override
+    public Registration after(Duration delay, Runnable task) {
+      return instance.world().after(delay, () -> tasks.execute(task))::cancel;
+    }
   }
 }

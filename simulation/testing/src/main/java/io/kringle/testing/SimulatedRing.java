@@ -2,6 +2,7 @@ package io.kringle.testing;
 
 import io.kringle.Kringle;
 import io.kringle.KringleException;
+import io.kringle.KringleFuture;
 import io.kringle.ring.Endpoint;
 import io.kringle.ring.Id;
 import io.kringle.testkit.Simulation;
@@ -10,14 +11,12 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
-import java.util.Locale;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
-import java.util.function.Supplier;
 import java.util.stream.IntStream;
 
 /**
@@ -31,14 +30,20 @@ import java.util.stream.IntStream;
  *   ring.run(Duration.ofMinutes(1));
  *   ring.heal();
  *   ring.await(ring::isWhole, Duration.ofMinutes(1));
- *   int ticket = ring.get(ring.service(3).next("bread"), Duration.ofSeconds(10));
+ *   int ticket = ring.service(3).next("bread").await();
  * }
  * }</pre>
  *
  * <p>Nodes are numbered from 0 in the order in which they were added, and keep their numbers across
- * restarts. Time advances only in {@link #run}, {@link #await} and {@link #get}. Nodes and services
- * run only inside these methods, on the test's thread, so a test must not block on a stage in any
- * other way. Not thread-safe.
+ * restarts. Time advances only while the test waits: in {@link #run}, {@link #await} and {@link
+ * #get}, in {@link KringleFuture#await} and {@link io.kringle.KringleClock#sleep}. Without a
+ * timeout, the test waits for a future for at most ten minutes of virtual time. Not thread-safe.
+ *
+ * <p>Handlers may block as on a real node, but only on the futures and the clock of a node. They
+ * run on their own threads, one at a time and in an order that the seed determines, and the ring
+ * runs while they wait. A handler that blocks on anything else fails the test (see {@link
+ * SimulatedRingBuilder#stallTimeout}). When a node goes down, an {@link Error} unwinds its waiting
+ * handlers.
  *
  * <p>Faults last until the test reverts them. Failure messages name the seed; the same seed and the
  * same calls produce the same run.
@@ -53,14 +58,19 @@ public final class SimulatedRing<S> implements AutoCloseable {
 
   private final SimulatedHost host;
   private final Simulation simulation;
+  private final Lockstep lockstep;
   private final Function<Kringle, S> application;
   private final SplittableRandom random;
   private final List<SimulatedMember<S>> members = new ArrayList<>();
+
+  /** How far the time of day is ahead of the default. */
+  private Duration ahead = Duration.ZERO;
 
   SimulatedRing(SimulatedHost host, Function<Kringle, S> application) {
     this.host = host;
     this.application = application;
     simulation = host.simulation();
+    lockstep = host.lockstep();
     random = new SplittableRandom(~simulation.seed());
   }
 
@@ -73,10 +83,18 @@ public final class SimulatedRing<S> implements AutoCloseable {
   }
 
   void form(int nodes) {
-    for (int i = 0; i < nodes; i++) {
-      get(joined(add()), FORMING);
+    boolean formed = false;
+    try {
+      for (int i = 0; i < nodes; i++) {
+        get(joined(add()), FORMING);
+      }
+      await(this::isWhole, FORMING);
+      formed = true;
+    } finally {
+      if (!formed) {
+        lockstep.close();
+      }
     }
-    await(this::isWhole, FORMING);
   }
 
   /** Returns the number of nodes, including those that are down. */
@@ -115,7 +133,7 @@ public final class SimulatedRing<S> implements AutoCloseable {
    * Returns a stage that completes with a node's service once the node has joined, or fails if it
    * cannot join.
    */
-  public CompletionStage<S> joined(int node) {
+  public KringleFuture<S> joined(int node) {
     return member(node).service();
   }
 
@@ -123,6 +141,7 @@ public final class SimulatedRing<S> implements AutoCloseable {
   public int add() {
     List<Endpoint> seeds = seeds();
     SimulatedDirectory directory = new SimulatedDirectory(Id.random(random), random.split());
+    simulation.setTimeOfDay(directory.id(), ahead);
     members.add(new SimulatedMember<>(members.size(), directory, host, seeds, application));
     return members.size() - 1;
   }
@@ -130,6 +149,7 @@ public final class SimulatedRing<S> implements AutoCloseable {
   /** Kills a node as {@code kill -9} does. Its peers notice, and its durable data survives. */
   public void crash(int node) {
     up(node).end("crashes", simulation::kill);
+    lockstep.unwind();
   }
 
   /** Kills a node, and erases its disk. */
@@ -141,13 +161,14 @@ public final class SimulatedRing<S> implements AutoCloseable {
   /** Stops a node as a power cut does, without notice to its peers. Its durable data survives. */
   public void vanish(int node) {
     up(node).end("vanishes", simulation::vanish);
+    lockstep.unwind();
   }
 
   /**
    * Makes a node leave the ring permanently. The stage completes when the node is down. If the node
    * restarts, it has no records.
    */
-  public CompletionStage<Void> leave(int node) {
+  public KringleFuture<Void> leave(int node) {
     return up(node).kringle().leave();
   }
 
@@ -155,7 +176,7 @@ public final class SimulatedRing<S> implements AutoCloseable {
    * Stops a node gracefully. The stage completes when the node is down. The other nodes wait a
    * while for its return.
    */
-  public CompletionStage<Void> stop(int node) {
+  public KringleFuture<Void> stop(int node) {
     return up(node).kringle().stop();
   }
 
@@ -200,12 +221,12 @@ public final class SimulatedRing<S> implements AutoCloseable {
 
   /**
    * Sets the time of day of all nodes, which starts at {@code 2026-01-01T00:00Z}. Only schedules
-   * depend on it.
+   * and {@link io.kringle.KringleClock#now} depend on it.
    */
   public void timeOfDay(Instant time) {
-    Instant now = Simulation.BEGIN.plusNanos(simulation.now());
+    ahead = Duration.between(Simulation.BEGIN.plusNanos(simulation.now()), time);
     for (int node = 0; node < size(); node++) {
-      simulation.setTimeOfDay(member(node).id(), Duration.between(now, time));
+      simulation.setTimeOfDay(member(node).id(), ahead);
     }
   }
 
@@ -258,7 +279,7 @@ public final class SimulatedRing<S> implements AutoCloseable {
 
   /** Advances virtual time. */
   public void run(Duration duration) {
-    advance(
+    lockstep.advance(
         () -> {
           simulation.run(duration);
           return true;
@@ -289,7 +310,7 @@ public final class SimulatedRing<S> implements AutoCloseable {
    */
   public <T> T get(CompletionStage<T> stage, Duration limit) {
     CompletableFuture<T> future = stage.toCompletableFuture();
-    if (!advance(() -> simulation.runUntil(future::isDone, limit))) {
+    if (!lockstep.advance(() -> simulation.runUntil(future::isDone, limit))) {
       throw new AssertionError("the stage did not complete within " + limit + ": " + this);
     }
     try {
@@ -304,16 +325,6 @@ public final class SimulatedRing<S> implements AutoCloseable {
   /** Returns the virtual time since the start, including the time to form the ring. */
   public Duration now() {
     return Duration.ofNanos(simulation.now());
-  }
-
-  // Justification for the broad catch: the exception is rethrown with the seed.
-  @SuppressWarnings("IllegalCatch")
-  private <T> T advance(Supplier<T> passing) {
-    try {
-      return passing.get();
-    } catch (RuntimeException | Error thrown) {
-      throw new AssertionError("a node or its service threw " + thrown + ": " + this, thrown);
-    }
   }
 
   /** Returns whether all running nodes are in one ring, and each knows both of its neighbours. */
@@ -338,26 +349,29 @@ public final class SimulatedRing<S> implements AutoCloseable {
     return simulation.traceHash();
   }
 
-  /** Checks the invariants of every node one last time. */
+  /**
+   * Checks the invariants of every node one last time, and ends all waiting handlers and their
+   * threads.
+   */
   @Override
   public void close() {
-    advance(
-        () -> {
-          members.forEach(SimulatedMember::checkInvariants);
-          return true;
-        });
+    try {
+      if (lockstep.isUsable()) {
+        lockstep.advance(
+            () -> {
+              members.forEach(SimulatedMember::checkInvariants);
+              return true;
+            });
+      }
+    } finally {
+      lockstep.close();
+    }
   }
 
   /** Returns the seed and the state of the run, for assertion messages. */
   @Override
   public String toString() {
-    return String.format(
-        Locale.ROOT,
-        "seed %d, %d of %d nodes up, after %.3f s",
-        seed(),
-        simulation.live().size(),
-        size(),
-        simulation.now() / 1e9);
+    return host.toString();
   }
 
   private List<Endpoint> seeds() {

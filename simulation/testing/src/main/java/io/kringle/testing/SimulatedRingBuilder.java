@@ -3,7 +3,9 @@ package io.kringle.testing;
 import io.kringle.Kringle;
 import io.kringle.KringleCodec;
 import io.kringle.node.config.NodeConfig;
+import io.kringle.node.spi.Arguments;
 import io.kringle.node.spi.json.PayloadTypes;
+import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
@@ -22,6 +24,7 @@ public final class SimulatedRingBuilder<S> {
   private long seed = 1;
   private PayloadTypes payloadTypes = PayloadTypes.DEFAULT;
   private Consumer<Kringle> beforeJoin = node -> {};
+  private Lockstep.Options handlers = new Lockstep.Options(false, Duration.ofSeconds(5));
 
   private SimulatedRingBuilder(Map<String, Object> settings, Function<Kringle, S> service) {
     this.settings = settings;
@@ -68,13 +71,14 @@ public final class SimulatedRingBuilder<S> {
 
   /**
    * Sets the factory of the service, which is called each time a node has started and joined the
-   * ring. Callbacks run one at a time. The service must not block, start threads, or read any clock
-   * but {@link Kringle#clock}.
+   * ring. The factory runs as a handler, so it may wait for the futures of its node. The service
+   * must not start threads, or read any clock but {@link Kringle#clock}.
    */
   public <T> SimulatedRingBuilder<T> service(Function<Kringle, T> application) {
-    SimulatedRingBuilder<T> copy = new SimulatedRingBuilder<>(settings, application);
-    copy.payloadTypes = payloadTypes;
-    return copy.nodes(nodes).seed(seed).beforeJoin(beforeJoin);
+    SimulatedRingBuilder<T> typed = new SimulatedRingBuilder<>(settings, application);
+    typed.handlers = handlers;
+    typed.payloadTypes = payloadTypes;
+    return typed.nodes(nodes).seed(seed).beforeJoin(beforeJoin);
   }
 
   /**
@@ -87,6 +91,28 @@ public final class SimulatedRingBuilder<S> {
   }
 
   /**
+   * Sets how long a handler may compute, or block on something that is not simulated, before the
+   * test fails with the handler's stack. Time in which the handler waits for a processor or is
+   * stopped in a debugger does not count. Default: 5 s.
+   *
+   * @param timeout real time; positive
+   */
+  public SimulatedRingBuilder<S> stallTimeout(Duration timeout) {
+    handlers = new Lockstep.Options(handlers.inline(), Arguments.timeout(timeout));
+    return this;
+  }
+
+  /**
+   * Runs all handlers on the test's thread, which saves two thread switches per call. Use it for
+   * long runs of handlers that never wait: a handler that waits throws, as on the event loop, and a
+   * stalled handler is not detected.
+   */
+  public SimulatedRingBuilder<S> inlineHandlers() {
+    handlers = new Lockstep.Options(true, handlers.stallTimeout());
+    return this;
+  }
+
+  /**
    * Starts the nodes one by one, and returns when each knows its neighbours.
    *
    * @throws IllegalArgumentException if a setting is unknown or out of range
@@ -94,7 +120,8 @@ public final class SimulatedRingBuilder<S> {
   public SimulatedRing<S> start() {
     NodeConfig config = NodeConfig.load(Optional.empty(), settings);
     SimulatedRing<S> ring =
-        new SimulatedRing<>(new SimulatedHost(seed, config, payloadTypes, beforeJoin), service);
+        new SimulatedRing<>(
+            new SimulatedHost(seed, config, payloadTypes, beforeJoin, handlers), service);
     ring.form(nodes);
     return ring;
   }

@@ -19,13 +19,19 @@ import java.util.function.Consumer;
  */
 final class SimulatedSupervisor implements Supervisor {
   private final SimulatedInstance instance;
+  private final SimulatedHandlers handlers;
   private final CallQueue calls;
   private final Consumer<Mailbox> begun;
   private final CompletableFuture<Void> ended = new CompletableFuture<>();
   private boolean member;
   private boolean stopping;
 
-  SimulatedSupervisor(SimulatedInstance instance, CallQueue calls, Consumer<Mailbox> begun) {
+  SimulatedSupervisor(
+      SimulatedInstance instance,
+      SimulatedHandlers handlers,
+      CallQueue calls,
+      Consumer<Mailbox> begun) {
+    this.handlers = handlers;
     this.instance = instance;
     this.calls = calls;
     this.begun = begun;
@@ -34,9 +40,13 @@ final class SimulatedSupervisor implements Supervisor {
   @Override
   public CompletionStage<Id> start() {
     CompletableFuture<Id> joined = new CompletableFuture<>();
-    begun.accept(mailbox());
-    calls.connect(mailbox());
-    instance.inStep(stack -> instance.enter(result -> entered(result, joined)));
+    handlers.run(
+        "beforeJoin",
+        () -> {
+          begun.accept(mailbox());
+          calls.connect(mailbox());
+          instance.inStep(stack -> instance.enter(result -> entered(result, joined)));
+        });
     return joined;
   }
 

@@ -240,7 +240,7 @@ final class ArchitectureTest {
         .resideInAPackage("io.kringle." + layer + ".internal..");
   }
 
-  /** It is set at will, so that nothing else may go by it. */
+  /** The time of day can jump, so only schedules and the application's clock may read it. */
   @Test
   void onlyTasksAndSchedulesKnowTheTimeOfDay() {
     noClasses()
@@ -249,6 +249,8 @@ final class ArchitectureTest {
         .and()
         .haveNameNotMatching(
             "io.kringle.tasks.internal.partition.(PartitionState|Scheduler)([$].*)?")
+        .and()
+        .haveNameNotMatching("io.kringle.testing.SimulatedPlatform[$]VirtualClock")
         .should()
         .callMethod(World.class, "wallClock")
         .check(KRINGLE);

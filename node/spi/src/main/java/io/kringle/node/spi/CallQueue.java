@@ -36,7 +36,7 @@ public final class CallQueue {
   private final int limit;
   private final Executor loop;
   private final Executor callbacks;
-  private final Runnable checkMayBlock;
+  private final Waiter waiter;
   private final LongSupplier nanos;
   private final OperationTimers times;
   private final AtomicInteger waiting = new AtomicInteger();
@@ -68,19 +68,19 @@ public final class CallQueue {
    * @param limit the maximum number of calls in flight
    * @param loop runs tasks between the steps of the node
    * @param callbacks completes the stages
-   * @param checkMayBlock throws on a thread that must not wait for a stage
+   * @param waiter decides whether and how a thread waits for a stage
    */
   public CallQueue(
       int limit,
       Executor loop,
       Executor callbacks,
-      Runnable checkMayBlock,
+      Waiter waiter,
       LongSupplier nanos,
       OperationTimers times) {
     this.limit = limit;
     this.loop = loop;
     this.callbacks = callbacks;
-    this.checkMayBlock = checkMayBlock;
+    this.waiter = new SetupGuard(waiter);
     this.nanos = nanos;
     this.times = times;
   }
@@ -105,15 +105,35 @@ public final class CallQueue {
 
   /** Returns an incomplete stage for a method of the Java API. */
   <T> NodeFuture<T> newFuture() {
-    return new NodeFuture<>(this::checkMayBlock);
+    return new NodeFuture<>(waiter);
   }
 
   /** Throws {@link IllegalStateException} if the current thread must not wait for a stage. */
   public void checkMayBlock() {
-    if (Thread.currentThread() == deferring) {
-      throw new IllegalStateException(waitRefusal);
+    waiter.checkMayBlock();
+  }
+
+  /** Refuses a wait in the application's setup, whose calls are held back. */
+  private final class SetupGuard implements Waiter {
+    private final Waiter platform;
+
+    SetupGuard(Waiter platform) {
+      this.platform = platform;
     }
-    checkMayBlock.run();
+
+    @Override
+    public void checkMayBlock() {
+      if (Thread.currentThread() == deferring) {
+        throw new IllegalStateException(waitRefusal);
+      }
+      platform.checkMayBlock();
+    }
+
+    @Override
+    public long waitInVirtualTime(CompletableFuture<?> future, long timeoutNanos)
+        throws InterruptedException {
+      return platform.waitInVirtualTime(future, timeoutNanos);
+    }
   }
 
   /**

@@ -21,15 +21,11 @@ import java.util.function.Function;
  * or {@code get} does not block, and is allowed on every thread.
  */
 public final class NodeFuture<T> extends CompletableFuture<T> implements KringleFuture<T> {
-  private final Runnable checkMayBlock;
+  private final Waiter waiter;
 
-  /**
-   * Creates an incomplete future.
-   *
-   * @param checkMayBlock throws {@link IllegalStateException} if the current thread must not block
-   */
-  public NodeFuture(Runnable checkMayBlock) {
-    this.checkMayBlock = checkMayBlock;
+  /** Creates an incomplete future. */
+  public NodeFuture(Waiter waiter) {
+    this.waiter = waiter;
   }
 
   /** Completes this future with the outcome of {@code source}, and returns it. */
@@ -47,9 +43,9 @@ public final class NodeFuture<T> extends CompletableFuture<T> implements Kringle
 
   @Override
   public T await() {
-    checkMayBlock.run();
+    waiter.checkMayBlock();
     try {
-      return super.get();
+      return get();
     } catch (InterruptedException interrupt) {
       throw interrupted(interrupt);
     } catch (ExecutionException failed) {
@@ -59,9 +55,9 @@ public final class NodeFuture<T> extends CompletableFuture<T> implements Kringle
 
   @Override
   public T await(Duration timeout) {
-    checkMayBlock.run();
+    waiter.checkMayBlock();
     try {
-      return super.get(TimeUnit.NANOSECONDS.convert(timeout), TimeUnit.NANOSECONDS);
+      return get(TimeUnit.NANOSECONDS.convert(timeout), TimeUnit.NANOSECONDS);
     } catch (InterruptedException interrupt) {
       throw interrupted(interrupt);
     } catch (ExecutionException failed) {
@@ -96,7 +92,7 @@ public final class NodeFuture<T> extends CompletableFuture<T> implements Kringle
 
   @Override
   public <U> NodeFuture<U> newIncompleteFuture() {
-    return new NodeFuture<>(checkMayBlock);
+    return new NodeFuture<>(waiter);
   }
 
   /** The JDK's minimal stage would lose the check in its {@code toCompletableFuture}. */
@@ -107,27 +103,41 @@ public final class NodeFuture<T> extends CompletableFuture<T> implements Kringle
 
   @Override
   public T join() {
-    beforeWaiting();
+    boolean interrupted = false;
+    while (true) {
+      try {
+        beforeWaiting(Waiter.FOREVER);
+        break;
+      } catch (InterruptedException interrupt) {
+        // An interrupt does not end a join, in virtual time either.
+        interrupted = true;
+      }
+    }
+    if (interrupted) {
+      Thread.currentThread().interrupt();
+    }
     return super.join();
   }
 
   @Override
   public T get() throws InterruptedException, ExecutionException {
-    beforeWaiting();
+    beforeWaiting(Waiter.FOREVER);
     return super.get();
   }
 
   @Override
   public T get(long timeout, TimeUnit unit)
       throws InterruptedException, ExecutionException, TimeoutException {
-    beforeWaiting();
-    return super.get(timeout, unit);
+    return super.get(beforeWaiting(unit.toNanos(timeout)), TimeUnit.NANOSECONDS);
   }
 
-  private void beforeWaiting() {
-    if (!isDone()) {
-      checkMayBlock.run();
+  /** Returns the real time in nanoseconds for which the thread may block. */
+  private long beforeWaiting(long timeoutNanos) throws InterruptedException {
+    if (isDone()) {
+      return 0;
     }
+    waiter.checkMayBlock();
+    return waiter.waitInVirtualTime(this, timeoutNanos);
   }
 
   // The casts hold because the JDK creates each derived stage with newIncompleteFuture.

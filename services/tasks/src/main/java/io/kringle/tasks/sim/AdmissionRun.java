@@ -84,6 +84,7 @@ final class AdmissionRun {
         SimulatedRing.builder()
             .nodes(NODES)
             .seed(seed)
+            .inlineHandlers()
             .set("capacity.cpu", declared)
             .set("capacity.other", "gpu=" + declared)
             .service(this::offerAll)

@@ -9,6 +9,7 @@ import io.kringle.ResourceRequest;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -34,6 +35,16 @@ class AdmissionControllerTest {
         @Override
         public long nanos() {
           return now;
+        }
+
+        @Override
+        public Instant now() {
+          throw new AssertionError("admission must not depend on the time of day");
+        }
+
+        @Override
+        public void sleep(Duration duration) {
+          throw new AssertionError("admission must not block");
         }
 
         @Override

@@ -1,0 +1,97 @@
+package io.kringle.testing;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
+
+import io.kringle.Kringle;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+/** A handler that blocks on something that is not simulated fails the test with its stack. */
+final class StalledHandlerTest {
+  private static final Duration SECOND = Duration.ofSeconds(1);
+
+  private final SimulatedRing<Kringle> ring =
+      SimulatedRing.builder().nodes(1).stallTimeout(SECOND).start();
+  private final Kringle node = ring.node(0);
+  private final List<Thread> threads = new ArrayList<>();
+  private final AtomicBoolean spin = new AtomicBoolean(true);
+
+  @AfterEach
+  void closingEndsTheStalledThread() throws InterruptedException {
+    spin.set(false);
+    ring.close();
+    assertThat(threads).isNotEmpty();
+    for (Thread thread : threads) {
+      thread.join(Duration.ofMinutes(2).toMillis());
+      assertThat(thread.isAlive()).isFalse();
+    }
+  }
+
+  private Throwable assertStalls(String handler, String method) {
+    Throwable failure = catchThrowable(() -> ring.run(SECOND));
+    assertThat(failure)
+        .isInstanceOf(AssertionError.class)
+        .hasMessageStartingWith(handler + " on node0 has blocked the simulation")
+        .hasMessageContaining("seed 1");
+    assertThat(failure.getCause().getStackTrace())
+        .extracting(StackTraceElement::getMethodName)
+        .contains(method);
+    assertThatThrownBy(() -> ring.run(SECOND)).isSameAs(failure);
+    return failure;
+  }
+
+  private void waitForLatch() {
+    threads.add(Thread.currentThread());
+    assertThatThrownBy(new CountDownLatch(1)::await).isInstanceOf(InterruptedException.class);
+  }
+
+  private void loop() {
+    threads.add(Thread.currentThread());
+    while (spin.get()) {
+      Thread.onSpinWait();
+    }
+  }
+
+  private synchronized void sleepWithLock() {
+    threads.add(Thread.currentThread());
+    node.clock().sleep(SECOND);
+  }
+
+  /** A future calls the watcher, and swallows what the call throws. */
+  @Test
+  void aLatchInAWatcherOnTheLoop() {
+    node.store()
+        .onLoop()
+        .watch(
+            "key",
+            change -> {
+              if (threads.isEmpty()) {
+                waitForLatch();
+              }
+            });
+    assertStalls("a watcher of 'key'", "waitForLatch");
+  }
+
+  @Test
+  void anEndlessLoop() {
+    node.clock().after(Duration.ZERO, this::loop);
+    assertStalls("a task scheduled on KringleClock", "loop");
+  }
+
+  @Test
+  void aLockThatAWaitingHandlerHolds() {
+    node.clock().after(Duration.ZERO, this::sleepWithLock);
+    ring.run(Duration.ZERO);
+    node.store().watch("key", change -> sleepWithLock());
+    Throwable failure = assertStalls("a watcher of 'key'", "sleepWithLock");
+    assertThat(failure).hasMessageContaining("a lock that a task scheduled on KringleClock");
+    assertThat(failure.getSuppressed()).hasSize(1);
+  }
+}

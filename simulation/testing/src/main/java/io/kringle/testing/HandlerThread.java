@@ -1,0 +1,90 @@
+package io.kringle.testing;
+
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A reusable thread that runs handlers as coroutines: it runs only between {@link #giveTurn} and
+ * the end or the next suspension of its handler, while the simulation waits for it.
+ *
+ * <p>The two semaphores order all memory accesses of the thread and the simulation.
+ */
+final class HandlerThread extends Thread {
+  private final Semaphore turn = new Semaphore(0);
+  private final Semaphore yielded = new Semaphore(0);
+
+  /** Null while idle, so that an idle thread does not keep its ring from being collected. */
+  private @Nullable Runnable handler;
+
+  /** Schedules the resumption of the handler; null unless the handler is suspended. */
+  private @Nullable Runnable wakeUp;
+
+  private boolean interruptPending;
+
+  HandlerThread() {
+    super("kringle-simulated-handler");
+    setDaemon(true);
+  }
+
+  /** Sets the code that the next turn starts. The code must not throw. */
+  void assign(Runnable code) {
+    handler = code;
+  }
+
+  /** Lets the thread run. An idle thread without a handler terminates. */
+  void giveTurn() {
+    turn.release();
+  }
+
+  /** Returns whether the thread was given a turn, but the operating system has not run it yet. */
+  boolean isWakingUp() {
+    return turn.availablePermits() > 0;
+  }
+
+  /** Waits for the end of the turn, and returns whether it came in time. */
+  boolean awaitYield(long nanos) throws InterruptedException {
+    return yielded.tryAcquire(nanos, TimeUnit.NANOSECONDS);
+  }
+
+  @Override
+  public void run() {
+    turn.acquireUninterruptibly();
+    while (handler != null) {
+      handler.run();
+      handler = null;
+      // An interrupt that was meant for one handler must not reach the next.
+      Thread.interrupted();
+      yieldTurn();
+    }
+  }
+
+  /** Ends the turn, and returns at the start of the next. Called on this thread. */
+  void suspendHandler(Runnable onInterrupt) {
+    wakeUp = onInterrupt;
+    yieldTurn();
+    wakeUp = null;
+    if (interruptPending) {
+      interruptPending = false;
+      super.interrupt();
+    }
+  }
+
+  private void yieldTurn() {
+    yielded.release();
+    turn.acquireUninterruptibly();
+  }
+
+  /** Turns the interrupt of a suspended handler into an event of the simulation. */
+  @Override
+  public void interrupt() {
+    Runnable suspended = wakeUp;
+    // A semaphore restores the interrupt status of its own thread through this method.
+    if (suspended == null || currentThread() == this) {
+      super.interrupt();
+    } else {
+      interruptPending = true;
+      suspended.run();
+    }
+  }
+}

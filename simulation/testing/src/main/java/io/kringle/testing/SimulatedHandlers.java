@@ -1,0 +1,216 @@
+package io.kringle.testing;
+
+import io.kringle.node.HandlerFailureLog;
+import io.kringle.node.InlineHandlers;
+import io.kringle.node.config.NodeConfig;
+import io.kringle.node.spi.Handlers;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Queue;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import java.util.function.BooleanSupplier;
+
+/**
+ * The handler pools of one simulated node. They limit concurrency, keep order and stop like the
+ * pools of a real node. An exception that escapes from a handler propagates to the test.
+ */
+final class SimulatedHandlers {
+  /** How long interrupted handlers have to finish, as on a real node. */
+  private static final Duration AFTER_INTERRUPT = Duration.ofSeconds(1);
+
+  private final HandlerOwner node;
+  private final NodeConfig config;
+  private final Lockstep lockstep;
+  private final HandlerFailureLog failures;
+  private final Handlers onLoop;
+
+  /** The threads of the calls that have started and not ended, in the order of their start. */
+  private final Set<Thread> busy = new LinkedHashSet<>();
+
+  /** The number of calls that have left their queues and not ended. */
+  private int active;
+
+  private final CompletableFuture<Void> quiet = new CompletableFuture<>();
+  private boolean stopping;
+  private boolean interrupted;
+
+  SimulatedHandlers(HandlerOwner node, NodeConfig config, Lockstep lockstep) {
+    this.node = node;
+    this.config = config;
+    this.lockstep = lockstep;
+    failures = new HandlerFailureLog(() -> node.world().now());
+    onLoop = new InlineHandlers((name, call) -> lockstep.start(node, name, true, call), failures);
+  }
+
+  Handlers newPool() {
+    return new Pool();
+  }
+
+  /** Returns the executor of clock tasks, which continue while the node stops. */
+  Executor clockTasks() {
+    Lane lane = new Lane(1, () -> true);
+    return task -> lane.add(done -> start("a task scheduled on KringleClock", task, done));
+  }
+
+  /** Runs a call outside any pool. */
+  void run(String name, Runnable call) {
+    start(name, call, () -> {});
+  }
+
+  // Justification for the broad catch: a stopping node causes the exception, so it is no bug.
+  @SuppressWarnings("IllegalCatch")
+  private void start(String name, Runnable call, Runnable done) {
+    active++;
+    lockstep.start(
+        node,
+        name,
+        false,
+        () -> {
+          busy.add(Thread.currentThread());
+          try {
+            call.run();
+          } catch (RuntimeException thrown) {
+            if (!interrupted) {
+              throw thrown;
+            }
+            failures.report(name, thrown);
+          } finally {
+            busy.remove(Thread.currentThread());
+            ended(done);
+          }
+        });
+  }
+
+  private void ended(Runnable done) {
+    if (isAlive()) {
+      done.run();
+      if (--active == 0 && stopping) {
+        node.world().after(Duration.ZERO, () -> quiet.complete(null));
+      }
+    }
+  }
+
+  /** Implements {@link io.kringle.node.Platform#quiesce}. */
+  CompletionStage<Void> quiesce(CompletionStage<Void> work) {
+    stopping = true;
+    if (active == 0) {
+      quiet.complete(null);
+    }
+    CompletableFuture<Void> over = new CompletableFuture<>();
+    // Unwinding the handlers of a crashed node may complete the work.
+    var unused = quiet.runAfterBoth(work, () -> completeIfUp(over));
+    node.world().after(config.stopTimeout().dividedBy(2), () -> interrupt(over));
+    return over;
+  }
+
+  private void interrupt(CompletableFuture<Void> over) {
+    if (over.isDone()) {
+      return;
+    }
+    interrupted = true;
+    List.copyOf(busy).forEach(Thread::interrupt);
+    var unused = quiet.thenRun(() -> completeIfUp(over));
+    node.world().after(AFTER_INTERRUPT, () -> completeIfUp(over));
+  }
+
+  private void completeIfUp(CompletableFuture<Void> over) {
+    if (isAlive()) {
+      over.complete(null);
+    }
+  }
+
+  /** A call that runs its argument when it has ended. */
+  @FunctionalInterface
+  private interface Job {
+    void start(Runnable done);
+  }
+
+  /** A queue of calls, of which at most {@code width} run at a time. */
+  private static final class Lane {
+    private final int width;
+    private final BooleanSupplier isOpen;
+    private final Queue<Job> waiting = new ArrayDeque<>();
+    private int running;
+
+    Lane(int width, BooleanSupplier isOpen) {
+      this.width = width;
+      this.isOpen = isOpen;
+    }
+
+    void add(Job job) {
+      waiting.add(job);
+      startNext();
+    }
+
+    private void startNext() {
+      if (running < width && !waiting.isEmpty() && isOpen.getAsBoolean()) {
+        running++;
+        waiting
+            .remove()
+            .start(
+                () -> {
+                  running--;
+                  startNext();
+                });
+      }
+    }
+  }
+
+  /** The handlers of one kind. The limit is that of JDK 17, so a run is the same on every JDK. */
+  private final class Pool implements Handlers {
+    private final int max = config.handlers().threads();
+    private final Lane threads = new Lane(max, () -> !interrupted);
+
+    @Override
+    public void run(String handler, Runnable call) {
+      threads.add(done -> start(handler, call, done));
+    }
+
+    @Override
+    public Executor inOrder(String handler) {
+      return through(new Lane(1, () -> !stopping), handler);
+    }
+
+    @Override
+    public Executor concurrent(String handler) {
+      return through(new Lane(Math.max(2, max / 2), () -> true), handler);
+    }
+
+    private Executor through(Lane lane, String handler) {
+      return call ->
+          lane.add(
+              leaveLane ->
+                  threads.add(
+                      leavePool ->
+                          start(
+                              handler,
+                              call,
+                              () -> {
+                                leavePool.run();
+                                leaveLane.run();
+                              })));
+    }
+
+    @Override
+    public void failed(String handler, Throwable thrown) {
+      if (isAlive()) {
+        failures.report(handler, thrown);
+      }
+    }
+
+    @Override
+    public Handlers onLoop() {
+      return onLoop;
+    }
+  }
+
+  /** Returns false while handlers are unwound after a crash, or because the ring is closed. */
+  private boolean isAlive() {
+    return node.isUp() && lockstep.isUsable();
+  }
+}
