@@ -37,7 +37,7 @@ final class NodeCheck {
       join(first.tasks().queue("orders", Order.class).enqueue(ORDER));
       expect(ORDER, join(task));
 
-      expectInResponse(first, "/v1/kv/order", "100.00");
+      expectInResponse(first, "/v1/kv/orders/order", "100.00");
       expectInResponse(first, "/metrics", "kringle_refused_total");
       expectInResponse(first, "/metrics", "jvm_memory_used_bytes");
     }

@@ -153,5 +153,8 @@ public interface KringleMap<V> {
    *
    * @param options their prefix is relative to this map
    */
-  KringleMap<V> nearCache(NearCacheOptions options);
+  Cached<V> nearCache(NearCacheOptions options);
+
+  /** A view of a map with a near cache. After {@link #close}, its reads go to the ring. */
+  interface Cached<V> extends KringleMap<V>, Registration {}
 }

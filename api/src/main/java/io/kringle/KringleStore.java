@@ -302,10 +302,12 @@ public interface KringleStore {
    * {@link NearCacheOptions#maxStaleness}, and typically within one network delay. It is never
    * older than an entry previously read or written through the same cache.
    *
-   * <p>The cache lives as long as the node and counts as one prefix watch, so create it once and
-   * reuse it.
+   * <p>The cache counts as one prefix watch until it is closed, so create it once and reuse it.
    */
-  KringleStore nearCache(NearCacheOptions options);
+  Cached nearCache(NearCacheOptions options);
+
+  /** A view of the store with a near cache. After {@link #close}, its reads go to the ring. */
+  interface Cached extends KringleStore, Registration {}
 
   /**
    * Writes a value if a condition holds.

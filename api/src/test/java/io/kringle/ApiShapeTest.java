@@ -47,8 +47,10 @@ final class ApiShapeTest {
   }
 
   @Test
-  void applicationsGetEveryLibraryThatTheApiNames() {
-    assertThat(Path.of("pom.xml")).content().doesNotContain("<optional>", "provided", "akka");
+  void applicationsGetMicrometerWithTheApi() {
+    assertThat(Path.of("pom.xml"))
+        .content()
+        .containsPattern("micrometer-core</artifactId>\\s*</dependency>");
   }
 
   /** A handle is an interface with a method, without parameters, that ends something. */
@@ -78,7 +80,8 @@ final class ApiShapeTest {
     try (Stream<Path> files = Files.walk(sources)) {
       for (Path file : files.map(sources::relativize).toList()) {
         String name = file.toString().replaceAll("[/\\\\]", ".");
-        if (name.matches("[\\w.]+\\.java")) {
+        // JacksonCodec is the one class that only applications with Jackson load.
+        if (name.matches("[\\w.]+\\.java") && !name.endsWith(".JacksonCodec.java")) {
           Class<?> type = Class.forName(name.replaceFirst("\\.java$", ""), true, loader);
           types.addAll(List.of(type.getNestMembers()));
         }

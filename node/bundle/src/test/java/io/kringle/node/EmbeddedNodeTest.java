@@ -6,7 +6,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.kringle.CallOptions;
 import io.kringle.GroupOptions;
 import io.kringle.Kringle;
+import io.kringle.KringleMap;
 import io.kringle.KringleService;
+import io.kringle.NearCacheOptions;
 import io.kringle.Registration;
 import io.kringle.testkit.Await;
 import io.micrometer.core.instrument.Gauge;
@@ -129,6 +131,23 @@ final class EmbeddedNodeTest {
     }
     handles.forEach(Registration::close);
     assertThat(calls).containsExactlyInAnyOrder("listener", "worker", "subscriber", "member");
+  }
+
+  @Test
+  void aClosedNearCacheReleasesItsWatchAndReadsFromTheRing() {
+    try (Kringle node = Kringle.builder().startAndWait()) {
+      KringleMap<Integer> map = node.store().map("numbers", Integer.class);
+      // More than the 64 prefix watches that a node allows.
+      for (int i = 0; i < 70; i++) {
+        KringleMap.Cached<Integer> cached = map.nearCache(NearCacheOptions.DEFAULT);
+        cached.get("key").await();
+        cached.close();
+        cached.close();
+        map.put("key", i).await();
+        assertThat(cached.get("key").await()).contains(i);
+      }
+      node.store().watchPrefix("", change -> {}).await().close();
+    }
   }
 
   @Test

@@ -37,7 +37,7 @@ import java.util.function.Function;
  *
  * <p>A name contains no slash and the prefix ends with one, so no key belongs to two maps.
  */
-final class LiveMap<V> implements KringleMap<V> {
+final class LiveMap<V> implements KringleMap.Cached<V> {
   private static final int CLEAR_PAGE = 1_000;
 
   private final LiveStore store;
@@ -242,9 +242,14 @@ final class LiveMap<V> implements KringleMap<V> {
   }
 
   @Override
-  public KringleMap<V> nearCache(NearCacheOptions options) {
+  public Cached<V> nearCache(NearCacheOptions options) {
     return new LiveMap<>(
         store.nearCache(options.withPrefix(storeKey(options.prefix()))), name, type);
+  }
+
+  @Override
+  public void close() {
+    store.close();
   }
 
   private String storeKey(String key) {

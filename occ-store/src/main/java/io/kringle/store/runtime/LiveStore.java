@@ -55,7 +55,7 @@ record LiveStore(
     Handlers handlers,
     Handlers watchers,
     PayloadTypes types)
-    implements KringleStore {
+    implements KringleStore.Cached {
   private static final int PAGE = 500;
 
   @Override
@@ -315,6 +315,13 @@ record LiveStore(
   @Override
   public LiveStore nearCache(NearCacheOptions options) {
     return new LiveStore(calls, watches, new NearCacheProvider(options), handlers, watchers, types);
+  }
+
+  @Override
+  public void close() {
+    if (values instanceof NearCacheProvider cache) {
+      cache.close(calls);
+    }
   }
 
   @Override
