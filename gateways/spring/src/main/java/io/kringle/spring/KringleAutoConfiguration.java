@@ -1,5 +1,7 @@
 package io.kringle.spring;
 
+import com.fasterxml.jackson.databind.ObjectMapper;
+import io.kringle.JacksonCodec;
 import io.kringle.Kringle;
 import io.kringle.node.process.NodeBuilder;
 import io.micrometer.core.instrument.MeterRegistry;
@@ -25,13 +27,14 @@ public final class KringleAutoConfiguration {
   NodeLifecycle kringleLifecycle(
       Environment environment,
       ObjectProvider<MeterRegistry> meters,
+      ObjectProvider<ObjectMapper> mapper,
       ObjectProvider<KringleBuilderCustomizer> customizers,
       ObjectProvider<KringleHandlers> handlers) {
     // System properties are one of Spring's sources, so the builder must not reject them.
     NodeBuilder builder = new NodeBuilder("the application's properties", new Properties());
     new SettingsBinder(environment).bind().forEach(builder::set);
     meters.ifUnique(builder::meterRegistry);
-
+    mapper.ifUnique(own -> builder.codec(JacksonCodec.of(own)));
     customizers.orderedStream().forEach(customizer -> customizer.customize(builder));
     return new NodeLifecycle(builder, handlers);
   }

@@ -111,8 +111,10 @@ final class CachingTest {
     Item item = new Item("bun", Instant.EPOCH);
     cache("items").put("mapped", item);
 
-    assertThat(node.store().get("cache/items/\"mapped\"").await().text().orElseThrow())
+    assertThat(node.store().get(".cache/items/\"mapped\"").await().text().orElseThrow())
         .contains("item_name");
+    node.store().map("items", Item.class).put("mapped", item).await();
+    assertThat(node.store().get("items/mapped").await().text().orElseThrow()).contains("item_name");
   }
 
   @Test
@@ -171,7 +173,7 @@ final class CachingTest {
 
     catalog.evictMany();
 
-    assertThat(node.store().forEach("cache/many", entry -> {}).await()).isEqualTo(1);
+    assertThat(node.store().forEach(".cache/many", entry -> {}).await()).isEqualTo(1);
     assertThat(cache("many/more").evictIfPresent(1)).isTrue();
     assertThat(cache("many/more").evictIfPresent(1)).isFalse();
   }
@@ -191,7 +193,7 @@ final class CachingTest {
 
   @Test
   void anUnreadableEntryIsAMissAndIsReplaced() {
-    node.store().put("cache/items/\"forged\"", "[\"java.io.File\",\"/\"]").await();
+    node.store().put(".cache/items/\"forged\"", "[\"java.io.File\",\"/\"]").await();
 
     assertThat(catalog.<String>plain("forged", () -> "loaded")).isEqualTo("loaded");
     assertThat(cache("items").get("forged", String.class)).isEqualTo("loaded");

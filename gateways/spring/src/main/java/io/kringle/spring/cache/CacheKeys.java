@@ -29,8 +29,9 @@ final class CacheKeys {
   private final ObjectWriter writer;
 
   CacheKeys(String cache, ObjectMapper mapper) {
-    // Without the encoding, clearing the cache "a" would also clear the cache "a/b".
-    prefix = "cache/" + URLEncoder.encode(cache, UTF_8) + "/";
+    // No map has a name that starts with a dot. Without the encoding, clearing the cache "a" would
+    // also clear the cache "a/b".
+    prefix = ".cache/" + URLEncoder.encode(cache, UTF_8) + "/";
     writer =
         mapper
             .writer()

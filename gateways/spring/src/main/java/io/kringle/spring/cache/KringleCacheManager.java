@@ -11,7 +11,7 @@ import org.springframework.cache.CacheManager;
 
 /**
  * Provides caches that all nodes of a ring share. A cache is created on first use, and keeps its
- * entries in the store as JSON, under the key prefix {@code cache/NAME/}. Thread-safe.
+ * entries in the store as JSON, under the key prefix {@code .cache/NAME/}. Thread-safe.
  */
 public final class KringleCacheManager implements CacheManager {
   private final KringleStore store;
