@@ -1,4 +1,4 @@
-// How fast BullMQ's queue is: as AnchorBenchmark.java measures others, with the same arguments.
+// How fast BullMQ's queue is: as ThirdPartyQueueBenchmark.java measures others, with the same arguments.
 import { readFileSync } from 'node:fs';
 import { setTimeout as pause } from 'node:timers/promises';
 import { Queue } from 'bullmq';

@@ -1,14 +1,14 @@
 package io.kringle.cli.sim;
 
 import io.kringle.sim.eclipse.AttackStrategy;
+import io.kringle.sim.eclipse.AttackerIdStrategy;
 import io.kringle.sim.eclipse.EclipseFigures;
 import io.kringle.sim.eclipse.EclipseOutcome;
 import io.kringle.sim.eclipse.EclipsePlan;
 import io.kringle.sim.eclipse.EclipseReport;
 import io.kringle.sim.eclipse.EclipseSimulation;
-import io.kringle.sim.eclipse.IdSource;
 import io.kringle.sim.eclipse.NewcomerFigures;
-import io.kringle.sim.eclipse.PublicRing;
+import io.kringle.sim.eclipse.PublicRingParameters;
 import java.io.IOException;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -53,7 +53,7 @@ final class SimEclipseCommand extends SimulationCommand<EclipsePlan> {
           "How hostile nodes get their ids: admitted (they are assigned random ids) or chosen (they"
               + " pick ids next to one key, and every tenth lookup is for that key). Default:"
               + " ${DEFAULT-VALUE}.")
-  private IdSource ids = IdSource.ADMITTED;
+  private AttackerIdStrategy ids = AttackerIdStrategy.ADMITTED;
 
   @Option(
       names = "--conduct",
@@ -98,10 +98,10 @@ final class SimEclipseCommand extends SimulationCommand<EclipsePlan> {
         description =
             "With --public: the number of IP subnets (/24 or /48) over which the hostile nodes are"
                 + " spread. Default: one subnet per node.")
-    private int networks = PublicRing.MAX_NETWORKS;
+    private int networks = PublicRingParameters.MAX_NETWORKS;
 
-    private PublicRing ring() {
-      return new PublicRing(power, networks);
+    private PublicRingParameters ring() {
+      return new PublicRingParameters(power, networks);
     }
   }
 
@@ -113,7 +113,7 @@ final class SimEclipseCommand extends SimulationCommand<EclipsePlan> {
 
   @Override
   EclipsePlan prepare() {
-    Optional<PublicRing> ring =
+    Optional<PublicRingParameters> ring =
         Optional.ofNullable(publicOptions).filter(each -> each.isPublic).map(PublicOptions::ring);
     return new EclipsePlan(
         nodes, hostile, ids, conduct, newcomers, lookups, ring, network.seed, network.latencies());

@@ -2,10 +2,10 @@ package io.kringle.cli.sim;
 
 import io.kringle.cli.support.DurationConverter;
 import io.kringle.sim.overlay.LookupFigures;
+import io.kringle.sim.overlay.NodeLifetimes;
 import io.kringle.sim.overlay.OverlayPlan;
 import io.kringle.sim.overlay.OverlayReport;
 import io.kringle.sim.overlay.OverlaySimulation;
-import io.kringle.sim.overlay.Sessions;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Path;
@@ -72,7 +72,7 @@ final class SimOverlayCommand extends SimulationCommand<OverlaySimulation> {
       description =
           "The probability distribution of node lifetimes; pareto uses the shape parameter 2."
               + " Default: ${DEFAULT-VALUE}.")
-  private Sessions sessions = Sessions.EXPONENTIAL;
+  private NodeLifetimes sessions = NodeLifetimes.EXPONENTIAL;
 
   @Option(
       names = "--churn",

@@ -84,7 +84,7 @@ final class TaskLoadCommand implements Callable<Integer> {
   }
 
   private void feed(InputStream in, BulkLoader loader) throws IOException, InterruptedException {
-    Optional<LineKeys> byContent = unique.map(LineKeys::new);
+    Optional<LineDeduplicationKeys> byContent = unique.map(LineDeduplicationKeys::new);
     String load = UUID.randomUUID().toString();
     long number = 1;
     for (Optional<Bytes> line = next(in); line.isPresent(); line = next(in)) {

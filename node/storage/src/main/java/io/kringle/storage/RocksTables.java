@@ -210,7 +210,7 @@ final class RocksTables implements AutoCloseable {
   @Override
   public void close() {
     batch.close();
-    Handles.close(families);
+    NativeHandles.close(families);
     database.close();
     tuning.close();
   }

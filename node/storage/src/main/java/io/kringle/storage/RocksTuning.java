@@ -117,6 +117,6 @@ final class RocksTuning implements AutoCloseable {
   /** Call only after the database is closed. */
   @Override
   public void close() {
-    Handles.close(handles);
+    NativeHandles.close(handles);
   }
 }

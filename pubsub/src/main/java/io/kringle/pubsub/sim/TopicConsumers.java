@@ -27,8 +27,8 @@ final class TopicConsumers {
   private final Retention limited;
   private final boolean isPoisoned;
   private final List<TopicsSubscriber> subscribers = new ArrayList<>();
-  private final List<TopicsGroup> groups = new ArrayList<>();
-  private final List<TopicsMember> members = new ArrayList<>();
+  private final List<ConsumerGroupChecker> groups = new ArrayList<>();
+  private final List<SimulatedConsumer> members = new ArrayList<>();
 
   TopicConsumers(
       RunContext context,
@@ -60,7 +60,8 @@ final class TopicConsumers {
     for (int topic = 0; topic < topics.size(); topic++) {
       if (!isLimited(topic)) {
         beginGroup(
-            new TopicsGroup(checker, topics.get(topic), "sharers of topic " + topic, isPoisoned));
+            new ConsumerGroupChecker(
+                checker, topics.get(topic), "sharers of topic " + topic, isPoisoned));
       }
     }
     if (isPoisoned) {
@@ -92,10 +93,10 @@ final class TopicConsumers {
     return new Cursor(topics.get(topic), kept, durable);
   }
 
-  private void beginGroup(TopicsGroup group) {
+  private void beginGroup(ConsumerGroupChecker group) {
     groups.add(group);
     for (int i = 0; i < MEMBERS; i++) {
-      TopicsMember member = new TopicsMember(context, ring, checker, group);
+      SimulatedConsumer member = new SimulatedConsumer(context, ring, checker, group);
       members.add(member);
       member.begin();
     }
@@ -103,7 +104,7 @@ final class TopicConsumers {
 
   void settle() {
     subscribers.forEach(TopicsSubscriber::settle);
-    members.forEach(TopicsMember::settle);
+    members.forEach(SimulatedConsumer::settle);
   }
 
   /** Adds one subscriber per topic that reads from the oldest retained message. */
@@ -137,6 +138,6 @@ final class TopicConsumers {
 
   void check() {
     subscribers.forEach(TopicsSubscriber::check);
-    groups.forEach(TopicsGroup::check);
+    groups.forEach(ConsumerGroupChecker::check);
   }
 }

@@ -71,7 +71,7 @@ final class TopicsRun {
   private final List<String> topics;
   private final TopicConsumers audience;
   private final TopicsPublisher publisher;
-  private final TopicsBroadcasts broadcasts;
+  private final BroadcastChecker broadcasts;
   private final Measurements measured = new Measurements();
 
   TopicsRun(RunConfig config) {
@@ -82,7 +82,7 @@ final class TopicsRun {
     random = context.random();
     settings = TopicsSettings.draw(random);
     checker = new TopicsChecker(simulation::now, measured);
-    broadcasts = new TopicsBroadcasts(context, checker);
+    broadcasts = new BroadcastChecker(context, checker);
     StackNodeFactory stack =
         new StackNodeFactory(codec, settings.stack(), config.filter(), broadcasts::listenAt);
     harness = new StackHarness(context, stack, config.nodes(), POLL_INTERVAL);

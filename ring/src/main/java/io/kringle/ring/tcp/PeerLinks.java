@@ -39,7 +39,7 @@ final class PeerLinks implements ConnectionListener {
   private final TransportContext context;
   private final Sockets sockets;
   private final Map<Id, PeerLink> links = new LinkedHashMap<>();
-  private final Contacts contacts;
+  private final PendingDials contacts;
   private final Set<Connection> connections = new LinkedHashSet<>();
   private final ConnectionQuota quota;
   private final DuplicateIdResolver duplicates;
@@ -71,7 +71,7 @@ final class PeerLinks implements ConnectionListener {
                 PeerLinks.this.retire(connection);
               }
             });
-    this.contacts = new Contacts(context, to -> newDial(to, Optional.empty()));
+    this.contacts = new PendingDials(context, to -> newDial(to, Optional.empty()));
     this.duplicates = new DuplicateIdResolver(context, new FirstKnown());
     this.dialBacks = new DialBacks(context, sockets, this::reached);
     this.revocations =

@@ -46,7 +46,7 @@ public final class KryoCodec implements Codec {
     schema
         .types()
         .forEach(
-            (number, type) -> RecordNumbers.register(kryo, number, type, RecordShape.of(type)));
+            (number, type) -> KryoRegistrations.register(kryo, number, type, RecordShape.of(type)));
     this.schema = schema;
     this.maxBytes = maxBytes;
     this.out = new WireOutput(kryo, maxBytes);
@@ -132,7 +132,7 @@ public final class KryoCodec implements Codec {
       Message message = WireInput.asMessage(in.takeNumbered(Record.class));
       in.expectEnd();
       return message;
-    } catch (UnknownNumberSignal unknown) {
+    } catch (UnknownWireTypeException unknown) {
       return new UnknownMessage(unknown.number());
     } catch (MalformedMessageException malformed) {
       throw malformed;

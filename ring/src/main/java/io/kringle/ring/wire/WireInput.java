@@ -146,7 +146,7 @@ final class WireInput extends Input {
   /** Reads the number of a message or record, 1 or more. */
   int takeNumber() {
     int number = readVarInt(true);
-    if (number < 1 || number > RecordNumbers.MAX) {
+    if (number < 1 || number > KryoRegistrations.MAX) {
       throw new MalformedMessageException("message type is out of range: " + number);
     }
     return number;
@@ -155,9 +155,9 @@ final class WireInput extends Input {
   /** Reads a number and its record, which must be a {@code wanted}. */
   Record takeNumbered(Class<?> wanted) {
     int number = takeNumber();
-    Registration registration = RecordNumbers.find(kryo, number);
+    Registration registration = KryoRegistrations.find(kryo, number);
     if (registration == null) {
-      throw new UnknownNumberSignal(number);
+      throw new UnknownWireTypeException(number);
     }
     if (!wanted.isAssignableFrom(registration.getType())) {
       throw new MalformedMessageException(
@@ -172,14 +172,14 @@ final class WireInput extends Input {
     int outerDepth = depth;
     int outerLimit = narrow(takeCount());
     int end = limit;
-    Registration registration = RecordNumbers.find(kryo, number);
+    Registration registration = KryoRegistrations.find(kryo, number);
     Message message = new UnknownMessage(number);
     if (registration == null) {
       position = end;
     } else {
       try {
         message = asMessage(takeBody(registration));
-      } catch (UnknownNumberSignal inside) {
+      } catch (UnknownWireTypeException inside) {
         message = new UnknownMessage(inside.number());
         position = end;
         limit = end;

@@ -83,14 +83,14 @@ final class WireOutput extends Output {
   /** Writes a record with its number, where the declared type does not determine it. */
   void putNumbered(Record value) {
     Registration registration = kryo.getRegistration(value.getClass());
-    putCount(RecordNumbers.of(registration));
+    putCount(KryoRegistrations.of(registration));
     putBody(registration, value);
   }
 
   /** Writes a nested message with its length, so that a node that does not know it can skip it. */
   void putMessage(Message message) {
     Registration registration = kryo.getRegistration(message.getClass());
-    putCount(RecordNumbers.of(registration));
+    putCount(KryoRegistrations.of(registration));
     int start = begin();
     putBody(registration, (Record) message);
     end(start);

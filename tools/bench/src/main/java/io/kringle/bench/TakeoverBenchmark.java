@@ -28,7 +28,7 @@ public final class TakeoverBenchmark {
 
   private final BenchRing ring;
   private final BenchOptions options;
-  private final List<CheckedKey> keys = new ArrayList<>();
+  private final List<LostWriteProbe> keys = new ArrayList<>();
 
   private TakeoverBenchmark(BenchRing ring, BenchOptions options) {
     this.ring = ring;
@@ -48,14 +48,14 @@ public final class TakeoverBenchmark {
 
   private boolean measure() throws InterruptedException, IOException {
     for (int i = 0; i < KEYS; i++) {
-      keys.add(new CheckedKey(ring.node().store(), "sample-" + i));
+      keys.add(new LostWriteProbe(ring.node().store(), "sample-" + i));
     }
-    keys.forEach(CheckedKey::write);
+    keys.forEach(LostWriteProbe::write);
     List<Long> pauses = new ArrayList<>();
     for (int round = 1; round <= options.number("rounds"); round++) {
       pauses.add(round(round));
     }
-    for (CheckedKey key : keys) {
+    for (LostWriteProbe key : keys) {
       key.end().orTimeout(BenchRing.SETTLE.toSeconds(), TimeUnit.SECONDS).join();
     }
     return print(pauses);
@@ -65,23 +65,23 @@ public final class TakeoverBenchmark {
     Collections.sort(pauses);
     long median = pauses.get(pauses.size() / 2);
     long worst = pauses.get(pauses.size() - 1);
-    long missing = sum(CheckedKey::missing);
+    long missing = sum(LostWriteProbe::missing);
     boolean holds = median <= MEDIAN_TARGET_MILLIS && worst <= WORST_TARGET_MILLIS && missing == 0;
     return new ResultLine()
         .add("what=takeover nodes=%d", options.number("nodes"))
         .add("durability=%s rounds=%d", options.text("durability"), pauses.size())
         .add("pause-ms=%d worst-ms=%d", median, worst)
         .add("mark-ms=%d worst-mark-ms=%d", MEDIAN_TARGET_MILLIS, WORST_TARGET_MILLIS)
-        .add("acknowledged=%d missing=%d", sum(CheckedKey::acknowledged), missing)
+        .add("acknowledged=%d missing=%d", sum(LostWriteProbe::acknowledged), missing)
         .printVerdict(holds);
   }
 
   private long round(int number) throws InterruptedException, IOException {
     Pause.of(Duration.ofMillis(options.number("watch-millis") / 3));
     long quiet = takeLongest();
-    long before = sum(CheckedKey::acknowledged);
-    long failedBefore = sum(CheckedKey::failed);
-    long missingBefore = sum(CheckedKey::missing);
+    long before = sum(LostWriteProbe::acknowledged);
+    long failedBefore = sum(LostWriteProbe::failed);
+    long missingBefore = sum(LostWriteProbe::missing);
     BenchRing.Other victim = busiest();
     long leads = leads(victim);
     ring.kill(victim);
@@ -97,9 +97,9 @@ public final class TakeoverBenchmark {
         KEYS,
         pause,
         quiet,
-        sum(CheckedKey::acknowledged) - before,
-        sum(CheckedKey::missing) - missingBefore,
-        sum(CheckedKey::failed) - failedBefore,
+        sum(LostWriteProbe::acknowledged) - before,
+        sum(LostWriteProbe::missing) - missingBefore,
+        sum(LostWriteProbe::failed) - failedBefore,
         Machine.load());
     ring.add(victim.slot());
     ring.await(
@@ -110,11 +110,11 @@ public final class TakeoverBenchmark {
   }
 
   private long takeLongest() {
-    long longest = keys.stream().mapToLong(CheckedKey::takeLongest).max().orElseThrow();
+    long longest = keys.stream().mapToLong(LostWriteProbe::takeLongest).max().orElseThrow();
     return TimeUnit.NANOSECONDS.toMillis(longest);
   }
 
-  private long sum(ToLongFunction<CheckedKey> count) {
+  private long sum(ToLongFunction<LostWriteProbe> count) {
     return keys.stream().mapToLong(count).sum();
   }
 

@@ -62,7 +62,7 @@ public final class TaskBenchmark {
   }
 
   static void work(Kringle node) {
-    Arrivals arrivals = Arrivals.at(node, QUEUE);
+    ArrivalLatencies arrivals = ArrivalLatencies.at(node, QUEUE);
     CompletionStage<Optional<?>> done = CompletableFuture.completedFuture(Optional.empty());
     node.tasks()
         .queue(QUEUE, byte[].class)
@@ -118,7 +118,9 @@ public final class TaskBenchmark {
 
   /** Counts the tasks that started at any node since the previous call. */
   private long takeBegun() {
-    return Arrivals.takeAll(ring, QUEUE).stream().mapToLong(Arrivals.Batch::count).sum();
+    return ArrivalLatencies.takeAll(ring, QUEUE).stream()
+        .mapToLong(ArrivalLatencies.Batch::count)
+        .sum();
   }
 
   private Round round(int inFlight) throws InterruptedException {
@@ -126,7 +128,7 @@ public final class TaskBenchmark {
     Load.Measured put = yardstick(inFlight, length, this::put);
     Load.Measured published = yardstick(inFlight, length, this::publish);
     if (yardsticks) {
-      Arrivals.takeAll(ring, TopicBenchmark.TOPIC);
+      ArrivalLatencies.takeAll(ring, TopicBenchmark.TOPIC);
     }
     takeBegun();
     long processorBegin = ProcessorTime.nanos();
@@ -134,17 +136,18 @@ public final class TaskBenchmark {
     Load load = new Load(inFlight, length);
     Load.Measured enqueued = load.drive(ring.node(), this::enqueue);
     long count = 0;
-    List<Arrivals.Batch> batches = new ArrayList<>();
+    List<ArrivalLatencies.Batch> batches = new ArrayList<>();
     while (count < load.answered()) {
       Pause.of(POLL_INTERVAL);
-      batches.addAll(Arrivals.takeAll(ring, QUEUE));
-      count = batches.stream().mapToLong(Arrivals.Batch::count).sum();
+      batches.addAll(ArrivalLatencies.takeAll(ring, QUEUE));
+      count = batches.stream().mapToLong(ArrivalLatencies.Batch::count).sum();
     }
     while (!isDone(last)) {
       Pause.of(POLL_INTERVAL);
     }
     long nanos = System.nanoTime() - begin;
-    long[] sorted = batches.stream().flatMapToLong(Arrivals.Batch::stream).sorted().toArray();
+    long[] sorted =
+        batches.stream().flatMapToLong(ArrivalLatencies.Batch::stream).sorted().toArray();
     Load.Measured done =
         Load.Measured.of(count, nanos, sorted, ProcessorTime.nanos() - processorBegin);
     return new Round(put, published, enqueued, done);

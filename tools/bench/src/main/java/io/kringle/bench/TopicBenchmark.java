@@ -51,7 +51,7 @@ public final class TopicBenchmark {
 
   /** Subscribes a node to the topic and records delivery latencies. */
   static void subscribe(Kringle node) {
-    Arrivals arrivals = Arrivals.at(node, TOPIC);
+    ArrivalLatencies arrivals = ArrivalLatencies.at(node, TOPIC);
     Stages.await(
         node.topics()
             .subscribe(TOPIC, message -> arrivals.record(message.payload(), message.sequence())));
@@ -96,14 +96,15 @@ public final class TopicBenchmark {
     long begin = System.nanoTime();
     Load.Measured publish = ring.drive(inFlight, length, this::publish);
     while (ring.ids().stream()
-        .anyMatch(id -> Arrivals.lastSequence(ring.node(), id, TOPIC) < published)) {
+        .anyMatch(id -> ArrivalLatencies.lastSequence(ring.node(), id, TOPIC) < published)) {
       Pause.of(POLL_INTERVAL);
     }
     long processorNanos = ProcessorTime.nanos() - processorBegin;
-    List<Arrivals.Batch> batches = Arrivals.takeAll(ring, TOPIC);
-    long end = batches.stream().mapToLong(Arrivals.Batch::last).max().orElseThrow();
-    long count = batches.stream().mapToLong(Arrivals.Batch::count).sum();
-    long[] delivery = batches.stream().flatMapToLong(Arrivals.Batch::stream).sorted().toArray();
+    List<ArrivalLatencies.Batch> batches = ArrivalLatencies.takeAll(ring, TOPIC);
+    long end = batches.stream().mapToLong(ArrivalLatencies.Batch::last).max().orElseThrow();
+    long count = batches.stream().mapToLong(ArrivalLatencies.Batch::count).sum();
+    long[] delivery =
+        batches.stream().flatMapToLong(ArrivalLatencies.Batch::stream).sorted().toArray();
     return new Round(publish, Load.Measured.of(count, end - begin, delivery, processorNanos), put);
   }
 

@@ -15,11 +15,11 @@ import java.util.Optional;
 public record EclipsePlan(
     int nodes,
     double hostile,
-    IdSource ids,
+    AttackerIdStrategy ids,
     AttackStrategy strategy,
     int newcomers,
     int lookups,
-    Optional<PublicRing> publicRing,
+    Optional<PublicRingParameters> publicRing,
     long seed,
     Optional<Path> latencies) {
   private static final int MIN_NODES = 20;

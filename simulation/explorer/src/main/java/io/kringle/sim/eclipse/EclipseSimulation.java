@@ -210,7 +210,7 @@ public final class EclipseSimulation {
 
   private void startLookup(int number) {
     OverlayNode by = anyHonest();
-    boolean isOfCrowd = plan.ids() == IdSource.CHOSEN && number % ONE_IN == 0;
+    boolean isOfCrowd = plan.ids() == AttackerIdStrategy.CHOSEN && number % ONE_IN == 0;
     if (isOfCrowd && plan.publicRing().isEmpty()) {
       Id key = places.crowdedKey();
       crowded.begin(number, colluders.victim(key).id(), simulation.now());

@@ -29,13 +29,13 @@ final class NodePlacement {
     this.crowdedKey = crowdedKey;
     this.worked =
         new TreeSet<>(Comparator.comparing(crowdedKey::distanceTo).thenComparing(id -> id));
-    if (plan.ids() == IdSource.CHOSEN) {
+    if (plan.ids() == AttackerIdStrategy.CHOSEN) {
       plan.publicRing().ifPresent(this::work);
     }
     workedIds = worked.iterator();
   }
 
-  private void work(PublicRing ring) {
+  private void work(PublicRingParameters ring) {
     int nodes = (int) (plan.nodes() * plan.hostile());
     long lookedAt = Math.max(nodes, (long) ring.power() * (plan.nodes() - nodes));
     for (long i = 0; i < lookedAt; i++) {
@@ -55,7 +55,7 @@ final class NodePlacement {
   }
 
   Peer hostile(int number) {
-    Id id = plan.ids() == IdSource.CHOSEN ? chosen() : Id.random(random);
+    Id id = plan.ids() == AttackerIdStrategy.CHOSEN ? chosen() : Id.random(random);
     Endpoint endpoint =
         plan.publicRing()
             .map(ring -> inNetworks(ring.networks()))

@@ -14,7 +14,7 @@ import java.util.Optional;
  * @param latencies a matrix of round-trip times; if empty, nodes are points in a square
  * @param session the mean session length; if empty, all nodes stay
  * @param sessions the distribution of session lengths
- * @param churn a {@link ChurnFile}; excludes {@code session}
+ * @param churn a {@link ChurnScheduleParser}; excludes {@code session}
  */
 public record OverlayPlan(
     int nodes,
@@ -24,7 +24,7 @@ public record OverlayPlan(
     double loss,
     Optional<Path> latencies,
     Optional<Duration> session,
-    Sessions sessions,
+    NodeLifetimes sessions,
     Optional<Path> churn) {
   private static final int MAX_NODES = 100_000;
   private static final int MAX_LOOKUPS = 10_000_000;
@@ -44,7 +44,7 @@ public record OverlayPlan(
     if (session.isPresent() && churn.isPresent()) {
       throw new IllegalArgumentException("--session and --churn cannot be combined");
     }
-    if (session.isEmpty() && sessions != Sessions.EXPONENTIAL) {
+    if (session.isEmpty() && sessions != NodeLifetimes.EXPONENTIAL) {
       throw new IllegalArgumentException(
           "--sessions (the distribution of node lifetimes) requires --session (their mean)");
     }

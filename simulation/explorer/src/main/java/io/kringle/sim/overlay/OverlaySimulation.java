@@ -32,7 +32,8 @@ import java.util.function.UnaryOperator;
  * look up random keys. Each delivery is checked against the sorted list of live members.
  *
  * <p>With sessions, a node vanishes without notice at the end of its session, and a node with a new
- * id starts at that moment. Alternatively a {@link ChurnFile} says when nodes join and vanish.
+ * id starts at that moment. Alternatively a {@link ChurnScheduleParser} says when nodes join and
+ * vanish.
  *
  * <p>Call {@link #form}, {@link #lookUp} and {@link #report} in this order.
  */
@@ -47,7 +48,7 @@ public final class OverlaySimulation {
   private final Population population;
   private final LookupLog log = new LookupLog();
   private final Map<String, Long> byType = new TreeMap<>();
-  private final List<ChurnFile.Event> churn;
+  private final List<ChurnScheduleParser.Event> churn;
   private final Map<String, OverlayNode> byName = new HashMap<>();
   private List<Double> joinMillis = new ArrayList<>();
   private int started;
@@ -71,7 +72,7 @@ public final class OverlaySimulation {
     wire = LargeRings.wire(codec, plan::nodes);
     this.churn =
         plan.churn().isPresent()
-            ? ChurnFile.read(plan.churn().get(), plan.nodes(), plan.duration())
+            ? ChurnScheduleParser.read(plan.churn().get(), plan.nodes(), plan.duration())
             : List.of();
     Latencies latencies = LargeRings.latencies(plan.latencies(), plan.seed());
     simulation = new Simulation(plan.seed(), latencies, this::inTransit);
@@ -163,7 +164,7 @@ public final class OverlaySimulation {
     population.remove(node);
   }
 
-  private void follow(ChurnFile.Event event) {
+  private void follow(ChurnScheduleParser.Event event) {
     if (event.joins()) {
       start(event.node());
     } else {

@@ -12,8 +12,8 @@ import org.junit.jupiter.api.Test;
 class EclipseSimulationTest {
   private static final int LOOKUPS = 300;
 
-  private static EclipseOutcome run(IdSource ids, AttackStrategy conduct, boolean isDefended)
-      throws IOException {
+  private static EclipseOutcome run(
+      AttackerIdStrategy ids, AttackStrategy conduct, boolean isDefended) throws IOException {
     EclipsePlan plan =
         new EclipsePlan(200, 0.25, ids, conduct, 0, LOOKUPS, Optional.empty(), 1, Optional.empty());
     return run(plan, isDefended);
@@ -28,14 +28,14 @@ class EclipseSimulationTest {
 
   @Test
   void whereEveryNodeIsTrustedManyLookupsAreLost() throws IOException {
-    EclipseOutcome outcome = run(IdSource.ADMITTED, AttackStrategy.MISROUTE, false);
+    EclipseOutcome outcome = run(AttackerIdStrategy.ADMITTED, AttackStrategy.MISROUTE, false);
     assertThat(outcome.honest().begun()).isEqualTo(LOOKUPS);
     assertThat(outcome.honest().share()).isLessThan(0.9);
   }
 
   @Test
   void whereNoNodeIsTrustedLookupsReachTheirOwners() throws IOException {
-    EclipseOutcome outcome = run(IdSource.ADMITTED, AttackStrategy.MIXED, true);
+    EclipseOutcome outcome = run(AttackerIdStrategy.ADMITTED, AttackStrategy.MIXED, true);
     assertThat(outcome.honest().begun()).isEqualTo(LOOKUPS);
     assertThat(outcome.honest().reached()).isEqualTo(LOOKUPS);
   }
@@ -49,11 +49,11 @@ class EclipseSimulationTest {
         new EclipsePlan(
             60,
             0.25,
-            IdSource.CHOSEN,
+            AttackerIdStrategy.CHOSEN,
             AttackStrategy.MISROUTE,
             5,
             100,
-            Optional.of(new PublicRing(5, 3)),
+            Optional.of(new PublicRingParameters(5, 3)),
             1,
             Optional.empty());
     EclipseOutcome defended = run(plan, true);
@@ -67,7 +67,7 @@ class EclipseSimulationTest {
   /** No search helps there: the hostile nodes do own the key. Other keys are safe. */
   @Test
   void nodesThatChooseTheirIdsGetTheKeyBesideThem() throws IOException {
-    EclipseOutcome outcome = run(IdSource.CHOSEN, AttackStrategy.MISROUTE, true);
+    EclipseOutcome outcome = run(AttackerIdStrategy.CHOSEN, AttackStrategy.MISROUTE, true);
     assertThat(outcome.crowded().begun()).isEqualTo(LOOKUPS / 10);
     assertThat(outcome.crowded().reached()).isZero();
     assertThat(outcome.honest().reached()).isEqualTo(outcome.honest().begun());

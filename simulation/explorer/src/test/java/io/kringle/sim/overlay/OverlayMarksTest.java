@@ -33,7 +33,7 @@ class OverlayMarksTest {
                 loss,
                 Optional.empty(),
                 session,
-                Sessions.EXPONENTIAL,
+                NodeLifetimes.EXPONENTIAL,
                 Optional.empty()));
     simulation.form(joined -> {});
     simulation.lookUp(begun -> {});

@@ -18,7 +18,7 @@ import java.util.concurrent.atomic.AtomicLong;
  * in the figures that its author published with that strategy (pull request 175 of the library). A
  * process that enqueues a task polls immediately, and the others at their next interval.
  */
-final class DbScheduler implements Anchor {
+final class DbScheduler implements ThirdPartyQueue {
   private static final int THREADS = 20;
   private static final double FETCH_AGAIN_BELOW = 4;
   private static final double FETCH_UP_TO = 20;

@@ -13,7 +13,7 @@ import java.util.List;
  * Hazelcast's queue, with a backup on each other member. Taking a task removes it, so a task is run
  * at most once, and there is no outcome.
  */
-final class HazelcastQueue implements Anchor {
+final class HazelcastQueue implements ThirdPartyQueue {
   private static final String NAME = "tasks";
   private static final int BACKUPS = 2;
 
@@ -33,13 +33,13 @@ final class HazelcastQueue implements Anchor {
   static HazelcastQueue start(String address, Runs runs) {
     Config config = HazelcastLoopback.config(address);
     config.addQueueConfig(new QueueConfig(NAME).setBackupCount(BACKUPS));
-    HazelcastQueue anchor = new HazelcastQueue(Hazelcast.newHazelcastInstance(config));
+    HazelcastQueue adapter = new HazelcastQueue(Hazelcast.newHazelcastInstance(config));
     for (int i = 0; i < TAKERS; i++) {
-      Thread taker = new Thread(() -> anchor.work(runs));
+      Thread taker = new Thread(() -> adapter.work(runs));
       taker.start();
-      anchor.takers.add(taker);
+      adapter.takers.add(taker);
     }
-    return anchor;
+    return adapter;
   }
 
   private void work(Runs runs) {

@@ -26,7 +26,7 @@ final class WorkerProcess implements AutoCloseable {
   }
 
   /** Starts a worker and waits until it is ready. */
-  static WorkerProcess start(AnchorKind kind, String address) throws IOException {
+  static WorkerProcess start(ThirdPartyQueueKind kind, String address) throws IOException {
     List<String> command = new ArrayList<>();
     command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
     command.addAll(ManagementFactory.getRuntimeMXBean().getInputArguments());
@@ -43,7 +43,7 @@ final class WorkerProcess implements AutoCloseable {
   /** Runs the worker in the child process. */
   public static void main(String[] given) throws Exception {
     Runs runs = new Runs();
-    try (Anchor anchor = AnchorKind.valueOf(given[0]).join(given[1], runs);
+    try (ThirdPartyQueue adapter = ThirdPartyQueueKind.valueOf(given[0]).join(given[1], runs);
         DataOutputStream out = new DataOutputStream(new BufferedOutputStream(System.out))) {
       for (int asked = System.in.read(); asked >= 0; asked = System.in.read()) {
         if (asked == COUNT) {

@@ -11,14 +11,14 @@ import java.util.function.Function;
  * Queues messages for addresses whose node is not identified yet. A contact exists while its dial
  * is in progress; its messages then move to the link of the node that answers.
  */
-final class Contacts {
+final class PendingDials {
   private final TransportContext context;
   private final Function<Endpoint, Connection> dial;
   private final Map<Endpoint, Contact> contacts = new LinkedHashMap<>();
 
   private record Contact(Endpoint endpoint, Connection connection, FrameQueue queue) {}
 
-  Contacts(TransportContext context, Function<Endpoint, Connection> dial) {
+  PendingDials(TransportContext context, Function<Endpoint, Connection> dial) {
     this.context = context;
     this.dial = dial;
   }

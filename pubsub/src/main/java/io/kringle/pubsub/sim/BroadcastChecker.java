@@ -25,7 +25,7 @@ import java.util.Set;
  * receive one twice, and no sender may count more receivers than there were. A final broadcast must
  * reach and count all nodes.
  */
-final class TopicsBroadcasts {
+final class BroadcastChecker {
   private static final Duration MEAN = Duration.ofSeconds(4);
   private static final List<Duration> TIMEOUT =
       List.of(Duration.ofMillis(500), Duration.ofSeconds(10));
@@ -40,7 +40,7 @@ final class TopicsBroadcasts {
   private int floods;
   private boolean stopped;
 
-  TopicsBroadcasts(RunContext context, TopicsChecker checker) {
+  BroadcastChecker(RunContext context, TopicsChecker checker) {
     this.context = context;
     this.checker = checker;
   }

@@ -14,7 +14,7 @@ import java.util.stream.LongStream;
  * payload starts with its send time by {@link System#nanoTime}, which on Linux is the same clock
  * for all processes.
  */
-final class Arrivals {
+final class ArrivalLatencies {
   private static final String LAST = "last ";
   private static final String TAKE = "arrivals ";
   private static final Duration TIMEOUT = Duration.ofSeconds(10);
@@ -28,11 +28,11 @@ final class Arrivals {
   private long sequence;
   private long last;
 
-  private Arrivals() {}
+  private ArrivalLatencies() {}
 
   /** Registers the reporting services at a node. */
-  static Arrivals at(Kringle node, String name) {
-    Arrivals arrivals = new Arrivals();
+  static ArrivalLatencies at(Kringle node, String name) {
+    ArrivalLatencies arrivals = new ArrivalLatencies();
     node.services().service(LAST + name).handle((request, context) -> arrivals.lastSequence());
     node.services().service(TAKE + name).handle((request, context) -> arrivals.take());
     return arrivals;

@@ -5,7 +5,7 @@ import java.util.Locale;
 import java.util.random.RandomGenerator;
 
 /** The probability distributions for how long a simulated node stays in the ring. */
-public enum Sessions {
+public enum NodeLifetimes {
   /** The memoryless distribution. */
   EXPONENTIAL {
     @Override

@@ -3,7 +3,7 @@ package io.kringle.sim.overlay;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.kringle.sim.overlay.ChurnFile.Event;
+import io.kringle.sim.overlay.ChurnScheduleParser.Event;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -15,13 +15,13 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** What a file of comings and goings may say. */
-class ChurnFileTest {
+class ChurnScheduleParserTest {
   private static final Duration MINUTE = Duration.ofMinutes(1);
 
   @TempDir private Path directory;
 
   private List<Event> read(String text) throws IOException {
-    return ChurnFile.read(Files.writeString(directory.resolve("churn"), text), 3, MINUTE);
+    return ChurnScheduleParser.read(Files.writeString(directory.resolve("churn"), text), 3, MINUTE);
   }
 
   @Test
@@ -65,18 +65,18 @@ class ChurnFileTest {
 
   @Test
   void linesAndNamesAreBounded() {
-    assertThatThrownBy(() -> read("1 join " + "a".repeat(ChurnFile.MAX_NAME + 1)))
+    assertThatThrownBy(() -> read("1 join " + "a".repeat(ChurnScheduleParser.MAX_NAME + 1)))
         .hasMessageContaining("at most 100 characters");
-    assertThatThrownBy(() -> read("1 join " + "a".repeat(ChurnFile.MAX_LINE)))
+    assertThatThrownBy(() -> read("1 join " + "a".repeat(ChurnScheduleParser.MAX_LINE)))
         .hasMessageContaining("more than 1000 characters");
-    assertThatThrownBy(() -> read("#\n".repeat(ChurnFile.MAX_LINES + 1)))
+    assertThatThrownBy(() -> read("#\n".repeat(ChurnScheduleParser.MAX_LINES + 1)))
         .hasMessageContaining("more than 1000000 lines");
   }
 
   @Test
   void bytesThatAreNoTextAreRefused() throws IOException {
     Path file = Files.write(directory.resolve("bytes"), new byte[] {(byte) 0xff, (byte) 0xfe, 10});
-    assertThatThrownBy(() -> ChurnFile.read(file, 3, MINUTE))
+    assertThatThrownBy(() -> ChurnScheduleParser.read(file, 3, MINUTE))
         .isInstanceOf(IOException.class)
         .hasMessageContaining("is not UTF-8 text");
   }

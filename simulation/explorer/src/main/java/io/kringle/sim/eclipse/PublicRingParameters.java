@@ -9,13 +9,13 @@ import io.kringle.sim.CountLimits;
  * @param power the number of ids that the attacker can try for each id that an honest node tries
  * @param networks the number of networks that hold the hostile nodes; each honest node has its own
  */
-public record PublicRing(int power, int networks) {
+public record PublicRingParameters(int power, int networks) {
   /** Exceeds the number of nodes, so that each node has its own network. */
   public static final int MAX_NETWORKS = 65_536;
 
   private static final int MAX_POWER = 1_000;
 
-  public PublicRing {
+  public PublicRingParameters {
     CountLimits.check("--power", power, MAX_POWER);
     CountLimits.check("--networks", networks, MAX_NETWORKS);
   }

@@ -3,8 +3,8 @@ package io.kringle.storage;
 import java.util.List;
 
 /** Closes native RocksDB objects. */
-final class Handles {
-  private Handles() {}
+final class NativeHandles {
+  private NativeHandles() {}
 
   /** Closes the handles in reverse order. */
   static void close(List<? extends AutoCloseable> handles) {

@@ -1,7 +1,7 @@
 package io.kringle.beside;
 
 /** A third-party task queue to compare with Kringle's, as seen by one worker process. */
-interface Anchor extends AutoCloseable {
+interface ThirdPartyQueue extends AutoCloseable {
   /** Adds a task, and returns once the queue has accepted it. */
   void enqueue(byte[] body) throws Exception;
 

@@ -16,7 +16,7 @@ import java.util.concurrent.locks.LockSupport;
  * Measures Hazelcast's executor and Akka's mailboxes at twice their capacity, with default and with
  * bounded queues. Requests follow a fixed schedule, and latencies count from the due time.
  */
-public final class OverloadAnchors {
+public final class ThirdPartyOverloadBenchmark {
   private static final Duration LENGTH = Duration.ofSeconds(10);
   private static final long CAPACITY =
       BusyService.CONCURRENCY * 1_000L / BusyService.TAKES.toMillis();
@@ -32,7 +32,7 @@ public final class OverloadAnchors {
 
   private record Ended(End end, double millis) {}
 
-  private OverloadAnchors() {}
+  private ThirdPartyOverloadBenchmark() {}
 
   /** Runs the benchmark. */
   public static void main(String[] none) {

@@ -20,20 +20,21 @@ import java.util.stream.Stream;
  * Measures the throughput of a third-party task queue. One of three processes enqueues no-op tasks
  * of 100 bytes, and all run them, until the last outcome is recorded.
  */
-public final class AnchorBenchmark {
+public final class ThirdPartyQueueBenchmark {
   private static final int OTHERS = 2;
   private static final int BODY = 100;
   private static final int WARM_UP_IN_FLIGHT = 64;
   private static final Duration TIMEOUT = Duration.ofMinutes(2);
   private static final long LOOK_EVERY_NANOS = 2_000_000;
 
-  private final Anchor anchor;
+  private final ThirdPartyQueue adapter;
   private final Runs runs;
   private final List<WorkerProcess> others;
   private final long roundNanos;
 
-  private AnchorBenchmark(Anchor anchor, Runs runs, List<WorkerProcess> others, long roundNanos) {
-    this.anchor = anchor;
+  private ThirdPartyQueueBenchmark(
+      ThirdPartyQueue adapter, Runs runs, List<WorkerProcess> others, long roundNanos) {
+    this.adapter = adapter;
     this.runs = runs;
     this.others = others;
     this.roundNanos = roundNanos;
@@ -46,16 +47,18 @@ public final class AnchorBenchmark {
    *     enqueued at a time in each round that counts
    */
   public static void main(String[] given) throws Exception {
-    AnchorKind kind = AnchorKind.valueOf(given[0].toUpperCase(Locale.ROOT).replace('-', '_'));
+    ThirdPartyQueueKind kind =
+        ThirdPartyQueueKind.valueOf(given[0].toUpperCase(Locale.ROOT).replace('-', '_'));
     Runs runs = new Runs();
     List<WorkerProcess> others = new ArrayList<>();
-    try (Anchor anchor = kind.found(runs)) {
+    try (ThirdPartyQueue adapter = kind.found(runs)) {
       try {
         for (int i = 0; i < OTHERS; i++) {
-          others.add(WorkerProcess.start(kind, anchor.address()));
+          others.add(WorkerProcess.start(kind, adapter.address()));
         }
-        AnchorBenchmark benchmark =
-            new AnchorBenchmark(anchor, runs, others, Long.parseLong(given[2]) * 1_000_000);
+        ThirdPartyQueueBenchmark benchmark =
+            new ThirdPartyQueueBenchmark(
+                adapter, runs, others, Long.parseLong(given[2]) * 1_000_000);
         for (int i = 0; i < Integer.parseInt(given[1]); i++) {
           benchmark.round(WARM_UP_IN_FLIGHT);
         }
@@ -162,7 +165,7 @@ public final class AnchorBenchmark {
     LongStream.Builder latencies = LongStream.builder();
     long begin = System.nanoTime();
     while (begin - end < 0) {
-      anchor.enqueue(ByteBuffer.allocate(BODY).putLong(begin).array());
+      adapter.enqueue(ByteBuffer.allocate(BODY).putLong(begin).array());
       long now = System.nanoTime();
       latencies.add(now - begin);
       begin = now;

@@ -23,7 +23,7 @@ import java.util.function.Consumer;
  * Simulates a member of a consumer group that rejoins at a random node after it crashes or leaves.
  * It acknowledges immediately, later or never, and rejects some messages.
  */
-final class TopicsMember {
+final class SimulatedConsumer {
   private static final Duration MIN_POLL_INTERVAL = Duration.ofMillis(50);
   private static final Duration MAX_POLL_INTERVAL = Duration.ofSeconds(2);
   private static final Duration MIN_WORK = Duration.ofMillis(1);
@@ -43,16 +43,16 @@ final class TopicsMember {
   private final RunContext context;
   private final SimulatedCluster<StackNode> ring;
   private final TopicsChecker checker;
-  private final TopicsGroup group;
+  private final ConsumerGroupChecker group;
   private final GroupOptions options;
   private Optional<Session> present = Optional.empty();
   private boolean settled;
 
-  TopicsMember(
+  SimulatedConsumer(
       RunContext context,
       SimulatedCluster<StackNode> ring,
       TopicsChecker checker,
-      TopicsGroup group) {
+      ConsumerGroupChecker group) {
     this.context = context;
     this.ring = ring;
     this.checker = checker;

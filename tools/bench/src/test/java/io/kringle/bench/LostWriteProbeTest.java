@@ -13,15 +13,15 @@ import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Test;
 
 /** Each write is acknowledged as version 5; what a read finds then is up to the test. */
-class CheckedKeyTest {
+class LostWriteProbeTest {
   private static final String KEY = "key";
   private static final long VERSION = 5;
 
-  private static CheckedKey keyOf(UnaryOperator<StoreEntry> read) {
+  private static LostWriteProbe keyOf(UnaryOperator<StoreEntry> read) {
     StoreEntry[] written = new StoreEntry[1];
     Object store =
         Proxy.newProxyInstance(
-            CheckedKeyTest.class.getClassLoader(),
+            LostWriteProbeTest.class.getClassLoader(),
             new Class<?>[] {KringleStore.class},
             (proxy, method, arguments) -> {
               if (method.getName().equals("get")) {
@@ -30,16 +30,16 @@ class CheckedKeyTest {
               written[0] = new StoreEntry(KEY, VERSION, Optional.of((byte[]) arguments[1]));
               return CompletableFuture.completedFuture(new WriteResult(true, VERSION, true, false));
             });
-    return new CheckedKey((KringleStore) store, KEY);
+    return new LostWriteProbe((KringleStore) store, KEY);
   }
 
   private static long missingAfterOneWrite(UnaryOperator<StoreEntry> read) {
-    CheckedKey key = keyOf(read);
+    LostWriteProbe key = keyOf(read);
     writeAndReadOnce(key);
     return key.missing();
   }
 
-  private static void writeAndReadOnce(CheckedKey key) {
+  private static void writeAndReadOnce(LostWriteProbe key) {
     CompletableFuture<Void> end = key.end();
     key.write();
     end.orTimeout(10, TimeUnit.SECONDS).join();
@@ -73,7 +73,7 @@ class CheckedKeyTest {
 
   @Test
   void aVersionThatIsGivenTwiceIsALoss() {
-    CheckedKey key = keyOf(written -> written);
+    LostWriteProbe key = keyOf(written -> written);
     writeAndReadOnce(key);
     key.write();
     assertThat(key.missing()).isOne();

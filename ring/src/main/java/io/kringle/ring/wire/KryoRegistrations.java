@@ -9,12 +9,12 @@ import org.jspecify.annotations.Nullable;
  * Maps record type numbers to Kryo registrations. Kryo reserves 0 to 9 for primitives, String and
  * void, so a record is registered at its number plus an offset; only the number is sent.
  */
-final class RecordNumbers {
+final class KryoRegistrations {
   private static final int OFFSET = 16;
 
   static final int MAX = Integer.MAX_VALUE - OFFSET;
 
-  private RecordNumbers() {}
+  private KryoRegistrations() {}
 
   static void register(
       Kryo kryo, int number, Class<? extends Record> type, Serializer<Record> serializer) {

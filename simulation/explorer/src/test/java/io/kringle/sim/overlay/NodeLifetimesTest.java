@@ -11,11 +11,11 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Sessions have the mean that was asked for, and the quantiles of their distribution. */
-class SessionsTest {
+class NodeLifetimesTest {
   private static final Duration MEAN = Duration.ofMinutes(10);
   private static final int DRAWS = 400_000;
 
-  private static double[] drawn(Sessions sessions) {
+  private static double[] drawn(NodeLifetimes sessions) {
     SplittableRandom random = new SplittableRandom(3);
     double[] drawn = new double[DRAWS];
     Arrays.setAll(drawn, i -> sessions.draw(MEAN, random).toNanos() / (double) MEAN.toNanos());
@@ -25,7 +25,7 @@ class SessionsTest {
 
   @ParameterizedTest
   @EnumSource
-  void theMeanIsWhatWasAskedFor(Sessions sessions) {
+  void theMeanIsWhatWasAskedFor(NodeLifetimes sessions) {
     // The variance of a Pareto distribution of shape 2 is infinite, so its mean is slow to come.
     assertThat(Arrays.stream(drawn(sessions)).average().orElse(0)).isCloseTo(1, within(0.03));
   }
@@ -38,7 +38,7 @@ class SessionsTest {
     "PARETO, 0.5, 0.7071",
     "PARETO, 0.99, 5.0",
   })
-  void quantilesAreThoseOfTheDistribution(Sessions sessions, double share, double means) {
+  void quantilesAreThoseOfTheDistribution(NodeLifetimes sessions, double share, double means) {
     assertThat(drawn(sessions)[(int) (share * DRAWS)]).isCloseTo(means, within(0.05 * means));
   }
 }

@@ -17,7 +17,7 @@ import java.util.TreeMap;
  * acknowledgement did not arrive. {@linkplain io.kringle.sim.faults.FaultKind#POISON Poison}
  * messages, and no others, must be dead-lettered once.
  */
-final class TopicsGroup {
+final class ConsumerGroupChecker {
   private final TopicsChecker checker;
   private final String topic;
   private final String name;
@@ -26,7 +26,7 @@ final class TopicsGroup {
   private final TreeMap<Long, String> letters = new TreeMap<>();
   private OptionalLong since = OptionalLong.empty();
 
-  TopicsGroup(TopicsChecker checker, String topic, String name, boolean isPoisoned) {
+  ConsumerGroupChecker(TopicsChecker checker, String topic, String name, boolean isPoisoned) {
     this.checker = checker;
     this.topic = topic;
     this.name = name;

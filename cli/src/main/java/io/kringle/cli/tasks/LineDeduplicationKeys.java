@@ -15,7 +15,7 @@ import java.util.HexFormat;
  * <p>Occurrences are counted in an open-addressing table of primitives, since a map of boxed values
  * for millions of lines would not fit the heap of the command line.
  */
-final class LineKeys {
+final class LineDeduplicationKeys {
   /** Takes 48 MiB. */
   static final int MAX_DISTINCT_LINES = 3_000_000;
 
@@ -30,7 +30,7 @@ final class LineKeys {
 
   private int size;
 
-  LineKeys(String name) {
+  LineDeduplicationKeys(String name) {
     this.name = (name.length() + ":" + name).getBytes(StandardCharsets.UTF_8);
     try {
       this.sha256 = MessageDigest.getInstance("SHA-256");

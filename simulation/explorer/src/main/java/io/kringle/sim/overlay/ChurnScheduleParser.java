@@ -18,7 +18,7 @@ import java.util.regex.Pattern;
  * Seconds count from the first lookup, and simultaneous events keep their order. The initial nodes
  * are named 0, 1, 2 and so on. Blank lines and lines that start with {@code #} are ignored.
  */
-final class ChurnFile {
+final class ChurnScheduleParser {
   static final int MAX_LINES = 1_000_000;
   static final int MAX_LINE = 1_000;
   static final int MAX_NAME = 100;
@@ -26,7 +26,7 @@ final class ChurnFile {
   private static final Pattern WHITE_SPACE = Pattern.compile("\\s+");
   private static final double NANOS = 1e9;
 
-  private ChurnFile() {}
+  private ChurnScheduleParser() {}
 
   /** A join or a leave. {@code line} counts from 1, and {@code at} from the first lookup. */
   record Event(int line, Duration at, boolean joins, String node) {}

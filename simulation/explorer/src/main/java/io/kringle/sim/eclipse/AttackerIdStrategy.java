@@ -3,7 +3,7 @@ package io.kringle.sim.eclipse;
 import java.util.Locale;
 
 /** The ways in which hostile nodes get their ids. */
-public enum IdSource {
+public enum AttackerIdStrategy {
   /** Admission assigns random ids, as for all nodes. */
   ADMITTED,
 

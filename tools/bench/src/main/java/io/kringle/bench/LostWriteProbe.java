@@ -14,7 +14,7 @@ import java.util.concurrent.atomic.AtomicLong;
  * acknowledged write is still there. Failures are retried, so that no write is replaced before it
  * was read.
  */
-final class CheckedKey {
+final class LostWriteProbe {
   private static final Executor SOON =
       CompletableFuture.delayedExecutor(5, TimeUnit.MILLISECONDS, Runnable::run);
 
@@ -31,7 +31,7 @@ final class CheckedKey {
   /** The oldest acceptable entry. Operations are sequential, so it needs no lock. */
   private StoreEntry expected;
 
-  CheckedKey(KringleStore store, String key) {
+  LostWriteProbe(KringleStore store, String key) {
     this.store = store;
     this.key = key;
     this.expected = new StoreEntry(key, 0, Optional.empty());
