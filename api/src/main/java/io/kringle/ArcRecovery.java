@@ -3,8 +3,8 @@ package io.kringle;
 import java.util.List;
 
 /**
- * The result of {@link Kringle#recover}: the state of an arc that may have lost its majority, and
- * whether the local replica was recovered.
+ * The result of an attempt to restore a key range that may have lost most of its replicas. {@link
+ * Kringle#recover} returns the state of the arc, and whether the local replica was recovered.
  *
  * @param arc the arc, as the local replica knows it
  * @param lastIndex the index of the last entry in the replica's log. A recovery loses all later

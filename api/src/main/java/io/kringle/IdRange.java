@@ -4,9 +4,10 @@ import java.util.Locale;
 import java.util.regex.Pattern;
 
 /**
- * A range of ids on the ring, clockwise from {@code from} (inclusive) to {@code to} (exclusive).
- * Ids are 40 hexadecimal digits. A range is never empty: if {@code to} is less than {@code from},
- * the range wraps past the highest id, and if both are equal, it is the whole ring.
+ * A contiguous range of ids on the ring. It runs clockwise, starts at {@code from} (inclusive) and
+ * ends before {@code to}. Ids are 40 hexadecimal digits. A range is never empty: if {@code to} is
+ * less than {@code from}, the range wraps past the highest id, and if both are equal, it is the
+ * whole ring.
  *
  * @param from the first id of the range, in lower case
  * @param to the first id after the range, in lower case

@@ -3,7 +3,7 @@ package io.kringle;
 import java.util.Optional;
 
 /**
- * Validates record keys and the names of topics, groups and durable subscriptions, which must be 1
+ * Validates store keys and the names of topics, groups and durable subscriptions, which must be 1
  * to 1 024 bytes of UTF-8. Unpaired surrogates are rejected: UTF-8 would encode them as a question
  * mark, so that different names would collide.
  */

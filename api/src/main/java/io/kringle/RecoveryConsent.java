@@ -1,6 +1,6 @@
 package io.kringle;
 
-/** The data loss that the caller of {@link Kringle#recover} accepts. */
+/** Specifies how much data loss the caller of {@link Kringle#recover} accepts. */
 public enum RecoveryConsent {
   /**
    * Accepts no loss. The arc is not recovered, and the result describes what a recovery would do.

@@ -20,8 +20,9 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
- * Runs one optimistic update: reads, resolves, and writes if the version is unchanged. After a
- * conflict it backs off and reads again, because a conflict reports the version but not the value.
+ * Runs one optimistic update of a key: reads the value, computes the new one, and writes it if the
+ * version is unchanged. After a conflict it backs off and reads again, because a conflict reports
+ * the version but not the value.
  */
 final class OptimisticUpdate {
   private final Store store;

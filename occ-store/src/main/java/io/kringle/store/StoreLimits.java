@@ -10,8 +10,8 @@ import io.kringle.ring.Failure;
 import java.util.Optional;
 
 /**
- * Validates requests against the store's own limits; {@link Records} checks keys, counts and times
- * to live. Each check returns the violation, if any.
+ * Validates requests against the limits of the key-value store, such as the maximum value size.
+ * {@link Records} checks keys, counts and times to live. Each check returns the violation, if any.
  */
 final class StoreLimits {
   private final int maxValueBytes;

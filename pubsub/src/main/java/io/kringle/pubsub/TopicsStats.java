@@ -1,7 +1,8 @@
 package io.kringle.pubsub;
 
 /**
- * A node's publish/subscribe metrics: five gauges, then counters since the node started.
+ * A node's publish/subscribe metrics. The first five are gauges, and the others count since the
+ * node started.
  *
  * @param topics topics that the node takes part in
  * @param children children across all topics

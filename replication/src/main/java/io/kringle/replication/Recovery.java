@@ -4,7 +4,8 @@ import io.kringle.ring.Peer;
 import java.util.List;
 
 /**
- * The report on forcing an arc back into service when its Raft majority may be lost for good.
+ * The result of an attempt to force a key range (arc) back into service after most of its replicas
+ * were lost.
  *
  * @param arc the status of the local replica
  * @param lastIndex index of its last log entry; later entries of other members would be lost

@@ -4,8 +4,9 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * A range of ids, clockwise from {@code from} (inclusive) to {@code to} (exclusive). An arc may
- * wrap past the highest id, and is never empty: if both ends are equal, it is the whole circle.
+ * A contiguous range of ids on the ring. It runs clockwise, starts at {@code from} (inclusive) and
+ * ends before {@code to}. An arc may wrap past the highest id, and is never empty: if both ends are
+ * equal, it is the whole circle.
  */
 public record Arc(Id from, Id to) {
 

@@ -1,6 +1,9 @@
 package io.kringle.ring;
 
-/** A cancellable timeout on a shared timer, in at most one {@link Deadlines}. Not thread-safe. */
+/**
+ * A cancellable timeout that shares one timer with many others. It belongs to at most one {@link
+ * Deadlines}. Not thread-safe.
+ */
 public abstract class Deadline {
   static final int NO_SLOT = -1;
 

@@ -4,8 +4,9 @@ import java.time.Duration;
 import java.util.List;
 
 /**
- * Range checks for the constructors of records, mainly messages. A decoded message with an invalid
- * value is malformed, and its connection is closed; a locally created one fails at the faulty call.
+ * Checks that the constructor arguments of messages and other Java records are within their valid
+ * ranges. A decoded message with an invalid value is malformed, and its connection is closed; a
+ * locally created one fails at the faulty call.
  *
  * <p>A failed check throws an {@link IllegalArgumentException} that names the value.
  */

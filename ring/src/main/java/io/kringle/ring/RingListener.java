@@ -3,8 +3,8 @@ package io.kringle.ring;
 import java.util.Optional;
 
 /**
- * Is notified synchronously when a node's ring neighbours change: the {@code update} upcall of the
- * common overlay API.
+ * A listener that is called synchronously when a node's ring neighbours change. This is the {@code
+ * update} upcall of the common overlay API.
  */
 public interface RingListener {
 

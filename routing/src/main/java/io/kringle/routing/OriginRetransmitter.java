@@ -10,10 +10,11 @@ import java.util.Set;
 import java.util.function.Consumer;
 
 /**
- * Resends a message that may be lost with an intermediate node, which holds it for an unresponsive
- * owner. That node has acknowledged the message, so it returns a copy to the origin, which resends
- * it once the owner must have been found dead. Receivers drop duplicates ({@link ReplyCache}).
- * Requests need no copy, since their origin retries anyway.
+ * Resends a routed message from its original sender, in case a node on the route fails while it
+ * holds the message. A node holds a message while the owner of its key is unresponsive. That node
+ * has acknowledged the message, so it returns a copy to the origin, which resends it once the owner
+ * must have been found dead. Receivers drop duplicates ({@link ReplyCache}). Requests need no copy,
+ * since their origin retries anyway.
  *
  * <p>Invariant: the last {@value #MAX_RETURNED} returned messages are remembered, and each is
  * resent once.

@@ -9,9 +9,9 @@ import java.util.OptionalLong;
 import java.util.function.Consumer;
 
 /**
- * Key-based routing, after the common API for structured overlays (Dabek et al. 2003): messages go
- * to the owner of an id. Called within a step of the node; callbacks come in a step of the node,
- * exactly once.
+ * Sends messages to the node that owns an id. The interface follows the common API for structured
+ * overlays (Dabek et al. 2003). Called within a step of the node; callbacks come in a step of the
+ * node, exactly once.
  */
 public interface Routing {
 

@@ -5,7 +5,10 @@ import io.kringle.Kringle;
 import io.kringle.KringleService;
 import java.time.Duration;
 
-/** Shows a service with typed requests and responses. One node handles all orders of a table. */
+/**
+ * A sample that shows a service with typed requests and responses. One node handles all orders of a
+ * table.
+ */
 public final class BakeryService {
   private static final int PRICE = 4;
 

@@ -19,8 +19,9 @@ import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.concurrent.CopyOnWriteArrayList;
 
 /**
- * Keeps the high score of each game in the memory of the node that owns the game's name. A node
- * hands scores over when it loses their keys, and loads them from the store when it gains keys.
+ * A sample that keeps the high score of each game in the memory of the node that owns the game's
+ * name. A node hands scores over when it loses their keys, and loads them from the store when it
+ * gains keys.
  *
  * <p>Scores are saved every ten seconds, so a node that crashes or stops loses its most recent
  * ones. Two copies of a score merge to their maximum. A handover can therefore be repeated, and the

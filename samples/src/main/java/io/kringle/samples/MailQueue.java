@@ -11,7 +11,9 @@ import java.time.Duration;
 import java.util.concurrent.CountDownLatch;
 import java.util.function.Consumer;
 
-/** Sends mail through a task queue, with deduplication, retries and a nightly report. */
+/**
+ * A sample that sends mail through a task queue, with deduplication, retries and a nightly report.
+ */
 public final class MailQueue {
   private final KringleQueue<Mail> mails;
 

@@ -7,7 +7,7 @@ import io.kringle.Kringle;
 import io.kringle.TopicMessage;
 import io.kringle.actors.KringleActors;
 
-/** Subscribes an Akka actor of the application to a topic. */
+/** A sample that subscribes an Akka actor of the application to a topic. */
 public final class NewsActor {
   private NewsActor() {}
 

@@ -5,7 +5,7 @@ import io.kringle.Kringle;
 import io.kringle.KringleService;
 import java.time.Duration;
 
-/** Charges each order once, even if the caller repeats the request. */
+/** A sample service that charges each order once, even if the caller repeats the request. */
 public final class PaymentService {
 
   /** The request: an amount to charge. */

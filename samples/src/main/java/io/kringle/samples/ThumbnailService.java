@@ -9,8 +9,9 @@ import java.time.Duration;
 import java.util.function.UnaryOperator;
 
 /**
- * Creates thumbnails under admission control. Each request reserves a CPU and some memory, and a
- * node without free capacity lets other nodes handle the request.
+ * A sample service that creates thumbnails, and limits its concurrent requests by the resources
+ * that they need. Each request reserves a CPU and some memory, and a node without free capacity
+ * lets other nodes handle the request.
  */
 public final class ThumbnailService {
   private final KringleService<Image, Image> thumbnails;

@@ -7,9 +7,9 @@ import io.kringle.KringleService;
 import java.time.Duration;
 
 /**
- * Issues unique ticket numbers (1, 2, 3, …) to a queue of customers. The node that owns the queue
- * name issues the numbers and stores the last one, so the next owner continues the sequence. A
- * number is skipped if its response is lost.
+ * A sample service that issues unique ticket numbers (1, 2, 3, …) to a queue of customers. The node
+ * that owns the queue name issues the numbers and stores the last one, so the next owner continues
+ * the sequence. A number is skipped if its response is lost.
  */
 public final class TicketService {
   private final Kringle node;

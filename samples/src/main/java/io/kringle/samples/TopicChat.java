@@ -8,8 +8,8 @@ import java.nio.charset.Charset;
 import java.util.Optional;
 
 /**
- * Runs a chat room on a topic. The program prints every message and publishes each line of standard
- * input. It leaves the room when the input ends.
+ * A sample that runs a chat room on a topic. The program prints every message and publishes each
+ * line of standard input. It leaves the room when the input ends.
  */
 public final class TopicChat {
   private static final String ROOM = "chat";

@@ -7,8 +7,8 @@ import java.time.Duration;
 import java.util.Locale;
 
 /**
- * Runs a service on two nodes. Each request goes to the node that owns its key, so the load is
- * spread by key.
+ * A sample that runs a service on two nodes. Each request goes to the node that owns its key, so
+ * the load is spread by key.
  */
 public final class WordService {
 

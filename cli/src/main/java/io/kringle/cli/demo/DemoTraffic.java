@@ -11,8 +11,9 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 
 /**
- * Reads and updates a counter continuously while its leader fails. Measures the longest gap between
- * successes, and counts the updates that were acknowledged or have an unknown outcome.
+ * Reads and updates a counter continuously during the demo, while the counter's leader node fails.
+ * Measures the longest gap between successes, and counts the updates that were acknowledged or have
+ * an unknown outcome.
  */
 final class DemoTraffic {
   final SuccessMeter reads = new SuccessMeter();

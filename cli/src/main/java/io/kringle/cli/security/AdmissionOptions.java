@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.Optional;
 import picocli.CommandLine.Option;
 
-/** Holds the options for node certificates, and issues certificates with them. */
+/** Holds the command-line options for node certificates, and issues certificates with them. */
 final class AdmissionOptions {
   /** The length of the key prefix that is the default name of a node. */
   private static final int DEFAULT_NAME_LENGTH = 8;

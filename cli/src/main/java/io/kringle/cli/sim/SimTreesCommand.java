@@ -9,7 +9,9 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** Runs {@code sim trees}, which measures the multicast trees of topics in a large ring. */
+/**
+ * Runs {@code sim trees}, which measures the multicast trees of topics in a large simulated ring.
+ */
 @Command(
     name = "trees",
     description = {

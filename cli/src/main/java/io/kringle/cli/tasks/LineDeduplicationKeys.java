@@ -8,9 +8,10 @@ import java.security.NoSuchAlgorithmException;
 import java.util.HexFormat;
 
 /**
- * Derives a deduplication key for each line of a file that is loaded as tasks under a name. A key
- * depends on the name, the content of the line and the number of equal lines before it, but not on
- * its position: a file may be edited and loaded again.
+ * Derives a deduplication key for each line of a task file, so that loading the file again adds no
+ * duplicate tasks. The file is loaded under a name. A key depends on the name, the content of the
+ * line and the number of equal lines before it, but not on its position: a file may be edited and
+ * loaded again.
  *
  * <p>Occurrences are counted in an open-addressing table of primitives, since a map of boxed values
  * for millions of lines would not fit the heap of the command line.

@@ -12,9 +12,9 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs a program for one request or task, with the body on standard input, and collects its
- * standard output. The run ends when the process exits; background processes are not awaited.
- * Thread-safe.
+ * Runs an external program for one service request or task, with the body on standard input, and
+ * collects its standard output. The run ends when the process exits; background processes are not
+ * awaited. Thread-safe.
  */
 final class CommandRun {
   /** The time between SIGTERM and SIGKILL. */

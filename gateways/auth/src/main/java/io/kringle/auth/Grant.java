@@ -11,8 +11,8 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * The permissions of a caller. The methods named {@code denial} return the reason why an action is
- * denied, or empty if it is permitted.
+ * The permissions that an access token gives to a client. The methods named {@code denial} return
+ * the reason why an action is denied, or empty if it is permitted.
  *
  * @param id the id of the caller's token
  * @param name the name of that token

@@ -13,7 +13,7 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * The stored form of a token: its permissions and its hash, but not its secret.
+ * The stored form of an access token: its permissions and its hash, but not its secret.
  *
  * @param hash the SHA-256 of the token, in Base64
  */

@@ -1,6 +1,6 @@
 package io.kringle.auth;
 
-/** Identifies the keys of internal records, which front ends hide from their clients. */
+/** Identifies the store keys that Kringle uses internally, and hides from remote clients. */
 public final class ReservedKeys {
   public static final String PREFIX = ".kringle/";
 

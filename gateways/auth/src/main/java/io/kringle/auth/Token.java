@@ -12,8 +12,9 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * A token that a caller has presented: {@code kringle_ID_SECRET}. The secret is 32 random bytes, so
- * its hash needs neither salt nor stretching. This object retains only the hash.
+ * An access token that a client has presented. Its format is {@code kringle_ID_SECRET}. The secret
+ * is 32 random bytes, so its hash needs neither salt nor stretching. This object retains only the
+ * hash.
  */
 final class Token {
   /** The id of a node's local token, which is not stored in the ring. */

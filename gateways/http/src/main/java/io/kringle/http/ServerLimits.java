@@ -7,8 +7,8 @@ import java.time.Duration;
 import java.util.stream.Stream;
 
 /**
- * The limits of the HTTP server, derived from the gateway settings so that the server never
- * interrupts a request that the gateway allows.
+ * The limits of the HTTP server, derived from the gateway settings. The server must never interrupt
+ * a request that the gateway allows.
  *
  * @param connections one per event stream, plus those reserved for other requests
  * @param idle the idle timeout of a connection; exceeds the heartbeat interval and any response

@@ -18,7 +18,7 @@ import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
-/** Implements {@link KringleRing} by following the node's leaf set. It sends no messages. */
+/** Implements {@link KringleRing} by tracking the node's ring neighbours. It sends no messages. */
 final class LiveRing implements KringleRing, ChangeListeners.Source<Optional<Arc>, ArcChange> {
 
   private final ChangeListeners<Optional<Arc>, ArcChange> listeners;

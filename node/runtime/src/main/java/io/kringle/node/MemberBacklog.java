@@ -11,7 +11,8 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Holds the latest state of each member that a listener has not received yet.
+ * Queues the joins and departures of nodes for a slow listener, keeping only the latest state of
+ * each node.
  *
  * <p>Invariant: a pending member is serving or is in {@code reported}, which bounds the backlog.
  */

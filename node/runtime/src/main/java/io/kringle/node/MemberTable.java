@@ -12,8 +12,8 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 
 /**
- * The serving members that a node knows, in ring order. Used in steps only. The table outlives
- * restarts of the node, so that departures during a restart are reported afterwards.
+ * The ready nodes of the ring that this node knows, ordered by id. Used in steps only. The table
+ * outlives restarts of the node, so that departures during a restart are reported afterwards.
  *
  * <p>Invariant: every entry is serving, and there are at most {@link KringleMembers#MAX_MEMBERS}.
  */

@@ -20,8 +20,8 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
- * Describes this node to other nodes, and remembers what they said about themselves. It sends
- * nothing of its own accord; {@link RingWalk} and {@link MemberMonitor} do, on demand.
+ * Exchanges node descriptions, such as names and tags, with other nodes, and caches theirs. It
+ * sends nothing of its own accord; {@link RingWalk} and {@link MemberMonitor} do, on demand.
  */
 final class MembersLayer implements Layer, RingListener {
 

@@ -29,9 +29,9 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /**
- * Lists the nodes of the ring once, by querying every peer that an earlier response names as a leaf
- * or as a member of a replica group. Each node is named by many others, so a single node cannot
- * hide one. Used in steps of one node.
+ * Lists all nodes of the ring by asking each discovered node for its peers. The walk queries every
+ * peer that an earlier response names as a leaf or as a member of a replica group. Each node is
+ * named by many others, so a single node cannot hide one. Used in steps of one node.
  */
 final class RingWalk {
 

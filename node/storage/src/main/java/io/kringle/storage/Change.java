@@ -2,7 +2,7 @@ package io.kringle.storage;
 
 import io.kringle.ring.Bytes;
 
-/** A put or delete in a batch of storage writes, in which the last change of a key wins. */
+/** One put or delete in a batch of storage writes. The last change of a key in a batch wins. */
 sealed interface Change {
   Table table();
 

@@ -7,7 +7,10 @@ import io.kringle.ring.Id;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Collects changes in call order. It holds no native memory, so it may be dropped unused. */
+/**
+ * Collects puts and deletes, in order, for one write to storage. It holds no native memory, so it
+ * may be dropped unused.
+ */
 final class ChangeBatch implements Batch {
   /**
    * The minimum number of log entries for a range delete. Each range delete in a memtable slows

@@ -11,9 +11,9 @@ import java.util.Comparator;
 import java.util.List;
 
 /**
- * Encodes the keys of the tables so that unsigned byte order is key order: numbers are big-endian,
- * and a record key is its id followed by its key in UTF-8. An ascending scan therefore runs
- * clockwise from the lowest id. This format is persisted.
+ * Encodes storage keys as byte arrays that sort in key order. The order is that of unsigned bytes:
+ * numbers are big-endian, and a record key is its id followed by its key in UTF-8. An ascending
+ * scan therefore runs clockwise from the lowest id. This format is persisted.
  */
 final class Keys {
   /** Length of a log entry's key: its arc's number and its index. */

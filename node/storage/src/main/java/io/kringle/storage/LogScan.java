@@ -11,9 +11,9 @@ import java.util.stream.Stream;
 import java.util.zip.CRC32C;
 
 /**
- * Distinguishes a write-ahead log that a crash has cut off in the middle of a record from a damaged
- * one: in a damaged log, later records can still be read behind an unreadable one. RocksDB itself
- * skips the rest of a block (32 KiB) at the first record with a wrong checksum.
+ * Determines whether a write-ahead log is corrupt, or was only truncated by a crash. In a damaged
+ * log, later records can still be read behind an unreadable one. RocksDB itself skips the rest of a
+ * block (32 KiB) at the first record with a wrong checksum.
  *
  * <p>The format is that of RocksDB's {@code db/log_format.h}: blocks of records, each with a masked
  * CRC-32C of its type and content, a length of two bytes and a type of one, and no record across

@@ -8,8 +8,8 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Caches recently read records. Each write reads its record at each replica, and that memtable
- * search costs a fifth of the CPU time of a put.
+ * Caches the key-value records that were recently read from storage. Each write reads its record at
+ * each replica, and that memtable search costs a fifth of the CPU time of a put.
  *
  * <p>Records move from {@code recent} to {@code older} in bulk, and are evicted with {@code older}
  * unless they are read meanwhile. So a hit needs no reordering.

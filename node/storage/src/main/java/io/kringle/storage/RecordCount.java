@@ -4,9 +4,10 @@ import io.kringle.ring.Arc;
 import io.kringle.ring.Id;
 
 /**
- * Estimates the number of records on an arc. Ids are hashes, so the density of a sample at the
- * start of the arc stands for the whole. The count is exact if the sample reaches the end. A full
- * sample has a standard error of 3 %; large values shorten the sample and raise the error.
+ * Estimates how many key-value records are stored in a range of ids. Ids are hashes, so the density
+ * of a sample at the start of the arc stands for the whole. The count is exact if the sample
+ * reaches the end. A full sample has a standard error of 3 %; large values shorten the sample and
+ * raise the error.
  */
 final class RecordCount {
   /** About a millisecond of iteration. */

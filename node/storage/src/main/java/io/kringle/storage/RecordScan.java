@@ -9,7 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** Reads the records of an arc, clockwise, from tables that are ordered by id. */
+/** Reads the stored key-value records of a range of ids, in ring order. */
 final class RecordScan {
   @FunctionalInterface
   interface Rows {

@@ -2,7 +2,7 @@ package io.kringle.storage;
 
 import io.kringle.ring.Bytes;
 
-/** A range of storage keys, including {@code from} and excluding {@code to}. */
+/** A contiguous range of storage keys, with an inclusive start and an exclusive end. */
 record Span(Bytes from, Bytes to) {
   boolean isEmpty() {
     return Keys.ORDER.compare(from, to) >= 0;

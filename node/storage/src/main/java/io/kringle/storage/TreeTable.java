@@ -11,8 +11,9 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Stores rows in a sorted tree, with a hash index for point lookups, as a tree lookup compares a
- * dozen keys. The first lookup builds the index; a table that is only scanned has none.
+ * An in-memory table that keeps its rows in a sorted tree, with a hash index for lookups by key. A
+ * tree lookup would compare a dozen keys. The first lookup builds the index; a table that is only
+ * scanned has none.
  *
  * <p>Invariant: the index, if present, has the cells of the tree.
  */

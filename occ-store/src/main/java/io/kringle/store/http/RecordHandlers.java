@@ -28,7 +28,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.LongFunction;
 
-/** Serves HTTP reads, writes and scans of records. A record's version is its entity tag. */
+/**
+ * Serves the HTTP requests that read, write and scan the key-value store. A record's version is its
+ * entity tag.
+ */
 final class RecordHandlers {
   /** Denies a stored web page the rights of this node's origin. */
   private static final String SANDBOX = "default-src 'none'; sandbox";

@@ -20,9 +20,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /**
- * Streams the records under a key or prefix, and then their changes, as server-sent events. The id
- * of an event is the version of its record. A slow client gets only the latest change of each
- * record, so skipped changes take no memory.
+ * Streams the current values of a key or key prefix to an HTTP client, and then their changes, as
+ * server-sent events. The id of an event is the version of its record. A slow client gets only the
+ * latest change of each record, so skipped changes take no memory.
  */
 final class WatchStream {
   static final String GAUGE = "kringle.http.watch.streams";

@@ -7,7 +7,10 @@ import io.kringle.sim.workload.Workload;
 import io.kringle.sim.workload.WorkloadOption;
 import java.util.List;
 
-/** Checks that the store is linearizable and loses no write under faults; see {@link StoreRun}. */
+/**
+ * Checks that the store is linearizable and loses no write under simulated faults; see {@link
+ * StoreRun}.
+ */
 public final class StoreWorkload implements Workload {
   /** Called by {@link java.util.ServiceLoader}. */
   public StoreWorkload() {}

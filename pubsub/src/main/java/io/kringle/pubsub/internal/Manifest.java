@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Stands in a topic's log for a large message that is stored in chunks. It is appended after all
+ * A placeholder in a topic's log that lists the chunks of a large message. It is appended after all
  * chunks are stored.
  *
  * @param size the size of the message in bytes

@@ -11,9 +11,9 @@ import java.util.Map;
 import java.util.function.Consumer;
 
 /**
- * Reads pages of stored messages for local subscribers that lag, at most {@link #MAX_IN_FLIGHT}
- * pages at a time. Requests for the same page share a read that has not started yet, so a page is
- * never older than the request for it.
+ * Reads pages of stored messages for local subscribers that lag. It reads at most {@link
+ * #MAX_IN_FLIGHT} pages at a time. Requests for the same page share a read that has not started
+ * yet, so a page is never older than the request for it.
  *
  * <p>Invariant: partly delivered pages hold at most {@value #MAX_BUFFERED_BYTES} bytes of payload.
  */

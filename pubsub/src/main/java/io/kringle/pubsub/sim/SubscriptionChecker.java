@@ -177,7 +177,7 @@ final class SubscriptionChecker implements Subscriber {
     boolean isRepeated = place.durable && heard.isEmpty() && missed.from() < next;
     if (missed.from() != next && !isRepeated) {
       checker.violation(
-          "the subscriber %s expects message %d next, but was told that its missed messages start at number %d"
+          "the subscriber %s expects message %d next, but received a notice of a gap that starts at message %d"
               .formatted(this, next, missed.from()));
     }
     if (place.kept.isEmpty()) {

@@ -14,7 +14,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** Manages simulated subscribers, and a consumer group per topic that retains all messages. */
+/**
+ * Manages the subscribers and consumer groups of a simulation. Each topic has a group that retains
+ * all messages.
+ */
 final class TopicConsumers {
   private static final int MEMBERS = 3;
   private static final Duration POLL_INTERVAL = Duration.ofSeconds(1);

@@ -13,7 +13,8 @@ import java.util.TreeMap;
 import java.util.function.LongSupplier;
 
 /**
- * Records publishes, deliveries and anycasts, and checks the guarantees of topics.
+ * Records the publishes, deliveries and anycasts of a simulation, and checks the guarantees of
+ * topics.
  *
  * <p>Every message has a unique text. A sequence number must always map to the same text, on every
  * node. A text must have one number, however often it is published with the same key.

@@ -30,7 +30,8 @@ import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
 
 /**
- * Runs one seeded simulation of topics. {@link SubscriptionChecker} checks the deliveries.
+ * Runs one simulation of topics under faults, determined by a random seed. {@link
+ * SubscriptionChecker} checks the deliveries.
  *
  * <ol>
  *   <li>The ring forms without faults, and every second topic gets a low retention limit.

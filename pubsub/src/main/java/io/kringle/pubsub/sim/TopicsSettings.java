@@ -8,8 +8,8 @@ import io.kringle.sim.stack.StackSettings;
 import java.util.List;
 
 /**
- * Random topic settings for one run. They make rare events frequent: deep trees, and subscribers
- * that fall behind the cache of every node.
+ * Random topic settings for one simulation run. They make rare events frequent: deep trees, and
+ * subscribers that fall behind the cache of every node.
  *
  * @param stack the settings of every node
  * @param limited the retention of every second topic

@@ -8,7 +8,8 @@ import io.kringle.sim.workload.WorkloadOption;
 import java.util.List;
 
 /**
- * Checks that topics deliver each message once and in order under faults; see {@link TopicsRun}.
+ * Checks that topics deliver each message once and in order under simulated faults; see {@link
+ * TopicsRun}.
  */
 public final class TopicsWorkload implements Workload {
   /** Called by {@link java.util.ServiceLoader}. */
@@ -23,8 +24,9 @@ public final class TopicsWorkload implements Workload {
   public String description() {
     return "Publish and anycast messages on a few topics under random faults. Check that"
         + " subscribers receive each message once and in order, that durable subscribers and"
-        + " groups catch up, that a poison message is dead-lettered once, that no anycast"
-        + " has too many acceptors, and that retention limits hold.";
+        + " groups catch up, that a message that always fails is dead-lettered once, that an"
+        + " anycast is handled by no more subscribers than its sender allowed, and that"
+        + " retention limits hold.";
   }
 
   @Override

@@ -10,10 +10,10 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * Tracks the Raft peers that have announced a temporary absence. An absent member keeps its
- * membership until the announced time ends, and then counts as dead. A notice is void if its sender
- * is still a leaf after the stop timeout: it has restarted, perhaps too quickly for the ring to
- * notice.
+ * Tracks the Raft peers that have announced a temporary shutdown, such as a restart. An absent
+ * member keeps its membership until the announced time ends, and then counts as dead. A notice is
+ * void if its sender is still a leaf after the stop timeout: it has restarted, perhaps too quickly
+ * for the ring to notice.
  *
  * <p>A starting node talks to its groups before it joins the ring. Until it is a leaf it is
  * <em>returning</em>: present for its groups, but still awaited by code that uses the leaf set.

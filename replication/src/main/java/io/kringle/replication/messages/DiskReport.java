@@ -7,7 +7,10 @@ import io.kringle.ring.Ranges;
 import java.util.List;
 import java.util.Optional;
 
-/** The highest write batch number that a Raft peer has reported, with its latest boot id. */
+/**
+ * A Raft peer's latest report of how many write batches its disk has stored. It includes the peer's
+ * latest boot id.
+ */
 public record DiskReport(Id id, long incarnation, long bootId, long sequence) {
   public DiskReport {
     Ranges.notNegative("a sequence number", sequence);

@@ -8,8 +8,8 @@ import java.util.Optional;
 import java.util.zip.CRC32C;
 
 /**
- * Encodes a record for storage and transfer: four bytes of CRC-32C (RFC 3720, appendix B.4), then
- * the record. Reading detects corruption.
+ * Protects a key-value record with a checksum, for storage and transfer. The encoding is four bytes
+ * of CRC-32C (RFC 3720, appendix B.4), then the record. Reading detects corruption.
  */
 public final class RecordChecksum {
   private RecordChecksum() {}

@@ -3,7 +3,10 @@ package io.kringle.replication.messages;
 import io.kringle.ring.Bytes;
 import io.kringle.ring.Message;
 
-/** A value that a replica stores: a record, or part of an append-only log or of a collection. */
+/**
+ * A value that a replica stores: a key-value record, or part of an append-only log or of a
+ * collection.
+ */
 public sealed interface Stored extends Message
     permits StoredState, LedgerHead, LedgerItems, Stored.CollectionItem {
   /** Returns the log index of the last change; all entries up to it have taken effect. */

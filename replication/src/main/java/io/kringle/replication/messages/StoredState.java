@@ -15,7 +15,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The stored form of a record. Each replica creates one per write, so the code avoids iterators.
+ * The form in which a replica stores a key-value record. Each replica creates one per write, so the
+ * code avoids iterators.
  *
  * <p>It remembers the operations that may be retried, so that each takes effect once. Invariant:
  * for an operation that entry {@code i} executed here,

@@ -3,8 +3,9 @@ package io.kringle.replication.messages;
 import io.kringle.ring.Message;
 
 /**
- * Summarizes the deleted records whose tombstones an arc has purged. So no version is reused, and a
- * retried write that may have been applied to one is rejected.
+ * The highest version and log index among the deleted keys whose deletion markers (tombstones) have
+ * been purged. So no version is reused, and a retried write that may have been applied to one is
+ * rejected.
  *
  * @param index the highest log index that any of them remembered
  * @param version the highest version that any of them had

@@ -8,7 +8,7 @@ import io.kringle.ring.Id;
 import io.kringle.ring.MalformedMessageException;
 import java.util.List;
 
-/** Rates whether all Raft groups of a node could survive the loss of that node. */
+/** Rates whether all data that a node replicates would stay available if the node failed. */
 public enum Redundancy {
   /** The node is the only voter of an arc, so its data has no copy. */
   ALONE,

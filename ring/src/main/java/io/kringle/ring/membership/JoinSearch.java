@@ -15,8 +15,8 @@ import java.util.Map;
 import java.util.stream.Collectors;
 
 /**
- * Sends join requests to contact points (seeds and remembered peers), a few at a time, in rounds
- * with back-off, until {@link #stop}.
+ * Sends join requests to seed nodes and remembered peers until it is stopped. It tries these
+ * contact points a few at a time, in rounds with back-off.
  *
  * <p>Invariants: while running, exactly one timer is set; {@code waiting} holds the contact points
  * that this round has not tried yet.

@@ -5,7 +5,10 @@ import io.kringle.ring.Peer;
 import io.kringle.ring.Schema;
 import io.kringle.ring.SignedPeer;
 
-/** Assigns the type numbers 1 to 49 to membership messages, and to records that all layers use. */
+/**
+ * Assigns the ids that identify membership message types on the wire: 1 to 49. The range also
+ * covers the Java records that all layers use.
+ */
 public final class RingWireNumbers {
   private RingWireNumbers() {}
 

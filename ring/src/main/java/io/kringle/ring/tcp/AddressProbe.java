@@ -13,10 +13,10 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Checks that a node listens at its advertised address, by sending the node's own hello there. Only
- * the process that created the hello knows its session, and refuses it as {@linkplain
- * TransportContext#ITSELF its own}; any other node refuses it as {@linkplain
- * TransportContext#NOT_MEANT misdirected}. So neither side keeps a connection.
+ * Checks that this node is reachable at its advertised address, by connecting to that address
+ * itself. The probe sends the node's own hello. Only the process that created the hello knows its
+ * session, and refuses it as {@linkplain TransportContext#ITSELF its own}; any other node refuses
+ * it as {@linkplain TransportContext#NOT_MEANT misdirected}. So neither side keeps a connection.
  */
 // Justification: a failed write closes the channel, and the close is handled.
 @SuppressWarnings("FutureReturnValueIgnored")

@@ -13,10 +13,11 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 
 /**
- * Decides which of two processes at different addresses may use the same node id and incarnation.
- * Either they run on copies of one data directory, or the node has moved. The newcomer's handshake
- * waits while this node probes the known process. If that responds within {@link
- * TcpConfig.Timeouts#duplicateCheck}, the newcomer is refused; otherwise it is accepted.
+ * Decides which of two processes is accepted when both claim to be the same node. They have
+ * different addresses, but the same node id and incarnation. Either they run on copies of one data
+ * directory, or the node has moved. The newcomer's handshake waits while this node probes the known
+ * process. If that responds within {@link TcpConfig.Timeouts#duplicateCheck}, the newcomer is
+ * refused; otherwise it is accepted.
  *
  * <p>Bounds: each check belongs to a connection in its handshake; the last {@value #MAX_MOVED}
  * moves are remembered.

@@ -11,9 +11,9 @@ import io.netty.buffer.ByteBuf;
 import java.util.Optional;
 
 /**
- * Encodes and decodes the messages that open a connection: magic (4 bytes), kind (1), body length
- * (2), body. The format is hand-written, because every future version must be able to read it.
- * Unknown trailing fields are skipped.
+ * Encodes and decodes the messages that open a connection between nodes. The layout is magic (4
+ * bytes), kind (1), body length (2), body. The format is hand-written, because every future version
+ * must be able to read it. Unknown trailing fields are skipped.
  *
  * <pre>
  * hello, answer:  min version 1, max version 1, features 8, id 20, incarnation 8, session 8, dial 4,

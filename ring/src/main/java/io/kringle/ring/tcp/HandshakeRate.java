@@ -9,9 +9,9 @@ import java.util.Arrays;
 import java.util.Map;
 
 /**
- * Rate-limits handshakes per address, since each costs milliseconds of signatures: a burst of
- * {@value #BURST}, then one per {@link #INTERVAL}. IPv6 addresses count by their /64, which one
- * customer controls.
+ * Rate-limits connection handshakes per address, because each costs milliseconds of CPU time. The
+ * limit is a burst of {@value #BURST}, then one per {@link #INTERVAL}. IPv6 addresses count by
+ * their /64, which one customer controls.
  *
  * <p>Bound: the last {@value #MAX_ADDRESSES} addresses are remembered.
  */

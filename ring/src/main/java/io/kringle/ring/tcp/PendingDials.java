@@ -8,8 +8,9 @@ import java.util.Optional;
 import java.util.function.Function;
 
 /**
- * Queues messages for addresses whose node is not identified yet. A contact exists while its dial
- * is in progress; its messages then move to the link of the node that answers.
+ * Queues outgoing messages for an address until a connection reveals which node is there. A contact
+ * exists while its dial is in progress; its messages then move to the link of the node that
+ * answers.
  */
 final class PendingDials {
   private final TransportContext context;

@@ -10,8 +10,9 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Encodes the record components that later releases {@linkplain Added added}, by method handles:
- * their count, then each with a length prefix. Used by {@link RecordShape}.
+ * Serializes the fields that later releases have added to a message type. It writes the count of
+ * the {@link Added} components, then each with a length prefix, by method handles. Used by {@link
+ * RecordShape}.
  */
 @SuppressWarnings(
     "UnusedMethod") // Justification: the helpers are looked up by name, as method handles.

@@ -9,8 +9,8 @@ import io.kringle.ring.Schema;
 import io.kringle.ring.UnknownMessage;
 
 /**
- * Serializes messages for the network: the type's number as a varint, then the components ({@link
- * RecordShape}). Not thread-safe.
+ * Serializes the messages between nodes with Kryo. A message is its type's number as a varint, then
+ * its components ({@link RecordShape}). Not thread-safe.
  *
  * <p>A component is a boolean, int, long, double, {@code String}, {@code Id}, {@code Bytes}, {@code
  * byte[]}, {@code Duration}, an enum, a record, a sealed interface of registered records, a {@link

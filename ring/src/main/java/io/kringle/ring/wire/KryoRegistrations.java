@@ -6,8 +6,8 @@ import com.esotericsoftware.kryo.Serializer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Maps record type numbers to Kryo registrations. Kryo reserves 0 to 9 for primitives, String and
- * void, so a record is registered at its number plus an offset; only the number is sent.
+ * Maps the ids of message types to Kryo's class registrations. Kryo reserves 0 to 9 for primitives,
+ * String and void, so a record is registered at its number plus an offset; only the number is sent.
  */
 final class KryoRegistrations {
   private static final int OFFSET = 16;

@@ -19,8 +19,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Encodes and decodes one record type: the components in order, then the count of {@linkplain Added
- * added} ones, then each of those with a length prefix.
+ * Serializes and deserializes one Java record class. The layout is the components in order, then
+ * the count of {@linkplain Added added} ones, then each of those with a length prefix.
  *
  * <p>A shape is two method handles, composed once per type. Reading a record is one call, which
  * reads the components straight into the constructor's arguments, without reflection or boxing.

@@ -1,6 +1,9 @@
 package io.kringle.ring.wire;
 
-/** Aborts decoding a message that contains an unknown record type. Never leaves the codec. */
+/**
+ * Thrown while a network message is decoded, if it contains a type id that this release does not
+ * know. Never leaves the codec.
+ */
 final class UnknownWireTypeException extends RuntimeException {
   private static final long serialVersionUID = 1L;
 

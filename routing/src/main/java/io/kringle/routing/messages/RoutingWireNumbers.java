@@ -2,7 +2,10 @@ package io.kringle.routing.messages;
 
 import io.kringle.ring.Schema;
 
-/** Assigns the type numbers 50 to 99 to routing messages. The ring registers {@code Peer}. */
+/**
+ * Assigns the ids that identify routing message types on the wire: 50 to 99. The ring registers
+ * {@code Peer}.
+ */
 public final class RoutingWireNumbers {
 
   private RoutingWireNumbers() {}

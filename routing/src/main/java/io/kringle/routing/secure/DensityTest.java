@@ -7,8 +7,9 @@ import io.kringle.ring.RingView;
 import java.util.List;
 
 /**
- * Tests whether a search result is dense enough to be complete: the routing failure test of Castro
- * et al. 2002, section 5.2.
+ * Detects that hostile nodes may have hidden a key's owner, by testing whether the ids that a
+ * search found are too far apart. This is the routing failure test of Castro et al. 2002, section
+ * 5.2.
  *
  * <p>Ids are uniform, so the nodes around a key are about as far apart as this node's leaves.
  * Hostile nodes that report only each other are a minority, and therefore sparser.

@@ -11,9 +11,9 @@ import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 
 /**
- * Searches for the live node nearest to a key when some nodes lie, after Castro et al. 2002,
- * section 5: over several paths in parallel, and over new paths while the result fails the density
- * test.
+ * Searches for the live node nearest to a key, even if hostile nodes give false answers. As in
+ * Castro et al. 2002, section 5, it searches over several paths in parallel, and over new paths
+ * while the result fails the density test.
  *
  * <p>The search is iterative: this node queries each hop itself, and a peer proves its id by
  * responding. So a hostile node can hide nodes but not invent any, and the nearest responder is the

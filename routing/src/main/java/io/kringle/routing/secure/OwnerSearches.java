@@ -26,7 +26,8 @@ import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 
 /**
- * Runs secure routing's searches for a key's owner, and answers those of other nodes in any mode.
+ * Runs this node's attack-resistant searches for a key's owner, and answers the search queries of
+ * other nodes. It answers them in any routing mode.
  *
  * <p>Invariant: at most {@value #MAX_SEARCHES} keys are searched concurrently, each once, however
  * many callers wait.

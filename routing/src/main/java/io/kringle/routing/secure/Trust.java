@@ -1,6 +1,6 @@
 package io.kringle.routing.secure;
 
-/** Selects whether a router trusts what other nodes report about third nodes. */
+/** Selects whether routing believes what peers report about other nodes, or verifies it. */
 public enum Trust {
   /** All nodes belong to one operator. Messages take the shortest path, without verification. */
   EVERY_NODE,

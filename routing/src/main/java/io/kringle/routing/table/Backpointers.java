@@ -17,11 +17,11 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Arranges that, when this node dies, the nodes with it in their routing tables are notified:
- * Tapestry's backpointers (Zhao, Huang, Stribling, Rhea, Joseph, Kubiatowicz 2004, section III).
- * Each such holder registers with {@link EntryAdded}. A node sends its list of holders to its
- * predecessor, which watches it anyway and notifies them. That costs one message per dead entry,
- * instead of periodic probes of every entry.
+ * Tracks which nodes have this node in their routing tables, so that they can be notified when it
+ * dies. These are Tapestry's backpointers (Zhao, Huang, Stribling, Rhea, Joseph, Kubiatowicz 2004,
+ * section III). Each such holder registers with {@link EntryAdded}. A node sends its list of
+ * holders to its predecessor, which watches it anyway and notifies them. That costs one message per
+ * dead entry, instead of periodic probes of every entry.
  *
  * <p>This is best effort: if both nodes die together, or a message is lost, the holders detect the
  * failure themselves ({@link TableMaintenance}).

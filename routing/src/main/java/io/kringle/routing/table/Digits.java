@@ -3,9 +3,9 @@ package io.kringle.routing.table;
 import io.kringle.ring.Id;
 
 /**
- * Splits ids into routing digits of {@value #BITS} bits. Wider digits give larger tables and
- * shorter paths. Entries cost no messages unless they are probed, so digits are wider than Pastry's
- * usual 4 bits.
+ * Splits node ids into the digits by which prefix routing compares them. A digit has {@value #BITS}
+ * bits. Wider digits give larger tables and shorter paths. Entries cost no messages unless they are
+ * probed, so digits are wider than Pastry's usual 4 bits.
  */
 public final class Digits {
   /** Pastry's b. */

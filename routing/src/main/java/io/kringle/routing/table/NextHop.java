@@ -10,7 +10,8 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * Chooses the next hop for a key: Rowstron and Druschel 2001, figure 1.
+ * Chooses the node to which a message for a key is forwarded next. See Rowstron and Druschel 2001,
+ * figure 1.
  *
  * <p>The next hop is the closest leaf, or shares more digits with the key than this node, or shares
  * as many and is closer. So messages do not loop while leaf sets are consistent.

@@ -7,8 +7,9 @@ import io.kringle.ring.Message;
 import io.kringle.ring.UnknownFields;
 
 /**
- * The messages by which a node that handles a service request has the key's leader deduplicate it.
- * A message may arrive several times, and at several leaders.
+ * The messages between nodes that detect duplicate service requests. The node that handles a
+ * request sends them to the leader for its key. A message may arrive several times, and at several
+ * leaders.
  */
 public sealed interface IdempotencyMessage extends Message {
   /**

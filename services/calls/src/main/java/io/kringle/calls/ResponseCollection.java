@@ -30,7 +30,8 @@ import java.util.function.BiPredicate;
 import java.util.function.Consumer;
 
 /**
- * Tracks one key's service requests and responses to detect duplicates, for one leader term.
+ * Remembers the service requests for one key, and their responses, to detect duplicates. An
+ * instance lasts for one leader term.
  *
  * <p>Invariants: a request has one token at a time, and only the response with that token counts. A
  * stored response never changes.

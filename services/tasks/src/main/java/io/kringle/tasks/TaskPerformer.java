@@ -5,7 +5,7 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.function.Consumer;
 
-/** Executes the attempts of a worker. */
+/** The callback through which a queue's worker runs each task. */
 public interface TaskPerformer {
   /**
    * Reserves node capacity for the next attempt. On success, {@link #perform} follows in the same

@@ -7,7 +7,7 @@ import io.kringle.storage.SimulatedDisk;
 import java.util.List;
 
 /**
- * A snapshot of the data directory of a process.
+ * A copy of the data directory of a simulated node.
  *
  * @param self the node that owns the directory
  * @param records the storage

@@ -3,8 +3,8 @@ package io.kringle.sim;
 import java.util.Collection;
 
 /**
- * Summary statistics of a sample. Percentiles use the nearest rank. All values are 0 for an empty
- * sample.
+ * Summary statistics of a series of values measured in a simulation. Percentiles use the nearest
+ * rank. All values are 0 for an empty sample.
  */
 public record Distribution(double mean, double p50, double p90, double p99, double max) {
 

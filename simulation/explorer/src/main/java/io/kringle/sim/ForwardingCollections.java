@@ -12,7 +12,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 
-/** Forwards calls to a node's replicated collections. Subclasses observe or distort them. */
+/**
+ * Wraps a simulated node's replicated collections, so that a test can intercept the calls to them.
+ * Subclasses observe or distort them.
+ */
 public class ForwardingCollections implements ItemCollections {
   private final ItemCollections collections;
 

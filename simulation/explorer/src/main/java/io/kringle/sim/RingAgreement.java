@@ -11,8 +11,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Checks that all nodes agree on one ring. Each leaf set must match the sorted list of all nodes,
- * and the arcs must cover the circle without gap or overlap.
+ * Checks that all nodes of a simulation agree on who is in the ring. Each leaf set must match the
+ * sorted list of all nodes, and the arcs must cover the circle without gap or overlap.
  */
 public final class RingAgreement {
   private static final int PER_SIDE = RingConfig.DEFAULT.leafSetSize() / 2;

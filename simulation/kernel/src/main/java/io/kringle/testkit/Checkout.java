@@ -3,7 +3,7 @@ package io.kringle.testkit;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/** Locates the source tree of this build. */
+/** Locates the project's source directory, for tests that read its files. */
 public final class Checkout {
   private Checkout() {}
 

@@ -2,7 +2,7 @@ package io.kringle.testkit;
 
 import java.time.Duration;
 
-/** Computes latencies as distances between pseudo-random points in a square. */
+/** Computes simulated network latencies as distances between pseudo-random points in a square. */
 final class EuclideanLatencies implements Latencies {
   /** The mean distance of two points in a square is 0.5214 of its side. */
   private static final long SIDE = Duration.ofMillis(134).toNanos();

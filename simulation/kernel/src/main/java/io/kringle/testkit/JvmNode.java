@@ -18,8 +18,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Runs a real node in a child JVM with the current class path. Its standard error goes to a log
- * file. Thread-safe.
+ * Runs a real node for a test, in a child JVM with the current class path. Its standard error goes
+ * to a log file. Thread-safe.
  */
 public final class JvmNode implements AutoCloseable {
   private static final Pattern READY =

@@ -4,8 +4,9 @@ import java.io.IOException;
 import java.nio.file.Path;
 
 /**
- * A pure function that gives the network latency between two locations. Nodes are located by the
- * order of their first start, counted from 0, and keep their location across restarts.
+ * A pure function that gives the network latency between two locations in a simulation. Nodes are
+ * located by the order of their first start, counted from 0, and keep their location across
+ * restarts.
  */
 @FunctionalInterface
 public interface Latencies {

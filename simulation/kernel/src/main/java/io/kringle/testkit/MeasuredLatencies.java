@@ -8,7 +8,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Pattern;
 
-/** Takes one-way latencies as half of the measured round-trip times in a matrix. */
+/**
+ * Provides simulated network latencies from a matrix of real round-trip times. A one-way latency is
+ * half of the round-trip time.
+ */
 final class MeasuredLatencies implements Latencies {
   private static final Pattern WHITE_SPACE = Pattern.compile("\\s+");
   private static final int MAX_ROWS = 5_000;

@@ -4,7 +4,7 @@ import java.time.Duration;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 
-/** Sleeps between two polls of something outside this process. */
+/** Makes a test sleep between two polls of an external process or resource. */
 public final class Pause {
   private static final CountDownLatch NEVER = new CountDownLatch(1);
 

@@ -17,8 +17,8 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Creates sample records by reflection. The turn number selects among the alternatives of each
- * boolean, enum, optional and sealed interface.
+ * Creates sample instances of Java record classes by reflection, for tests. The turn number selects
+ * among the alternatives of each boolean, enum, optional and sealed interface.
  */
 public final class SampleRecords {
   /** The candidates, which are tried in order until a constructor accepts one. */

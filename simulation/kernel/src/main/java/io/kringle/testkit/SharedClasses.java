@@ -16,9 +16,10 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Maintains a class data sharing archive (JEP 310) for child JVMs. Loading library classes is a
- * third of a node's startup work. One node lists its loaded classes when it is ready, the archive
- * is built in the background, and later JVMs use it. No JVM waits for the archive or depends on it.
+ * Speeds up the start of the child JVMs of tests with a class data sharing archive (JEP 310).
+ * Loading library classes is a third of a node's startup work. One node lists its loaded classes
+ * when it is ready, the archive is built in the background, and later JVMs use it. No JVM waits for
+ * the archive or depends on it.
  *
  * <p>The system property {@value #DIRECTORY} gives the location; without it there is no archive.
  * Safe across threads and processes: the creator of the list builds the archive.

@@ -3,8 +3,9 @@ package io.kringle.testkit;
 import io.kringle.ring.Id;
 
 /**
- * Hashes the time, sender and receiver of each simulated message. It depends on nothing that
- * differs between JVMs, and on no class name, so that it can prove a refactoring harmless.
+ * Hashes the time, sender and receiver of each simulated message, so that two runs can be compared.
+ * It depends on nothing that differs between JVMs, and on no class name, so that it can prove a
+ * refactoring harmless.
  */
 final class TraceHash {
   private static final long PRIME = 0x100000001b3L;

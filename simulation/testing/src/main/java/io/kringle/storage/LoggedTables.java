@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.random.RandomGenerator;
 
 /**
- * Models what a storage engine has on disk: the last flushed tables, and a write-ahead log of later
+ * Models the contents of a simulated disk: the last flushed tables, and a write-ahead log of later
  * batches. Damage to the log shows at the next start, unless a flush comes first.
  */
 final class LoggedTables {

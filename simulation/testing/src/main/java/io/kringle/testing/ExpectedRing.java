@@ -5,7 +5,7 @@ import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 
-/** Compares the nodes' views of the ring with the actual membership. */
+/** Compares each simulated node's view of the ring with the nodes that are really in it. */
 final class ExpectedRing {
   private ExpectedRing() {}
 

@@ -20,7 +20,10 @@ import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 
-/** A reference model of a storage, made of three sorted maps, for randomized comparison. */
+/**
+ * A simple reference implementation of storage, against which randomized tests compare a storage
+ * engine. It consists of three sorted maps.
+ */
 final class StorageModel {
   static final long ARCS = 3;
   private static final int INDEXES = 30;

@@ -10,9 +10,9 @@ import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 
 /**
- * Records the latencies of the messages that arrive at a node, and reports them on request. Each
- * payload starts with its send time by {@link System#nanoTime}, which on Linux is the same clock
- * for all processes.
+ * Records the latencies of the messages that a benchmark's node receives, and reports them on
+ * request. Each payload starts with its send time by {@link System#nanoTime}, which on Linux is the
+ * same clock for all processes.
  */
 final class ArrivalLatencies {
   private static final String LAST = "last ";

@@ -17,8 +17,8 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 
 /**
- * Logs the task attempts of one process to a memory-mapped file, which survives a kill. Times are
- * from {@link System#nanoTime}, which on Linux is the same clock for all processes.
+ * Logs the task attempts of one benchmark process to a memory-mapped file, which survives a kill.
+ * Times are from {@link System#nanoTime}, which on Linux is the same clock for all processes.
  */
 final class AttemptFile {
   private static final String PREFIX = "attempts-";

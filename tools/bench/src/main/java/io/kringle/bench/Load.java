@@ -10,8 +10,8 @@ import java.util.concurrent.CountDownLatch;
 import java.util.function.Supplier;
 
 /**
- * Generates closed-loop load: keeps a fixed number of requests in flight for a given time.
- * Responses are counted on one thread.
+ * Generates closed-loop load for a benchmark: keeps a fixed number of requests in flight for a
+ * given time. Responses are counted on one thread.
  */
 final class Load {
   private static final int SAMPLES = 1 << 20;

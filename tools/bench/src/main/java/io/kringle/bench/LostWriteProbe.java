@@ -10,9 +10,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Detects lost writes by alternately writing and reading one key. Each read checks that the last
- * acknowledged write is still there. Failures are retried, so that no write is replaced before it
- * was read.
+ * Detects lost writes during a benchmark, by alternately writing and reading one key. Each read
+ * checks that the last acknowledged write is still there. Failures are retried, so that no write is
+ * replaced before it was read.
  */
 final class LostWriteProbe {
   private static final Executor SOON =

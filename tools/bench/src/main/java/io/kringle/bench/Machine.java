@@ -4,7 +4,8 @@ import java.lang.management.ManagementFactory;
 import java.util.List;
 
 /**
- * Describes the machine of a measurement, since figures from different machines are not comparable.
+ * Describes the machine that runs a benchmark, since figures from different machines are not
+ * comparable.
  */
 final class Machine {
   private Machine() {}

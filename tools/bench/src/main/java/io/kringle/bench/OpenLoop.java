@@ -10,8 +10,8 @@ import java.util.function.Predicate;
 import java.util.stream.IntStream;
 
 /**
- * Generates open-loop load: requests on a fixed schedule, whether or not earlier ones were
- * answered. Latencies count from when a request was due.
+ * Generates open-loop load for a benchmark: requests on a fixed schedule, whether or not earlier
+ * ones were answered. Latencies count from when a request was due.
  */
 final class OpenLoop {
   private static final Duration TICK = Duration.ofMillis(1);

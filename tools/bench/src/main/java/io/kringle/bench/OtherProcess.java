@@ -10,8 +10,8 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 /**
- * A child JVM with the options and the class path of this JVM. The child prints one line when it is
- * ready, and exits when its standard input closes.
+ * A child JVM of a benchmark, with the options and the class path of this JVM. The child prints one
+ * line when it is ready, and exits when its standard input closes.
  */
 final class OtherProcess implements AutoCloseable {
   private static final long TIMEOUT_SECONDS = 10;

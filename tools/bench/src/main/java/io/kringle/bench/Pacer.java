@@ -4,7 +4,7 @@ import io.kringle.testkit.Pause;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 
-/** Sends requests on a fixed schedule, without waiting for responses. */
+/** Sends a benchmark's requests on a fixed schedule, without waiting for responses. */
 final class Pacer {
   private static final Duration BACKGROUND_TICK = Duration.ofMillis(2);
 

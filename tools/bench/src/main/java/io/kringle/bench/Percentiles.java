@@ -3,7 +3,10 @@ package io.kringle.bench;
 import java.util.List;
 import java.util.function.ToDoubleFunction;
 
-/** Computes exact percentiles. The benchmarks keep all samples, so they need no histogram. */
+/**
+ * Computes exact percentiles of a benchmark's measurements. The benchmarks keep all samples, so
+ * they need no histogram.
+ */
 final class Percentiles {
   private Percentiles() {}
 

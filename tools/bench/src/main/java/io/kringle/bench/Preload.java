@@ -4,7 +4,7 @@ import io.kringle.KringleStore;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
 
-/** Fills the store with records before a measurement. */
+/** Fills the key-value store with data before a benchmark starts to measure. */
 final class Preload {
   private static final int IN_FLIGHT = 64;
 

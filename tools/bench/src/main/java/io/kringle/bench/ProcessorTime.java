@@ -4,8 +4,8 @@ import com.sun.management.OperatingSystemMXBean;
 import java.lang.management.ManagementFactory;
 
 /**
- * Reads the CPU time of this process and its children, including compilers and garbage collectors.
- * Systems count it in steps of about 10 ms.
+ * Reads the CPU time of a benchmark's process and its children, including JIT compilation and
+ * garbage collection. Systems count it in steps of about 10 ms.
  */
 final class ProcessorTime {
   private ProcessorTime() {}

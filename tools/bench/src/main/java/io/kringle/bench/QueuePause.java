@@ -5,7 +5,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.LongStream;
 
-/** Finds the leader of a queue, and measures how long the queue stands still when a node dies. */
+/**
+ * Measures for a benchmark how long a task queue stalls when a node dies. It also finds the queue's
+ * leader.
+ */
 final class QueuePause {
   /** A pause that a kill causes falls within this time. */
   private static final long WATCHED_NANOS = Duration.ofSeconds(5).toNanos();

@@ -2,7 +2,10 @@ package io.kringle.bench;
 
 import java.util.Locale;
 
-/** Builds a line of {@code key=value} pairs that starts with {@code result}, for scripts. */
+/**
+ * Formats a benchmark's result as one machine-readable line. The line is the word {@code result},
+ * followed by {@code key=value} pairs.
+ */
 final class ResultLine {
   private final StringBuilder line = new StringBuilder("result");
 

@@ -5,7 +5,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.function.ToDoubleFunction;
 
-/** Repeats a measurement and selects the median. */
+/** Repeats a benchmark's measurement and selects the median. */
 final class Rounds {
   private Rounds() {}
 

@@ -7,8 +7,9 @@ import java.util.SplittableRandom;
 import java.util.concurrent.CompletionStage;
 
 /**
- * Reads and writes random keys in equal parts at a fixed rate, without waiting for responses.
- * Latencies count from when an operation was due.
+ * Generates a benchmark's background load: reads and writes of random keys at a fixed rate. Reads
+ * and writes are equally frequent, and do not wait for responses. Latencies count from when an
+ * operation was due.
  */
 final class SteadyLoad implements AutoCloseable {
   private final KringleStore store;

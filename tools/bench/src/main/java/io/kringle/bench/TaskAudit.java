@@ -18,7 +18,8 @@ import java.util.function.LongPredicate;
 import java.util.stream.LongStream;
 
 /**
- * Checks the outcomes of tasks against the logs of all worker processes, even killed ones.
+ * Checks the outcomes of a benchmark's tasks against the logs of all worker processes, even killed
+ * ones.
  *
  * <p>A successful attempt is its task's outcome if the process lived long enough to report it. For
  * attempts that ended just before a kill, the audit immediately queries the queue.

@@ -12,8 +12,8 @@ import java.util.concurrent.Semaphore;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Enqueues numbered tasks and records which were acknowledged. Delayed tasks (timers) get the
- * lowest numbers. The body of a task starts with its number.
+ * Enqueues a benchmark's numbered tasks and records which were acknowledged. Delayed tasks (timers)
+ * get the lowest numbers. The body of a task starts with its number.
  */
 final class TaskSource {
   private static final int MAX_IN_FLIGHT = 256;

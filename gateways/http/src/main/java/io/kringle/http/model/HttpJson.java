@@ -28,8 +28,8 @@ import java.time.Instant;
 import java.util.function.Function;
 
 /**
- * Converts between JSON and the records of the HTTP API. An empty {@code Optional} is omitted, a
- * duration is a number of milliseconds, and an enum constant is in kebab case.
+ * Converts between JSON and the Java records of the HTTP API. An empty {@code Optional} is omitted,
+ * a duration is a number of milliseconds, and an enum constant is in kebab case.
  *
  * <p>These records of the Java API are bound directly: {@code QueueStatus}, {@code ScheduleStatus},
  * {@code EnqueuedTask}, {@code RetryPolicy}, {@code Retention}, {@code PublishResult}, {@code

@@ -4,7 +4,10 @@ import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 import java.util.Optional;
 
-/** A byte array in JSON: the field {@code value} if it is UTF-8, otherwise {@code base64}. */
+/**
+ * The JSON form of a byte array, as text or as Base64. Valid UTF-8 is in the field {@code value},
+ * and anything else in the field {@code base64}.
+ */
 public record JsonBytes(Optional<String> value, Optional<String> base64) {
   public static final JsonBytes NONE = new JsonBytes(Optional.empty(), Optional.empty());
 

@@ -2,6 +2,9 @@ package io.kringle.http.model;
 
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
 
-/** The problem document for an expected error of a service, extended by its code and body. */
+/**
+ * The JSON body of the HTTP response that reports a service's expected error. It is a problem
+ * document, extended by the error's code and body.
+ */
 public record ServiceErrorJson(
     @JsonUnwrapped ProblemJson problem, String code, @JsonUnwrapped JsonBytes content) {}

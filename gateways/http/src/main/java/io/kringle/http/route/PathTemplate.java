@@ -9,10 +9,11 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * The path of a route, such as {@code /v1/topics/{topic}/anycast}. A segment in braces is a
- * variable and matches any segment. {@code {key...}} must come last, and matches the rest of the
- * path including its slashes. The first variable may declare the {@link Scope} in which a token
- * must permit its value, as in {@code {queue:NAME}} or {@code {key...:KEY}}.
+ * The URL path pattern of an HTTP route. An example is {@code /v1/topics/{topic}/anycast}. A
+ * segment in braces is a variable and matches any segment. {@code {key...}} must come last, and
+ * matches the rest of the path including its slashes. The first variable may declare the {@link
+ * Scope} in which a token must permit its value, as in {@code {queue:NAME}} or {@code
+ * {key...:KEY}}.
  */
 public final class PathTemplate {
   /** The suffix of a variable that matches the rest of the path. */

@@ -20,8 +20,8 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Binds request bodies to records. Rejects unknown, duplicate, null and mistyped fields with 400:
- * an ignored field could drop a condition or widen a token.
+ * Parses the JSON bodies of HTTP requests into Java records. Rejects unknown, duplicate, null and
+ * mistyped fields with 400: an ignored field could drop a condition or widen a token.
  */
 public final class RequestJson {
   private static final ObjectMapper STRICT =

@@ -5,9 +5,9 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The path of a request, not normalized: {@code .} and {@code ..} are ordinary names, and an
- * encoded slash is part of its segment. A normalized path (RFC 3986, section 6.2.2.3) could not
- * name every key.
+ * The URL path of an HTTP request, split into segments without normalization. The segments {@code
+ * .} and {@code ..} are ordinary names, and an encoded slash is part of its segment. A normalized
+ * path (RFC 3986, section 6.2.2.3) could not name every key.
  */
 public final class RequestPath {
   private final String text;

@@ -5,7 +5,7 @@ import io.kringle.spi.HttpSettings;
 import java.time.Duration;
 
 /**
- * The node and the limits that all handlers of a gateway share.
+ * The node and the limits that all request handlers of an HTTP gateway share.
  *
  * @param frontend holds the state of handlers, by {@link FrontendContext#shared}
  * @param maxTimeout the longest timeout that a client may request

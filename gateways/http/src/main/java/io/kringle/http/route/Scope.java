@@ -1,6 +1,9 @@
 package io.kringle.http.route;
 
-/** Selects the names in a request (keys, topics, etc.) that the caller's token must allow. */
+/**
+ * Specifies which names in an HTTP request, such as keys or topics, are checked against the
+ * caller's access token.
+ */
 public enum Scope {
   KEY,
   /** The query parameter {@code key} or {@code prefix}; all keys if both are absent. */

@@ -13,8 +13,9 @@ import io.netty.util.ReferenceCountUtil;
 import java.util.Optional;
 
 /**
- * Rejects a connection that does not start with text. A client of another protocol, such as a node
- * that mistakes this port for the peer port, may never send a line end and would wait forever.
+ * Rejects a connection to the HTTP server if its first bytes are not text, and so cannot be HTTP. A
+ * client of another protocol, such as a node that mistakes this port for the peer port, may never
+ * send a line end and would wait forever.
  */
 final class ProtocolSniffer extends ChannelInboundHandlerAdapter {
   private static final int SNIFFED_BYTES = 16;

@@ -15,8 +15,9 @@ import java.util.TreeSet;
 import java.util.regex.Pattern;
 
 /**
- * Reads settings from environment variables: {@code KRINGLE_} plus the setting's name in upper
- * case, with {@code _} for {@code .} and {@code -}. Lists are comma-separated.
+ * Reads a node's settings from environment variables. A variable's name is {@code KRINGLE_} plus
+ * the setting's name in upper case, with underscores for dots and hyphens. Lists are
+ * comma-separated.
  */
 final class SettingsEnvironment {
   static final String PREFIX = "KRINGLE_";

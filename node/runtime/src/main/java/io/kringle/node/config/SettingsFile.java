@@ -17,8 +17,9 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * Reads a HOCON file with an object {@code kringle}. Other top-level entries, such as variables or
- * the application's own settings, are ignored unless they look like misplaced Kringle settings.
+ * Reads a node's settings from a configuration file in HOCON format. The settings are in the object
+ * {@code kringle}. Other top-level entries, such as variables or the application's own settings,
+ * are ignored unless they look like misplaced Kringle settings.
  */
 final class SettingsFile {
   private SettingsFile() {}

@@ -16,9 +16,9 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Loads a node's certificate and key: from the configured files, or else from {@code node.crt} and
- * {@code node.key} in its data directory, plus {@code trusted.crt} during a rotation of the ring
- * key. Not thread-safe.
+ * Loads a node's TLS certificate and private key. They come from the configured files, or else from
+ * {@code node.crt} and {@code node.key} in its data directory, plus {@code trusted.crt} during a
+ * rotation of the ring key. Not thread-safe.
  */
 final class CredentialFiles {
   private final NodeConfig.Security settings;

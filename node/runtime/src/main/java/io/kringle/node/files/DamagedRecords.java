@@ -17,7 +17,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Decides how a node with damaged records starts, depending on its replica groups:
+ * Decides how a node starts when its stored data is corrupt. The decision depends on the node's
+ * replica groups:
  *
  * <ul>
  *   <li>Each group has a majority without this node: the others have all records, and this node

@@ -24,7 +24,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The directory in which a node keeps its identity, its peers and its records:
+ * The directory in which a node keeps its identity, its known peers and its data. The directory
+ * contains:
  *
  * <ul>
  *   <li>{@code identity.json}: see {@link IdentityFile}

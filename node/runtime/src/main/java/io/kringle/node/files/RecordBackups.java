@@ -9,8 +9,9 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * Keeps records that a node no longer uses, for an operator to examine: {@code records.aside-1},
- * {@code records.aside-2} and so on. The latest {@value #KEPT} are retained.
+ * Keeps a node's discarded data in backup directories, for an operator to examine. The directories
+ * are {@code records.aside-1}, {@code records.aside-2} and so on. The latest {@value #KEPT} are
+ * retained.
  */
 final class RecordBackups {
   static final int KEPT = 2;

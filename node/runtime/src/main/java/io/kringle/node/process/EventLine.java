@@ -5,7 +5,10 @@ import java.util.Locale;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
-/** Formats an event as text: {@code name key=value key="a value with spaces"}. */
+/**
+ * Formats a structured log event as one line of text. The format is {@code name key=value key="a
+ * value with spaces"}.
+ */
 public final class EventLine {
   private static final Pattern BARE =
       Pattern.compile("[\\w.,:;/+@%-]+", Pattern.UNICODE_CHARACTER_CLASS);

@@ -19,8 +19,8 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Detects when something blocks the node's event loop for more than {@link #LIMIT}, while it is
- * still blocked.
+ * Detects that the node's event loop is blocked, while it is still blocked. The threshold is {@link
+ * #LIMIT}.
  *
  * <p>The event loop cheaply records the start and end of each step, and another thread polls these
  * records. So even a step that never ends is reported, with its current line of code.

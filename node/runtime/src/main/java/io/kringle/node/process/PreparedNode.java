@@ -7,7 +7,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 
 /**
- * A node that has opened its port and its data directory, and joins its ring when told to. A
+ * A node that has opened its port and its data directory, but has not joined its ring yet. A
  * dependency injection container needs this: it passes the node to the constructors of handlers,
  * which must exist before the node joins.
  *

@@ -12,8 +12,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Decides whether this node abandons its new ring for a seed node's ring. Nodes that start
- * simultaneously with each other as seeds may each start a ring; this class merges those rings.
+ * Decides whether a node that has just started its own empty ring should join the ring of a seed
+ * node instead. Nodes that start simultaneously with each other as seeds may each start a ring;
+ * this class merges those rings.
  *
  * <p>A ring is <em>provisional</em> if it was started because no seed responded, and holds no
  * records. Of two provisional rings, the one with the higher id is abandoned. A provisional ring is

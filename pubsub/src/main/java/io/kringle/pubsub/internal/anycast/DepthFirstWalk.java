@@ -15,9 +15,10 @@ import java.util.Set;
 import java.util.random.RandomGenerator;
 
 /**
- * Searches a topic's multicast tree depth-first for a subscriber to accept a message (Castro et al.
- * 2002, section on anycast). At each node, the local subscribers form one branch and each child
- * another. The order of the branches is weighted by their reported numbers of subscribers.
+ * Searches a topic's multicast tree depth-first for a subscriber to accept a message. The algorithm
+ * is from Castro et al. 2002, section on anycast. At each node, the local subscribers form one
+ * branch and each child another. The order of the branches is weighted by their reported numbers of
+ * subscribers.
  */
 final class DepthFirstWalk implements TreeWalk {
   private final Choice choice;

@@ -9,9 +9,9 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Splits the id range that a broadcast must cover into disjoint shares, one per known node in it
- * (El-Ansary, Alima, Brand and Haridi 2003, <em>Efficient broadcast in structured peer-to-peer
- * networks</em>).
+ * Splits the id range that a broadcast must cover into disjoint shares, one per known node in it.
+ * See El-Ansary, Alima, Brand and Haridi 2003, <em>Efficient broadcast in structured peer-to-peer
+ * networks</em>.
  *
  * <p>In the paper a share starts at its node, because Chord's fingers point clockwise. Here it
  * starts at the prefix that distinguishes its node from the previous one. A node that represents a

@@ -8,7 +8,8 @@ import io.kringle.ring.Ranges;
 import java.util.Optional;
 
 /**
- * A log entry that records the progress or a new holder of a durable subscription.
+ * A log entry that records the progress of a durable subscription, or that another subscriber has
+ * taken it over.
  *
  * @param term the sequence number of the entry by which the writer acquired the subscription;
  *     {@link #ACQUIRE} for this entry itself

@@ -5,8 +5,9 @@ import io.kringle.ring.Peer;
 import java.util.Optional;
 
 /**
- * The holder and the offset of a durable subscription, derived from its log. The last subscriber to
- * acquire the subscription holds it, but offsets written later by a former holder still count.
+ * The current subscriber and the offset of a durable subscription, derived from its log. The last
+ * subscriber to acquire the subscription holds it, but offsets written later by a former holder
+ * still count.
  *
  * @param last the sequence number of the last item
  * @param term the sequence number of the last acquisition or deletion; 0 if there was none

@@ -16,10 +16,10 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
- * Publishes messages that a consumer group failed to handle, unchanged, to {@link
- * GroupName#deadLetters} before the group's offset passes them. If the dispatcher dies in between,
- * its successor publishes under the same key. A dead letter thus appears at least once, and exactly
- * once while the key is remembered.
+ * Moves the messages that a consumer group failed to handle to the group's dead-letter topic. They
+ * are published unchanged to {@link GroupName#deadLetters} before the group's offset passes them.
+ * If the dispatcher dies in between, its successor publishes under the same key. A dead letter thus
+ * appears at least once, and exactly once while the key is remembered.
  */
 final class DeadLetterTopic {
   private static final Retention RETENTION = new Retention(10_000, 64L << 20, Duration.ofDays(30));

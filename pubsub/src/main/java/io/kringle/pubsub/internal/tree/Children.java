@@ -10,8 +10,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * The nodes to which this node forwards a topic's messages, with their subscriber counts; at most
- * {@link TopicsConfig.Tree#fanOut} nodes.
+ * The child nodes to which this node forwards a topic's messages, with their subscriber counts.
+ * There are at most {@link TopicsConfig.Tree#fanOut} children.
  */
 public final class Children {
   private static final int SILENT_REFRESHES = 3;

@@ -14,8 +14,8 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Holds the topics that this node takes part in, at most {@link TopicsConfig.Limits#topics}, and
- * notifies them of ring and ledger changes.
+ * Holds the topics that this node takes part in, and notifies them when the ring or their stored
+ * messages change. There are at most {@link TopicsConfig.Limits#topics} topics.
  *
  * <p>Invariant: exactly one timer runs while there are topics.
  */

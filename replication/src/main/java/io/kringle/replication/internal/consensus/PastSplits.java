@@ -5,8 +5,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Remembers how an arc was split, for replicas that miss those log entries through a snapshot or
- * their removal: see {@link SkippedArc}.
+ * Remembers how a key range (arc) was split, to inform replicas that missed the split. They miss
+ * its log entry through a snapshot or their removal: see {@link SkippedArc}.
  *
  * <p>Invariant: indexes ascend. Only the last {@value #MAX_SPLITS} are kept; a member that missed
  * more does not learn the oldest.

@@ -1,9 +1,9 @@
 package io.kringle.replication.internal.consensus;
 
 /**
- * Tracks whether a replica's records form a consistent state. After a restart, snapshot or repair
- * they may reflect entries that are not applied yet, and lack tombstones that a later entry
- * collected. While the log is replayed, some records have states that never existed. They are
+ * Tracks whether a replica's key-value records form a consistent state. After a restart, snapshot
+ * or repair they may reflect entries that are not applied yet, and lack tombstones that a later
+ * entry collected. While the log is replayed, some records have states that never existed. They are
  * consistent once everything that was committed at the start is applied.
  *
  * <p>A leader that has committed an entry of its own term has committed all earlier ones (Ongaro,

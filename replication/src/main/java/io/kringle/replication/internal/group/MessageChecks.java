@@ -9,7 +9,8 @@ import io.kringle.ring.Peer;
 import java.util.Optional;
 
 /**
- * Defines how to ask other nodes whether a message's sender is in a local replica's Raft group.
+ * The queries by which a replica asks other nodes whether an unknown sender belongs to its Raft
+ * group.
  *
  * @param sender a node that the replica does not know
  * @param isUnconfirmed whether the replica's members have not replied for a while

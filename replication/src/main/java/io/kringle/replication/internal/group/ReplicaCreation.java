@@ -19,8 +19,8 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Answers messages for arcs without a local replica, and creates a replica when a leader offers a
- * snapshot.
+ * Creates a replica on this node when a Raft leader offers a snapshot, and answers other messages
+ * for replicas that do not exist here.
  *
  * <p>That has two conditions: the arc's members confirm that this node is a member, and no local
  * replica overlaps the arc. An overlapping replica has either missed a split, or was removed from

@@ -21,8 +21,9 @@ import java.util.OptionalLong;
 import java.util.Set;
 
 /**
- * Scans all records at the leader, in chunks, after its election and then periodically. It finds
- * records with a time to live, and tombstones that are old enough to collect.
+ * Scans all key-value records at the leader for cleanup work, in chunks, after its election and
+ * then periodically. It finds records with a time to live, and tombstones that are old enough to
+ * collect.
  *
  * <p>A log entry removes a tombstone, so that no replica can resurrect the record: each member
  * applies that entry, or receives a snapshot without the tombstone. A tombstone must stay while an

@@ -6,9 +6,9 @@ import java.time.Duration;
 import java.util.function.ToLongFunction;
 
 /**
- * Caches the estimated record count of an arc. Every leader lookup returns it in the status, and
- * counting may block the node for a millisecond. A count is reused for a while, unless it is low,
- * and therefore cheap, or the range has changed.
+ * Caches the estimated number of key-value records in a key range (arc). Every leader lookup
+ * returns it in the status, and counting may block the node for a millisecond. A count is reused
+ * for a while, unless it is low, and therefore cheap, or the range has changed.
  */
 public final class RecordTally {
   private static final long CHEAP = 100;

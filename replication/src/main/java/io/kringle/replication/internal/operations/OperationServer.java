@@ -29,7 +29,7 @@ import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
-/** Serves incoming reads and writes, or hints at the leader if this node is not the leader. */
+/** Serves incoming reads and writes, or redirects them if this node is not the leader. */
 public final class OperationServer {
   private static final int HINTS = 6;
 

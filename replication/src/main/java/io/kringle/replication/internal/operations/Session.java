@@ -7,8 +7,9 @@ import java.util.LinkedHashSet;
 import java.util.Set;
 
 /**
- * Numbers this node's writes, to identify retries. Each write tells the leader which earlier writes
- * have ended, so that records remember only writes that may be retried.
+ * Assigns sequence numbers to this node's writes, so that leaders can recognize retries. Each write
+ * tells the leader which earlier writes have ended, so that records remember only writes that may
+ * be retried.
  *
  * <p>Invariant: {@code inFlight} is ascending, and has each counter whose caller still waits.
  */

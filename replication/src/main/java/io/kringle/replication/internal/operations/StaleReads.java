@@ -18,7 +18,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 
-/** Serves reads that accept stale data, from the local replica, the owner's or a suggested one. */
+/**
+ * Serves reads that accept stale data from a replica that need not be the leader. That is the local
+ * replica, the owner's or a suggested one.
+ */
 final class StaleReads {
   private static final int MAX_IN_FLIGHT = 16_384;
   private static final Duration ATTEMPT_TIMEOUT = Duration.ofMillis(500);

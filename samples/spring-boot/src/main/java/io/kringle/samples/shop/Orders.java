@@ -5,7 +5,10 @@ import io.kringle.KringleQueue;
 import io.kringle.spring.KringleHandlers;
 import org.springframework.stereotype.Service;
 
-/** Accepts orders on any instance, and ships each on one of them. */
+/**
+ * Accepts the sample shop's orders on any application instance, and ships each order on one of
+ * them.
+ */
 @Service
 class Orders implements KringleHandlers {
   record Order(String id, String product) {}

@@ -6,7 +6,7 @@ import org.springframework.cache.annotation.CacheEvict;
 import org.springframework.cache.annotation.Cacheable;
 import org.springframework.stereotype.Service;
 
-/** Calculates prices, and caches them for all instances. */
+/** Calculates the sample shop's prices, and caches them for all application instances. */
 @Service
 class Prices {
   record Price(String product, BigDecimal amount, Instant calculated) {}

@@ -5,8 +5,8 @@ import org.springframework.boot.autoconfigure.SpringBootApplication;
 import org.springframework.cache.annotation.EnableCaching;
 
 /**
- * Starts one instance of the shop. Start a second instance with {@code --server.port=8081
- * --kringle.listen=127.0.0.1:7401 --kringle.seeds=127.0.0.1:7400}.
+ * Starts one instance of the sample shop, a Spring Boot application. Start a second instance with
+ * {@code --server.port=8081 --kringle.listen=127.0.0.1:7401 --kringle.seeds=127.0.0.1:7400}.
  */
 @SpringBootApplication
 @EnableCaching

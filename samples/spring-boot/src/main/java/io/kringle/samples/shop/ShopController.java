@@ -9,7 +9,7 @@ import org.springframework.web.bind.annotation.PostMapping;
 import org.springframework.web.bind.annotation.RequestBody;
 import org.springframework.web.bind.annotation.RestController;
 
-/** The HTTP interface of the shop. */
+/** The HTTP interface of the sample shop. */
 @RestController
 class ShopController {
   private final Kringle node;

@@ -25,7 +25,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
-/** The services that HTTP clients provide here; clients may share one. Thread-safe. */
+/**
+ * Tracks the services whose handlers are HTTP clients of this node. Several clients may provide the
+ * same service. Thread-safe.
+ */
 final class ClientServices {
   /** Bounds calls that have no deadline, or that continue after their caller has given up. */
   private static final Duration MAX_TIMEOUT = Duration.ofHours(1);

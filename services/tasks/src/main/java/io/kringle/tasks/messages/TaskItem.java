@@ -15,8 +15,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The records that a queue partition stores, such as unfinished tasks. Items that a leader changes
- * or moves keep their {@link UnknownFields}; the others are written once.
+ * The kinds of data that a queue partition stores, such as unfinished tasks. Items that a leader
+ * changes or moves keep their {@link UnknownFields}; the others are written once.
  */
 public sealed interface TaskItem extends Message {
 

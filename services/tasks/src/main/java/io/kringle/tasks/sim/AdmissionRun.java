@@ -23,9 +23,9 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * Overloads a small ring under faults, to check admission control. The handlers of a node never
- * exceed its capacity, by their own count. Each call completes once. A refused call is not handled.
- * A request goes to its owner and to at most three other nodes.
+ * Overloads a small simulated ring under faults, to check admission control. The handlers of a node
+ * never exceed its capacity, by their own count. Each call completes once. A refused call is not
+ * handled. A request goes to its owner and to at most three other nodes.
  */
 final class AdmissionRun {
   /** The capacity of a node for each resource. */

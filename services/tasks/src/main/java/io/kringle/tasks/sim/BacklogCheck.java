@@ -25,9 +25,10 @@ import java.util.Set;
 import java.util.function.Consumer;
 
 /**
- * Checks a default queue's order and fairness, with a backlog and one slow worker, after simulated
- * faults end. Tasks start in the order of their acknowledgements, priorities get their weights,
- * tenants take turns, and a rate limit is reached but not exceeded.
+ * Checks in a simulation that a queue with a backlog starts its tasks in order and fairly. The
+ * check runs after the faults end, on a default queue with one slow worker. Tasks start in the
+ * order of their acknowledgements, priorities get their weights, tenants take turns, and a rate
+ * limit is reached but not exceeded.
  */
 final class BacklogCheck {
   private static final Duration TIMEOUT = Duration.ofSeconds(60);

@@ -17,8 +17,8 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
- * Checks that a task is taken from its worker only if the worker has been silent for four seconds,
- * or has restarted. Only then can two attempts overlap.
+ * Checks in a simulation that a task is taken from its worker only if the worker has been silent
+ * for four seconds, or has restarted. Only then can two attempts overlap.
  */
 final class ClaimChecker extends ForwardingCollections {
   private static final long LEASE = Duration.ofSeconds(4).toNanos();

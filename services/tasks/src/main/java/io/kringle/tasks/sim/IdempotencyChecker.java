@@ -13,7 +13,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.function.Consumer;
 
-/** Sends each idempotent request to several nodes, and checks that it is handled once. */
+/** Sends each idempotent request to several simulated nodes, and checks that it is handled once. */
 final class IdempotencyChecker {
   private static final IdempotencyStore.Memory MEMORY =
       new IdempotencyStore.Memory(Duration.ofHours(1), false, Duration.ofSeconds(10));

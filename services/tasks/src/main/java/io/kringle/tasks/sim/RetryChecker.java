@@ -13,9 +13,9 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Checks that a failed task is retried no sooner than its handler or its retry policy allows, and
- * never after a final failure. This holds under all faults, for every failure that the queue has
- * not discarded.
+ * Checks in a simulation that a failed task is retried no sooner than its handler or its retry
+ * policy allows, and never after a final failure. This holds under all faults, for every failure
+ * that the queue has not discarded.
  */
 final class RetryChecker {
 

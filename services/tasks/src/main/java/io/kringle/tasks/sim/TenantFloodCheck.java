@@ -21,9 +21,10 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
- * Checks that tasks do not wait too long once the simulated faults have ended. While one tenant
- * floods a queue, the task of another tenant must start within 15 dispatches per tenant. While a
- * worker has a free slot, no due task may wait longer than a leader change plus one second.
+ * Checks in a simulation that one tenant's flood of tasks does not starve the tasks of others. The
+ * check runs once the faults have ended. While one tenant floods a queue, the task of another
+ * tenant must start within 15 dispatches per tenant. While a worker has a free slot, no due task
+ * may wait longer than a leader change plus one second.
  */
 final class TenantFloodCheck implements TaskPerformer {
   private static final String QUEUE = "flood";

@@ -2,7 +2,7 @@ package io.kringle.sim.eclipse;
 
 import java.util.Locale;
 
-/** The ways in which hostile nodes get their ids. */
+/** The ways in which the attackers in a simulation choose their node ids. */
 public enum AttackerIdStrategy {
   /** Admission assigns random ids, as for all nodes. */
   ADMITTED,

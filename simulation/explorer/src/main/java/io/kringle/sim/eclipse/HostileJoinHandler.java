@@ -11,7 +11,10 @@ import io.kringle.ring.membership.RingMessage.Probe;
 import io.kringle.ring.membership.RingMessage.ProbeReply;
 import java.util.List;
 
-/** Handles joins at a hostile node, which presents colluders as the newcomer's neighbours. */
+/**
+ * Answers join requests at a simulated attacker, and presents other attackers as the new node's
+ * neighbours.
+ */
 final class HostileJoinHandler {
   /** The size of a leaf set. */
   private static final int LEAVES = 16;

@@ -10,7 +10,8 @@ import java.util.Map;
 import java.util.random.RandomGenerator;
 
 /**
- * Tracks the honest nodes that join during an attack, and whether they find their true neighbours.
+ * Tracks the honest nodes that join during a simulated attack, and whether they find their true
+ * neighbours.
  */
 final class Newcomers {
   private final ColludingNodes colluders;

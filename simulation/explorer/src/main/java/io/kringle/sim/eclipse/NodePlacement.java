@@ -8,7 +8,7 @@ import java.util.Iterator;
 import java.util.SplittableRandom;
 import java.util.TreeSet;
 
-/** Assigns ids and network addresses to honest and hostile nodes. */
+/** Assigns ids and network addresses to the honest and hostile nodes of a simulated attack. */
 final class NodePlacement {
   private static final int PORT = 7_400;
   private static final int HOSTS_OF_A_NETWORK = 250;

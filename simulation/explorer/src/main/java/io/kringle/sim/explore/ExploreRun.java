@@ -20,8 +20,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Runs one randomized fault test of ring membership and routing. {@link SimulatedCluster} describes
- * the limits of the faults.
+ * Runs one simulation of ring membership and routing under random faults. {@link SimulatedCluster}
+ * describes the limits of the faults.
  *
  * <ol>
  *   <li>Growth, without faults: nodes join simultaneously or over a period. No join is refused, and

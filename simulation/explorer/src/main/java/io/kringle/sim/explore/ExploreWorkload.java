@@ -7,7 +7,7 @@ import io.kringle.sim.workload.Workload;
 import io.kringle.sim.workload.WorkloadOption;
 import java.util.List;
 
-/** Checks that membership and routing recover from faults; see {@link ExploreRun}. */
+/** Checks that membership and routing recover from simulated faults; see {@link ExploreRun}. */
 public final class ExploreWorkload implements Workload {
   /** Called by {@link java.util.ServiceLoader}. */
   public ExploreWorkload() {}

@@ -10,7 +10,10 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 
-/** Records lookups, and checks that each arrives exactly once at the owner of its key. */
+/**
+ * Records the key lookups of a simulation, and checks that each arrives exactly once at the owner
+ * of its key.
+ */
 final class LookupChecker {
   private final List<Entry> entries = new ArrayList<>();
 

@@ -12,7 +12,7 @@ import io.kringle.sim.overlay.OverlayNode;
 import io.kringle.storage.SimulatedDisk;
 import java.util.List;
 
-/** Creates nodes that have only the ring and routing layers. */
+/** Creates simulated nodes that have only the ring and routing layers. */
 final class OverlayNodeFactory implements NodeFactory<OverlayNode> {
   private final Codec codec;
   private final SeededRandom random;

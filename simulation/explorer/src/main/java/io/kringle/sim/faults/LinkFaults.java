@@ -10,7 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.DoubleConsumer;
 
-/** Injects network faults: loss, duplication, reordering and partitions. */
+/** Injects network faults into a simulation: loss, duplication, reordering and partitions. */
 final class LinkFaults {
   private static final Duration MIN_DURATION = Duration.ofMillis(200);
   private static final Duration MAX_DURATION = Duration.ofSeconds(100);

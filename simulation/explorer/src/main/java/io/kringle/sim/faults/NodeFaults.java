@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.function.Supplier;
 
 /**
- * Injects node faults: crashes, joins, departures, pauses and clock drift.
+ * Injects node faults into a simulation: crashes, joins, departures, pauses and clock drift.
  *
  * @param <N> the type of the nodes
  */

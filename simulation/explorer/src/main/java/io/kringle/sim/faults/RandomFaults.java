@@ -12,8 +12,8 @@ import java.util.Set;
 import java.util.function.Consumer;
 
 /**
- * Injects random faults at random times. The mean interval is drawn once per run, so that runs
- * range from calm to chaotic.
+ * Injects random faults into a simulation at random times. The mean interval is drawn once per run,
+ * so that runs range from calm to chaotic.
  *
  * @param <N> the type of the nodes
  */

@@ -14,9 +14,10 @@ import java.util.Set;
 import java.util.regex.Pattern;
 
 /**
- * Parses a schedule of joins and leaves, with one line {@code seconds join|leave node} per event.
- * Seconds count from the first lookup, and simultaneous events keep their order. The initial nodes
- * are named 0, 1, 2 and so on. Blank lines and lines that start with {@code #} are ignored.
+ * Parses a file that says when nodes join and leave a simulated ring. Each line is one event, in
+ * the format {@code seconds join|leave node}. Seconds count from the first lookup, and simultaneous
+ * events keep their order. The initial nodes are named 0, 1, 2 and so on. Blank lines and lines
+ * that start with {@code #} are ignored.
  */
 final class ChurnScheduleParser {
   static final int MAX_LINES = 1_000_000;

@@ -4,7 +4,7 @@ import io.kringle.ring.Message;
 import java.time.Duration;
 
 /**
- * A message that is routed to the owner of a key.
+ * A test message that a routing simulation sends to the owner of a key.
  *
  * @param number identifies the lookup within its simulation
  */

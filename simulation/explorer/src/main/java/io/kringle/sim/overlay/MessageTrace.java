@@ -11,7 +11,8 @@ import java.util.OptionalInt;
 import java.util.function.Consumer;
 
 /**
- * Prints the messages of one lookup or one node as they are delivered. Lost messages do not appear.
+ * Prints the network messages of one key lookup or one node in a simulation, as they are delivered.
+ * Lost messages do not appear.
  */
 public final class MessageTrace implements Simulation.Watcher {
   /** The maximum number of printed messages. */

@@ -25,7 +25,7 @@ import io.kringle.sim.NodeUnderTest;
 import java.util.List;
 import java.util.function.Consumer;
 
-/** A node that has only the ring and routing layers. */
+/** A simulated node that has only the ring and routing layers. */
 public final class OverlayNode implements NodeUnderTest {
   private final Ring ring;
   private final Router router;

@@ -7,9 +7,9 @@ import java.util.function.LongConsumer;
 import java.util.function.Supplier;
 
 /**
- * Advances time, and polls whether the nodes agree on one ring. A check after every event would be
- * too slow, so times are accurate to a quarter of a second, and shorter disagreements may be
- * missed.
+ * Advances the time of a simulation, and polls whether the nodes agree on who is in the ring. A
+ * check after every event would be too slow, so times are accurate to a quarter of a second, and
+ * shorter disagreements may be missed.
  */
 final class AgreementMonitor {
   private static final Duration POLL_INTERVAL = Duration.ofMillis(250);

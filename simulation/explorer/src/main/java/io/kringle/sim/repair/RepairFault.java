@@ -1,6 +1,6 @@
 package io.kringle.sim.repair;
 
-/** The large faults from which a ring must recover. */
+/** The large faults that a simulation can inject to measure how a ring recovers. */
 public enum RepairFault {
   /** Half of the nodes vanish at the same instant. */
   CRASH,

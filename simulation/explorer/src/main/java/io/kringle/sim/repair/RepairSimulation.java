@@ -14,10 +14,10 @@ import java.util.function.LongConsumer;
 import java.util.function.Supplier;
 
 /**
- * Measures how long the ring and routing layers take to recover from one large fault. The targets:
- * every lookup succeeds {@link #TARGET} after a crash, the nodes are one ring {@link #TARGET} after
- * a split heals, and no node of a crowd is refused. In every case the nodes must be one ring within
- * {@link #MAX_DURATION}.
+ * Measures in a simulation how long the ring and routing layers take to recover from one large
+ * fault. The targets: every lookup succeeds {@link #TARGET} after a crash, the nodes are one ring
+ * {@link #TARGET} after a split heals, and no node of a crowd is refused. In every case the nodes
+ * must be one ring within {@link #MAX_DURATION}.
  *
  * <p>Call {@link #form}, and then {@link #repair}.
  */

@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.SplittableRandom;
 
-/** Injects disk faults: slow disks, full disks and flipped bits. */
+/** Injects disk faults into a simulation: slow disks, full disks and flipped bits. */
 final class DiskFaults {
   private static final Duration FASTEST = Duration.ofMillis(5);
   private static final Duration SLOWEST = Duration.ofSeconds(1);

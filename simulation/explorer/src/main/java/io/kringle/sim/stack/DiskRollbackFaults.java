@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.SplittableRandom;
 
 /**
- * Injects faults that lose committed data: an earlier copy is restored, the last batches are lost
+ * Makes simulated disks lose committed data. An earlier copy is restored, the last batches are lost
  * as without {@code fsync}, or the log is unreadable from some position on. The limits of {@link
  * StackNodeFactory} always hold.
  */

@@ -15,7 +15,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Predicate;
 
-/** Checks the availability and the consistency of the replicas of all nodes. */
+/** Checks the availability and the consistency of the replicas of all nodes in a simulation. */
 final class ReplicaChecker {
   private final SimulatedCluster<StackNode> ring;
   private final SimulatedNetwork network;

@@ -9,8 +9,8 @@ import java.time.Duration;
 import java.util.List;
 
 /**
- * Kills processes and restarts them immediately, before the other nodes react and while their votes
- * and leases are still valid.
+ * Kills simulated nodes and restarts them immediately, before the other nodes react and while their
+ * votes and leases are still valid.
  */
 final class RestartFaults {
   private static final Duration SOONEST = Duration.ofMillis(5);

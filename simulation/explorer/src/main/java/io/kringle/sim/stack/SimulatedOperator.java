@@ -11,7 +11,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Simulates an operator who runs {@code arc recover} after the faults, wherever a node's health
+ * Simulates an administrator who forces key ranges back into service after they have lost most of
+ * their replicas. The operator runs {@code arc recover} after the faults, wherever a node's health
  * asks for it. Any other arc without a leader fails the run. The checks for lost writes still
  * apply.
  */

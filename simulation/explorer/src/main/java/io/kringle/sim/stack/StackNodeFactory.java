@@ -23,7 +23,8 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /**
- * Creates complete nodes with durable records, and limits the disk faults.
+ * Creates simulated nodes with all protocol layers and a disk, and limits the faults injected into
+ * those disks.
  *
  * <p>In the latest configuration of each arc that any node knows, a majority keeps its disk intact.
  * A disk with an unrepaired flipped bit, or with forgotten data, counts as lost. The configuration

@@ -14,9 +14,9 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
- * Suspends a machine, and restores its network only after it resumes. The node then acts on stale
- * state, whereas after a plain pause its queued messages would correct it. Prefers leaders of arcs
- * with records, because only they can serve stale data.
+ * Simulates a machine that is suspended, and whose network returns only after it has resumed. The
+ * node then acts on stale state, whereas after a plain pause its queued messages would correct it.
+ * Prefers leaders of arcs with records, because only they can serve stale data.
  */
 final class SuspensionFaults {
   private static final Duration MIN_DURATION = Duration.ofSeconds(1);

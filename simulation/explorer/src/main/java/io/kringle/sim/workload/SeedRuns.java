@@ -11,7 +11,7 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Stream;
 
-/** Runs a workload for a range of seeds in parallel, and aggregates the results. */
+/** Runs a simulation test for a range of random seeds in parallel, and aggregates the results. */
 public final class SeedRuns {
   private static final long PRIME = 0x100000001b3L;
 

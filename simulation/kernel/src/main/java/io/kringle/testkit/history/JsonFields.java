@@ -5,8 +5,9 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.Optional;
 
 /**
- * Reads the members of a JSON object strictly. A missing, mistyped or unused member causes an
- * {@link IllegalArgumentException}, so that a misspelt condition is not silently ignored.
+ * Reads the fields of a JSON object strictly, for the parser of recorded test operations. A
+ * missing, mistyped or unused member causes an {@link IllegalArgumentException}, so that a misspelt
+ * condition is not silently ignored.
  */
 final class JsonFields {
   private final String place;

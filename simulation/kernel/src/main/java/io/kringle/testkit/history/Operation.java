@@ -3,7 +3,8 @@ package io.kringle.testkit.history;
 import java.util.Optional;
 
 /**
- * One request of one client for one key, with its outcome. All times come from the same clock.
+ * One client request and its outcome, recorded for the linearizability checker. All times come from
+ * the same clock.
  *
  * @param client the number of the client, which makes one request at a time
  * @param key the register

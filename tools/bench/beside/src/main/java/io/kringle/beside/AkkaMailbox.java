@@ -11,8 +11,8 @@ import java.util.OptionalInt;
 import java.util.concurrent.CompletionStage;
 
 /**
- * Measures overload against a pool of Akka actors with plain mailboxes. With a bound, a full
- * mailbox silently drops requests.
+ * A pool of Akka actors with plain mailboxes, which the overload benchmark compares with Kringle.
+ * With a bound, a full mailbox silently drops requests.
  */
 final class AkkaMailbox implements BusyService {
   private static final String QUIET = "akka { loglevel = OFF, stdout-loglevel = OFF }\n";

@@ -14,9 +14,10 @@ import java.time.Instant;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Adapts the db-scheduler library for comparison. It locks and fetches tasks in batches, as many as
- * in the figures that its author published with that strategy (pull request 175 of the library). A
- * process that enqueues a task polls immediately, and the others at their next interval.
+ * Adapts the db-scheduler library for the benchmark that compares task queues. It locks and fetches
+ * tasks in batches, as many as in the figures that its author published with that strategy (pull
+ * request 175 of the library). A process that enqueues a task polls immediately, and the others at
+ * their next interval.
  */
 final class DbScheduler implements ThirdPartyQueue {
   private static final int THREADS = 20;

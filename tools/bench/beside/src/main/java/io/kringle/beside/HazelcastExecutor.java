@@ -11,8 +11,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /**
- * Measures overload against the executor of one Hazelcast member. With a bound, the executor
- * rejects requests when its queue is full.
+ * The executor service of one Hazelcast node, which the overload benchmark compares with Kringle.
+ * With a bound, the executor rejects requests when its queue is full.
  */
 final class HazelcastExecutor implements BusyService {
   private static final String NAME = "busy";

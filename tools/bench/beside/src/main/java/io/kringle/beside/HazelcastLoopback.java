@@ -3,7 +3,7 @@ package io.kringle.beside;
 import com.hazelcast.config.Config;
 import com.hazelcast.config.JoinConfig;
 
-/** Configures Hazelcast members that use the loopback interface only. */
+/** Configures the Hazelcast nodes of a benchmark to use only the loopback interface. */
 final class HazelcastLoopback {
   private HazelcastLoopback() {}
 

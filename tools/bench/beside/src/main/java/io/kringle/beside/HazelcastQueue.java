@@ -10,8 +10,9 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Hazelcast's queue, with a backup on each other member. Taking a task removes it, so a task is run
- * at most once, and there is no outcome.
+ * Adapts Hazelcast's distributed queue for the benchmark that compares task queues. Every other
+ * Hazelcast member holds a backup. Taking a task removes it, so a task is run at most once, and
+ * there is no outcome.
  */
 final class HazelcastQueue implements ThirdPartyQueue {
   private static final String NAME = "tasks";

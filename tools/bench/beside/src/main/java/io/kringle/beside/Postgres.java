@@ -14,7 +14,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
-/** A PostgreSQL server with its default settings, for one measurement. */
+/** Runs a PostgreSQL server with its default settings for one benchmark. */
 final class Postgres implements AutoCloseable {
   /** PostgreSQL does not run as root; this is the number of {@code nobody}. */
   private static final String NOBODY = "65534";

@@ -13,8 +13,9 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 
 /**
- * Prints a table that compares the median results of task queues. Each queue is compared with the
- * round of Kringle just before its own, so that whatever else the machine does concerns both.
+ * Prints a table that compares the median benchmark results of several task queues. Each queue is
+ * compared with the round of Kringle just before its own, so that whatever else the machine does
+ * concerns both.
  */
 public final class Report {
   private static final String KRINGLE = "tasks";

@@ -7,8 +7,9 @@ import java.nio.ByteBuffer;
 import java.util.Arrays;
 
 /**
- * Counts the tasks that one process has run. Each task begins with the time at which it was
- * enqueued, by {@link System#nanoTime}: on Linux that is the same clock for all processes.
+ * Counts the tasks that one worker process of a benchmark has run. Each task begins with the time
+ * at which it was enqueued, by {@link System#nanoTime}: on Linux that is the same clock for all
+ * processes.
  */
 final class Runs {
   private static final int SAMPLES = 1 << 20;

@@ -1,6 +1,9 @@
 package io.kringle.beside;
 
-/** A third-party task queue to compare with Kringle's, as seen by one worker process. */
+/**
+ * A benchmark's client for another product's task queue, which is compared with Kringle's. Each
+ * worker process has one.
+ */
 interface ThirdPartyQueue extends AutoCloseable {
   /** Adds a task, and returns once the queue has accepted it. */
   void enqueue(byte[] body) throws Exception;

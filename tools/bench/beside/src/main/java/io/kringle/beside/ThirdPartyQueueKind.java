@@ -2,7 +2,7 @@ package io.kringle.beside;
 
 import java.io.IOException;
 
-/** The third-party queues that can be measured. */
+/** The other products whose task queues a benchmark compares with Kringle's. */
 enum ThirdPartyQueueKind {
   DB_SCHEDULER {
     @Override

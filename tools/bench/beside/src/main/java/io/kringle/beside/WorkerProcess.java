@@ -11,7 +11,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
-/** A child JVM that runs queue tasks until its input ends. Inherits our options and class path. */
+/**
+ * A child JVM that runs the tasks of a queue benchmark until its standard input is closed. Inherits
+ * our options and class path.
+ */
 final class WorkerProcess implements AutoCloseable {
   private static final int COUNT = 'c';
   private static final int TAKE = 't';

@@ -7,9 +7,10 @@ import java.util.LinkedHashSet;
 import java.util.Set;
 
 /**
- * Merges three JSON trees: the stored one, the type's view of it, and the new value. Where the last
- * two are equal, the stored JSON is kept with its unknown fields. Otherwise the new value wins:
- * field by field for objects, and as a whole for anything else.
+ * Merges an updated value into its stored JSON, so that fields unknown to the Java type are
+ * preserved. The merge compares three trees: the stored one, the type's view of it, and the new
+ * value. Where the last two are equal, the stored JSON is kept with its unknown fields. Otherwise
+ * the new value wins: field by field for objects, and as a whole for anything else.
  */
 final class JsonMerge {
   private JsonMerge() {}

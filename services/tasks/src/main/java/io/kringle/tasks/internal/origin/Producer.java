@@ -20,7 +20,10 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 
-/** Enqueues this node's tasks, with at most {@link #MAX_IN_FLIGHT} tasks unacknowledged. */
+/**
+ * Sends this node's new tasks to their queues. At most {@link #MAX_IN_FLIGHT} tasks are
+ * unacknowledged.
+ */
 public final class Producer {
   private static final int MAX_IN_FLIGHT = 65_536;
   private static final int MAX_IDLE_PRODUCERS = 1_024;

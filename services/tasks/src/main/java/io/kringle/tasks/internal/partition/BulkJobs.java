@@ -11,7 +11,7 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
- * Runs a queue partition's bulk jobs (e.g. purges) serially. A job is a sequence of bounded
+ * Runs a queue partition's bulk jobs, such as purges, one at a time. A job is a sequence of bounded
  * changes, each of which also records its progress, so the next leader completes it with an exact
  * count. One change is in flight at a time, and other requests are served in between.
  */

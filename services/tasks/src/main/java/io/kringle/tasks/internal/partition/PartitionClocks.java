@@ -7,10 +7,10 @@ import io.kringle.tasks.messages.TaskItem;
 import java.util.Map;
 
 /**
- * Keeps time from going backwards for the last {@link #MAX_CLOCKS} queue partitions that this node
- * has led. A partition follows its arc's clock, but merged arcs continue from the earlier of their
- * times, which may be hours back. The partition then keeps an offset from the arc, so that due
- * tasks stay due.
+ * Keeps the clock of a queue partition from going backwards. It remembers the last {@link
+ * #MAX_CLOCKS} partitions that this node has led. A partition follows its arc's clock, but merged
+ * arcs continue from the earlier of their times, which may be hours back. The partition then keeps
+ * an offset from the arc, so that due tasks stay due.
  *
  * <p>Invariant: between two changes, a partition's time never decreases, and advances by no more
  * than the elapsed time. A new term therefore continues from the time of the last change, or from

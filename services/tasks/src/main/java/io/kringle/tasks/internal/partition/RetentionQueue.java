@@ -12,9 +12,9 @@ import java.util.Set;
 import java.util.function.BiFunction;
 
 /**
- * Evicts either the outcomes or the dead tasks of a queue partition when they exceed {@code
- * tasks.retention} or {@code tasks.max-retained}. Evicted tasks are removed as part of later
- * changes.
+ * Evicts the finished or permanently failed tasks of a queue partition when they are too old or too
+ * many. An instance holds either outcomes or dead tasks, limited by {@code tasks.retention} and
+ * {@code tasks.max-retained}. Evicted tasks are removed as part of later changes.
  */
 final class RetentionQueue {
   /** Oldest first. */
