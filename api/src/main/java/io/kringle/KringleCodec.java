@@ -31,7 +31,8 @@ public interface KringleCodec {
   /**
    * Serializes a value.
    *
-   * @param type the declared type; for the result of a task, the class of the value
+   * @param type the declared type; for the result of a task or the body of a service error, the
+   *     class of the value
    * @throws IOException if the value cannot be serialized
    */
   byte[] encode(Object value, Type type) throws IOException;

@@ -25,7 +25,13 @@ public record PayloadTypes(Optional<KringleCodec> codec) {
 
   /** Serializes a value that has no declared type. */
   public byte[] write(Object value) {
-    return create(value.getClass()).write(value);
+    // For the value's own class, Jackson would also look for a deserializer, which may not exist.
+    boolean isUntyped = isJson() && !(value instanceof byte[]);
+    return create(isUntyped ? Object.class : value.getClass()).write(value);
+  }
+
+  private boolean isJson() {
+    return codec.isEmpty() || (codec.get() instanceof JacksonCodec jackson && jackson.isJson());
   }
 
   private <T> PayloadType<T> create(Type type) {
@@ -33,7 +39,7 @@ public record PayloadTypes(Optional<KringleCodec> codec) {
       return new CodecPayload<>(CodecPayload.BYTES, type);
     }
     KringleCodec chosen = codec.orElseGet(() -> JacksonCodec.of(DefaultMapper.INSTANCE));
-    return chosen instanceof JacksonCodec jackson && jackson.isJson()
+    return isJson() && chosen instanceof JacksonCodec jackson
         ? new JsonPayload<>(new JsonCodec<>(type, jackson.mapper()), jackson.contentType())
         : new CodecPayload<>(chosen, type);
   }
