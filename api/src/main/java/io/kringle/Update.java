@@ -1,6 +1,5 @@
 package io.kringle;
 
-import io.kringle.spi.MediaType;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.function.Function;
@@ -72,10 +71,11 @@ public final class Update<T> {
   /**
    * Returns a copy whose value has the given content type, or none if it is empty.
    *
-   * @throws IllegalArgumentException if the content type is malformed
+   * @param type 1 to 255 characters without control characters; otherwise the update fails with
+   *     {@code INVALID}
    */
   public Update<T> withContentType(Optional<String> type) {
-    return new Update<>(writes, value, timeToLive, Optional.of(MediaType.check(type)));
+    return new Update<>(writes, value, timeToLive, Optional.of(type));
   }
 
   /** Returns the same decision with a converted value. */

@@ -68,4 +68,10 @@ public record Write(
   public boolean is(Class<? extends Edit> type) {
     return edit.isPresent() && type.isInstance(edit.get());
   }
+
+  /** Returns whether an outcome is of a kind that this write can have. */
+  public boolean canYield(WriteOutcome outcome) {
+    return outcome instanceof WriteOutcome.Conflict
+        || is(Edit.Increment.class) != (outcome instanceof WriteOutcome.Written);
+  }
 }

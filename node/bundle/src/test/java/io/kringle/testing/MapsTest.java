@@ -172,6 +172,9 @@ final class MapsTest {
     StoreEntry entry = get(store.get("k"));
     assertSecondsLeft(entry.timeToLive(), 60);
     assertThat(entry.contentType()).isEmpty();
+    Update<String> malformed = Update.set("d").withContentType(Optional.of("\n"));
+    assertThat(failure(store.updateText("k", old -> malformed)).kind())
+        .isEqualTo(KringleException.Kind.INVALID);
     get(store.updateText("k", old -> Update.set("d").withoutExpiry()));
     assertThat(get(store.get("k")).timeToLive()).isEmpty();
   }

@@ -29,6 +29,7 @@ import io.kringle.replication.WriteOutcome;
 import io.kringle.ring.Bytes;
 import io.kringle.ring.Failure;
 import io.kringle.ring.Result;
+import io.kringle.spi.MediaType;
 import io.kringle.store.KeyValues;
 import io.kringle.store.UpdateOptions;
 import java.time.Duration;
@@ -171,7 +172,7 @@ record LiveStore(
   KringleFuture<UpdateResult<StoreEntry>> updateEntry(
       String key, Function<StoreEntry, Update<byte[]>> change) {
     Arguments.key(key);
-    KeyValues.Resolver resolver = current -> change.apply(entry(current)).map(Bytes::of);
+    KeyValues.Resolver resolver = current -> checked(change.apply(entry(current))).map(Bytes::of);
     FailureDetails details = new FailureDetails();
     return calls
         .<KeyValues.Updated>ask(
@@ -215,7 +216,17 @@ record LiveStore(
     }
   }
 
-  /** Tells a value that the codec rejects during an update from an exception of the function. */
+  /** On the event loop, a malformed content type would look like a violated invariant. */
+  private static Update<byte[]> checked(Update<byte[]> update) {
+    try {
+      MediaType.check(update.contentType(Optional.empty()));
+      return update;
+    } catch (IllegalArgumentException malformed) {
+      throw new InvalidValueException(malformed);
+    }
+  }
+
+  /** Tells an invalid value in an update from an exception of the application's function. */
   static final class InvalidValueException extends RuntimeException {
     InvalidValueException(RuntimeException cause) {
       super(cause.getMessage(), cause);

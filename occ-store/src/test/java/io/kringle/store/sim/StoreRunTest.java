@@ -98,7 +98,12 @@ class StoreRunTest {
     "714723, a node with an old copy of its disk was in doubt no more when it started again"
   })
   void aSeedThatHasFoundABugDoesSoNoMore(long seed, String bug) {
-    assertThat(run(seed, WorldFilter.NONE).violation()).as(bug).isEmpty();
+    assertThat(runWithoutCounter(seed, ALL).violation()).as(bug).isEmpty();
+  }
+
+  /** These seeds were found without counting clients, which would make them different runs. */
+  private static RunResult runWithoutCounter(long seed, Set<FaultKind> faults) {
+    return new StoreRun(RunConfig.of(seed, faults).with(StoreRun.COUNTING_CLIENTS, 0)).run();
   }
 
   /** Found with fewer kinds of faults, in merges of arcs. */
@@ -109,8 +114,7 @@ class StoreRunTest {
     "537, the clock of a merged arc was as late as all members of one had been down"
   })
   void aSeedThatHasFoundABugInMergesDoesSoNoMore(long seed, String bug) {
-    StoreRun run = new StoreRun(RunConfig.of(seed, EARLIER_FAULTS));
-    assertThat(run.run().violation()).as(bug).isEmpty();
+    assertThat(runWithoutCounter(seed, EARLIER_FAULTS).violation()).as(bug).isEmpty();
   }
 
   @Test

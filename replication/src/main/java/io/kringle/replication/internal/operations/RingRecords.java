@@ -25,9 +25,11 @@ import java.util.Collection;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.stream.IntStream;
 
 /** Validates and executes this node's reads and writes of replicated key-value records. */
 public final class RingRecords implements Records {
@@ -83,9 +85,16 @@ public final class RingRecords implements Records {
           RecordMessage.WriteReply::outcome,
           result -> {
             session.end(pending);
-            done.accept(result);
+            done.accept(result.then(outcome -> checked(write, outcome)));
           });
     }
+  }
+
+  private static Result<WriteOutcome> checked(Write write, WriteOutcome outcome) {
+    return write.canYield(outcome)
+        ? Result.ok(outcome)
+        : Result.failed(
+            Failure.Kind.OUTCOME_UNKNOWN, "unexpected reply from the leader: " + outcome);
   }
 
   @Override
@@ -95,7 +104,7 @@ public final class RingRecords implements Records {
         keys,
         key -> request(ofKey(key), () -> new RecordMessage.Read(key)),
         timeout,
-        reply ->
+        (key, reply) ->
             OperationClient.as(
                 RecordMessage.ReadReply.class, RecordMessage.ReadReply::versioned, reply),
         done);
@@ -115,9 +124,10 @@ public final class RingRecords implements Records {
                   return begun.get(begun.size() - 1);
                 }),
         timeout,
-        reply ->
+        (write, reply) ->
             OperationClient.as(
-                RecordMessage.WriteReply.class, RecordMessage.WriteReply::outcome, reply),
+                    RecordMessage.WriteReply.class, RecordMessage.WriteReply::outcome, reply)
+                .then(outcome -> checked(write, outcome)),
         results -> {
           begun.forEach(session::end);
           done.accept(results);
@@ -136,7 +146,7 @@ public final class RingRecords implements Records {
       List<Q> inputs,
       Function<Q, Result<RecordMessage.ByKey>> request,
       Duration timeout,
-      Function<ClientMessage.Reply, Result<T>> answer,
+      BiFunction<Q, ClientMessage.Reply, Result<T>> answer,
       Consumer<Result<List<Result<T>>>> done) {
     if (!passes(ofCount(inputs.size()), done)) {
       return;
@@ -155,8 +165,16 @@ public final class RingRecords implements Records {
                 all.map(
                     replies -> {
                       Iterator<Result<ClientMessage.Reply>> next = replies.iterator();
-                      return requests.stream()
-                          .map(each -> each.then(carriedOut -> next.next().then(answer)))
+                      return IntStream.range(0, inputs.size())
+                          .mapToObj(
+                              i ->
+                                  requests
+                                      .get(i)
+                                      .then(
+                                          sent ->
+                                              next.next()
+                                                  .then(
+                                                      reply -> answer.apply(inputs.get(i), reply))))
                           .toList();
                     })));
   }
