@@ -47,8 +47,9 @@ public interface KringleQueue<T> {
    * per partition. Lanes and unique keys apply to the whole queue.
    *
    * <pre>{@code
-   * KringleQueue<Click> clicks = node.tasks().queue("clicks", Click.class);
-   * clicks.create(4).thenCompose(created -> clicks.enqueue(click));
+   * KringleQueue<String> clicks = node.tasks().queue("clicks", String.class);
+   * clicks.create(4).await();
+   * clicks.enqueue("/checkout").await();
    * }</pre>
    *
    * @param partitions 1 to {@value #MAX_PARTITIONS}
