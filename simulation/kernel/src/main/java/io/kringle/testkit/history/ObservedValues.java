@@ -15,9 +15,10 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Checks the values that clients read, even in stale reads. Each version of a key has one value,
- * and a stale read returns only values whose write was requested before the read returned. The
- * values of a key that is incremented are not known in advance, so only the first rule applies.
+ * Checks the values that clients read in a recorded test history, even in stale reads. Each version
+ * of a key has one value, and a stale read returns only values whose write was requested before the
+ * read returned. The values of a key that is incremented are not known in advance, so only the
+ * first rule applies.
  */
 public final class ObservedValues {
   private final Map<Sighted, Optional<String>> values = new HashMap<>();
