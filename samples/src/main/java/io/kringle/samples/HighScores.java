@@ -5,6 +5,7 @@ import io.kringle.CallOptions;
 import io.kringle.Kringle;
 import io.kringle.KringleException;
 import io.kringle.KringleFuture;
+import io.kringle.KringleMap;
 import io.kringle.KringleRing;
 import io.kringle.KringleService;
 import io.kringle.RingMember;
@@ -29,7 +30,6 @@ import java.util.concurrent.CopyOnWriteArrayList;
  */
 public final class HighScores {
 
-  private static final String PREFIX = "high-score/";
   private static final Duration SAVE_INTERVAL = Duration.ofSeconds(10);
   private static final Duration RETRY_DELAY = Duration.ofSeconds(1);
   private static final CallOptions OPTIONS = CallOptions.timeout(Duration.ofSeconds(5));
@@ -40,6 +40,7 @@ public final class HighScores {
   private final Kringle node;
   private final KringleRing ring;
   private final KringleService<Score, Integer> service;
+  private final KringleMap<Integer> saved;
   private final Map<String, Integer> best = new ConcurrentSkipListMap<>();
   private final Set<String> unsaved = new ConcurrentSkipListSet<>();
 
@@ -47,6 +48,7 @@ public final class HighScores {
   public HighScores(Kringle node) {
     this.node = node;
     ring = node.ring();
+    saved = node.store().map("high-scores", Integer.class);
     service = node.services().service("high-scores", Score.class, Integer.class);
     service.handle(this::record);
     ring.listen(
@@ -100,13 +102,11 @@ public final class HighScores {
   /** Loads the saved scores of the gained games, whose previous owner may have crashed. */
   private void load(ArcChange change) {
     try {
-      node.store()
+      saved
           .forEach(
-              PREFIX,
               entry -> {
-                String game = entry.key().substring(PREFIX.length());
-                if (change.gains(ring.idOf(game))) {
-                  best.merge(game, Integer.valueOf(entry.text().orElseThrow()), Math::max);
+                if (change.gains(ring.idOf(entry.key()))) {
+                  best.merge(entry.key(), entry.value().orElseThrow(), Math::max);
                 }
               })
           .await();
@@ -127,10 +127,8 @@ public final class HighScores {
 
   /** Never lowers a saved score, which another owner may have written. */
   private void save(String game, int points) {
-    node.store()
-        .updateText(
-            PREFIX + game,
-            saved -> Update.set("" + Math.max(points, saved.map(Integer::valueOf).orElse(points))))
+    saved
+        .update(game, old -> Update.set(Math.max(points, old.orElse(points))))
         .whenComplete(
             (entry, failure) -> {
               if (failure != null) {

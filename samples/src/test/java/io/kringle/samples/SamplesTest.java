@@ -89,7 +89,8 @@ class SamplesTest {
   @Test
   void highScores() throws IOException, InterruptedException {
     Process process = run(HighScores.class);
-    assertThat(output(process).lines()).startsWith("high score: 900", "arcade-2 [gpu, zone=b] UP");
+    assertThat(output(process).lines().toList())
+        .startsWith("high score: 900", "arcade-2 [gpu, zone=b] UP");
     assertThat(process.waitFor()).isZero();
   }
 

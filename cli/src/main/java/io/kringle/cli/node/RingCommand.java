@@ -9,7 +9,8 @@ import picocli.CommandLine.Mixin;
 @Command(
     name = "ring",
     description =
-        "Show all nodes with their names, tags and ranges, and all arcs with their members.")
+        "Show all nodes with their names, tags and the key ranges that they own, and all arcs"
+            + " (replicated key ranges) with the nodes that store them.")
 final class RingCommand implements Runnable {
   @Mixin private final ClientOptions node = new ClientOptions();
 

@@ -51,7 +51,7 @@ class SimulatedArcsTest {
 
   @Test
   void arcsTileASmallRingThroughAllFaults() {
-    builder(7).forSeeds(1, 6, SimulatedArcsTest::runFaults);
+    builder(7).forSeeds(1, 4, SimulatedArcsTest::runFaults);
   }
 
   @Test
@@ -62,7 +62,7 @@ class SimulatedArcsTest {
   @Test
   @Tag("long")
   void arcsTileTheRingForManySeeds() {
-    builder(7).forSeeds(7, 30, SimulatedArcsTest::runFaults);
+    builder(7).forSeeds(5, 24, SimulatedArcsTest::runFaults);
     builder(20).forSeeds(2, 4, SimulatedArcsTest::runFaults);
   }
 

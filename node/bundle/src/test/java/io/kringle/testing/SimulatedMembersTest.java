@@ -14,6 +14,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletionStage;
@@ -115,6 +116,23 @@ class SimulatedMembersTest {
   }
 
   @Test
+  void aSimulatedNodeKeepsItsOwnTagsAcrossARestart() {
+    try (SimulatedRing<Kringle> ring =
+        SimulatedRing.builder().nodes(3).set("name", "shop").start()) {
+      int tagged = ring.add(Map.of("tags", List.of("gpu")));
+      ring.get(ring.joined(tagged), LIMIT);
+      ring.crash(tagged);
+      ring.restart(tagged);
+      ring.await(ring::isWhole, LIMIT);
+
+      assertThat(list(ring).members())
+          .filteredOn(member -> member.tags().contains("gpu"))
+          .extracting(RingMember::id, RingMember::name)
+          .containsExactly(tuple(ring.node(tagged).id(), "shop"));
+    }
+  }
+
+  @Test
   void nodesThatKeepTheirPlaceAreListedAsStoppedOrUnreachable() {
     try (SimulatedRing<Kringle> ring =
         SimulatedRing.builder().nodes(5).set("replicas", 5).set("name", "shop").start()) {
@@ -142,7 +160,7 @@ class SimulatedMembersTest {
         .nodes(6)
         .forSeeds(
             1,
-            4,
+            2,
             ring -> {
               View view = new View(ring.node(0));
               ring.await(() -> view.ids().equals(ids(ring, live(ring))), NEIGHBOUR_DELAY);

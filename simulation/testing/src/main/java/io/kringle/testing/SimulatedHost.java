@@ -9,15 +9,19 @@ import io.kringle.ring.Message;
 import io.kringle.ring.wire.KryoCodec;
 import io.kringle.testkit.Simulation;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 
 /** Runs complete nodes with the Java API in a {@link Simulation}. Every message is serialized. */
 final class SimulatedHost {
   private final KryoCodec codec = new KryoCodec(Schemas.all());
-  private final NodeConfig config;
+  private final Map<String, Object> settings;
+  private final NodeConfig shared;
   private final Consumer<Kringle> beforeJoin;
   private final PayloadTypes payloadTypes;
   private final Simulation simulation;
@@ -27,13 +31,14 @@ final class SimulatedHost {
   /** Creates a host without nodes. Settings for addresses, directories and HTTP are ignored. */
   SimulatedHost(
       long seed,
-      NodeConfig config,
+      Map<String, Object> settings,
       PayloadTypes payloadTypes,
       Consumer<Kringle> beforeJoin,
       Lockstep.Options options) {
     this.payloadTypes = payloadTypes;
     this.beforeJoin = beforeJoin;
-    this.config = config;
+    this.settings = new LinkedHashMap<>(settings);
+    shared = NodeConfig.load(Optional.empty(), settings);
     simulation = new Simulation(seed, this::throughBytes);
     lockstep = new Lockstep(simulation, options, this::toString);
   }
@@ -47,6 +52,13 @@ final class SimulatedHost {
     return simulation;
   }
 
+  /** Returns the configuration of a node whose own settings override those of all nodes. */
+  NodeConfig config(Map<String, ?> own) {
+    Map<String, Object> merged = new LinkedHashMap<>(settings);
+    merged.putAll(own);
+    return own.isEmpty() ? shared : NodeConfig.load(Optional.empty(), merged);
+  }
+
   Lockstep lockstep() {
     return lockstep;
   }
@@ -56,7 +68,11 @@ final class SimulatedHost {
    * one.
    */
   public SimulatedInstance start(
-      Endpoint at, SimulatedDirectory directory, List<Endpoint> seeds, NodeLog log) {
+      NodeConfig config,
+      Endpoint at,
+      SimulatedDirectory directory,
+      List<Endpoint> seeds,
+      NodeLog log) {
     addresses.add(at);
     return new SimulatedInstance(
         simulation, lockstep, codec, config, at, directory, seeds, log, payloadTypes, beforeJoin);

@@ -2,6 +2,7 @@ package io.kringle.testing;
 
 import io.kringle.Kringle;
 import io.kringle.KringleFuture;
+import io.kringle.node.config.NodeConfig;
 import io.kringle.ring.Endpoint;
 import io.kringle.ring.Id;
 import io.kringle.ring.RingView;
@@ -13,6 +14,7 @@ import java.util.function.Function;
 final class SimulatedMember<S> {
   private static final int PORT = 7400;
 
+  private final NodeConfig config;
   private final Endpoint at;
   private final SimulatedDirectory directory;
   private final NodeLog log;
@@ -22,21 +24,23 @@ final class SimulatedMember<S> {
   /** Creates and starts the node. */
   SimulatedMember(
       int number,
+      NodeConfig config,
       SimulatedDirectory directory,
       SimulatedHost host,
       List<Endpoint> seeds,
       Function<Kringle, S> application) {
     at = new Endpoint("node" + number, PORT);
+    this.config = config;
     this.directory = directory;
     log = new NodeLog(host.simulation()::now);
     log.add("**", at, "starts");
-    instance = host.start(at, directory, seeds, log);
+    instance = host.start(config, at, directory, seeds, log);
     service = instance.whenJoined(application);
   }
 
   void restart(SimulatedHost host, List<Endpoint> seeds, Function<Kringle, S> application) {
     log.add("**", at, "starts again");
-    instance = host.start(at, directory, seeds, log);
+    instance = host.start(config, at, directory, seeds, log);
     service = instance.whenJoined(application);
   }
 

@@ -3,6 +3,7 @@ package io.kringle.testing;
 import io.kringle.Kringle;
 import io.kringle.KringleException;
 import io.kringle.KringleFuture;
+import io.kringle.node.config.NodeConfig;
 import io.kringle.ring.Endpoint;
 import io.kringle.ring.Id;
 import io.kringle.testkit.Simulation;
@@ -11,6 +12,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -139,10 +141,21 @@ public final class SimulatedRing<S> implements AutoCloseable {
 
   /** Starts a new node that joins the ring, and returns its number. */
   public int add() {
+    return add(Map.of());
+  }
+
+  /**
+   * Starts a new node with its own settings, such as {@code name} and {@code tags}, and returns its
+   * number. The settings override those of {@link SimulatedRingBuilder#set}, also after a restart.
+   *
+   * @throws IllegalArgumentException if a setting is unknown or out of range
+   */
+  public int add(Map<String, ?> settings) {
+    NodeConfig config = host.config(settings);
     List<Endpoint> seeds = seeds();
     SimulatedDirectory directory = new SimulatedDirectory(Id.random(random), random.split());
     simulation.setTimeOfDay(directory.id(), ahead);
-    members.add(new SimulatedMember<>(members.size(), directory, host, seeds, application));
+    members.add(new SimulatedMember<>(members.size(), config, directory, host, seeds, application));
     return members.size() - 1;
   }
 

@@ -2,7 +2,6 @@ package io.kringle.testing;
 
 import io.kringle.Kringle;
 import io.kringle.KringleCodec;
-import io.kringle.node.config.NodeConfig;
 import io.kringle.node.spi.Arguments;
 import io.kringle.node.spi.json.PayloadTypes;
 import java.time.Duration;
@@ -118,10 +117,10 @@ public final class SimulatedRingBuilder<S> {
    * @throws IllegalArgumentException if a setting is unknown or out of range
    */
   public SimulatedRing<S> start() {
-    NodeConfig config = NodeConfig.load(Optional.empty(), settings);
+
     SimulatedRing<S> ring =
         new SimulatedRing<>(
-            new SimulatedHost(seed, config, payloadTypes, beforeJoin, handlers), service);
+            new SimulatedHost(seed, settings, payloadTypes, beforeJoin, handlers), service);
     ring.form(nodes);
     return ring;
   }
