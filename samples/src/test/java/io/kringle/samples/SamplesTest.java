@@ -128,6 +128,15 @@ class SamplesTest {
   }
 
   @Test
+  void orderService() throws IOException, InterruptedException {
+    Process process = run(OrderService.class);
+
+    assertThat(output(process).lines())
+        .containsExactly("shipped order 1", "out-of-stock: Shortage[item=kringle, available=1]");
+    assertThat(process.waitFor()).isZero();
+  }
+
+  @Test
   void newsActor() throws IOException, InterruptedException {
     Process process = run(NewsActor.class);
 
