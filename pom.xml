@@ -34,6 +34,7 @@
     <module>services/calls</module>
     <module>services/tasks</module>
     <module>services/leases</module>
+    <module>services/sagas</module>
     <module>gateways/auth</module>
     <module>gateways/http</module>
     <module>node/runtime</module>
@@ -168,6 +169,11 @@
       <dependency>
         <groupId>io.kringle</groupId>
         <artifactId>kringle-pubsub</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.kringle</groupId>
+        <artifactId>kringle-sagas</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

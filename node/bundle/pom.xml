@@ -47,6 +47,10 @@
       <groupId>io.kringle</groupId>
       <artifactId>kringle-leases</artifactId>
     </dependency>
+    <dependency>
+      <groupId>io.kringle</groupId>
+      <artifactId>kringle-sagas</artifactId>
+    </dependency>
 
     <dependency>
       <groupId>io.kringle</groupId>

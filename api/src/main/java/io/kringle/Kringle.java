@@ -117,6 +117,11 @@ public interface Kringle extends AutoCloseable {
     return feature(KringleLeases.class);
   }
 
+  /** Returns the API for sagas, whose steps are all completed or all compensated. */
+  default KringleSagas sagas() {
+    return feature(KringleSagas.class);
+  }
+
   /**
    * Returns this node's clock. Code that uses no other clock also runs in the virtual time of a
    * simulation.

@@ -3,6 +3,7 @@ package io.kringle.cli;
 import io.kringle.cli.calls.CallCommands;
 import io.kringle.cli.demo.DemoCommand;
 import io.kringle.cli.node.NodeCommands;
+import io.kringle.cli.sagas.SagaCommand;
 import io.kringle.cli.security.SecurityCommands;
 import io.kringle.cli.sim.SimCommand;
 import io.kringle.cli.store.StoreCommands;
@@ -23,6 +24,7 @@ final class Commands {
               TopicCommands.ALL,
               CallCommands.ALL,
               TaskCommands.ALL,
+              List.of(SagaCommand.class),
               List.of(SimCommand.class, HelpCommand.class, CompletionCommand.class))
           .<Class<?>>flatMap(List::stream)
           .toList();

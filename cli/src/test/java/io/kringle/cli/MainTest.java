@@ -75,6 +75,7 @@ class MainTest {
             "task",
             "queue",
             "schedule",
+            "saga",
             "broadcast",
             "token",
             "sim",

@@ -119,8 +119,12 @@ public interface ItemCollections {
      * Id#ofKey} of the name in the last byte only, so in practice both have the same owner.
      */
     public Id collection(String name) {
-      Id hash = Id.ofKey(name);
-      return Id.fromWords(hash.high(), hash.middle(), (hash.low() & ~MASK) | number);
+      return collection(Id.ofKey(name));
+    }
+
+    /** Returns the id of this kind that differs from the given id in the last byte only. */
+    public Id collection(Id id) {
+      return Id.fromWords(id.high(), id.middle(), (id.low() & ~MASK) | number);
     }
   }
 

@@ -84,6 +84,12 @@ class RoutePermissionsTest {
       POST /v1/work/{stream}/{number} work
       POST /v1/work/{stream}/{number}/heartbeat work
       DELETE /v1/work/{stream} work
+      GET /v1/sagas read
+      GET /v1/sagas/{saga} read
+      PUT /v1/sagas/{saga}/{id} publish
+      GET /v1/sagas/{saga}/{id} read
+      POST /v1/sagas/{saga}/{id}/retry -
+      POST /v1/sagas/{saga}/{id}/skip -
       POST /v1/broadcast publish
       GET /v1/locate/{key...} read
       GET /v1/ring monitor
@@ -174,6 +180,7 @@ class RoutePermissionsTest {
       List.of(
           "/v1/kv:batch",
           "/v1/queues",
+          "/v1/sagas",
           "/v1/schedules",
           "/v1/work/{stream}/{number}",
           "/v1/work/{stream}/{number}/heartbeat",

@@ -59,6 +59,7 @@ final class TokenScopeHttpTest {
       succeed("POST", "/v1/topics/dead-letters%2Fcrew%2F" + name, name);
       succeed("POST", "/v1/queues/" + name + "/tasks", name);
       succeed("PUT", "/v1/queues/" + name + "/schedules/" + name + "?every=1h", name);
+      succeed("PUT", "/v1/sagas/" + name + "/" + name, name);
     }
   }
 
@@ -99,7 +100,7 @@ final class TokenScopeHttpTest {
 
   @Test
   void noRouteRevealsANameOutsideThePrefixes() {
-    for (String list : List.of("/v1/queues", "/v1/schedules")) {
+    for (String list : List.of("/v1/queues", "/v1/schedules", "/v1/sagas")) {
       Await.await()
           .untilAsserted(() -> assertThat(send(root, "GET", list, "").body()).contains(SECRET));
       assertThat(send(limited, "GET", list, "").body()).contains("demo");

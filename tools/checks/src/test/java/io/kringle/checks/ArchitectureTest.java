@@ -71,13 +71,15 @@ final class ArchitectureTest {
     layers.put(
         "tasks", List.of("api", "auth", "http", "ring", "routing", "replication", "node.spi"));
 
+    layers.put("sagas", List.of("api", "auth", "http", "ring", "replication", "node.spi", "tasks"));
     layers.put(
         "leases", List.of("api", "auth", "http", "ring", "routing", "replication", "node.spi"));
     layers.put("node", List.of("api", "ring", "routing", "replication", "storage", "node.spi"));
     layers.put(
         "testing", List.of("api", "ring", "testkit", "replication", "storage", "node.spi", "node"));
     layers.put(
-        "sim", allBut(layers, "auth", "http", "store", "pubsub", "calls", "tasks", "leases"));
+        "sim",
+        allBut(layers, "auth", "http", "store", "pubsub", "calls", "tasks", "leases", "sagas"));
     layers.put("cli", List.of("api", "ring", "http", "node.spi", "node", "sim", "testkit"));
     layers.put("bench", allBut(layers, "sim", "cli"));
     layers.put("actors", List.of("api"));
@@ -141,6 +143,7 @@ final class ArchitectureTest {
               "io.kringle.pubsub..",
               "io.kringle.calls..",
               "io.kringle.tasks..",
+              "io.kringle.sagas..",
               "io.kringle.leases..")
           .and()
           .resideOutsideOfPackages("io.kringle.ring.tcp..", "io.kringle.*.http..")
@@ -196,6 +199,7 @@ final class ArchitectureTest {
       "io.kringle.pubsub..",
       "io.kringle.calls..",
       "io.kringle.tasks..",
+      "io.kringle.sagas..",
       "io.kringle.leases.."
     };
     noClasses()

@@ -21,6 +21,9 @@ public sealed interface TaskMessage extends Message {
   /** The maximum number of tasks in one message. */
   int MAX_TASKS = 512;
 
+  /** The reason for waiting of a task that no worker requests. */
+  String NO_WORKERS = "the queue has no workers";
+
   /**
    * Enqueues tasks.
    *

@@ -6,6 +6,7 @@ import io.kringle.tasks.TasksStats;
 import io.kringle.tasks.internal.partition.PartitionLeader;
 import io.kringle.tasks.internal.worker.AttemptCounts;
 import io.kringle.tasks.messages.TaskItem;
+import io.kringle.tasks.messages.TaskMessage;
 import io.kringle.tasks.messages.TaskMessage.TaskCounts;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -91,7 +92,7 @@ final class QueueStats {
       return "no task is due yet";
     }
     if (nodes == 0) {
-      return "the queue has no workers";
+      return TaskMessage.NO_WORKERS;
     }
     return partitions.stream().anyMatch(TaskCounts::isLimited)
         ? "the queue's concurrency or rate limit is reached"

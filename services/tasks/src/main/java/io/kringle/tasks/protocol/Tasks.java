@@ -5,6 +5,7 @@ import io.kringle.KringleQueue;
 import io.kringle.Names;
 import io.kringle.QueueLimits;
 import io.kringle.QueueStatus;
+import io.kringle.Registration;
 import io.kringle.RetryPolicy;
 import io.kringle.TaskFilter;
 import io.kringle.TaskOptions;
@@ -88,6 +89,20 @@ public final class Tasks {
             (collection, term) ->
                 new PartitionLeader(node, config, collection, term, clocks, this::evict));
     collections.register(Partitions.KIND, new Leader());
+  }
+
+  /**
+   * Creates a second set of queues for another feature. They are stored in collections of their own
+   * kind, so they share no names with the application's queues.
+   */
+  public static Tasks isolated(
+      CollectionContext node, ItemCollections.Kind kind, TasksConfig config) {
+    return new Tasks(
+        node.world(),
+        node.codec(),
+        node.ring(),
+        new IsolatedCollections(node.collections(), kind),
+        config);
   }
 
   private void evict(PartitionLeader leader) {
@@ -186,6 +201,11 @@ public final class Tasks {
 
   private <T> void later(Consumer<Result<T>> done, Result<T> result) {
     node.world().after(Duration.ZERO, () -> done.accept(result));
+  }
+
+  /** Starts a worker that stops when the result is closed, within a step. */
+  public Registration serve(String queue, int concurrency, TaskPerformer performer) {
+    return work(queue, concurrency, performer)::stop;
   }
 
   public QueueWorker work(String queue, int concurrency, TaskPerformer performer) {

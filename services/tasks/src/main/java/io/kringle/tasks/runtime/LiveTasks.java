@@ -1,7 +1,6 @@
 package io.kringle.tasks.runtime;
 
 import io.kringle.Kringle;
-import io.kringle.KringleClock;
 import io.kringle.KringleFuture;
 import io.kringle.KringleQueue;
 import io.kringle.KringleTasks;
@@ -10,46 +9,33 @@ import io.kringle.Registration;
 import io.kringle.ResourceRequest;
 import io.kringle.node.spi.CallQueue;
 import io.kringle.node.spi.FeatureRuntime;
-import io.kringle.node.spi.Handlers;
 import io.kringle.node.spi.MetricsSnapshot;
 import io.kringle.node.spi.NodeContext;
 import io.kringle.node.spi.ProtocolStack;
-import io.kringle.node.spi.admission.AdmissionController;
 import io.kringle.node.spi.json.PayloadTypes;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
 
-/** Implements {@link KringleTasks}, and tracks this node's workers across restarts. */
+/** Implements {@link KringleTasks}. */
 final class LiveTasks implements KringleTasks, FeatureRuntime {
   private static final Duration LIST_TIMEOUT = Duration.ofSeconds(5);
 
   private final CallQueue calls;
-  private final Handlers handlers;
-  private final AdmissionController admission;
-  private final KringleClock clock;
+  private final TaskWorkers workers;
   private final Kringle node;
   private final QueueMeters meters;
   private final PayloadTypes types;
 
-  /** A closed worker stays here until its last task has ended. */
-  private final Set<LiveWorker> work = ConcurrentHashMap.newKeySet();
-
-  private volatile boolean isStopping;
-
   LiveTasks(NodeContext context) {
     calls = context.calls();
-    handlers = context.handlerPools().get();
-    admission = context.admission();
-    clock = context.loopClock();
+    workers = new TaskWorkers(context);
     node = context.node();
     types = context.payloadTypes();
     meters = new QueueMeters(context.meters());
@@ -99,45 +85,32 @@ final class LiveTasks implements KringleTasks, FeatureRuntime {
   }
 
   Registration begin(
-      String queue, int concurrency, List<ResourceRequest> needs, LiveWorker.Handler handler) {
-    int fitting = Math.min(concurrency, admission.fitting(needs));
-
-    TaskAdmission resources = new TaskAdmission(admission, clock, queue, needs);
-    LiveWorker begun =
-        new LiveWorker(
-            calls, clock, handlers, types, queue, fitting, resources, handler, work::remove);
-    work.add(begun);
-    if (isStopping) {
-      begun.close();
-    }
-    begun.open();
-    return begun;
+      String queue, int concurrency, List<ResourceRequest> needs, AttemptHandler handler) {
+    return workers.start(
+        queue,
+        concurrency,
+        needs,
+        (stack, slots, performer) -> TasksLayer.tasks(stack).serve(queue, slots, performer),
+        handler);
   }
 
   @Override
   public void attach(ProtocolStack stack) {
-    work.forEach(LiveWorker::abandon);
+    workers.abandon();
   }
 
   @Override
   public void close() {
-    work.forEach(LiveWorker::abandon);
+    workers.abandon();
   }
 
   @Override
   public void restarted() {
-    work.forEach(LiveWorker::open);
+    workers.reopen();
   }
 
-  /** Starts no more tasks. Tasks that wait for a thread return to their queues. */
   @Override
   public CompletionStage<Void> drain() {
-    isStopping = true;
-    return CompletableFuture.allOf(
-        work.stream().map(LiveWorker::end).toArray(CompletableFuture<?>[]::new));
-  }
-
-  int running() {
-    return work.stream().mapToInt(LiveWorker::running).sum();
+    return workers.drain();
   }
 }

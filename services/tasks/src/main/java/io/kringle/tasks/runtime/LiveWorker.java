@@ -5,15 +5,14 @@ import io.kringle.KringleQueue;
 import io.kringle.NonRetryableException;
 import io.kringle.Registration;
 import io.kringle.RetryAfterException;
-import io.kringle.TaskContext;
 import io.kringle.node.spi.ApiFailures;
 import io.kringle.node.spi.CallQueue;
 import io.kringle.node.spi.Handlers;
+import io.kringle.node.spi.NodeContext;
 import io.kringle.node.spi.ProtocolStack;
 import io.kringle.node.spi.json.PayloadTypes;
 import io.kringle.ring.Bytes;
 import io.kringle.tasks.TaskPerformer;
-import io.kringle.tasks.internal.worker.QueueWorker;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Objects;
@@ -38,7 +37,8 @@ final class LiveWorker implements Registration {
   private final String queue;
   private final int concurrency;
   private final TaskAdmission resources;
-  private final Handler handler;
+  private final WorkerSource source;
+  private final AttemptHandler handler;
   private final Executor threads;
   private final Consumer<Throwable> logFailure;
   private final Consumer<LiveWorker> over;
@@ -54,27 +54,21 @@ final class LiveWorker implements Registration {
   private volatile boolean isClosed;
 
   /** The worker in the current instance of the node; null before the first. */
-  private volatile @Nullable QueueWorker current;
-
-  /** Runs one task. An exception or a failed stage fails the attempt. */
-  @FunctionalInterface
-  interface Handler {
-    CompletionStage<Optional<?>> run(byte[] body, TaskContext context);
-  }
+  private volatile @Nullable Registration current;
 
   LiveWorker(
-      CallQueue calls,
-      KringleClock clock,
+      NodeContext context,
       Handlers handlers,
-      PayloadTypes types,
       String queue,
       int concurrency,
       TaskAdmission resources,
-      Handler handler,
+      WorkerSource source,
+      AttemptHandler handler,
       Consumer<LiveWorker> over) {
-    this.calls = calls;
-    this.clock = clock;
-    this.types = types;
+    this.calls = context.calls();
+    this.clock = context.loopClock();
+    this.source = source;
+    this.types = context.payloadTypes();
     this.queue = queue;
     this.concurrency = concurrency;
     this.resources = resources;
@@ -93,9 +87,9 @@ final class LiveWorker implements Registration {
   }
 
   private boolean open(ProtocolStack stack) {
-    QueueWorker work = TasksLayer.tasks(stack).work(queue, concurrency, new Performer(stack));
+    Registration work = source.open(stack, concurrency, new Performer(stack));
     if (isClosed) {
-      work.stop();
+      work.close();
     }
     current = work;
     return true;
@@ -106,19 +100,15 @@ final class LiveWorker implements Registration {
     running.values().forEach(attempt -> attempt.context.end());
   }
 
-  int running() {
-    return running.size();
-  }
-
   @Override
   public void close() {
     isClosed = true;
     var unused =
         calls.read(
             stack -> {
-              QueueWorker work = current;
+              Registration work = current;
               if (work != null) {
-                work.stop();
+                work.close();
               }
               return true;
             });

@@ -147,7 +147,7 @@ final class TaskQueries {
             ? "due in " + brief(Duration.ofMillis(untilDue))
             : partition.metadata().isPaused()
                 ? "the queue is paused"
-                : dispatch.hasWorkers() ? notRunningReason() : "the queue has no workers";
+                : dispatch.hasWorkers() ? notRunningReason() : TaskMessage.NO_WORKERS;
     return task.lastFailure().isEmpty()
         ? waits
         : waits + "; the last attempt failed: " + task.lastFailure();

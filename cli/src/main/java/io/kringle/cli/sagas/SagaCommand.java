@@ -1,0 +1,177 @@
+package io.kringle.cli.sagas;
+
+import io.kringle.DurationText;
+import io.kringle.KringleSaga;
+import io.kringle.KringleSagas;
+import io.kringle.cli.client.ClientOptions;
+import io.kringle.cli.client.NodeClient;
+import io.kringle.cli.client.NodeRequest;
+import io.kringle.cli.support.ArgumentChecks;
+import io.kringle.cli.support.Payloads;
+import io.kringle.cli.support.TerminalEscapes;
+import io.kringle.http.model.SagaJson;
+import java.time.Duration;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** Starts, inspects and repairs sagas. */
+@Command(name = "saga", description = "Start, inspect and repair sagas.")
+public final class SagaCommand {
+  private static final String PATH = "/v1/sagas/{saga}/{id}";
+  private static final String STATES = "running|compensating|stuck|completed|compensated";
+
+  /** Selects one saga. */
+  static final class SagaId {
+    @Parameters(index = "0", paramLabel = "NAME", description = "The name of the saga.")
+    private String name = "";
+
+    @Parameters(index = "1", paramLabel = "ID", description = "The id of the saga.")
+    private String id = "";
+  }
+
+  @Command(description = "Start a saga, unless it exists; fail if it has a different input.")
+  void start(
+      @Mixin ClientOptions node,
+      @Mixin SagaId saga,
+      @Parameters(
+              index = "2",
+              arity = "0..1",
+              paramLabel = "INPUT",
+              description = "The input, usually JSON. Default: standard input.")
+          Optional<String> input) {
+    node.print(
+        node.client()
+            .put(PATH, saga.name, saga.id)
+            .body(Payloads.read(input, "input", KringleSagas.MAX_INPUT_BYTES)),
+        SagaJson.Started.class,
+        result -> result.started() ? "started" : "already started");
+  }
+
+  @Command(description = "List sagas with their state, current step and age.")
+  void list(
+      @Mixin ClientOptions node,
+      @Parameters(
+              arity = "0..1",
+              paramLabel = "NAME",
+              description = "The name of the sagas. Default: all names.")
+          Optional<String> name,
+      @Option(
+              names = "--state",
+              paramLabel = "STATE",
+              description =
+                  "List only sagas that are running, compensating, stuck, completed or"
+                      + " compensated.")
+          Optional<String> state,
+      @Option(
+              names = "--limit",
+              paramLabel = "N",
+              defaultValue = "100",
+              description =
+                  "Maximum number of sagas to list for each name. Default: ${DEFAULT-VALUE}.")
+          long limit) {
+    state.ifPresent(
+        given ->
+            ArgumentChecks.matches(
+                STATES, "--state", "one of " + STATES.replace("|", ", "), given));
+    ArgumentChecks.atLeast(1, "--limit", limit);
+    NodeClient client = node.client();
+    for (String each :
+        name.map(List::of)
+            .orElseGet(() -> client.get("/v1/sagas").read(SagaJson.NameList.class).names())) {
+      Optional<String> after = Optional.empty();
+      long remaining = limit;
+      List<SagaJson.Saga> page;
+      do {
+        page =
+            client
+                .get("/v1/sagas/{saga}", each)
+                .param("state", state)
+                .param("after", after)
+                .param("limit", Math.min(remaining, KringleSaga.MAX_PAGE_SIZE))
+                .read(SagaJson.SagaList.class)
+                .sagas();
+        for (SagaJson.Saga saga : page) {
+          String reason = saga.reason().isEmpty() ? saga.failure() : saga.reason();
+          node.print(
+              saga, summary(saga) + (reason.isEmpty() ? "" : "; " + TerminalEscapes.text(reason)));
+          after = Optional.of(saga.id());
+        }
+        remaining -= page.size();
+      } while (remaining > 0 && page.size() == KringleSaga.MAX_PAGE_SIZE);
+    }
+  }
+
+  @Command(description = "Show the steps of a saga and why it waits; exit 3 if it is unknown.")
+  void show(
+      @Mixin ClientOptions node,
+      @Mixin SagaId saga,
+      @Option(
+              names = "--wait",
+              paramLabel = "DURATION",
+              description =
+                  "First wait up to this long, at most 5m, until it is completed, compensated or"
+                      + " stuck.")
+          Optional<Duration> wait) {
+    NodeRequest request =
+        node.client().get(PATH, saga.name, saga.id).param("wait", wait.map(DurationText::of));
+    node.print(
+        wait.isPresent() ? request.noTimeout() : request, SagaJson.Saga.class, SagaCommand::format);
+  }
+
+  @Command(description = "Retry the failed compensation of a stuck saga; fail if it is not stuck.")
+  void retry(@Mixin ClientOptions node, @Mixin SagaId saga) {
+    node.client().post(PATH + "/retry", saga.name, saga.id).send();
+  }
+
+  @Command(
+      description =
+          "Give up the failed compensation of a stuck saga, and run the remaining ones; exit 4 if"
+              + " it is not stuck.")
+  void skip(@Mixin ClientOptions node, @Mixin SagaId saga) {
+    node.client().post(PATH + "/skip", saga.name, saga.id).send();
+  }
+
+  private static String summary(SagaJson.Saga saga) {
+    String state = lowerCase(saga.state());
+    // The current step of an unfinished saga is the one that has the saga's state.
+    String step =
+        saga.steps().stream()
+            .filter(each -> !saga.state().isFinished() && lowerCase(each.state()).equals(state))
+            .map(each -> " at " + each.step())
+            .findFirst()
+            .orElse("");
+    String age = DurationText.of(Duration.ofSeconds(saga.ageMillis() / 1_000));
+    return TerminalEscapes.text(saga.saga() + " " + saga.id())
+        + ": "
+        + state
+        + step
+        + ", age "
+        + age;
+  }
+
+  private static String format(SagaJson.Saga saga) {
+    StringBuilder text =
+        new StringBuilder(summary(saga))
+            .append(field("reason", saga.reason()))
+            .append(field("failure", saga.failure()))
+            .append(field("input", saga.input().or(saga::base64).orElse("")));
+    for (SagaJson.Step step : saga.steps()) {
+      String result = step.result().or(step::base64).map(value -> ", result " + value).orElse("");
+      text.append(field("step " + step.step(), lowerCase(step.state()) + result));
+    }
+    return text.toString();
+  }
+
+  private static String field(String name, String value) {
+    return value.isEmpty() ? "" : "\n" + name + ": " + TerminalEscapes.text(value);
+  }
+
+  private static String lowerCase(Enum<?> state) {
+    return state.name().toLowerCase(Locale.ROOT);
+  }
+}

@@ -1,0 +1,69 @@
+package io.kringle.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.kringle.Kringle;
+import io.kringle.NonRetryableException;
+import io.kringle.SagaContext;
+import io.kringle.cli.support.Exit;
+import java.io.ByteArrayOutputStream;
+import java.io.PrintStream;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.nio.charset.StandardCharsets;
+import org.junit.jupiter.api.Test;
+
+/** What an operator sees of sagas, and does with them, from a shell. */
+class SagaCommandTest {
+  private static String run(Kringle node, int exit, String arguments) {
+    StringWriter err = new StringWriter();
+    PrintStream before = System.out;
+    ByteArrayOutputStream printed = new ByteArrayOutputStream();
+    System.setOut(new PrintStream(printed, true, StandardCharsets.UTF_8));
+    try {
+      String line = "saga " + arguments + " --node http://" + node.httpEndpoint().orElseThrow();
+      int actual =
+          Main.line(new PrintWriter(err, true), new PrintWriter(err, true))
+              .execute(line.split(" "));
+      assertThat(actual).as("%s", err).isEqualTo(exit);
+    } finally {
+      System.setOut(before);
+    }
+    return printed.toString(StandardCharsets.UTF_8).strip();
+  }
+
+  private static void fail(Integer input, SagaContext saga) {
+    throw new NonRetryableException("sold out");
+  }
+
+  @Test
+  void aStuckSagaIsShownAndSkipped() {
+    try (Kringle node = Kringle.builder().http("127.0.0.1:0").startAndWait()) {
+      node.sagas()
+          .define("trip", Integer.class)
+          .stepWithResult("flight", (input, saga) -> input + 1)
+          .step("hotel", SagaCommandTest::fail)
+          .compensate(SagaCommandTest::fail)
+          .register();
+
+      assertThat(run(node, Exit.DONE, "start trip ada 1")).isEqualTo("started");
+      assertThat(run(node, Exit.DONE, "start trip ada 1 --json")).contains("\"started\":false");
+      run(node, Exit.FAILED, "start trip ada 2");
+      assertThat(run(node, Exit.DONE, "show trip ada --wait 1m"))
+          .contains(
+              "trip ada: stuck at hotel, age",
+              "input: 1",
+              "step flight: done, result 2",
+              "failure: step 'hotel' failed: sold out");
+      assertThat(run(node, Exit.DONE, "list --state stuck")).startsWith("trip ada: stuck at hotel");
+      run(node, Exit.DONE, "retry trip ada");
+      assertThat(run(node, Exit.DONE, "show trip ada --wait 1m --json"))
+          .contains("\"state\":\"stuck\"");
+      run(node, Exit.DONE, "skip trip ada");
+      assertThat(run(node, Exit.DONE, "list trip --json")).contains("\"state\":\"compensated\"");
+      run(node, Exit.FAILED, "skip trip ada");
+      run(node, Exit.NOT_FOUND, "show trip bob");
+      run(node, Exit.USAGE, "list --state lost");
+    }
+  }
+}

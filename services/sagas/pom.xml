@@ -1,0 +1,55 @@
+<?xml version="1.0" encoding="UTF-8"?>
+<project xmlns="http://maven.apache.org/POM/4.0.0"
+         xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance"
+         xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd">
+  <modelVersion>4.0.0</modelVersion>
+
+  <parent>
+    <groupId>io.kringle</groupId>
+    <artifactId>kringle</artifactId>
+    <version>0.1.0-SNAPSHOT</version>
+    <relativePath>../../pom.xml</relativePath>
+  </parent>
+
+  <artifactId>kringle-sagas</artifactId>
+
+  <name>Kringle sagas</name>
+  <description>Series of steps that are completed or compensated.</description>
+
+  <properties>
+    <protocol.rules.skip>false</protocol.rules.skip>
+  </properties>
+
+  <dependencies>
+    <dependency>
+      <groupId>io.kringle</groupId>
+      <artifactId>kringle-http</artifactId>
+      <optional>true</optional>
+    </dependency>
+    <dependency>
+      <groupId>io.kringle</groupId>
+      <artifactId>kringle-node-spi</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.kringle</groupId>
+      <artifactId>kringle-tasks</artifactId>
+    </dependency>
+    <!-- For the package sim only. -->
+    <dependency>
+      <groupId>io.kringle</groupId>
+      <artifactId>kringle-sim</artifactId>
+      <optional>true</optional>
+    </dependency>
+    <!-- Their layers draw random numbers: with them, a seed is the same run in tests as in kringle sim. -->
+    <dependency>
+      <groupId>io.kringle</groupId>
+      <artifactId>kringle-calls</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.kringle</groupId>
+      <artifactId>kringle-pubsub</artifactId>
+      <scope>test</scope>
+    </dependency>
+  </dependencies>
+</project>

@@ -1,0 +1,133 @@
+package io.kringle.sagas.http;
+
+import static io.kringle.auth.Role.ADMIN;
+import static io.kringle.auth.Role.PUBLISH;
+import static io.kringle.auth.Role.READ;
+import static io.kringle.http.route.ProblemException.conflicting;
+import static io.kringle.http.route.Responses.json;
+import static io.kringle.http.route.Responses.noContentOr404;
+import static io.kringle.http.route.Responses.ok;
+import static io.kringle.http.route.Responses.okOr404;
+import static io.kringle.http.route.RouteBuilder.get;
+import static io.kringle.http.route.RouteBuilder.post;
+import static io.kringle.http.route.RouteBuilder.put;
+
+import io.kringle.KringleFuture;
+import io.kringle.KringleSaga;
+import io.kringle.KringleSagas;
+import io.kringle.SagaState;
+import io.kringle.SagaStatus;
+import io.kringle.http.model.SagaJson;
+import io.kringle.http.route.Parameters;
+import io.kringle.http.route.Request;
+import io.kringle.http.route.Route;
+import io.kringle.http.route.RouteProvider;
+import io.kringle.http.route.Scope;
+import io.kringle.http.server.Response;
+import java.time.Duration;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** The HTTP endpoints that start, inspect and repair sagas. */
+public final class SagaRoutes implements RouteProvider {
+  private static final String SAGA = "/v1/sagas/{saga:NAME}/{id}";
+  private static final Map<String, SagaState> STATES =
+      Stream.of(SagaState.values())
+          .collect(
+              Collectors.toMap(state -> state.name().toLowerCase(Locale.ROOT), state -> state));
+
+  @Override
+  public List<Route> routes() {
+    return List.of(
+        get("/v1/sagas", READ, "lists the names of the [sagas](#sagas) of the ring")
+            .scope(Scope.HANDLER)
+            .to(SagaRoutes::names),
+        get("/v1/sagas/{saga:NAME}", READ, "lists the sagas of a name")
+            .parameters("state", "after", "limit")
+            .to(SagaRoutes::list),
+        put(SAGA, PUBLISH, "starts a [saga](#sagas), unless its id is taken")
+            .statuses(200, 201, 409, 413, 415)
+            .to(SagaRoutes::start),
+        get(SAGA, READ, "returns the status of a saga, or waits for its outcome")
+            .parameters("wait")
+            .statuses(200, 404)
+            .longRunning()
+            .to(SagaRoutes::find),
+        post(SAGA + "/retry", ADMIN, "retries the compensation of a stuck saga")
+            .statuses(204, 404, 409)
+            .to(
+                (request, name, id) ->
+                    noContentOr404(conflicting(saga(request, name).retry(id)), missing(name, id))),
+        post(SAGA + "/skip", ADMIN, "skips the compensation of a stuck saga")
+            .statuses(204, 404, 409)
+            .to(
+                (request, name, id) ->
+                    noContentOr404(conflicting(saga(request, name).skip(id)), missing(name, id))));
+  }
+
+  private static KringleSaga<byte[]> saga(Request request, String name) {
+    return request.node().sagas().saga(name, byte[].class);
+  }
+
+  private static String missing(String name, String id) {
+    return "there is no saga '" + name + "' with id '" + id + "'";
+  }
+
+  private static CompletionStage<Response> names(Request request) {
+    Predicate<String> isVisible = name -> request.caller().nameDenial(READ, name).isEmpty();
+    return ok(
+        request
+            .node()
+            .sagas()
+            .names()
+            .thenApply(all -> new SagaJson.NameList(all.stream().filter(isVisible).toList())));
+  }
+
+  private static CompletionStage<Response> list(Request request, String name) {
+    Parameters query = request.query();
+    Set<SagaState> states =
+        query
+            .choice("state", "running, compensating, stuck, completed or compensated", STATES)
+            .map(EnumSet::of)
+            .orElse(EnumSet.allOf(SagaState.class));
+    int limit = query.count("limit", KringleSaga.MAX_PAGE_SIZE).orElse(KringleSaga.MAX_PAGE_SIZE);
+    return ok(
+        saga(request, name)
+            .list(states, query.text("after").orElse(""), limit)
+            .thenApply(
+                sagas -> new SagaJson.SagaList(sagas.stream().map(SagaJson.Saga::of).toList())));
+  }
+
+  private static CompletionStage<Response> start(Request request, String name, String id) {
+    return request
+        .read(
+            KringleSagas.MAX_INPUT_BYTES,
+            input -> conflicting(saga(request, name).start(id, input)))
+        .thenApply(isNew -> json(isNew ? 201 : 200, new SagaJson.Started(name, id, isNew)));
+  }
+
+  /** A wait that fails, as it does at its timeout, gives way to the current status. */
+  private static CompletionStage<Response> find(Request request, String name, String id) {
+    KringleSaga<byte[]> saga = saga(request, name);
+    KringleFuture<Optional<SagaStatus>> status =
+        request
+            .query()
+            .duration("wait", Duration.ofMillis(1), SagaJson.MAX_WAIT)
+            .map(
+                wait ->
+                    saga.outcome(id, wait)
+                        .thenApply(Optional::of)
+                        .exceptionallyCompose(failure -> saga.find(id)))
+            .orElseGet(() -> saga.find(id));
+    return okOr404(
+        request.after(status).thenApply(found -> found.map(SagaJson.Saga::of)), missing(name, id));
+  }
+}

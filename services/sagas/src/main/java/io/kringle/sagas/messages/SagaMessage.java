@@ -1,0 +1,126 @@
+package io.kringle.sagas.messages;
+
+import io.kringle.KringleSaga;
+import io.kringle.KringleSagas;
+import io.kringle.SagaState;
+import io.kringle.ring.Bytes;
+import io.kringle.ring.Failure;
+import io.kringle.ring.Message;
+import io.kringle.ring.Ranges;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * The requests to the leader of a saga name, and its responses. A request may arrive several times,
+ * and at several leaders.
+ */
+public sealed interface SagaMessage extends Message {
+  /**
+   * Identifies one action of one saga, and is the body of the action's task. A ticket is valid only
+   * while its action is the current one.
+   */
+  record Ticket(String name, String id, long token, long sequence) implements SagaMessage {
+    public Ticket {
+      SagaLimits.checkName("name", name);
+      SagaLimits.checkName("id", id);
+    }
+  }
+
+  /** The stored input of a saga, or the stored result of a step. */
+  record SagaPayload(Bytes bytes) implements SagaMessage {}
+
+  /** Starts a saga; {@code plan} is empty if the sender does not define it. */
+  record StartSaga(String name, String id, long token, Bytes input, List<PlannedStep> plan)
+      implements SagaMessage {
+    public StartSaga {
+      SagaLimits.checkName("name", name);
+      SagaLimits.checkName("id", id);
+      Ranges.atMost("the size of an input", KringleSagas.MAX_INPUT_BYTES, input.size());
+      plan = SagaLimits.checkPlan(plan);
+    }
+  }
+
+  /** Supplies the steps of a saga that was started without them. */
+  record SupplyPlan(Ticket ticket, List<PlannedStep> plan) implements SagaMessage {
+    public SupplyPlan {
+      plan = SagaLimits.checkPlan(plan);
+    }
+  }
+
+  /** Asks whether a task may run an attempt. The response has the saga only if it may. */
+  record BeginAction(Ticket ticket, String task) implements SagaMessage {
+    public BeginAction {
+      SagaLimits.checkName("task", task);
+    }
+  }
+
+  /** Reports that a step or compensation has succeeded. */
+  record ActionSucceeded(Ticket ticket, Optional<Bytes> result) implements SagaMessage {
+    public ActionSucceeded {
+      Ranges.atMost(
+          "the size of a result", KringleSagas.MAX_RESULT_BYTES, result.map(Bytes::size).orElse(0));
+    }
+  }
+
+  /** Reports that a step or compensation has failed for good. */
+  record ActionFailed(Ticket ticket, String reason) implements SagaMessage {
+    public ActionFailed {
+      reason = SagaLimits.truncate(reason);
+    }
+  }
+
+  /** Retries or skips the compensation of a stuck saga, if the saga still has this ticket. */
+  record ResolveSaga(Ticket ticket, boolean skips, long operation) implements SagaMessage {}
+
+  /** Requests one saga. With {@code waits}, the leader holds the response while it is active. */
+  record FindSaga(String id, boolean waits) implements SagaMessage {
+    public FindSaga {
+      SagaLimits.checkName("id", id);
+    }
+  }
+
+  /** Requests a page of sagas without their payloads. */
+  record ListSagas(List<SagaState> states, String after, int limit) implements SagaMessage {
+    public ListSagas {
+      states = Ranges.atMost("the number of states", SagaState.values().length, states);
+      Ranges.within("the page size", limit, 1, KringleSaga.MAX_PAGE_SIZE);
+    }
+  }
+
+  /** The response to {@link FindSaga}, {@link ListSagas} and {@link BeginAction}. */
+  record SagaPage(List<SagaView> sagas) implements SagaMessage {
+    public SagaPage {
+      sagas = List.copyOf(sagas);
+    }
+  }
+
+  /**
+   * A committed saga.
+   *
+   * @param task the task of the current action; empty if the leader knows none yet
+   * @param results one for each step of the plan, or none if the payloads are omitted
+   */
+  record SagaView(
+      SagaRecord saga,
+      long ageMillis,
+      String task,
+      Optional<Bytes> input,
+      List<Optional<Bytes>> results) {
+    public SagaView {
+      results = List.copyOf(results);
+    }
+
+    /** Returns the result of the step at an index of the plan. */
+    public Optional<Bytes> result(int index) {
+      return index < results.size() ? results.get(index) : Optional.empty();
+    }
+  }
+
+  /**
+   * Confirms a committed change; {@code isApplied} is false if the request had nothing to change.
+   */
+  record SagaAck(boolean isApplied) implements SagaMessage {}
+
+  /** The request had no effect. */
+  record SagaRejected(Failure.Kind kind, String reason) implements SagaMessage {}
+}

@@ -1,0 +1,22 @@
+package io.kringle.sagas.messages;
+
+/**
+ * Names the internal task queues of sagas. Each handler has its own queue, so a node receives only
+ * the steps that it defines, and a slow step occupies no slot of another.
+ */
+public final class SagaQueues {
+  private SagaQueues() {}
+
+  /** Returns the queue whose workers supply the steps of a saga that was started without them. */
+  public static String plan(String saga) {
+    return "plan/" + saga;
+  }
+
+  public static String step(String saga, String step) {
+    return "step/" + step + "/" + saga;
+  }
+
+  public static String compensation(String saga, String step) {
+    return "compensation/" + step + "/" + saga;
+  }
+}

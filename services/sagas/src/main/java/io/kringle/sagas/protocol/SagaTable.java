@@ -1,0 +1,179 @@
+package io.kringle.sagas.protocol;
+
+import io.kringle.SagaState;
+import io.kringle.replication.collection.CollectionView;
+import io.kringle.replication.collection.CollectionView.WriteBatch;
+import io.kringle.ring.Bytes;
+import io.kringle.ring.Failure;
+import io.kringle.sagas.SagasConfig;
+import io.kringle.sagas.messages.SagaMessage;
+import io.kringle.sagas.messages.SagaMessage.SagaPayload;
+import io.kringle.sagas.messages.SagaRecord;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.Deque;
+import java.util.EnumMap;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Optional;
+import java.util.TreeMap;
+
+/**
+ * Stores the sagas of one name at their leader, indexes them by state, and removes finished ones.
+ * Reads include uncommitted changes.
+ */
+final class SagaTable {
+  private static final String RECORD = "s";
+  private static final String PAYLOAD = "p";
+
+  /** Names the input among the payloads of a saga; no step has this name. */
+  private static final String INPUT = "";
+
+  /** Bounds one change, as each saga may have a key for every step. */
+  private static final int MAX_REMOVALS = 256;
+
+  final CollectionView items;
+  private final SagasConfig config;
+  private final NavigableMap<String, SagaState> states = new TreeMap<>();
+  private final Map<SagaState, Integer> counts = new EnumMap<>(SagaState.class);
+
+  /** Oldest first. */
+  private final Deque<Finished> finished = new ArrayDeque<>();
+
+  private String name = "";
+
+  private record Finished(String id, long at) {}
+
+  SagaTable(CollectionView items, SagasConfig config) {
+    this.items = items;
+    this.config = config;
+  }
+
+  /** Builds the index from the stored sagas, and returns the active ones. */
+  List<SagaRecord> load() {
+    List<SagaRecord> all =
+        items.from(SagaRecord.class, RECORD, RECORD, Integer.MAX_VALUE).stream()
+            .map(CollectionView.Found::item)
+            .sorted(Comparator.comparingLong(SagaRecord::changedAt))
+            .toList();
+    all.forEach(this::index);
+    return all.stream().filter(saga -> saga.state().isActive()).toList();
+  }
+
+  /** Ids are in hexadecimal, so that keys have the same order in UTF-8 and in UTF-16. */
+  private static String key(String prefix, String id) {
+    return prefix + HexFormat.of().formatHex(Bytes.utf8(id).array());
+  }
+
+  private static String payloadKey(String id, String step) {
+    return key(PAYLOAD, id) + "/" + step;
+  }
+
+  /** Returns the name of the sagas; empty if there never was one. */
+  String name() {
+    return name;
+  }
+
+  boolean isEmpty() {
+    return states.isEmpty();
+  }
+
+  int count(SagaState state) {
+    return counts.getOrDefault(state, 0);
+  }
+
+  int unfinished() {
+    return states.size() - finished.size();
+  }
+
+  Optional<SagaRecord> find(String id) {
+    return items.find(SagaRecord.class, key(RECORD, id));
+  }
+
+  Optional<Bytes> input(String id) {
+    return result(id, INPUT);
+  }
+
+  Optional<Bytes> result(String id, String step) {
+    return items.find(SagaPayload.class, payloadKey(id, step)).map(SagaPayload::bytes);
+  }
+
+  List<SagaRecord> list(SagaMessage.ListSagas request) {
+    List<SagaRecord> page = new ArrayList<>();
+    for (Map.Entry<String, SagaState> saga : states.tailMap(request.after(), false).entrySet()) {
+      if (page.size() == request.limit()) {
+        break;
+      }
+      if (request.states().contains(saga.getValue())) {
+        find(saga.getKey()).ifPresent(page::add);
+      }
+    }
+    return page;
+  }
+
+  /** Returns a batch that stores the input of a new saga. */
+  WriteBatch withInput(String id, Bytes input) {
+    WriteBatch draft = withResult(id, INPUT, input);
+    draft.markAddsData();
+    return draft;
+  }
+
+  /** Returns a batch that stores the result of a step. */
+  WriteBatch withResult(String id, String step, Bytes result) {
+    WriteBatch draft = items.draft();
+    draft.put(payloadKey(id, step), new SagaPayload(result));
+    return draft;
+  }
+
+  /** Proposes a saga together with a batch. Returns the failure if that is rejected. */
+  Optional<Failure> put(SagaRecord saga, WriteBatch draft) {
+    draft.put(key(RECORD, saga.id()), saga);
+    Optional<Failure> refusal = items.change(draft);
+    if (refusal.isEmpty()) {
+      index(saga);
+    }
+    return refusal;
+  }
+
+  private void index(SagaRecord saga) {
+    name = saga.name();
+    Optional.ofNullable(states.put(saga.id(), saga.state())).ifPresent(this::uncount);
+    counts.merge(saga.state(), 1, Integer::sum);
+    if (saga.state().isFinished()) {
+      finished.add(new Finished(saga.id(), saga.changedAt()));
+    }
+  }
+
+  private void uncount(SagaState state) {
+    counts.merge(state, -1, Integer::sum);
+  }
+
+  /** Removes one batch of the finished sagas that are too old or too many. */
+  void removeExpired(long now) {
+    WriteBatch draft = items.draft();
+    int removed = 0;
+    for (Finished oldest : finished) {
+      boolean isExpired =
+          finished.size() - removed > config.maxRetained()
+              || now - oldest.at() >= config.retention().toMillis();
+      if (!isExpired || removed == MAX_REMOVALS || !draft.hasCapacity()) {
+        break;
+      }
+      draft.remove(key(RECORD, oldest.id()));
+      draft.remove(payloadKey(oldest.id(), INPUT));
+      find(oldest.id())
+          .ifPresent(
+              saga ->
+                  saga.plan().forEach(step -> draft.remove(payloadKey(saga.id(), step.name()))));
+      removed++;
+    }
+    if (removed > 0 && items.change(draft).isEmpty()) {
+      for (int i = 0; i < removed; i++) {
+        Optional.ofNullable(states.remove(finished.remove().id())).ifPresent(this::uncount);
+      }
+    }
+  }
+}

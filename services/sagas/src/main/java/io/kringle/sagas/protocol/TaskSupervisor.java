@@ -1,0 +1,124 @@
+package io.kringle.sagas.protocol;
+
+import io.kringle.EnqueuedTask;
+import io.kringle.TaskState;
+import io.kringle.TaskStatus;
+import io.kringle.replication.collection.CollectionContext;
+import io.kringle.ring.Bytes;
+import io.kringle.ring.Id;
+import io.kringle.ring.Result;
+import io.kringle.ring.Timer;
+import io.kringle.sagas.messages.SagaMessage;
+import io.kringle.sagas.messages.SagaRecord;
+import io.kringle.tasks.protocol.Tasks;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.function.Consumer;
+
+/**
+ * Makes sure that the current action of a saga has a task, and notices if that task ends without
+ * reporting to the saga: its last attempt timed out, its workers crashed, or it was lost.
+ *
+ * <p>A supervisor has no durable state. Every new leader creates one from the saga's record, and
+ * enqueues the task again unless the record names it.
+ */
+final class TaskSupervisor {
+  private static final Duration MIN_INTERVAL = Duration.ofSeconds(1);
+  private static final Duration MAX_INTERVAL = Duration.ofSeconds(30);
+
+  /** The interval is this fraction of the time waited, so that slow steps cost few requests. */
+  private static final int INTERVALS_PER_WAIT = 4;
+
+  private final CollectionContext node;
+  private final Tasks tasks;
+  private final SagaRecord saga;
+  private final Consumer<String> failed;
+  private final long since;
+  private String task;
+  private Timer timer = () -> {};
+  private boolean isStopped;
+
+  /** Creates a supervisor; {@code failed} receives the reason, repeatedly until {@link #stop}. */
+  TaskSupervisor(CollectionContext node, Tasks tasks, SagaRecord saga, Consumer<String> failed) {
+    this.node = node;
+    this.tasks = tasks;
+    this.saga = saga;
+    this.failed = failed;
+    this.since = node.world().now();
+    this.task = saga.task();
+  }
+
+  /** Returns the id of the task; empty until it is enqueued. */
+  String task() {
+    return task;
+  }
+
+  /** Starts after a delay. The saga's record must be committed. */
+  void start(Duration delay) {
+    checkAfter(task.isEmpty() ? delay : delay.plus(MIN_INTERVAL));
+  }
+
+  void stop() {
+    isStopped = true;
+    timer.cancel();
+  }
+
+  private void checkAfter(Duration delay) {
+    if (!isStopped) {
+      timer = node.world().after(delay, this::check);
+    }
+  }
+
+  private void checkLater() {
+    long interval = (node.world().now() - since) / INTERVALS_PER_WAIT;
+    checkAfter(
+        Duration.ofNanos(
+            Math.max(MIN_INTERVAL.toNanos(), Math.min(MAX_INTERVAL.toNanos(), interval))));
+  }
+
+  private void check() {
+    if (task.isEmpty()) {
+      enqueue();
+      return;
+    }
+    tasks.find(
+        saga.queue(),
+        task,
+        result -> {
+          if (!isStopped && result instanceof Result.Ok<Optional<TaskStatus>> found) {
+            inspect(found.value());
+          }
+          checkLater();
+        });
+  }
+
+  private void enqueue() {
+    SagaMessage.Ticket ticket = saga.ticket();
+    String key = Id.ofKey(ticket.id()) + "/" + ticket.token() + "/" + ticket.sequence();
+    tasks.enqueue(
+        saga.queue(),
+        Bytes.of(node.codec().encode(ticket)),
+        saga.options().unique(key),
+        result -> {
+          if (result instanceof Result.Ok<EnqueuedTask> enqueued) {
+            task = enqueued.value().id();
+            checkLater();
+          } else {
+            checkAfter(MIN_INTERVAL);
+          }
+        });
+  }
+
+  private void inspect(Optional<TaskStatus> status) {
+    if (status.isEmpty() && saga.task().isEmpty()) {
+      // No attempt has run, so a new task cannot exceed the maximum.
+      task = "";
+    } else if (status.filter(found -> found.state() == TaskState.DEAD).isPresent()) {
+      failed.accept(status.get().reason());
+    } else if (status
+        .filter(found -> found.state() == TaskState.WAITING || found.state() == TaskState.RUNNING)
+        .isEmpty()) {
+      failed.accept("its task was lost, so its outcome is unknown");
+    }
+  }
+}

@@ -1,0 +1,90 @@
+package io.kringle.sagas.runtime;
+
+import io.kringle.KringleFuture;
+import io.kringle.KringleSaga;
+import io.kringle.KringleSagas;
+import io.kringle.SagaDefinition;
+import io.kringle.node.spi.FeatureRuntime;
+import io.kringle.node.spi.NodeContext;
+import io.kringle.node.spi.ProtocolStack;
+import io.kringle.sagas.messages.SagaLimits;
+import io.kringle.sagas.protocol.Sagas;
+import io.kringle.tasks.runtime.TaskWorkers;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+
+/** Implements {@link KringleSagas}, and keeps this node's definitions across restarts. */
+final class LiveSagas implements KringleSagas, FeatureRuntime {
+  private static final Duration LIST_TIMEOUT = Duration.ofSeconds(5);
+
+  private final NodeContext context;
+  private final TaskWorkers workers;
+  private final Map<String, LiveDefinition.Registered> definitions = new ConcurrentHashMap<>();
+
+  LiveSagas(NodeContext context) {
+    this.context = context;
+    this.workers = new TaskWorkers(context);
+  }
+
+  @Override
+  public Map<Class<?>, Object> apis() {
+    return Map.of(KringleSagas.class, this);
+  }
+
+  @Override
+  public <T> SagaDefinition<T> define(String name, Class<T> type) {
+    SagaLimits.checkName("name", name);
+    return new LiveDefinition<>(
+        name, context.payloadTypes().of(type), context.payloadTypes(), workers, definitions);
+  }
+
+  @Override
+  public <T> KringleSaga<T> saga(String name, Class<T> type) {
+    Objects.requireNonNull(name, "the name is null");
+    return new LiveSaga<>(
+        context.calls(),
+        name,
+        context.payloadTypes().of(type),
+        () -> Optional.ofNullable(definitions.get(name)));
+  }
+
+  @Override
+  public KringleFuture<List<String>> names() {
+    return context
+        .node()
+        .members()
+        .list(LIST_TIMEOUT)
+        .thenApply(
+            ring ->
+                ring.reports().stream()
+                    .flatMap(node -> node.resources(Sagas.RESOURCE).stream())
+                    .distinct()
+                    .sorted()
+                    .toList());
+  }
+
+  @Override
+  public void attach(ProtocolStack stack) {
+    workers.abandon();
+  }
+
+  @Override
+  public void restarted() {
+    workers.reopen();
+  }
+
+  @Override
+  public CompletionStage<Void> drain() {
+    return workers.drain();
+  }
+
+  @Override
+  public void close() {
+    workers.abandon();
+  }
+}

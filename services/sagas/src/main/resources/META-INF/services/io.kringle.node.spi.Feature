@@ -1,0 +1,1 @@
+io.kringle.sagas.runtime.SagasFeature

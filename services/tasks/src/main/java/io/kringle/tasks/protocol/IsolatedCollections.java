@@ -1,0 +1,85 @@
+package io.kringle.tasks.protocol;
+
+import io.kringle.replication.ItemCollections;
+import io.kringle.ring.Arc;
+import io.kringle.ring.Bytes;
+import io.kringle.ring.Failure;
+import io.kringle.ring.Id;
+import io.kringle.ring.Message;
+import io.kringle.ring.Result;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+
+/**
+ * Stores queue partitions in item collections of another kind, where the application's queue API,
+ * its listings and its HTTP routes cannot reach them.
+ */
+record IsolatedCollections(ItemCollections all, ItemCollections.Kind kind)
+    implements ItemCollections {
+  @Override
+  public void request(
+      Id collection, Message request, Duration timeout, Consumer<Result<Message>> done) {
+    all.request(kind.collection(collection), request, timeout, done);
+  }
+
+  @Override
+  public void longPoll(
+      Id collection, Message request, Duration timeout, Consumer<Result<Message>> done) {
+    all.longPoll(kind.collection(collection), request, timeout, done);
+  }
+
+  @Override
+  public long time(Id collection) {
+    return all.time(kind.collection(collection));
+  }
+
+  @Override
+  public Optional<LeaderTerm> term(Id collection) {
+    return all.term(kind.collection(collection));
+  }
+
+  @Override
+  public Optional<Bytes> item(Id collection, String key) {
+    return all.item(kind.collection(collection), key);
+  }
+
+  @Override
+  public List<ItemCollections.Item> items(Id collection, String after, int maxBytes) {
+    return all.items(kind.collection(collection), after, maxBytes);
+  }
+
+  @Override
+  public Optional<Failure> change(
+      Id collection, ItemCollections.Change change, Consumer<Boolean> done) {
+    return all.change(kind.collection(collection), change, done);
+  }
+
+  @Override
+  public void register(Kind visible, Handler handler) {
+    all.register(
+        kind,
+        new Handler() {
+          @Override
+          public void onRequest(Id collection, Message request, Consumer<Message> answer) {
+            handler.onRequest(visible.collection(collection), request, answer);
+          }
+
+          @Override
+          public void onLeadershipChanged() {
+            handler.onLeadershipChanged();
+          }
+
+          @Override
+          public void onItemsFound(Id collection) {
+            handler.onItemsFound(visible.collection(collection));
+          }
+
+          @Override
+          public boolean hasDeadline(Arc range) {
+            return handler.hasDeadline(range);
+          }
+        });
+  }
+}
