@@ -50,6 +50,7 @@ class SimulatedAdmissionTest {
 
   private SimulatedRing<KringleService<Integer, Integer>> ring(boolean isAnywhere) {
     return SimulatedRing.builder()
+        .inlineHandlers()
         .nodes(5)
         .seed(5)
         .set("capacity.cpu", "1")
@@ -148,7 +149,7 @@ class SimulatedAdmissionTest {
   @Test
   void aCallThatALostOwnerHasHandledIsNotSaidToBeRefused() {
     try (SimulatedRing<Kringle> ring =
-        SimulatedRing.builder().nodes(3).seed(5).service(node -> node).start()) {
+        SimulatedRing.builder().inlineHandlers().nodes(3).seed(5).service(node -> node).start()) {
       for (int node = 0; node < ring.size(); node++) {
         pay(ring.node(node), node == 1);
       }
@@ -161,6 +162,7 @@ class SimulatedAdmissionTest {
   void aCallThatAnEarlierLifeHasHandledIsNotSaidToBeRefused() {
     try (SimulatedRing<Registration> ring =
         SimulatedRing.builder()
+            .inlineHandlers()
             .nodes(3)
             .seed(5)
             .service(node -> pay(node, answered == 0))
@@ -203,7 +205,12 @@ class SimulatedAdmissionTest {
   @Test
   void ownersBeyondTheLeafSetHandleEachCallOnce() {
     try (SimulatedRing<KringleService<Integer, Integer>> ring =
-        SimulatedRing.builder().nodes(40).seed(5).service(node -> offer(node, false)).start()) {
+        SimulatedRing.builder()
+            .inlineHandlers()
+            .nodes(40)
+            .seed(5)
+            .service(node -> offer(node, false))
+            .start()) {
       load(ring, 5);
 
       assertThat(failures).isEmpty();

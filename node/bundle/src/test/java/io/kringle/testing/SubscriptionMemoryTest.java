@@ -40,7 +40,8 @@ final class SubscriptionMemoryTest {
 
   @Test
   void aHundredThousandOverAThousandTopicsNeedLessThan100Megabytes() {
-    try (SimulatedRing<Kringle> ring = SimulatedRing.builder().nodes(1).seed(3).start()) {
+    try (SimulatedRing<Kringle> ring =
+        SimulatedRing.builder().inlineHandlers().nodes(1).seed(3).start()) {
       long before = usedHeap();
       for (int topic = 0; topic < TOPICS; topic++) {
         subscribe(ring, "topic " + topic);

@@ -110,7 +110,7 @@ class TaskCapacityTest {
   @Test
   void aNodeWithoutTheResourceSaysSo() {
     assertThatThrownBy(() -> work(0, "render", ResourceRequest.of("gpu", 1)))
-        .hasMessageContaining("more 'gpu' than this node has");
+        .hasMessageContaining("more of the resource 'gpu' than this node has");
   }
 
   @Test
