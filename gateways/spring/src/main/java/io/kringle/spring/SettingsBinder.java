@@ -2,6 +2,7 @@ package io.kringle.spring;
 
 import io.kringle.node.config.SettingDescription;
 import io.kringle.node.config.Suggestions;
+import java.math.BigDecimal;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -10,6 +11,7 @@ import java.util.Set;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.springframework.boot.context.properties.bind.BindResult;
 import org.springframework.boot.context.properties.bind.Bindable;
 import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.boot.context.properties.source.ConfigurationProperty;
@@ -58,18 +60,21 @@ final class SettingsBinder {
     Binder binder = Binder.get(environment);
     Map<String, Object> values = new LinkedHashMap<>();
     for (SettingDescription setting : settings) {
-      ConfigurationPropertyName name = ROOT.append(setting.name());
-      if (setting.type() == SettingDescription.Type.LIST) {
-        binder
-            .bind(name, Bindable.listOf(String.class))
-            .ifBound(list -> values.put(setting.name(), list));
-      } else {
-        binder
-            .bind(name, Bindable.of(String.class))
-            .ifBound(text -> values.put(setting.name(), convert(text, setting.type())));
-      }
+      read(binder, ROOT.append(setting.name()), setting.type())
+          .ifBound(value -> values.put(setting.name(), value));
     }
     return values;
+  }
+
+  private static BindResult<?> read(
+      Binder binder, ConfigurationPropertyName name, SettingDescription.Type type) {
+    return switch (type) {
+      case LIST -> binder.bind(name, Bindable.listOf(String.class));
+      case BOOLEAN -> binder.bind(name, Bindable.of(Boolean.class));
+      case INTEGER, DECIMAL ->
+          binder.bind(name, Bindable.of(BigDecimal.class)).map(BigDecimal::toString);
+      default -> binder.bind(name, Bindable.of(String.class)).map(text -> convert(text, type));
+    };
   }
 
   /** Applies Spring's notation, in which 1MB is 2^20 bytes and PT5S is a duration. */

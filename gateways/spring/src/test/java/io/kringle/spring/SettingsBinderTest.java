@@ -88,5 +88,7 @@ final class SettingsBinderTest {
   void anInvalidValueNamesItsSetting() {
     assertThatThrownBy(() -> bind(Map.of("kringle.stop-timeout", "soon"), Map.of()))
         .hasMessageContaining("stop-timeout");
+    assertThatThrownBy(() -> bind(Map.of("kringle.replicas", "many"), Map.of()))
+        .hasMessageContaining("kringle.replicas");
   }
 }
