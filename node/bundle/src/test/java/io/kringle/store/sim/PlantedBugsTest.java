@@ -122,6 +122,9 @@ class PlantedBugsTest {
     // Voters that keep their word for minutes elect no leader in time, which is as it should be.
     boolean hasLongLeases = bug.equals(FORGOTTEN_LEASE) || bug.equals(LONG_LEASES);
     return wrong
+        // The same bug also doubles puts, which must not count for this case.
+        .filter(
+            found -> !bug.equals(DOUBLED_INCREMENT) || found.contains("key=" + StoreClient.COUNTER))
         .filter(found -> !hasLongLeases || !found.startsWith("the simulated ring still failed"))
         // A history that takes too long to be checked shows nothing.
         .filter(found -> !found.startsWith("not decided"));
