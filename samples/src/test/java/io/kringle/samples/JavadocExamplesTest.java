@@ -93,8 +93,7 @@ class JavadocExamplesTest {
 
   @Test
   void aWrongExampleIsDetected() {
-    assertThat(errors(List.of(unit("Wrong", " * node.store().fetch(\"key\");"))))
-        .contains("fetch");
+    assertThat(errors(List.of(unit("Wrong", " * node.store().fetch(\"key\");")))).contains("fetch");
   }
 
   @Test

@@ -221,7 +221,7 @@ public final class CommandWorker {
         System.err.println(
             run.isCancelled()
                 ? "kringle: a command was terminated because its result is no longer awaited"
-                      + " (timeout, cancellation or lost connection)"
+                    + " (timeout, cancellation or lost connection)"
                 : "kringle: " + failed.getMessage());
       }
       send(resultPath + report.query(), report.body());

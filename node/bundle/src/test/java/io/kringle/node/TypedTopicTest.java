@@ -1,6 +1,5 @@
 package io.kringle.node;
 
-import io.kringle.KringleException;
 import static io.kringle.testkit.Await.join;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -8,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.kringle.GroupMembership;
 import io.kringle.GroupOptions;
 import io.kringle.Kringle;
+import io.kringle.KringleException;
 import io.kringle.KringleTopic;
 import io.kringle.SubscribeOptions;
 import io.kringle.testkit.Await;

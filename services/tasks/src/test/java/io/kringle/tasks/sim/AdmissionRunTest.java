@@ -31,7 +31,8 @@ class AdmissionRunTest {
 
   @Test
   void aNodeThatAdmitsTooMuchIsFound() {
-    assertThat(run(1, AdmissionRun.CAPACITY + 1).violation().orElseThrow()).contains("uses cpu");
+    assertThat(run(1, AdmissionRun.CAPACITY + 1).violation().orElseThrow())
+        .contains("exceeds its cpu capacity");
   }
 
   @Test
@@ -51,7 +52,8 @@ class AdmissionRunTest {
   @Test
   void aCallWithoutAnEndIsFound() {
     log.called("a", "owner");
-    assertThat(log.verdict()).hasValue("call 0 ended 0 times");
+    assertThat(log.verdict())
+        .hasValue("call 0 completed 0 times, but every call must complete exactly once");
   }
 
   @Test
