@@ -21,14 +21,13 @@ public sealed interface LeaseItem extends Message {
    *
    * @param token the position in line and the fencing token; never reused
    * @param resource what was granted; empty while waiting
-   * @param revokedAt for a revoked ticket, the time of its last renewal
    */
   record Ticket(
       long token,
       LeaseMessage.Acquire request,
       Optional<String> resource,
       long grantedAt,
-      Optional<Long> revokedAt,
+      boolean isRevoked,
       @Added UnknownFields unknown)
       implements LeaseItem {
 
@@ -50,11 +49,11 @@ public sealed interface LeaseItem extends Message {
     }
 
     public Ticket granted(String what, long time) {
-      return new Ticket(token, request, Optional.of(what), time, revokedAt, unknown);
+      return new Ticket(token, request, Optional.of(what), time, isRevoked, unknown);
     }
 
-    public Ticket revoked(long lastRenewal) {
-      return new Ticket(token, request, resource, grantedAt, Optional.of(lastRenewal), unknown);
+    public Ticket revoked() {
+      return new Ticket(token, request, resource, grantedAt, true, unknown);
     }
   }
 
@@ -68,14 +67,17 @@ public sealed interface LeaseItem extends Message {
   }
 
   /**
-   * States that no leader has confirmed a renewal that it received from a session after {@code
-   * since}. A new leader therefore need not restart the session's leases.
+   * States that no leader has confirmed a renewal of some tickets that it received after {@code
+   * since}. A new leader therefore need not restart their time to live.
+   *
+   * @param subject a session, for all its tickets; or the request id of one ticket
+   * @param term the Raft term of the writer, which tells silences with equal times apart
    */
-  record Silence(long session, long since) implements LeaseItem {
+  record Silence(long subject, long since, long term) implements LeaseItem {
 
     @Override
     public String key() {
-      return PREFIX + "s" + Long.toHexString(session);
+      return PREFIX + "s" + Long.toHexString(subject);
     }
   }
 

@@ -86,7 +86,7 @@ final class ClaimRenewer {
     long now = world.clock();
     Map<Integer, List<Sent>> byShard = new TreeMap<>();
     for (LeaseClaim claim : List.copyOf(claims)) {
-      if (claim.state == LeaseClaim.State.HELD && claim.validUntil - now <= 0) {
+      if (claim.hasLapsed(now)) {
         outcomes.lost(claim);
       } else if (claim.token != 0) {
         byShard

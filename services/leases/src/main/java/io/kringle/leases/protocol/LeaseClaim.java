@@ -18,13 +18,13 @@ public final class LeaseClaim {
   /** The user of a granted lease. */
   public interface Holder {
 
+    /** Returns whether the holder has stopped using the lease, which then is not renewed again. */
+    boolean hasEnded();
+
     /**
-     * Reports that the lease is now valid until a later time of {@link
-     * io.kringle.ring.World#clock}.
-     *
-     * @return false if the holder no longer uses the lease, which then is not renewed again
+     * Reports that the lease is valid until a later time of {@link io.kringle.ring.World#clock}.
      */
-    boolean extended(long validUntil);
+    void extended(long validUntil);
 
     /** Reports that the lease has expired, was revoked, or is released because the node stops. */
     void lost();
@@ -56,6 +56,12 @@ public final class LeaseClaim {
     this.done = done;
     shard = LeaseShards.of(request.name());
     validityNanos = LeaseRequest.validity(request.ttl()).toNanos();
+  }
+
+  /** Returns whether a held lease has run out, or its holder has ended it. */
+  boolean hasLapsed(long now) {
+    return state == State.HELD
+        && (validUntil - now <= 0 || holder.filter(Holder::hasEnded).isPresent());
   }
 
   boolean isGranted() {

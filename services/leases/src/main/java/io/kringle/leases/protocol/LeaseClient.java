@@ -319,8 +319,8 @@ public final class LeaseClient {
         claim.validUntil = until;
         if (claim.state == State.WAITING && claim.isGranted()) {
           deliverIfFresh(claim);
-        } else if (claim.holder.isPresent() && !claim.holder.get().extended(until)) {
-          end(claim);
+        } else {
+          claim.holder.ifPresent(holder -> holder.extended(until));
         }
       }
     }

@@ -3,12 +3,12 @@ package io.kringle.leases.protocol;
 import static java.util.concurrent.TimeUnit.MILLISECONDS;
 import static java.util.concurrent.TimeUnit.NANOSECONDS;
 
+import io.kringle.KringleLeases;
 import io.kringle.leases.messages.LeaseItem.Silence;
 import io.kringle.leases.messages.LeaseItem.Ticket;
 import io.kringle.replication.collection.CollectionContext;
 import io.kringle.ring.Id;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
@@ -17,15 +17,20 @@ import java.util.Optional;
  *
  * <p>Renewals are kept in memory only, so a new leader must restart each time to live. To keep
  * successive leaders from doing that forever, a leader stores a {@link Silence} for each session
- * that it has not heard from, and removes it before it confirms another renewal.
+ * that it has not heard from, and removes it before it confirms another renewal. A ticket that a
+ * live session no longer renews gets a silence of its own.
  */
 final class LeaseExpiry {
 
   /** Longer than a healthy node's renewal interval. */
   private static final long SILENCE_NANOS = ClaimRenewer.MAX_INTERVAL.toNanos() * 3 / 2;
 
+  /** A silence is stored again if the arc's clock was set back by more than this. */
+  private static final long MAX_ERROR_MILLIS = 100;
+
   private final CollectionContext node;
   private final Id collection;
+  private final long term;
   private final LeaseTable table;
   private final long termStart;
 
@@ -35,18 +40,50 @@ final class LeaseExpiry {
   /** The last renewal of each session in this term. */
   private final Map<Long, Long> heardAt = new HashMap<>();
 
-  LeaseExpiry(CollectionContext node, Id collection, LeaseTable table) {
+  /** When each silence began, on this node's clock. */
+  private final Map<Silence, Long> starts = new HashMap<>();
+
+  /**
+   * Restarts the time to live of all tickets that are not silent.
+   *
+   * @param known the {@link #starts} of this node's previous term. A merge can set the arc's clock
+   *     back by any amount, but normally keeps the leader
+   */
+  LeaseExpiry(
+      CollectionContext node,
+      Id collection,
+      long term,
+      LeaseTable table,
+      Map<Silence, Long> known) {
     this.node = node;
     this.collection = collection;
+    this.term = term;
     this.table = table;
     termStart = node.world().now();
-    long time = arcTime();
-    for (Ticket ticket : table.tickets()) {
-      Optional<Long> since =
-          ticket.revokedAt().or(() -> table.silence(ticket.session()).map(Silence::since));
-      long silentMillis = Math.min(time - since.orElse(time), ticket.request().ttlMillis());
-      renewedAt.put(ticket.token(), termStart - MILLISECONDS.toNanos(Math.max(0, silentMillis)));
+    for (Silence silence : table.silences()) {
+      long millis = Math.min(arcTime() - silence.since(), KringleLeases.MAX_TTL.toMillis());
+      long start = termStart - MILLISECONDS.toNanos(Math.max(0, millis));
+      starts.put(silence, earlier(start, known.getOrDefault(silence, start)));
     }
+    for (Ticket ticket : table.tickets()) {
+      renewedAt.put(
+          ticket.token(),
+          earlier(
+              silentSince(ticket.session()).orElse(termStart),
+              silentSince(ticket.request().id()).orElse(termStart)));
+    }
+  }
+
+  private static long earlier(long one, long other) {
+    return one - other < 0 ? one : other;
+  }
+
+  private Optional<Long> silentSince(long subject) {
+    return table.silence(subject).map(starts::get);
+  }
+
+  Map<Silence, Long> starts() {
+    return starts;
   }
 
   long arcTime() {
@@ -64,11 +101,17 @@ final class LeaseExpiry {
     renewedAt.put(ticket.token(), now);
     heardAt.put(ticket.session(), now);
     table.silence(ticket.session()).ifPresent(table::remove);
+    table.silence(ticket.request().id()).ifPresent(table::remove);
   }
 
-  /** Returns the time of a ticket's last renewal on the arc's clock. */
-  long lastRenewal(Ticket ticket) {
-    return arcTime(renewedAt.getOrDefault(ticket.token(), termStart));
+  private long lastRenewal(Ticket ticket) {
+    return renewedAt.getOrDefault(ticket.token(), termStart);
+  }
+
+  private long lastRenewal(long session) {
+    return Optional.ofNullable(heardAt.get(session))
+        .or(() -> silentSince(session))
+        .orElse(termStart);
   }
 
   /** Returns the nanoseconds until a ticket expires. A waiter of an earlier epoch has expired. */
@@ -76,33 +119,58 @@ final class LeaseExpiry {
     if (!ticket.isHeld() && !table.isRenewable(ticket)) {
       return 0;
     }
-    long silent = node.world().now() - renewedAt.getOrDefault(ticket.token(), termStart);
-    return MILLISECONDS.toNanos(ticket.request().ttlMillis()) - silent;
+    long ttl = MILLISECONDS.toNanos(ticket.request().ttlMillis());
+    return lastRenewal(ticket) + ttl - node.world().now();
   }
 
-  /** Stores the silence of sessions while the table has fewer than {@code maxEdits} edits. */
+  /** Stores the silences that are due, while the table has fewer than {@code maxEdits} edits. */
   void recordSilences(int maxEdits) {
-    for (long session : List.copyOf(table.sessions())) {
+    for (long session : table.sessions()) {
       if (table.edits() < maxEdits && untilSilent(session) <= 0) {
-        table.put(new Silence(session, arcTime(heardAt.getOrDefault(session, termStart))));
+        recordSilence(session, lastRenewal(session));
+      }
+    }
+    for (Ticket ticket : table.tickets()) {
+      if (table.edits() < maxEdits && untilSilent(ticket) <= 0) {
+        recordSilence(ticket.request().id(), lastRenewal(ticket));
       }
     }
   }
 
-  private long untilSilent(long session) {
-    // A silence from the future is replaced: a merge or a restart has set the arc's clock back.
-    if (table.silence(session).filter(known -> known.since() <= arcTime() + 1).isPresent()) {
-      return Long.MAX_VALUE;
-    }
-    Long heard = heardAt.get(session);
-    return heard == null ? 0 : heard + SILENCE_NANOS - node.world().now();
+  private void recordSilence(long subject, long start) {
+    Silence silence = new Silence(subject, arcTime(start), term);
+    table.put(silence);
+    starts.put(silence, start);
   }
 
-  /** Returns the nanoseconds until a ticket expires or a session falls silent. */
+  private long untilSilent(long session) {
+    return isRecorded(session) ? Long.MAX_VALUE : untilSilentAfter(lastRenewal(session));
+  }
+
+  private long untilSilent(Ticket ticket) {
+    long id = ticket.request().id();
+    boolean isCovered =
+        table.silence(id).isPresent() ? isRecorded(id) : isRecorded(ticket.session());
+    return isCovered ? Long.MAX_VALUE : untilSilentAfter(lastRenewal(ticket));
+  }
+
+  /** Whatever has not been renewed in this term is silent at once, as the term may be short. */
+  private long untilSilentAfter(long renewal) {
+    return renewal - termStart <= 0 ? 0 : renewal + SILENCE_NANOS - node.world().now();
+  }
+
+  private boolean isRecorded(long subject) {
+    return table
+        .silence(subject)
+        .filter(s -> s.since() - arcTime(starts.getOrDefault(s, termStart)) <= MAX_ERROR_MILLIS)
+        .isPresent();
+  }
+
+  /** Returns the nanoseconds until a ticket expires or a silence is due. */
   long untilNext() {
     long next = Long.MAX_VALUE;
     for (Ticket ticket : table.tickets()) {
-      next = Math.min(next, remaining(ticket));
+      next = Math.min(next, Math.min(remaining(ticket), untilSilent(ticket)));
     }
     for (long session : table.sessions()) {
       next = Math.min(next, untilSilent(session));
@@ -110,11 +178,12 @@ final class LeaseExpiry {
     return next;
   }
 
-  /** Forgets the times of removed tickets. The table must have no uncommitted edits. */
+  /** Forgets the times of removed items. The table must have no uncommitted edits. */
   void prune() {
     if (renewedAt.size() > table.tickets().size()) {
       renewedAt.keySet().removeIf(token -> table.ticket(token).isEmpty());
     }
     heardAt.keySet().retainAll(table.sessions());
+    starts.keySet().removeIf(old -> !table.silence(old.subject()).equals(Optional.of(old)));
   }
 }

@@ -1,6 +1,7 @@
 package io.kringle.leases.protocol;
 
 import io.kringle.leases.messages.LeaseItem;
+import io.kringle.leases.messages.LeaseItem.Silence;
 import io.kringle.leases.messages.LeaseMessage;
 import io.kringle.leases.messages.LeaseMessage.ShardRenewal;
 import io.kringle.leases.messages.LeaseMessage.ShardTickets;
@@ -13,16 +14,26 @@ import io.kringle.ring.Id;
 import io.kringle.ring.Message;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
 
 /** Serves the shards of leases that this node leads. */
 final class LeaseServer implements ItemCollections.Handler, ShardLeader.Observer {
 
+  /** Longer than the election that follows a merge. */
+  private static final Duration SILENCES_KEPT = Duration.ofSeconds(10);
+
   private final CollectionContext node;
   private final Consumer<LeaseMessage.Granted> localGrants;
   private final LedCollections<ShardLeader> leaders;
+
+  /** What the terms that ended recently knew, by shard; see {@link LeaseExpiry}. */
+  private final Map<Id, Map<Silence, Long>> knownSilences = new HashMap<>();
+
   private boolean isLoadScheduled;
   private long expired;
 
@@ -32,7 +43,15 @@ final class LeaseServer implements ItemCollections.Handler, ShardLeader.Observer
     this.localGrants = localGrants;
     leaders =
         new LedCollections<>(
-            node, (id, term) -> new ShardLeader(node, id, term, recoveryDelay, this));
+            node,
+            (id, term) ->
+                new ShardLeader(
+                    node,
+                    id,
+                    term,
+                    recoveryDelay,
+                    knownSilences.getOrDefault(id, Collections.emptyMap()),
+                    this));
   }
 
   @Override
@@ -124,6 +143,14 @@ final class LeaseServer implements ItemCollections.Handler, ShardLeader.Observer
   @Override
   public void expired(LeaseItem.Ticket ticket) {
     expired++;
+  }
+
+  @Override
+  public void ended(Id collection, Map<Silence, Long> known) {
+    if (!known.isEmpty()) {
+      knownSilences.put(collection, known);
+      node.world().after(SILENCES_KEPT, () -> knownSilences.remove(collection, known));
+    }
   }
 
   long expiredCount() {

@@ -67,8 +67,12 @@ final class LeaseTable {
     return ticketsPerSession.keySet();
   }
 
-  Optional<Silence> silence(long session) {
-    return Optional.ofNullable(silences.get(session));
+  Collection<Silence> silences() {
+    return silences.values();
+  }
+
+  Optional<Silence> silence(long subject) {
+    return Optional.ofNullable(silences.get(subject));
   }
 
   NavigableMap<String, LeaseLine> lines(boolean ofPools) {
@@ -87,7 +91,7 @@ final class LeaseTable {
 
   /** Returns whether a ticket can be renewed: it is neither revoked nor of an earlier epoch. */
   boolean isRenewable(Ticket ticket) {
-    return ticket.revokedAt().isEmpty() && counter.isCurrent(ticket.token());
+    return !ticket.isRevoked() && counter.isCurrent(ticket.token());
   }
 
   int size() {
@@ -106,8 +110,11 @@ final class LeaseTable {
 
   void remove(LeaseItem item) {
     clear(item.key());
-    if (item instanceof Ticket ticket && !sessions().contains(ticket.session())) {
-      silence(ticket.session()).ifPresent(this::remove);
+    if (item instanceof Ticket ticket) {
+      silence(ticket.request().id()).ifPresent(this::remove);
+      if (!sessions().contains(ticket.session())) {
+        silence(ticket.session()).ifPresent(this::remove);
+      }
     }
   }
 
@@ -158,7 +165,7 @@ final class LeaseTable {
     } else if (item instanceof PoolResource member) {
       retain(line(member.pool(), true)).add(member.resource());
     } else if (item instanceof Silence silence) {
-      silences.put(silence.session(), silence);
+      silences.put(silence.subject(), silence);
     } else if (item instanceof TokenCounter next) {
       counter = next;
     }
@@ -178,7 +185,7 @@ final class LeaseTable {
       line.remove(member.resource());
       dropIfUnused(line);
     } else if (item instanceof Silence silence) {
-      silences.remove(silence.session());
+      silences.remove(silence.subject());
     }
   }
 
@@ -195,7 +202,11 @@ final class LeaseTable {
 
   void checkInvariants() {
     Invariant.holds(undo.isEmpty(), "an edit has outlasted its step");
-    Invariant.holds(sessions().containsAll(silences.keySet()), "a silent session has no tickets");
+    for (long subject : silences.keySet()) {
+      Invariant.holds(
+          sessions().contains(subject) || byRequest.containsKey(subject),
+          "a silence has no tickets");
+    }
     for (Ticket ticket : tickets()) {
       Invariant.holds(ticket.token() <= counter.last(), "a token is ahead of the counter");
     }

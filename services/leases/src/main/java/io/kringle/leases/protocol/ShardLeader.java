@@ -5,6 +5,7 @@ import io.kringle.KringleLeases;
 import io.kringle.KringlePool;
 import io.kringle.Names;
 import io.kringle.leases.messages.LeaseItem.PoolResource;
+import io.kringle.leases.messages.LeaseItem.Silence;
 import io.kringle.leases.messages.LeaseItem.Ticket;
 import io.kringle.leases.messages.LeaseMessage;
 import io.kringle.leases.messages.LeaseMessage.Acquire;
@@ -28,6 +29,7 @@ import io.kringle.ring.UnknownFields;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
@@ -64,12 +66,14 @@ final class ShardLeader implements LedCollections.Led {
   private Timer sweep = Timer.NONE;
   private Optional<Long> sweepAt = Optional.empty();
 
-  /** Learns of committed events. */
+  /** Learns of committed events, and of the end of the term. */
   interface Observer {
 
     void granted(Ticket ticket);
 
     void expired(Ticket ticket);
+
+    void ended(Id collection, Map<Silence, Long> knownSilences);
   }
 
   ShardLeader(
@@ -77,13 +81,14 @@ final class ShardLeader implements LedCollections.Led {
       Id collection,
       ItemCollections.LeaderTerm term,
       Duration recoveryDelay,
+      Map<Silence, Long> knownSilences,
       Observer observer) {
     this.node = node;
     this.collection = collection;
     this.term = term;
     this.observer = observer;
     table = new LeaseTable(new CollectionView(node, collection), term.recoveries());
-    expiry = new LeaseExpiry(node, collection, table);
+    expiry = new LeaseExpiry(node, collection, term.term(), table, knownSilences);
     recoveryEnd = node.world().now() + recoveryDelay.toNanos();
     sweepWithin(0);
   }
@@ -138,13 +143,7 @@ final class ShardLeader implements LedCollections.Led {
     }
     table.put(table.counter().next());
     Ticket ticket =
-        new Ticket(
-            table.counter().last(),
-            request,
-            Optional.empty(),
-            0,
-            Optional.empty(),
-            UnknownFields.NONE);
+        new Ticket(table.counter().last(), request, Optional.empty(), 0, false, UnknownFields.NONE);
     if (isFree && !table.counter().isRecovering()) {
       ticket = ticket.granted(line.free.first(), expiry.arcTime());
     }
@@ -169,6 +168,10 @@ final class ShardLeader implements LedCollections.Led {
     for (long token : tickets.waiting()) {
       renew(token, lost).filter(Ticket::isHeld).map(ShardLeader::notice).ifPresent(grants::add);
     }
+    if (table.edits() > 0) {
+      // A session's silence has ended, but perhaps not that of all its tickets.
+      sweepWithin(0);
+    }
     Optional<ShardRenewal> result =
         commit(false).isEmpty()
             ? Optional.of(new ShardRenewal(tickets.shard(), lost, grants))
@@ -192,7 +195,7 @@ final class ShardLeader implements LedCollections.Led {
       return notHeld(command, "has expired, was released, or never existed");
     }
     if (command.action() == ByToken.Action.REVOKE) {
-      table.put(ticket.revoked(expiry.lastRenewal(ticket)));
+      table.put(ticket.revoked());
     } else if (!ticket.request().isDetached()) {
       return notHeld(command, "belongs to a node, which renews it; it can only be revoked");
     } else if (command.action() == ByToken.Action.RELEASE) {
@@ -358,6 +361,7 @@ final class ShardLeader implements LedCollections.Led {
   @Override
   public void end() {
     sweep.cancel();
+    observer.ended(collection, expiry.starts());
   }
 
   void checkInvariants() {

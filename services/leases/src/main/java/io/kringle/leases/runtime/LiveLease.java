@@ -118,9 +118,13 @@ final class LiveLease implements Lease, LeaseClaim.Holder {
   }
 
   @Override
-  public boolean extended(long validUntil) {
+  public boolean hasEnded() {
+    return phase != Phase.HELD;
+  }
+
+  @Override
+  public void extended(long validUntil) {
     validity = new Validity(validity.clock(), validUntil);
-    return phase == Phase.HELD;
   }
 
   @Override

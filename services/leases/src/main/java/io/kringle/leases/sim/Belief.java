@@ -1,0 +1,66 @@
+package io.kringle.leases.sim;
+
+import io.kringle.leases.protocol.LeaseClaim;
+import io.kringle.leases.protocol.LeasesLayer;
+import io.kringle.sim.SimulatedProcess;
+import io.kringle.sim.stack.StackNode;
+
+/**
+ * A simulated holder's conviction that it has a lease. The holder judges by its own clock, which
+ * may drift, and keeps its conviction while its process is paused.
+ */
+final class Belief implements LeaseClaim.Holder {
+
+  final LeaseClaim claim;
+  private final SimulatedProcess<StackNode> process;
+  private final StackNode node;
+  private long validUntil;
+  private boolean isEnded;
+
+  /** Creates the belief in the step of the grant. */
+  Belief(SimulatedProcess<StackNode> process, LeaseClaim claim) {
+    this.claim = claim;
+    this.process = process;
+    node = process.runningNode();
+    validUntil = claim.validUntil();
+    claim.heldBy(this);
+  }
+
+  /** Returns what {@link io.kringle.Lease#isValid} would return at this moment of true time. */
+  boolean isValid() {
+    isEnded |=
+        !process.runs(node) || validUntil - node.layer(LeasesLayer.class).clock().getAsLong() <= 0;
+    return !isEnded;
+  }
+
+  long token() {
+    return claim.grant().token();
+  }
+
+  /** Stops using the lease. Without a release, it then expires like that of a dead holder. */
+  void end() {
+    isEnded = true;
+  }
+
+  @Override
+  public boolean hasEnded() {
+    return isEnded;
+  }
+
+  @Override
+  public void extended(long until) {
+    if (isValid()) {
+      validUntil = until;
+    }
+  }
+
+  @Override
+  public void lost() {
+    end();
+  }
+
+  @Override
+  public String toString() {
+    return process + " with token " + token();
+  }
+}

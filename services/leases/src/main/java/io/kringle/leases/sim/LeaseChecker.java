@@ -1,0 +1,105 @@
+package io.kringle.leases.sim;
+
+import io.kringle.leases.protocol.LeaseRequest;
+import io.kringle.sim.RunContext;
+import io.kringle.sim.workload.Figure;
+import io.kringle.sim.workload.Measurements;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * Checks every grant of a run against true time. A belief never resumes once it has ended, so two
+ * beliefs overlap exactly if the earlier one is still valid when the later one begins.
+ */
+final class LeaseChecker {
+
+  static final Figure GRANTS = Figure.total("grants", "leases granted");
+  static final Figure LOST = Figure.total("lost", "leases that ended before their release");
+  static final Figure REVOKED = Figure.total("revoked", "leases revoked");
+  static final Figure RECLAIMED =
+      Figure.total("reclaimed", "leases of dead holders that were timed");
+  static final Figure MAX_RECLAIM_DELAY =
+      Figure.maximum("max_reclaim_delay_ms", "longest wait for such a lease beyond its ttl");
+  static final List<Figure> FIGURES =
+      List.of(GRANTS, LOST, REVOKED, RECLAIMED, MAX_RECLAIM_DELAY, Figure.MESSAGES);
+
+  /** Without faults, a request is in line after this time. */
+  private static final long IN_LINE_NANOS = Duration.ofSeconds(2).toNanos();
+
+  private final RunContext context;
+  private final Measurements measured;
+  private final boolean isFaultless;
+  private final Map<List<String>, Belief> latest = new HashMap<>();
+  private final List<Wait> waits = new ArrayList<>();
+  private long calls;
+  private Optional<String> violation = Optional.empty();
+
+  /** A call that has not completed, and its true start time. */
+  record Wait(long number, LeaseRequest request, long since) {}
+
+  LeaseChecker(RunContext context, Measurements measured, boolean isFaultless) {
+    this.context = context;
+    this.measured = measured;
+    this.isFaultless = isFaultless;
+  }
+
+  Wait requested(LeaseRequest request) {
+    Wait wait = new Wait(calls++, request, context.simulation().now());
+    waits.add(wait);
+    return wait;
+  }
+
+  void notGranted(Wait wait) {
+    waits.remove(wait);
+  }
+
+  void granted(Wait wait, Belief belief) {
+    waits.remove(wait);
+    measured.add(GRANTS, 1);
+    String name = wait.request().name();
+    String resource = belief.claim.grant().resource();
+    String what = wait.request().isPool() ? resource + " of " + name : name;
+    context.log(what + " is granted to " + belief);
+    Belief previous = latest.put(List.of(name, resource), belief);
+    if (previous != null && previous.isValid()) {
+      fail("%s has two holders: %s and %s".formatted(what, previous, belief));
+    } else if (previous != null && previous.token() >= belief.token()) {
+      fail("the token of %s does not rise: %s after %s".formatted(what, belief, previous));
+    }
+    // Grants of several resources can overtake each other on their way to the waiters.
+    if (isFaultless
+        && !wait.request().isPool()
+        && waits.stream()
+            .anyMatch(
+                other ->
+                    other.request().name().equals(name)
+                        && wait.since() - other.since() > IN_LINE_NANOS)) {
+      fail("%s is granted to %s, ahead of an earlier waiter".formatted(what, belief));
+    }
+  }
+
+  /** Records that a holder finds its lease gone when it wants to release it. */
+  void lost(Belief belief, boolean mayBeRevoked) {
+    measured.add(LOST, 1);
+    if (isFaultless && !mayBeRevoked) {
+      fail(belief + " lost its lease without any fault");
+    }
+  }
+
+  void revoked() {
+    measured.add(REVOKED, 1);
+  }
+
+  private void fail(String reason) {
+    context.log(reason);
+    violation = violation.or(() -> Optional.of(reason));
+  }
+
+  Optional<String> violation() {
+    return violation;
+  }
+}
