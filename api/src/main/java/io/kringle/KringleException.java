@@ -48,7 +48,9 @@ public class KringleException extends RuntimeException implements Cloneable {
     /** A service reported an expected error. The exception is a {@link ServiceException}. */
     SERVICE_ERROR,
     /** The lease is not held with this token: it has expired, or was released or revoked. */
-    NOT_HELD
+    NOT_HELD,
+    /** The key has seen a newer fencing token than that of the write. Nothing was written. */
+    FENCED
   }
 
   /** Creates an exception with a one-line message that gives the reason. */

@@ -35,6 +35,30 @@ public interface KringleMap<V> {
   /** Returns the name of this map. */
   String name();
 
+  /** Returns a view whose writes carry the token of a lease; see {@link #guardedBy(long)}. */
+  default KringleMap<V> guardedBy(Lease lease) {
+    return guardedBy(lease.token());
+  }
+
+  /** Returns a view whose writes carry the token of a lease; see {@link #guardedBy(long)}. */
+  default KringleMap<V> guardedBy(DetachedLease lease) {
+    return guardedBy(lease.token());
+  }
+
+  /**
+   * Returns a view whose writes carry a fencing token; see {@link KringleStore#guardedBy(long)}.
+   * Each key has its own fence.
+   *
+   * @throws IllegalArgumentException if the token is not positive
+   */
+  KringleMap<V> guardedBy(long token);
+
+  /** Raises the fence of a key without creating a version. */
+  KringleFuture<Void> raiseFence(String key, long token);
+
+  /** Removes the fence of a key, which then accepts every token again. */
+  KringleFuture<Void> removeFence(String key);
+
   /** Reads a value. The result is empty if the key has none. */
   default KringleFuture<Optional<V>> get(String key) {
     return getEntry(key).thenApply(MapEntry::value);

@@ -33,6 +33,8 @@ import java.util.function.Function;
  *   <li>{@code UNAVAILABLE}: no majority of the replicas is reachable. Nothing was written.
  *   <li>{@code OUTCOME_UNKNOWN}: the write may have taken effect, or may still do so.
  *   <li>{@code INVALID}, {@code TOO_LARGE}: an argument is out of range.
+ *   <li>{@code FENCED}: a {@linkplain #guardedBy(long) guarded} write came too late. Nothing was
+ *       written.
  *   <li>{@code OVERLOADED}: too many operations are in flight.
  *   <li>{@code CLOSED}: the node is closed.
  * </ul>
@@ -45,6 +47,54 @@ public interface KringleStore {
    * microseconds.
    */
   KringleStore onLoop();
+
+  /** Returns a view whose writes carry the token of a lease; see {@link #guardedBy(long)}. */
+  default KringleStore guardedBy(Lease lease) {
+    return guardedBy(lease.token());
+  }
+
+  /** Returns a view whose writes carry the token of a lease; see {@link #guardedBy(long)}. */
+  default KringleStore guardedBy(DetachedLease lease) {
+    return guardedBy(lease.token());
+  }
+
+  /**
+   * Returns a view in which every write carries a fencing token, including batches and the writes
+   * of its maps. A key keeps the newest token that it has seen, its <em>fence</em>. A write with an
+   * older token fails with {@code FENCED}. Any other guarded write raises the fence to its token,
+   * even if its condition fails or it finds nothing to change.
+   *
+   * <pre>{@code
+   * Duration ttl = Duration.ofSeconds(10);
+   * try (Lease lease = node.leases().acquire("report", ttl, ttl).await()) {
+   *   node.store().guardedBy(lease).put("report", "done").await();
+   * }
+   * }</pre>
+   *
+   * <p>The store only compares numbers, and does not ask whether a lease is held. So guard each key
+   * with a single lease. Reads and unguarded writes neither check nor change a fence. A fence
+   * survives deletion and expiry, and takes space until it is {@linkplain #removeFence removed}.
+   *
+   * @param token a positive number, which replaces any token of this view
+   * @throws IllegalArgumentException if the token is not positive
+   */
+  KringleStore guardedBy(long token);
+
+  /**
+   * Raises the fence of a key without creating a version. A new holder calls this before it reads a
+   * key, so that no earlier holder can change the key after the read.
+   *
+   * @param token a positive number
+   * @return fails with {@code FENCED} if the key has seen a newer token
+   */
+  KringleFuture<Void> raiseFence(String key, long token);
+
+  /**
+   * Removes the fence of a key, if any, without creating a version. The key then accepts every
+   * token again, including those of earlier holders. In a guarded view, this fails with {@code
+   * FENCED} if the key has seen a newer token.
+   */
+  KringleFuture<Void> removeFence(String key);
 
   /**
    * Reads a key. The entry has no value if the key was deleted or never written. A key that was

@@ -8,7 +8,8 @@ import java.time.Duration;
  *
  * <p>While {@link #isValid} is true, no other holder has the lease, provided that the rates of the
  * nodes' clocks differ by less than an eighth. A thread can still be paused between that check and
- * its next action, so let the protected resource check the {@link #token}.
+ * its next action, so let the protected resource check the {@link #token}, as {@link
+ * KringleStore#guardedBy(Lease)} does.
  */
 public interface Lease extends AutoCloseable {
 

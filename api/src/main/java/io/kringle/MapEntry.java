@@ -2,6 +2,7 @@ package io.kringle;
 
 import java.time.Duration;
 import java.util.Optional;
+import java.util.OptionalLong;
 
 /**
  * A key of a {@link KringleMap} with its value, version and expiry. The value is decoded on demand,
@@ -29,4 +30,7 @@ public interface MapEntry<V> {
 
   /** Returns the time that the value had left when it was read; empty if it does not expire. */
   Optional<Duration> timeToLive();
+
+  /** Returns the key's {@linkplain StoreEntry#fence fence}, if it has one. */
+  OptionalLong fence();
 }

@@ -85,6 +85,25 @@ class CommandsOnARealNodeTest {
   }
 
   @Test
+  void writesWithAnOlderTokenHaveTheirOwnExitCode() {
+    assertThat(run("fence", "guarded")).isEqualTo(Exit.NOT_FOUND);
+    assertThat(run("put", "guarded", "1", "--fence", "5")).isEqualTo(Exit.DONE);
+    assertThat(run("put", "guarded", "2", "--fence", "5", "--if-absent")).isEqualTo(Exit.CONFLICT);
+    assertThat(run("put", "guarded", "2", "--fence", "4")).isEqualTo(Exit.FENCED);
+    assertThat(run("delete", "guarded", "--fence", "4")).isEqualTo(Exit.FENCED);
+    assertThat(run("increment", "guarded", "--fence", "4")).isEqualTo(Exit.FENCED);
+    assertThat(run("expiry", "guarded", "--remove", "--fence", "4")).isEqualTo(Exit.FENCED);
+    assertThat(run("fence", "guarded", "--raise", "4")).isEqualTo(Exit.FENCED);
+    assertThat(run("expiry", "guarded", "--fence", "4")).isEqualTo(Exit.USAGE);
+    assertThat(run("put", "guarded", "2", "--fence", "")).isEqualTo(Exit.USAGE);
+    assertThat(run("put", "guarded", "2", "--fence", "0")).isEqualTo(Exit.USAGE);
+    assertThat(output("fence", "guarded", "--raise", "6")).isEqualTo("6");
+    assertThat(output("fence", "guarded", "--json")).isEqualTo("{\"key\":\"guarded\",\"fence\":6}");
+    assertThat(output("fence", "guarded", "--remove")).isEqualTo("none");
+    assertThat(run("delete", "guarded", "--fence", "4")).isEqualTo(Exit.DONE);
+  }
+
+  @Test
   void incrementAndExpiryPrintTextOrJson() {
     assertThat(run("expiry", "hits")).isEqualTo(Exit.NOT_FOUND);
     assertThat(run("increment", "hits", "-5")).isEqualTo(Exit.DONE);

@@ -60,6 +60,7 @@ class MainTest {
             "delete",
             "increment",
             "expiry",
+            "fence",
             "locate",
             "ring",
             "arc",

@@ -49,7 +49,8 @@ final class CachedEntries {
         entry.version(),
         entry.value().map(value -> Bytes.of(value.array().clone())),
         entry.contentType(),
-        entry.timeToLive());
+        entry.timeToLive(),
+        entry.fence());
   }
 
   Optional<KeyValues.Entry> find(String key) {

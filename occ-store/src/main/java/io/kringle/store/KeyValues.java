@@ -71,11 +71,13 @@ public interface KeyValues {
     put(new Write(key, condition, Optional.of(value), timeToLive), done);
   }
 
-  /** Applies a write that has a value or an edit. */
+  /** Applies a write of any kind. */
   void put(Write write, Consumer<Result<WriteOutcome>> done);
 
   /** Deletes a value if the condition holds. The outcome has the version of the tombstone. */
-  void delete(String key, WriteCondition condition, Consumer<Result<WriteOutcome>> done);
+  default void delete(String key, WriteCondition condition, Consumer<Result<WriteOutcome>> done) {
+    put(new Write(key, condition, Optional.empty()), done);
+  }
 
   /**
    * Reads a value, applies {@code resolver}, and writes the result if no other write intervened.
@@ -154,22 +156,24 @@ public interface KeyValues {
    * @param version 0 if the key was never written
    * @param value empty if the key was deleted or never written
    * @param timeToLive the time until the value expires; empty if it does not
+   * @param fence the newest fencing token that the key has seen; 0: none
    */
   record Entry(
       String key,
       long version,
       Optional<Bytes> value,
       Optional<String> contentType,
-      Optional<Duration> timeToLive) {
+      Optional<Duration> timeToLive,
+      long fence) {
     public Entry(String key, long version, Optional<Bytes> value) {
-      this(key, version, value, Optional.empty(), Optional.empty());
+      this(key, version, value, Optional.empty(), Optional.empty(), 0);
     }
 
     /** Returns this entry as of a later time. The time to live does not fall below 1 ms. */
     Entry after(Duration elapsed) {
       Optional<Duration> left =
           timeToLive.map(time -> Duration.ofMillis(Math.max(1, time.minus(elapsed).toMillis())));
-      return new Entry(key, version, value, contentType, left);
+      return new Entry(key, version, value, contentType, left, fence);
     }
   }
 

@@ -1,7 +1,6 @@
 package io.kringle.store;
 
 import io.kringle.NearCacheOptions;
-import io.kringle.WriteCondition;
 import io.kringle.replication.ArcStatus;
 import io.kringle.replication.Watch;
 import io.kringle.replication.WatchEvent;
@@ -176,12 +175,6 @@ public final class NearCache implements KeyValues {
   }
 
   @Override
-  public void delete(String key, WriteCondition condition, Consumer<Result<WriteOutcome>> done) {
-    Write write = new Write(key, condition, Optional.empty());
-    store.delete(key, condition, tracked(key, outcome -> written(write, outcome), done));
-  }
-
-  @Override
   public void update(
       String key, AsyncResolver resolver, UpdateOptions how, Consumer<Result<Updated>> done) {
     store.update(key, resolver, how, tracked(key, updated -> Optional.of(updated.entry()), done));
@@ -199,6 +192,10 @@ public final class NearCache implements KeyValues {
 
   /** Returns the entry that a write has created. After an edit, only its version is known here. */
   private Optional<Entry> written(Write write, WriteOutcome outcome) {
+    if (write.token() > 0 && outcome instanceof WriteOutcome.Conflict conflict) {
+      // The fence is raised, so the holder's next read must include the writes of earlier holders.
+      onVersion(write.key(), conflict.version());
+    }
     if (write.edit().isPresent()) {
       if (outcome instanceof WriteOutcome.Written written) {
         onVersion(write.key(), written.version());
@@ -214,7 +211,8 @@ public final class NearCache implements KeyValues {
                 written.version(),
                 write.value(),
                 write.contentType(),
-                write.timeToLive()))
+                write.timeToLive(),
+                write.token()))
         : Optional.empty();
   }
 

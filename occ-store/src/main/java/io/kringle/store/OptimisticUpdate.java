@@ -117,10 +117,10 @@ final class OptimisticUpdate {
 
   private void resolved(Entry current, Update<Bytes> update) {
     if (!update.writes() || (update.value().isEmpty() && current.value().isEmpty())) {
-      done.accept(Result.ok(new Updated(current, false, attempts)));
+      keep(current);
       return;
     }
-    Write write = writeFor(current, update);
+    Write write = writeFor(current, update).guardedBy(options.token());
     store
         .limits
         .ofWrite(write)
@@ -129,6 +129,36 @@ final class OptimisticUpdate {
             () ->
                 store.records.write(
                     write, store.timeout, result -> onWrite(current, write, result)));
+  }
+
+  /**
+   * Ends without a new version. The decision rests on the value that was read, so a guarded update
+   * raises the fence, and starts again if an earlier holder has written meanwhile.
+   */
+  private void keep(Entry current) {
+    if (options.token() == 0 || options.token() == current.fence()) {
+      done.accept(Result.ok(new Updated(current, false, attempts)));
+      return;
+    }
+    store.records.write(
+        Write.of(key, new Edit.RaiseFence()).guardedBy(options.token()),
+        store.timeout,
+        result -> result.proceed(done, outcome -> onFenceRaised(current, outcome)));
+  }
+
+  private void onFenceRaised(Entry read, WriteOutcome outcome) {
+    if (outcome instanceof WriteOutcome.Conflict found && found.version() == read.version()) {
+      keep(
+          new Entry(
+              key,
+              read.version(),
+              read.value(),
+              read.contentType(),
+              read.timeToLive(),
+              options.token()));
+    } else {
+      onConflict();
+    }
   }
 
   /** The replicas keep the expiry themselves, because a resent time to live would postpone it. */
@@ -144,7 +174,8 @@ final class OptimisticUpdate {
         update.value(),
         update.timeToLive(),
         update.contentType(current.contentType()),
-        keepsExpiry ? Optional.of(new Edit.KeepExpiry()) : Optional.empty());
+        keepsExpiry ? Optional.of(new Edit.KeepExpiry()) : Optional.empty(),
+        0);
   }
 
   private void onWrite(Entry previous, Write write, Result<WriteOutcome> result) {
@@ -156,8 +187,9 @@ final class OptimisticUpdate {
           write.is(Edit.KeepExpiry.class)
               ? previous.after(Duration.ofNanos(store.world.now() - readAt)).timeToLive()
               : write.timeToLive();
+      long fence = write.token() > 0 ? write.token() : previous.fence();
       Entry entry =
-          new Entry(key, written.version(), write.value(), write.contentType(), timeToLive);
+          new Entry(key, written.version(), write.value(), write.contentType(), timeToLive, fence);
       done.accept(Result.ok(new Updated(entry, true, attempts)));
     } else {
       onConflict();

@@ -1,6 +1,5 @@
 package io.kringle.store;
 
-import io.kringle.WriteCondition;
 import io.kringle.replication.ArcStatus;
 import io.kringle.replication.Records;
 import io.kringle.replication.Scan;
@@ -63,15 +62,6 @@ public final class Store implements KeyValues {
 
   @Override
   public void put(Write write, Consumer<Result<WriteOutcome>> done) {
-    write(write, done);
-  }
-
-  @Override
-  public void delete(String key, WriteCondition condition, Consumer<Result<WriteOutcome>> done) {
-    write(new Write(key, condition, Optional.empty()), done);
-  }
-
-  private void write(Write write, Consumer<Result<WriteOutcome>> done) {
     if (passes(limits.ofWrite(write), done)) {
       records.write(write, timeout, done);
     }
@@ -120,7 +110,8 @@ public final class Store implements KeyValues {
                         each.version(),
                         Optional.of(each.value()),
                         each.contentType(),
-                        each.timeToLive()))
+                        each.timeToLive(),
+                        each.fence()))
             .toList();
     return new Page(entries, found.next().map(ScanCursor::write));
   }
@@ -167,6 +158,12 @@ public final class Store implements KeyValues {
   }
 
   static Entry entry(String key, Versioned found) {
-    return new Entry(key, found.version(), found.value(), found.contentType(), found.timeToLive());
+    return new Entry(
+        key,
+        found.version(),
+        found.value(),
+        found.contentType(),
+        found.timeToLive(),
+        found.fence());
   }
 }

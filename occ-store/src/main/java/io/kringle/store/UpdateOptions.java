@@ -3,15 +3,16 @@ package io.kringle.store;
 import java.time.Duration;
 
 /**
- * The retry policy of an update.
+ * The retry policy and the fencing token of an update.
  *
  * @param attempts the maximum number of runs of the resolver; at least 1
  * @param backOff the mean delay after the first conflict; jittered, and doubled after each conflict
  * @param maxBackOff the maximum mean delay
+ * @param token the fencing token; 0: none
  */
-public record UpdateOptions(int attempts, Duration backOff, Duration maxBackOff) {
+public record UpdateOptions(int attempts, Duration backOff, Duration maxBackOff, long token) {
   public static final UpdateOptions DEFAULT =
-      new UpdateOptions(20, Duration.ofMillis(2), Duration.ofMillis(200));
+      new UpdateOptions(20, Duration.ofMillis(2), Duration.ofMillis(200), 0);
 
   public UpdateOptions {
     if (attempts < 1 || backOff.isNegative() || maxBackOff.compareTo(backOff) < 0) {
@@ -26,6 +27,10 @@ public record UpdateOptions(int attempts, Duration backOff, Duration maxBackOff)
   }
 
   public UpdateOptions withAttempts(int newAttempts) {
-    return new UpdateOptions(newAttempts, backOff, maxBackOff);
+    return new UpdateOptions(newAttempts, backOff, maxBackOff, token);
+  }
+
+  public UpdateOptions guardedBy(long newToken) {
+    return new UpdateOptions(attempts, backOff, maxBackOff, newToken);
   }
 }

@@ -143,7 +143,8 @@ final class FakeRecords implements Records {
                                     stored(key).version(),
                                     value,
                                     Optional.empty(),
-                                    Optional.empty()))));
+                                    Optional.empty(),
+                                    0))));
     Optional<Scan.Position> next =
         found.stream()
             .reduce((one, other) -> other)

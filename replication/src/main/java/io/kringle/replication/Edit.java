@@ -17,4 +17,10 @@ public sealed interface Edit {
 
   /** Applies the write's value and content type, and keeps the expiry. */
   record KeepExpiry() implements Edit {}
+
+  /** Only raises the fence to the write's token. The outcome is a conflict, with the version. */
+  record RaiseFence() implements Edit {}
+
+  /** Only removes the fence. The outcome is a conflict, with the version. */
+  record RemoveFence() implements Edit {}
 }

@@ -45,7 +45,7 @@ public interface Records {
    * Writes a record exactly once, despite retries.
    *
    * @param done written or conflict; {@code UNAVAILABLE} if it was not and will not be written,
-   *     {@code OUTCOME_UNKNOWN} if it may be, {@code TOO_LARGE}, {@code OVERLOADED}
+   *     {@code OUTCOME_UNKNOWN} if it may be, {@code FENCED}, {@code TOO_LARGE}, {@code OVERLOADED}
    */
   void write(Write write, Duration timeout, Consumer<Result<WriteOutcome>> done);
 

@@ -40,13 +40,16 @@ public record Scan(Position from, String prefix, int limit) {
    */
   public record Position(Id id, String key) {}
 
-  /** A record that has a value, with its optional content type and remaining time to live. */
+  /**
+   * A record that has a value, with its optional content type, remaining time to live and fence.
+   */
   public record Listed(
       String key,
       long version,
       Bytes value,
       @Added Optional<String> contentType,
-      @Added Optional<Duration> timeToLive)
+      @Added Optional<Duration> timeToLive,
+      @Added(omitZero = true) long fence)
       implements Message {
     /** Checks the content type. */
     public Listed {

@@ -3,6 +3,7 @@ package io.kringle.replication;
 import io.kringle.WriteCondition;
 import io.kringle.ring.Added;
 import io.kringle.ring.Bytes;
+import io.kringle.ring.Ranges;
 import io.kringle.spi.MediaType;
 import java.time.Duration;
 import java.util.Optional;
@@ -16,6 +17,7 @@ import java.util.Optional;
  * @param timeToLive positive, with millisecond precision; empty: the value never expires
  * @param contentType the optional {@link MediaType} of the value
  * @param edit empty: the write replaces the whole record
+ * @param token the fencing token; 0: the write ignores the record's fence
  */
 public record Write(
     String key,
@@ -23,11 +25,13 @@ public record Write(
     Optional<Bytes> value,
     Optional<Duration> timeToLive,
     @Added Optional<String> contentType,
-    @Added Optional<Edit> edit) {
+    @Added Optional<Edit> edit,
+    @Added(omitZero = true) long token) {
 
-  /** Checks the content type. */
+  /** Checks the content type and the token. */
   public Write {
     MediaType.check(contentType);
+    Ranges.notNegative("a fencing token", token);
   }
 
   /** Creates a write that replaces the whole record. */
@@ -37,7 +41,7 @@ public record Write(
       Optional<Bytes> value,
       Optional<Duration> timeToLive,
       Optional<String> contentType) {
-    this(key, condition, value, timeToLive, contentType, Optional.empty());
+    this(key, condition, value, timeToLive, contentType, Optional.empty(), 0);
   }
 
   /** Creates a write without a content type. */
@@ -53,15 +57,37 @@ public record Write(
 
   /** Returns a write that adds to a counter. */
   public static Write increment(String key, long delta) {
-    Optional<Edit> edit = Optional.of(new Edit.Increment(delta));
+    return of(key, new Edit.Increment(delta));
+  }
+
+  /** Returns an unconditional write that consists of an edit. */
+  public static Write of(String key, Edit edit) {
     return new Write(
-        key, WriteCondition.NONE, Optional.empty(), Optional.empty(), Optional.empty(), edit);
+        key,
+        WriteCondition.NONE,
+        Optional.empty(),
+        Optional.empty(),
+        Optional.empty(),
+        Optional.of(edit),
+        0);
   }
 
   /** Returns a write that sets the expiry of the current value, or removes it. */
   public static Write expiry(String key, WriteCondition condition, Optional<Duration> timeToLive) {
     Optional<Edit> edit = Optional.of(new Edit.ExpiryOnly());
-    return new Write(key, condition, Optional.empty(), timeToLive, Optional.empty(), edit);
+    return new Write(key, condition, Optional.empty(), timeToLive, Optional.empty(), edit, 0);
+  }
+
+  /** Returns this write with a fencing token; 0 for none. */
+  public Write guardedBy(long newToken) {
+    return newToken == token
+        ? this
+        : new Write(key, condition, value, timeToLive, contentType, edit, newToken);
+  }
+
+  /** Returns whether the write changes nothing but the fence. */
+  public boolean isFenceOnly() {
+    return is(Edit.RaiseFence.class) || is(Edit.RemoveFence.class);
   }
 
   /** Returns whether the write has an edit of the given type. */
@@ -71,7 +97,11 @@ public record Write(
 
   /** Returns whether an outcome is of a kind that this write can have. */
   public boolean canYield(WriteOutcome outcome) {
+    if (outcome instanceof WriteOutcome.Fenced fenced) {
+      return token > 0 && token < fenced.fence();
+    }
     return outcome instanceof WriteOutcome.Conflict
-        || is(Edit.Increment.class) != (outcome instanceof WriteOutcome.Written);
+        || (!isFenceOnly()
+            && is(Edit.Increment.class) != (outcome instanceof WriteOutcome.Written));
   }
 }

@@ -22,4 +22,10 @@ public sealed interface WriteOutcome {
 
   /** An increment had no effect, because the sum with the current {@code value} exceeds 64 bits. */
   record Overflow(long value) implements WriteOutcome {}
+
+  /**
+   * The write had no effect, because its token is older than the record's {@code fence}. {@link
+   * Records} reports this outcome as the failure {@code FENCED}.
+   */
+  record Fenced(long fence) implements WriteOutcome {}
 }

@@ -12,4 +12,10 @@ import java.lang.annotation.Target;
  */
 @Retention(RetentionPolicy.RUNTIME)
 @Target(ElementType.RECORD_COMPONENT)
-public @interface Added {}
+public @interface Added {
+  /**
+   * Whether a {@code long} takes no bytes while it is zero and no written component follows it. Has
+   * no effect in a record with {@link UnknownFields}.
+   */
+  boolean omitZero() default false;
+}

@@ -39,7 +39,9 @@ public record Failure(Kind kind, String message) {
     /** The result of an increment does not fit 64 bits. */
     OVERFLOW,
     /** The lease is not held with this token: it has expired, or was released or revoked. */
-    NOT_HELD
+    NOT_HELD,
+    /** The key has seen a newer fencing token than that of the write. Nothing was written. */
+    FENCED
   }
 
   public static Failure of(Kind kind, String message) {

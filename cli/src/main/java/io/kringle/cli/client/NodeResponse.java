@@ -62,10 +62,18 @@ public final class NodeResponse {
     return switch (status()) {
       case 400 -> Exit.USAGE;
       case 404 -> Exit.NOT_FOUND;
-      case 412 -> Exit.CONFLICT;
+      case 412 -> isFenced() ? Exit.FENCED : Exit.CONFLICT;
       case 503 -> Exit.UNAVAILABLE;
       default -> Exit.FAILED;
     };
+  }
+
+  private boolean isFenced() {
+    try {
+      return "urn:kringle:fenced".equals(HttpJson.read(body, ProblemJson.class).type());
+    } catch (IOException notAProblem) {
+      return false;
+    }
   }
 
   /** Returns the explanation in a problem document (RFC 9457), or else the status. */

@@ -14,6 +14,7 @@ import picocli.CommandLine.Parameters;
     description = "Delete a key; exit 3 if it has no value, 4 if the condition is not met.")
 final class DeleteCommand implements Runnable {
   @Mixin private final ClientOptions node = new ClientOptions();
+  @Mixin private final FenceOption fence = new FenceOption();
 
   @Parameters(paramLabel = "KEY", description = "The key.")
   private String key = "";
@@ -26,7 +27,8 @@ final class DeleteCommand implements Runnable {
 
   @Override
   public void run() {
-    NodeResponse response = node.client().delete("/v1/kv/{key}", key).ifVersion(version).send();
+    NodeResponse response =
+        fence.addTo(node.client().delete("/v1/kv/{key}", key)).ifVersion(version).send();
     PutCommand.printVersion(node, key, response.version());
   }
 }

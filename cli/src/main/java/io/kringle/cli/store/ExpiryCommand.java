@@ -4,6 +4,7 @@ import io.kringle.DurationText;
 import io.kringle.cli.client.ClientOptions;
 import io.kringle.cli.client.NodeRequest;
 import io.kringle.cli.client.NodeResponse;
+import io.kringle.cli.support.CommandFailure;
 import io.kringle.http.model.StoreJson;
 import java.time.Duration;
 import java.util.Optional;
@@ -21,6 +22,7 @@ final class ExpiryCommand implements Runnable {
   private static final String PATH = "/v1/expiry/{key}";
 
   @Mixin private final ClientOptions node = new ClientOptions();
+  @Mixin private final FenceOption fence = new FenceOption();
   @ArgGroup private final Change change = new Change();
 
   @Parameters(paramLabel = "KEY", description = "The key.")
@@ -44,8 +46,11 @@ final class ExpiryCommand implements Runnable {
           change.remove
               ? node.client().delete(PATH, key)
               : node.client().put(PATH, key).param("ttl", change.timeToLive);
-      PutCommand.printVersion(node, key, request.send().version());
+      PutCommand.printVersion(node, key, fence.addTo(request).send().version());
       return;
+    }
+    if (fence.isPresent()) {
+      throw CommandFailure.usage("--fence guards a write; add --ttl or --remove");
     }
     NodeResponse response = node.client().get(PATH, key).send();
     Optional<Duration> left =

@@ -13,6 +13,7 @@ import picocli.CommandLine.Parameters;
     description = "Add to a counter and print its new value. A key without a value counts as 0.")
 final class IncrementCommand implements Runnable {
   @Mixin private final ClientOptions node = new ClientOptions();
+  @Mixin private final FenceOption fence = new FenceOption();
 
   @Parameters(index = "0", paramLabel = "KEY", description = "The key.")
   private String key = "";
@@ -26,7 +27,8 @@ final class IncrementCommand implements Runnable {
 
   @Override
   public void run() {
-    NodeResponse response = node.client().post("/v1/counters/{key}", key).param("by", delta).send();
+    NodeResponse response =
+        fence.addTo(node.client().post("/v1/counters/{key}", key)).param("by", delta).send();
     System.out.println(
         node.json() ? response.text().strip() : response.as(StoreJson.Counter.class).value());
   }

@@ -29,6 +29,7 @@ import picocli.CommandLine.Parameters;
 final class LoadCommand implements Callable<Integer> {
 
   @Mixin private final ClientOptions node = new ClientOptions();
+  @Mixin private final FenceOption fence = new FenceOption();
 
   @Parameters(paramLabel = "FILE", description = "The file; - for standard input.")
   private String file = "";
@@ -47,9 +48,12 @@ final class LoadCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws IOException, InterruptedException {
+    fence.check();
+    LoadBatch.Target target =
+        (client, batch) -> fence.addTo(LoadBatch.Target.RECORDS.request(client, batch));
     try (ProgressInputStream source = ProgressInputStream.open(file)) {
       RowReader rows = RowReader.read(source, field);
-      LoadRun run = new LoadRun(node, source, LoadBatch.Target.RECORDS, false);
+      LoadRun run = new LoadRun(node, source, target, false);
       int exit =
           run.load(
               loader -> {

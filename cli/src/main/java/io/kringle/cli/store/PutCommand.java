@@ -18,6 +18,7 @@ import picocli.CommandLine.Parameters;
     description = "Store a value under a key; exit 4 if the condition is not met.")
 final class PutCommand implements Runnable {
   @Mixin private final ClientOptions node = new ClientOptions();
+  @Mixin private final FenceOption fence = new FenceOption();
   @ArgGroup private final Condition condition = new Condition();
 
   @Parameters(index = "0", paramLabel = "KEY", description = "The key: 1 to 1024 bytes of UTF-8.")
@@ -56,7 +57,7 @@ final class PutCommand implements Runnable {
             .ifVersion(condition.version)
             .header("If-None-Match", condition.absent ? Optional.of("*") : Optional.empty())
             .body(Payloads.read(value));
-    printVersion(node, key, request.send().version());
+    printVersion(node, key, fence.addTo(request).send().version());
   }
 
   static void printVersion(ClientOptions node, String key, long version) {

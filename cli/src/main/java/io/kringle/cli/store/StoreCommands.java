@@ -12,6 +12,7 @@ public final class StoreCommands {
           DeleteCommand.class,
           IncrementCommand.class,
           ExpiryCommand.class,
+          FenceCommand.class,
           ScanCommand.class,
           LoadCommand.class,
           WatchCommand.class);

@@ -12,6 +12,7 @@ public final class Exit {
   public static final int CONFLICT = 4;
   public static final int UNAVAILABLE = 5;
   public static final int SERVICE_ERROR = 6;
+  public static final int FENCED = 7;
 
   /** The output pipe was closed: the code of SIGPIPE, which a JVM does not receive. */
   public static final int CLOSED_PIPE = 128 + 13;

@@ -128,7 +128,7 @@ final class BrowserRules {
                 .header(
                     "Access-Control-Allow-Headers",
                     "Authorization, Content-Type, If-Match, If-None-Match, Idempotency-Key,"
-                        + " Last-Event-ID, Cache-Control, "
+                        + " Kringle-Fence, Last-Event-ID, Cache-Control, "
                         + REQUEST)
                 .header("Access-Control-Max-Age", "600"))
         : Optional.empty();
@@ -141,7 +141,9 @@ final class BrowserRules {
     return origin.size() == 1 && isAllowed(origin.get(0), host)
         ? response
             .header("Access-Control-Allow-Origin", origin.get(0))
-            .header("Access-Control-Expose-Headers", "Allow, ETag, Kringle-Read, Retry-After")
+            .header(
+                "Access-Control-Expose-Headers",
+                "Allow, ETag, Kringle-Fence, Kringle-Read, Retry-After")
         : response;
   }
 

@@ -42,6 +42,9 @@ class RoutePermissionsTest {
       GET /v1/expiry/{key...} read
       PUT /v1/expiry/{key...} write
       DELETE /v1/expiry/{key...} write
+      GET /v1/fences/{key...} read
+      PUT /v1/fences/{key...} write
+      DELETE /v1/fences/{key...} write
       POST /v1/kv:batch read,write
       GET /v1/watch read
       POST /v1/topics/{topic} publish

@@ -148,7 +148,8 @@ public final class ForgetfulMerge implements WorldFilter {
               state.expires(),
               List.of(),
               state.forgotten(),
-              state.contentType());
+              state.contentType(),
+              state.fence());
       batch.putRecord(record.id(), record.key(), RecordChecksum.close(codec, forgetful));
     }
   }

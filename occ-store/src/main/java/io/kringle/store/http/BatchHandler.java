@@ -48,6 +48,7 @@ final class BatchHandler {
   private record Step(String key, Optional<StoreWrite> write) {}
 
   static CompletionStage<Response> handle(Request request) {
+    KringleStore store = FenceHandlers.guardedStore(request);
     return request.read(
         Request.MAX_BATCH_BYTES,
         body -> {
@@ -59,7 +60,7 @@ final class BatchHandler {
               throw new ProblemException(403, denial.get());
             }
           }
-          return run(request.node().store(), steps);
+          return run(store, steps);
         });
   }
 

@@ -52,6 +52,10 @@ final class RecordHandlers {
               Response response =
                   entry.isPresent() ? found(entry, match, noneMatch) : notFound(key);
               tagged(response, entry.version());
+              entry
+                  .fence()
+                  .ifPresent(
+                      fence -> response.header(StoreJson.FENCE_HEADER, String.valueOf(fence)));
               return isStale ? response.header("Kringle-Read", "stale") : response;
             });
   }
@@ -85,7 +89,7 @@ final class RecordHandlers {
           "Content-Type must be a media type of up to %d characters, such as application/json, was '%s'"
               .formatted(MediaType.MAX_LENGTH, type.get()));
     }
-    KringleStore store = request.node().store();
+    KringleStore store = FenceHandlers.guardedStore(request);
     return request
         .read(
             value ->
@@ -102,7 +106,7 @@ final class RecordHandlers {
 
   static CompletionStage<Response> delete(Request request, String key) {
     Precondition condition = Precondition.of(request.http());
-    KringleStore store = request.node().store();
+    KringleStore store = FenceHandlers.guardedStore(request);
     if (!condition.versions().isEmpty()) {
       return atVersion(
               store, key, condition.versions(), version -> store.deleteIfVersion(key, version))
@@ -129,6 +133,7 @@ final class RecordHandlers {
     if (!text.matches("-?[0-9]{1,19}") || new BigInteger(text).bitLength() >= Long.SIZE) {
       throw badRequest("by must be a 64-bit integer, was '" + text + "'");
     }
+    KringleStore store = FenceHandlers.guardedStore(request);
     // The delta is not read from the body, so a client that sends it there must not add 1.
     return request.read(
         body -> {
@@ -136,9 +141,7 @@ final class RecordHandlers {
             throw badRequest("an increment has no body; pass the amount as ?by=N");
           }
           return ok(
-              request
-                  .node()
-                  .store()
+              store
                   .increment(key, Long.parseLong(text))
                   .thenApply(value -> new StoreJson.Counter(key, value)));
         });
@@ -176,7 +179,7 @@ final class RecordHandlers {
     if (condition.existence().equals(WriteCondition.ABSENT)) {
       throw badRequest("If-None-Match: * does not apply to an expiry");
     }
-    KringleStore store = request.node().store();
+    KringleStore store = FenceHandlers.guardedStore(request);
     CompletionStage<WriteResult> changed =
         condition.versions().isEmpty()
             ? store.setExpiry(key, WriteCondition.NONE, ttl)
@@ -190,7 +193,10 @@ final class RecordHandlers {
             result.present() ? written(result, 204) : tagged(notFound(key), result.version()));
   }
 
-  /** Writes if the record has one of the versions. The store compares with a single version. */
+  /**
+   * Writes if the record has one of the versions. The store compares with a single version. The
+   * write is sent even if no version matches, because it may have to check and raise the fence.
+   */
   private static CompletionStage<WriteResult> atVersion(
       KringleStore store,
       String key,
@@ -202,11 +208,7 @@ final class RecordHandlers {
     return store
         .get(key)
         .thenCompose(
-            now ->
-                versions.contains(now.version())
-                    ? write.apply(now.version())
-                    : CompletableFuture.completedFuture(
-                        new WriteResult(false, now.version(), now.isPresent(), false)));
+            now -> write.apply(versions.contains(now.version()) ? now.version() : versions.get(0)));
   }
 
   private static Response written(WriteResult result, int status) {
@@ -242,7 +244,11 @@ final class RecordHandlers {
 
   private static StoreJson.Entry entry(StoreEntry entry) {
     return new StoreJson.Entry(
-        entry.key(), entry.version(), entry.contentType(), JsonBytes.of(entry.value()));
+        entry.key(),
+        entry.version(),
+        entry.contentType(),
+        JsonBytes.of(entry.value()),
+        entry.fence().stream().boxed().findFirst());
   }
 
   /**

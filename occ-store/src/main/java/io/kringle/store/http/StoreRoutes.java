@@ -16,6 +16,7 @@ import java.util.List;
 public final class StoreRoutes implements RouteProvider {
   private static final String KEY = "/v1/kv/{key...:KEY}";
   private static final String EXPIRY = "/v1/expiry/{key...:KEY}";
+  private static final String FENCE = "/v1/fences/{key...:KEY}";
 
   @Override
   public List<Route> routes() {
@@ -35,7 +36,7 @@ public final class StoreRoutes implements RouteProvider {
         delete(KEY, WRITE, "deletes a record").statuses(204, 404, 412).to(RecordHandlers::delete),
         post("/v1/counters/{key...:KEY}", WRITE, "increments a [counter](#counters)")
             .parameters("by")
-            .statuses(200, 409, 413, 415)
+            .statuses(200, 409, 412, 413, 415)
             .to(RecordHandlers::increment),
         get(EXPIRY, READ, "reads the [expiry](#expiry) of a record")
             .statuses(200, 404)
@@ -47,6 +48,13 @@ public final class StoreRoutes implements RouteProvider {
         delete(EXPIRY, WRITE, "removes the expiry of a record")
             .statuses(204, 404, 412)
             .to(RecordHandlers::deleteExpiry),
+        get(FENCE, READ, "reads the [fence](#fencing) of a key")
+            .statuses(200, 404)
+            .to(FenceHandlers::get),
+        put(FENCE, WRITE, "raises the fence of a key").statuses(204, 412).to(FenceHandlers::raise),
+        delete(FENCE, WRITE, "removes the fence of a key")
+            .statuses(204, 412)
+            .to(FenceHandlers::remove),
         post("/v1/kv:batch", READ, "reads, writes and deletes [many records](#batches)")
             .scope(Scope.HANDLER, WRITE)
             .statuses(200, 413, 415)

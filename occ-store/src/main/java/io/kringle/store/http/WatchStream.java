@@ -78,7 +78,11 @@ final class WatchStream {
       } else if (!ReservedKeys.contain(entry.key())) {
         StoreJson.Entry json =
             new StoreJson.Entry(
-                entry.key(), entry.version(), entry.contentType(), JsonBytes.of(entry.value()));
+                entry.key(),
+                entry.version(),
+                entry.contentType(),
+                JsonBytes.of(entry.value()),
+                Optional.empty());
         text.writeBytes(
             QueuedEvent.json(entry.version(), entry.value().isPresent() ? "put" : "deleted", json));
       }

@@ -28,6 +28,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -62,6 +63,21 @@ final class LiveMap<V> implements KringleMap.Cached<V> {
   @Override
   public String name() {
     return name;
+  }
+
+  @Override
+  public KringleMap<V> guardedBy(long token) {
+    return new LiveMap<>(store.guardedBy(token), name, type);
+  }
+
+  @Override
+  public KringleFuture<Void> raiseFence(String key, long token) {
+    return store.raiseFence(storeKey(key), token);
+  }
+
+  @Override
+  public KringleFuture<Void> removeFence(String key) {
+    return store.removeFence(storeKey(key));
   }
 
   @Override
@@ -307,6 +323,11 @@ final class LiveMap<V> implements KringleMap.Cached<V> {
     @Override
     public Optional<Duration> timeToLive() {
       return stored.timeToLive();
+    }
+
+    @Override
+    public OptionalLong fence() {
+      return stored.fence();
     }
 
     @Override

@@ -23,6 +23,7 @@ import io.kringle.node.spi.FailureDetails;
 import io.kringle.node.spi.Handlers;
 import io.kringle.node.spi.ProtocolStack;
 import io.kringle.node.spi.json.PayloadTypes;
+import io.kringle.replication.Edit;
 import io.kringle.replication.WatchTarget;
 import io.kringle.replication.Write;
 import io.kringle.replication.WriteOutcome;
@@ -37,6 +38,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
@@ -48,6 +50,7 @@ import java.util.stream.IntStream;
  *
  * @param values selects a stack's store, or a cache in front of it
  * @param handlers runs update functions and the consumers of {@link #forEach}
+ * @param token the fencing token of every write; 0: none
  */
 record LiveStore(
     CallQueue calls,
@@ -55,13 +58,42 @@ record LiveStore(
     Function<ProtocolStack, KeyValues> values,
     Handlers handlers,
     Handlers watchers,
-    PayloadTypes types)
+    PayloadTypes types,
+    long token)
     implements KringleStore.Cached {
   private static final int PAGE = 500;
 
   @Override
   public KringleStore onLoop() {
-    return new LiveStore(calls, watches, values, handlers.onLoop(), watchers.onLoop(), types);
+    return new LiveStore(
+        calls, watches, values, handlers.onLoop(), watchers.onLoop(), types, token);
+  }
+
+  @Override
+  public LiveStore guardedBy(long newToken) {
+    if (newToken < 1) {
+      throw new IllegalArgumentException("a fencing token must be positive, was " + newToken);
+    }
+    return new LiveStore(calls, watches, values, handlers, watchers, types, newToken);
+  }
+
+  @Override
+  public KringleFuture<Void> raiseFence(String key, long newToken) {
+    Write write = Write.of(Arguments.key(key), new Edit.RaiseFence());
+    return calls
+        .validating(() -> guardedBy(newToken).send("raise_fence", write))
+        .thenAccept(outcome -> {});
+  }
+
+  @Override
+  public KringleFuture<Void> removeFence(String key) {
+    return send("remove_fence", Write.of(Arguments.key(key), new Edit.RemoveFence()))
+        .thenAccept(outcome -> {});
+  }
+
+  private KringleFuture<WriteOutcome> send(String operation, Write write) {
+    return calls.ask(
+        operation, (stack, done) -> values.apply(stack).put(write.guardedBy(token), done));
   }
 
   @Override
@@ -127,7 +159,7 @@ record LiveStore(
   public KringleFuture<List<KeyResult<WriteResult>>> writeAll(List<StoreWrite> writes) {
     return calls.validating(
         () -> {
-          List<Write> asked = writes.stream().map(LiveStore::write).toList();
+          List<Write> asked = writes.stream().map(each -> write(each).guardedBy(token)).toList();
           return calls
               .<List<Result<WriteOutcome>>>ask(
                   "write_all", (stack, done) -> values.apply(stack).writeAll(asked, done))
@@ -174,14 +206,13 @@ record LiveStore(
     Arguments.key(key);
     KeyValues.Resolver resolver = current -> checked(change.apply(entry(current))).map(Bytes::of);
     FailureDetails details = new FailureDetails();
+    UpdateOptions options = UpdateOptions.DEFAULT.guardedBy(token);
     return calls
         .<KeyValues.Updated>ask(
             "update",
             details::exception,
             (stack, done) ->
-                values
-                    .apply(stack)
-                    .update(key, elsewhere(stack, resolver, details), UpdateOptions.DEFAULT, done))
+                values.apply(stack).update(key, elsewhere(stack, resolver, details), options, done))
         .thenApply(updated -> new UpdateResult<>(updated.written(), entry(updated.entry())));
   }
 
@@ -235,7 +266,7 @@ record LiveStore(
 
   @Override
   public KringleFuture<Long> increment(String key, long delta) {
-    Write write = Write.increment(Arguments.key(key), delta);
+    Write write = Write.increment(Arguments.key(key), delta).guardedBy(token);
     return calls.ask(
         "increment",
         (stack, done) ->
@@ -268,9 +299,7 @@ record LiveStore(
             Arguments.key(key),
             Objects.requireNonNull(condition, "the condition is null"),
             Objects.requireNonNull(timeToLive, "the time to live is null"));
-    return calls
-        .<WriteOutcome>ask("set_expiry", (stack, done) -> values.apply(stack).put(write, done))
-        .thenApply(outcome -> result(outcome, true));
+    return send("set_expiry", write).thenApply(outcome -> result(outcome, true));
   }
 
   @Override
@@ -325,7 +354,8 @@ record LiveStore(
 
   @Override
   public LiveStore nearCache(NearCacheOptions options) {
-    return new LiveStore(calls, watches, new NearCacheProvider(options), handlers, watchers, types);
+    return new LiveStore(
+        calls, watches, new NearCacheProvider(options), handlers, watchers, types, token);
   }
 
   @Override
@@ -351,17 +381,12 @@ record LiveStore(
                   Optional.of(Bytes.of(Arguments.bytes(value))),
                   timeToLive,
                   contentType);
-          return calls
-              .<WriteOutcome>ask("put", (stack, done) -> values.apply(stack).put(write, done))
-              .thenApply(outcome -> result(outcome, true));
+          return send("put", write).thenApply(outcome -> result(outcome, true));
         });
   }
 
   private KringleFuture<WriteResult> delete(String key, WriteCondition condition) {
-    Arguments.key(key);
-    return calls
-        .<WriteOutcome>ask(
-            "delete", (stack, done) -> values.apply(stack).delete(key, condition, done))
+    return send("delete", new Write(Arguments.key(key), condition, Optional.empty()))
         .thenApply(outcome -> result(outcome, false));
   }
 
@@ -377,7 +402,8 @@ record LiveStore(
         entry.version(),
         entry.value().map(Bytes::array),
         entry.contentType(),
-        entry.timeToLive());
+        entry.timeToLive(),
+        entry.fence() > 0 ? OptionalLong.of(entry.fence()) : OptionalLong.empty());
   }
 
   private static WriteResult result(WriteOutcome outcome, boolean presentThen) {

@@ -43,7 +43,8 @@ public final class StoreFeature implements Feature {
             StoreLayer::store,
             pools.get(),
             pools.get(),
-            context.payloadTypes()),
+            context.payloadTypes(),
+            0),
         watches);
   }
 

@@ -31,7 +31,9 @@ public sealed interface Entry extends Message {
     return this instanceof AddItems
         || (this instanceof ChangeCollection change && change.addsData())
         || (this instanceof Put put
-            && (put.write().value().isPresent() || put.write().is(Edit.Increment.class)));
+            && (put.write().value().isPresent()
+                || put.write().is(Edit.Increment.class)
+                || put.write().is(Edit.RaiseFence.class)));
   }
 
   /** Returns whether the entry removes data. */

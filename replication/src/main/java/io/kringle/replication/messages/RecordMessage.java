@@ -117,7 +117,8 @@ public sealed interface RecordMessage extends ClientMessage {
       long version,
       Optional<Bytes> value,
       @Added Optional<String> contentType,
-      @Added Optional<Duration> timeToLive)
+      @Added Optional<Duration> timeToLive,
+      @Added(omitZero = true) long fence)
       implements RecordMessage, Reply {
     public ReadReply {
       Ranges.notNegative("a version", version);
@@ -127,11 +128,15 @@ public sealed interface RecordMessage extends ClientMessage {
 
     public static ReadReply of(Versioned record) {
       return new ReadReply(
-          record.version(), record.value(), record.contentType(), record.timeToLive());
+          record.version(),
+          record.value(),
+          record.contentType(),
+          record.timeToLive(),
+          record.fence());
     }
 
     public Versioned versioned() {
-      return new Versioned(version, value, contentType, timeToLive);
+      return new Versioned(version, value, contentType, timeToLive, fence);
     }
 
     public int bytes() {

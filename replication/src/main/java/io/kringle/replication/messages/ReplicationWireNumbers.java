@@ -137,6 +137,9 @@ public final class ReplicationWireNumbers {
         .add(314, Edit.KeepExpiry.class)
         .add(315, WriteOutcome.Incremented.class)
         .add(316, WriteOutcome.NotANumber.class)
-        .add(317, WriteOutcome.Overflow.class);
+        .add(317, WriteOutcome.Overflow.class)
+        .add(318, Edit.RaiseFence.class)
+        .add(319, Edit.RemoveFence.class)
+        .add(320, WriteOutcome.Fenced.class);
   }
 }

@@ -36,6 +36,8 @@ import java.util.Optional;
  * @param expires the arc's time at which the value expires; 0: never
  * @param done outcomes, oldest first: the latest of each session, and those that have not ended
  * @param forgotten log index of the last forgotten operation
+ * @param fence the newest fencing token seen; 0: none. It outlives the value, so a tombstone with a
+ *     fence is never collected
  */
 public record StoredState(
     long index,
@@ -46,7 +48,8 @@ public record StoredState(
     long expires,
     List<CompletedOp> done,
     long forgotten,
-    @Added Optional<String> contentType)
+    @Added Optional<String> contentType,
+    @Added(omitZero = true) long fence)
     implements Stored {
   /** The maximum number of operations that a record remembers. */
   static final int DEDUP_WINDOW = 16;
@@ -68,7 +71,7 @@ public record StoredState(
   /** Returns the state of a key that was never written, or whose tombstone was collected. */
   public static StoredState absent(TombstoneWatermark watermark) {
     return new StoredState(
-        0, 0, 0, Optional.empty(), 0, 0, List.of(), watermark.index(), Optional.empty());
+        0, 0, 0, Optional.empty(), 0, 0, List.of(), watermark.index(), Optional.empty(), 0);
   }
 
   /** An operation, its log index and outcome, and its session's {@code endedBefore}. */
@@ -125,12 +128,16 @@ public record StoredState(
             0,
             done,
             forgotten,
-            Optional.empty())
+            Optional.empty(),
+            fence)
         : this;
   }
 
   /** Returns the outcome that a write would have now. */
   public WriteOutcome evaluate(Write write, TombstoneWatermark watermark) {
+    if (write.token() > 0 && write.token() < fence) {
+      return new WriteOutcome.Fenced(fence);
+    }
     WriteOutcome outcome = evaluate(write.condition(), watermark);
     if (write.edit().isEmpty() || !(outcome instanceof WriteOutcome.Written written)) {
       return outcome;
@@ -138,8 +145,8 @@ public record StoredState(
     if (write.edit().get() instanceof Edit.Increment increment) {
       return CounterValue.add(value, increment.delta(), written.version());
     }
-    return write.is(Edit.ExpiryOnly.class) && value.isEmpty()
-        ? new WriteOutcome.Conflict(version, false)
+    return write.isFenceOnly() || (write.is(Edit.ExpiryOnly.class) && value.isEmpty())
+        ? new WriteOutcome.Conflict(version, value.isPresent())
         : outcome;
   }
 
@@ -180,6 +187,7 @@ public record StoredState(
     while (remembered.size() > window) {
       lost = remembered.remove(0).index();
     }
+    long newFence = fenceAfter(put.write(), outcome);
     if (outcome instanceof WriteOutcome.Incremented sum) {
       Optional<Bytes> counter = Optional.of(CounterValue.encode(sum.value()));
       return new StoredState(
@@ -191,11 +199,21 @@ public record StoredState(
           expires,
           remembered,
           lost,
-          contentType);
+          contentType,
+          newFence);
     }
     if (!(outcome instanceof WriteOutcome.Written written)) {
       return new StoredState(
-          entryIndex, changed, version, value, put.time(), expires, remembered, lost, contentType);
+          entryIndex,
+          changed,
+          version,
+          value,
+          put.time(),
+          expires,
+          remembered,
+          lost,
+          contentType,
+          newFence);
     }
     Write write = put.write();
     boolean keepsValue = write.is(Edit.ExpiryOnly.class);
@@ -212,7 +230,18 @@ public record StoredState(
         end,
         remembered,
         lost,
-        keepsValue ? contentType : write.value().flatMap(present -> write.contentType()));
+        keepsValue ? contentType : write.value().flatMap(present -> write.contentType()),
+        newFence);
+  }
+
+  /**
+   * Returns the fence after a write. A failed condition raises it too: the writer has learned the
+   * state of the record, which an earlier holder must not change afterwards.
+   */
+  private long fenceAfter(Write write, WriteOutcome outcome) {
+    boolean isRemoved =
+        write.is(Edit.RemoveFence.class) && !(outcome instanceof WriteOutcome.Fenced);
+    return isRemoved ? 0 : Math.max(fence, write.token());
   }
 
   /** Returns how many outcomes to keep. A counter keeps its outcomes until a value replaces it. */
@@ -252,6 +281,6 @@ public record StoredState(
 
   /** Returns the record as a reader sees it at the arc's time {@code now}. */
   public Versioned versioned(long now) {
-    return new Versioned(version, value, contentType, timeToLive(now));
+    return new Versioned(version, value, contentType, timeToLive(now), fence);
   }
 }

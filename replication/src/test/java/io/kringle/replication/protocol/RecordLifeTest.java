@@ -112,7 +112,7 @@ final class RecordLifeTest {
     grow();
     Optional<String> csv = Optional.of("text/csv");
     assertThat(put(WriteCondition.NONE, csv).isOk()).isTrue();
-    Versioned first = new Versioned(1, Optional.of(Bytes.utf8("v")), csv, Optional.empty());
+    Versioned first = new Versioned(1, Optional.of(Bytes.utf8("v")), csv, Optional.empty(), 0);
     assertThat(get(1, "k")).isEqualTo(first);
     assertThat(put(WriteCondition.ABSENT, Optional.of("text/html")))
         .isEqualTo(Result.ok(new WriteOutcome.Conflict(1, true)));

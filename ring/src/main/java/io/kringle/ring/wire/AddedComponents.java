@@ -30,6 +30,11 @@ final class AddedComponents {
         .bindTo(format.boxedWriter());
   }
 
+  /** (long)boolean: tests whether a component may be omitted. */
+  static MethodHandle zeroTest() {
+    return helper("isZero", boolean.class, long.class);
+  }
+
   static MethodHandle unknownWriter() {
     return helper("putUnknown", void.class, WireOutput.class, UnknownFields.class);
   }
@@ -79,6 +84,10 @@ final class AddedComponents {
     int start = out.begin();
     writer.write(out, value);
     out.end(start);
+  }
+
+  private static boolean isZero(long value) {
+    return value == 0;
   }
 
   private static void putUnknown(WireOutput out, UnknownFields unknown) {

@@ -79,7 +79,7 @@ final class RecordShape extends Serializer<Record> {
   void write(WireOutput out, Record value) {
     MethodHandle handle = writer;
     if (handle == null) {
-      handle = makeWriter();
+      handle = makeWriter(components.size());
       writer = handle;
     }
     out.enter();
@@ -158,17 +158,33 @@ final class RecordShape extends Serializer<Record> {
     return type.getName() + "." + component.getName();
   }
 
+  /** (WireOutput, Record)void: writes the first components, except for omitted zeros at the end. */
+  private MethodHandle makeWriter(int size) {
+    MethodHandle all = makeSequence(size);
+    if (size == base
+        || unknown.isPresent()
+        || !components.get(size - 1).getAnnotation(Added.class).omitZero()) {
+      return all;
+    }
+    MethodHandle isZero =
+        MethodHandles.filterReturnValue(
+                accessor(components.get(size - 1)), AddedComponents.zeroTest())
+            .asType(methodType(boolean.class, Record.class));
+    return MethodHandles.guardWithTest(
+        MethodHandles.dropArguments(isZero, 0, WireOutput.class), makeWriter(size - 1), all);
+  }
+
   /** (WireOutput, Record)void: each component's writer behind its accessor, one after the other. */
-  private MethodHandle makeWriter() {
+  private MethodHandle makeSequence(int size) {
     List<MethodHandle> steps = new ArrayList<>();
-    for (int i = 0; i < components.size(); i++) {
+    for (int i = 0; i < size; i++) {
       MethodHandle write =
           i < base ? formats.get(i).writer() : AddedComponents.writer(formats.get(i));
       MethodHandle accessor = accessor(components.get(i));
       write = write.asType(methodType(void.class, WireOutput.class, accessor.type().returnType()));
       steps.add(MethodHandles.filterArguments(write, 1, accessor));
     }
-    MethodHandle count = AddedComponents.countWriter(components.size() - base);
+    MethodHandle count = AddedComponents.countWriter(size - base);
     if (unknown.isPresent()) {
       MethodHandle accessor = accessor(unknown.get());
       steps.add(base, MethodHandles.filterArguments(count, 1, accessor));

@@ -79,6 +79,25 @@ class SchemaEvolutionTest {
     assertThat(older.decode(newer.encode(batch))).isEqualTo(oldBatch());
   }
 
+  record Sparse(
+      long version,
+      String name,
+      @Added(omitZero = true) long first,
+      @Added(omitZero = true) long second)
+      implements Message {}
+
+  @Test
+  void omittedZerosAtTheEndTakeNoBytes() throws IOException {
+    KryoCodec sparse = new KryoCodec(new Schema().add(1000, Sparse.class));
+
+    assertThat(sparse.encode(new Sparse(5, "five", 0, 0))).isEqualTo(recorded("entry"));
+    for (int bits = 0; bits < 4; bits++) {
+      Sparse value = new Sparse(5, "five", bits & 1, bits & 2);
+      assertThat(sparse.decode(sparse.encode(value))).isEqualTo(value);
+      assertThat(older.decode(sparse.encode(value))).isEqualTo(oldEntry());
+    }
+  }
+
   /** A release between the two, which keeps what it does not know. */
   record Keeping(
       long version, String name, @Added Optional<Id> author, @Added UnknownFields unknown)

@@ -8,11 +8,21 @@ import java.util.Optional;
 
 /** The JSON documents of the key-value store. */
 public final class StoreJson {
+  /** The header with the fencing token of a write, or with the fence of a record that was read. */
+  public static final String FENCE_HEADER = "Kringle-Fence";
+
   private StoreJson() {}
 
-  /** A record in a scan, or the data of a {@code put} or {@code deleted} event of a watch. */
+  /**
+   * A record in a scan, or the data of a {@code put} or {@code deleted} event of a watch. Events
+   * have no {@code fence}.
+   */
   public record Entry(
-      String key, long version, Optional<String> contentType, @JsonUnwrapped JsonBytes content) {}
+      String key,
+      long version,
+      Optional<String> contentType,
+      @JsonUnwrapped JsonBytes content,
+      Optional<Long> fence) {}
 
   /** The response of {@code GET /v1/kv}; {@code next} is the cursor of the next page. */
   public record Page(List<Entry> records, Optional<String> next) {}
@@ -24,6 +34,9 @@ public final class StoreJson {
    * The response of {@code GET /v1/expiry/{key}}; the time is absent if the value does not expire.
    */
   public record Expiry(String key, long version, Optional<Long> ttlMillis) {}
+
+  /** The response of {@code GET /v1/fences/{key}}. */
+  public record Fence(String key, long fence) {}
 
   /** The request of {@code POST /v1/kv:batch}. */
   public record Batch(@JsonProperty(required = true) List<Operation> operations) {}

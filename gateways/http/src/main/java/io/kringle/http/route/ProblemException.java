@@ -69,6 +69,7 @@ public final class ProblemException extends RuntimeException {
       case NO_ACCEPTOR, NO_SERVICE -> 404;
       case NOT_A_NUMBER, OVERFLOW -> 409;
       case NOT_HELD -> 409;
+      case FENCED -> 412;
       case TOO_LARGE -> 413;
       case SERVICE_ERROR -> 422;
       case REFUSED -> 502;

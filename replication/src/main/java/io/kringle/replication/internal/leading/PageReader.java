@@ -111,7 +111,8 @@ final class PageReader {
                 state.version(),
                 state.value().get(),
                 state.contentType(),
-                state.timeToLive(replica.clock.now())));
+                state.timeToLive(replica.clock.now()),
+                state.fence()));
       }
     }
   }

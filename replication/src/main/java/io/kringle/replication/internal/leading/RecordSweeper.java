@@ -27,7 +27,7 @@ import java.util.Set;
  *
  * <p>A log entry removes a tombstone, so that no replica can resurrect the record: each member
  * applies that entry, or receives a snapshot without the tombstone. A tombstone must stay while an
- * entry for its key is pending.
+ * entry for its key is pending, and while it has a fence.
  */
 final class RecordSweeper {
   private static final int CHUNK_BYTES = 64 * 1024;
@@ -165,7 +165,7 @@ final class RecordSweeper {
 
   private boolean isOld(StoredState state, long maxAgeMillis) {
     long age = replica.clock.now() - state.time();
-    return state.value().isEmpty() && age >= maxAgeMillis;
+    return state.value().isEmpty() && state.fence() == 0 && age >= maxAgeMillis;
   }
 
   /** Returns the keys that unapplied entries will change. */

@@ -1,5 +1,6 @@
 package io.kringle.replication.internal.operations;
 
+import io.kringle.Names;
 import io.kringle.replication.ArcStatus;
 import io.kringle.replication.Records;
 import io.kringle.replication.ReplicationConfig;
@@ -91,10 +92,20 @@ public final class RingRecords implements Records {
   }
 
   private static Result<WriteOutcome> checked(Write write, WriteOutcome outcome) {
-    return write.canYield(outcome)
-        ? Result.ok(outcome)
-        : Result.failed(
-            Failure.Kind.OUTCOME_UNKNOWN, "unexpected reply from the leader: " + outcome);
+    if (!write.canYield(outcome)) {
+      return Result.failed(
+          Failure.Kind.OUTCOME_UNKNOWN, "unexpected reply from the leader: " + outcome);
+    }
+    return outcome instanceof WriteOutcome.Fenced fenced
+        ? Result.failed(
+            Failure.Kind.FENCED,
+            Names.abbreviate(write.key())
+                + " has seen the fencing token "
+                + fenced.fence()
+                + ", which is newer than "
+                + write.token()
+                + "; stop writing, and acquire the lease again")
+        : Result.ok(outcome);
   }
 
   @Override

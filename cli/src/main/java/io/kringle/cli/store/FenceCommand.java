@@ -1,0 +1,66 @@
+package io.kringle.cli.store;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.kringle.cli.client.ClientOptions;
+import io.kringle.cli.client.NodeResponse;
+import io.kringle.cli.support.ArgumentChecks;
+import io.kringle.cli.support.CommandJson;
+import io.kringle.http.model.StoreJson;
+import java.util.Optional;
+import picocli.CommandLine.ArgGroup;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** Reads, raises or removes the fence of a key: the newest fencing token that it has seen. */
+@Command(
+    name = "fence",
+    description =
+        "Print, raise or remove the newest fencing token of a key; exit 3 if it has none.")
+final class FenceCommand implements Runnable {
+  private static final String PATH = "/v1/fences/{key}";
+
+  @Mixin private final ClientOptions node = new ClientOptions();
+  @ArgGroup private final Change change = new Change();
+
+  @Parameters(paramLabel = "KEY", description = "The key.")
+  private String key = "";
+
+  static final class Change {
+    @Option(
+        names = "--raise",
+        paramLabel = "TOKEN",
+        description = "Reject older tokens from now on; exit 7 if the key has seen a newer one.")
+    private Optional<Long> token = Optional.empty();
+
+    @Option(
+        names = "--remove",
+        description = "Accept every token again, even those of earlier holders.")
+    private boolean remove;
+  }
+
+  @Override
+  public void run() {
+    if (change.remove) {
+      node.client().delete(PATH, key).send();
+      print(Optional.empty());
+    } else if (change.token.isPresent()) {
+      ArgumentChecks.atLeast(1, "--raise", change.token.get());
+      node.client()
+          .put(PATH, key)
+          .header(StoreJson.FENCE_HEADER, change.token.map(String::valueOf))
+          .send();
+      print(change.token);
+    } else {
+      NodeResponse response = node.client().get(PATH, key).send();
+      print(Optional.of(response.as(StoreJson.Fence.class).fence()));
+    }
+  }
+
+  private void print(Optional<Long> fence) {
+    ObjectNode json = CommandJson.MAPPER.createObjectNode().put("key", key);
+    fence.ifPresent(token -> json.put("fence", token));
+    System.out.println(node.json() ? json : fence.map(String::valueOf).orElse("none"));
+  }
+}

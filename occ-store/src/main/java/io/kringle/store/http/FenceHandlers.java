@@ -1,0 +1,63 @@
+package io.kringle.store.http;
+
+import static io.kringle.http.route.ProblemException.badRequest;
+import static io.kringle.http.route.Responses.json;
+import static io.kringle.http.route.Responses.problem;
+
+import io.kringle.KringleStore;
+import io.kringle.Names;
+import io.kringle.http.model.StoreJson;
+import io.kringle.http.route.Request;
+import io.kringle.http.server.Response;
+import java.math.BigInteger;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+
+/** Reads the fencing token of an HTTP request, and serves the requests for the fence of a key. */
+final class FenceHandlers {
+  private FenceHandlers() {}
+
+  /** Returns the store for the writes of a request: guarded, if the request has a token. */
+  static KringleStore guardedStore(Request request) {
+    KringleStore store = request.node().store();
+    return token(request).map(store::guardedBy).orElse(store);
+  }
+
+  /** Rejects an empty header too: an unset shell variable must not turn fencing off. */
+  private static Optional<Long> token(Request request) {
+    List<String> lines = request.http().headers().getAll(StoreJson.FENCE_HEADER);
+    if (lines.isEmpty()) {
+      return Optional.empty();
+    }
+    String text = String.join(", ", lines);
+    if (!text.matches("[1-9][0-9]{0,18}") || new BigInteger(text).bitLength() >= Long.SIZE) {
+      throw badRequest(
+          StoreJson.FENCE_HEADER
+              + " must be one fencing token, a positive 64-bit integer, was "
+              + Names.abbreviate(text));
+    }
+    return Optional.of(Long.parseLong(text));
+  }
+
+  static CompletionStage<Response> get(Request request, String key) {
+    return request
+        .after(request.node().store().get(key))
+        .thenApply(
+            entry ->
+                entry.fence().isPresent()
+                    ? json(200, new StoreJson.Fence(key, entry.fence().getAsLong()))
+                    : problem(404, "'" + key + "' has no fence"));
+  }
+
+  static CompletionStage<Response> raise(Request request, String key) {
+    long token =
+        token(request)
+            .orElseThrow(() -> badRequest("the header " + StoreJson.FENCE_HEADER + " is required"));
+    return request.node().store().raiseFence(key, token).thenApply(done -> Response.of(204));
+  }
+
+  static CompletionStage<Response> remove(Request request, String key) {
+    return guardedStore(request).removeFence(key).thenApply(done -> Response.of(204));
+  }
+}
