@@ -6,9 +6,12 @@ import io.kringle.KringleClock;
 import io.kringle.KringleException;
 import io.kringle.KringleMap;
 import io.kringle.KringleQueue;
+import io.kringle.KringleSaga;
 import io.kringle.KringleService;
 import io.kringle.KringleTopic;
+import io.kringle.NonRetryableException;
 import io.kringle.RetryPolicy;
+import io.kringle.SagaStatus;
 import io.kringle.Schedule;
 import io.kringle.ServiceException;
 import io.kringle.TaskOptions;
@@ -23,12 +26,18 @@ import java.util.function.Consumer;
  * Takes orders, reserves their stock and ships them. The code blocks with {@code await()}, and runs
  * unchanged on real nodes and in a simulated ring.
  *
- * <p>A node can fail between any two steps. Every step is therefore idempotent by the order's id,
- * and is repeated until it succeeds: by the customer until the order is stored, and then by the
- * queue. A customer who gives up in between can leave stock reserved without an order.
+ * <p>A node can fail between any two steps. A saga therefore reserves the stock and stores the
+ * order, and releases the stock if the order cannot be stored. Stock and orders agree even if the
+ * customer gives up. Every step is idempotent by the order's id, because it may be repeated.
  */
 public final class OrderService {
+  /** The code of the error for an order that could not be stored, and was undone. */
+  public static final String CANCELLED = "cancelled";
+
   private static final int MAX_CALLS = 20;
+  private static final int MAX_STEP_ATTEMPTS = 30;
+  private static final RetryPolicy BACKOFF =
+      RetryPolicy.exponential(Duration.ofSeconds(1), Duration.ofSeconds(10));
 
   private final KringleClock clock;
   private final Consumer<Order> carrier;
@@ -38,6 +47,7 @@ public final class OrderService {
   private final KringleTopic<Order> shipped;
   private final KringleQueue<String> shipments;
   private final KringleQueue<String> sweeps;
+  private final KringleSaga<Request> sagas;
   private final KringleService<Request, Order> service;
 
   /** What a customer orders. The customer chooses a unique id. */
@@ -50,8 +60,16 @@ public final class OrderService {
     }
   }
 
-  /** An accepted order. Numbers are unique, but a repeated request leaves a gap. */
+  /**
+   * A stored order.
+   *
+   * @param number unique, but a repeated step leaves a gap; 0 if the order was cancelled
+   */
   public record Order(Request request, long number, Instant placedAt, Optional<Instant> shippedAt) {
+
+    private boolean needsShipping() {
+      return number > 0 && shippedAt.isEmpty();
+    }
 
     private Update<Order> ship(Instant time) {
       return shippedAt.isPresent()
@@ -74,8 +92,20 @@ public final class OrderService {
     shipped = node.topics().topic("shipped", Order.class);
     shipments = node.tasks().queue("shipments", String.class);
     sweeps = node.tasks().queue("sweeps", String.class);
+    sagas = node.sagas().saga("order", Request.class);
     service = node.services().service("place-order", Request.class, Order.class);
 
+    node.sagas()
+        .define("order", Request.class)
+        .step("reserve", (order, saga) -> stock.reserve(order.id(), order.item(), order.quantity()))
+        .maxAttempts(MAX_STEP_ATTEMPTS)
+        .retryPolicy(BACKOFF)
+        .compensate((order, saga) -> stock.release(order.id(), order.item()))
+        .step("store", (order, saga) -> store(order))
+        .maxAttempts(MAX_STEP_ATTEMPTS)
+        .retryPolicy(BACKOFF)
+        .compensate((order, saga) -> cancel(order))
+        .register();
     service.handle(this::accept);
     shipments.work(this::ship);
     sweeps.work(task -> enqueueUnshipped());
@@ -83,8 +113,7 @@ public final class OrderService {
 
   /** Sets the retry policy and the schedule. Any node may call this, any number of times. */
   public void configure() {
-    RetryPolicy backoff = RetryPolicy.exponential(Duration.ofSeconds(1), Duration.ofSeconds(10));
-    shipments.retryPolicy(backoff).await();
+    shipments.retryPolicy(BACKOFF).await();
     sweeps.schedules().put("unshipped", Schedule.every(Duration.ofMinutes(5)), "all").await();
   }
 
@@ -101,7 +130,7 @@ public final class OrderService {
   /**
    * Places an order, and retries while the ring cannot answer.
    *
-   * @throws ServiceException with the code {@link Stock#OUT_OF_STOCK}
+   * @throws ServiceException with the code {@link Stock#OUT_OF_STOCK} or {@link #CANCELLED}
    * @throws KringleException if the outcome is still unknown; repeat the same request later
    */
   public Order place(Request request) {
@@ -118,12 +147,41 @@ public final class OrderService {
   }
 
   private Order accept(Request request) {
-    stock.reserve(request.id(), request.item(), request.quantity());
+    sagas.start(request.id(), request).await();
+    SagaStatus saga = sagas.outcome(request.id(), Duration.ofSeconds(8)).await();
+    if (saga.failure().endsWith(Stock.OUT_OF_STOCK)) {
+      int available = stock.level(request.item()).available();
+      throw new ServiceException(Stock.OUT_OF_STOCK, new Stock.Shortage(request.item(), available));
+    }
+    return orders
+        .get(request.id())
+        .await()
+        .filter(order -> order.number() > 0)
+        .orElseThrow(() -> new ServiceException(CANCELLED));
+  }
+
+  private void store(Request request) {
     long number = counters.increment("orders", 1).await();
+    if (putIfAbsent(request, number).needsShipping()) {
+      enqueueShipment(request.id());
+    }
+  }
+
+  /**
+   * Takes the order's id, so that a late attempt to store the order has no effect. An order that
+   * was stored after all keeps its stock and is shipped; its saga is stuck for an operator to see.
+   */
+  private void cancel(Request request) {
+    if (putIfAbsent(request, 0).number() > 0) {
+      throw new NonRetryableException(
+          "the order is stored and will be shipped; do not release its stock");
+    }
+  }
+
+  private Order putIfAbsent(Request request, long number) {
     orders
         .putIfAbsent(request.id(), new Order(request, number, clock.now(), Optional.empty()))
         .await();
-    enqueueShipment(request.id());
     return orders.get(request.id()).await().orElseThrow();
   }
 
@@ -134,7 +192,7 @@ public final class OrderService {
   /** Marks the order last, so that the sweep finds every order with a step left to do. */
   private void ship(String id) {
     Order order = orders.get(id).await().orElseThrow();
-    if (order.shippedAt().isEmpty()) {
+    if (order.needsShipping()) {
       carrier.accept(order);
       shipped.publishOnce(id, order).await();
       orders.update(id, stored -> stored.orElseThrow().ship(clock.now())).await();
@@ -146,7 +204,7 @@ public final class OrderService {
     orders
         .forEach(
             entry -> {
-              if (entry.value().orElseThrow().shippedAt().isEmpty()) {
+              if (entry.value().orElseThrow().needsShipping()) {
                 enqueueShipment(entry.key());
               }
             })

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 import io.kringle.Kringle;
+import io.kringle.KringleSaga;
 import io.kringle.ServiceException;
 import io.kringle.samples.OrderService.Order;
 import io.kringle.samples.OrderService.Request;
@@ -143,6 +144,45 @@ class OrderServiceTest {
           .isThrownBy(() -> ring.service(4).place(new Request("bob-1", "kringle", 60)))
           .returns(Stock.OUT_OF_STOCK, ServiceException::code)
           .returns(new Stock.Shortage("kringle", 40), error -> error.body(Stock.Shortage.class));
+    }
+  }
+
+  @Test
+  void stockAndOrdersAgreeThoughTheCustomersNodeDiesInTheMiddleOfItsOrders() {
+    try (SimulatedRing<OrderService> ring = start(2)) {
+      KringleSaga<Request> sagas = ring.node(3).sagas().saga("order", Request.class);
+      for (int i = 0; i < 10; i++) {
+        var unused = sagas.start("ann-" + i, new Request("ann-" + i, "kringle", 3));
+      }
+      while (ring.service(0).stock().level("kringle").reserved().isEmpty()) {
+        ring.run(Duration.ofMillis(1));
+      }
+      ring.crash(3);
+      ring.run(MINUTE);
+
+      List<String> ids =
+          storedOrders(ring.node(0)).stream().map(order -> order.request().id()).toList();
+      Stock.Level level = ring.service(0).stock().level("kringle");
+      assertThat(level.reserved()).isNotEmpty().containsOnlyKeys(ids);
+      assertThat(level.available()).isEqualTo(STOCK - 3 * ids.size());
+    }
+  }
+
+  @Test
+  void anOrderThatCannotBeStoredReleasesItsStock() {
+    try (SimulatedRing<OrderService> ring = start(1)) {
+      ring.node(0).store().map("counters", String.class).put("orders", "not a number").await();
+      Request request = new Request("ann-1", "kringle", 60);
+      ring.node(0).sagas().saga("order", Request.class).start(request.id(), request).await();
+      ring.run(SECOND);
+      assertThat(ring.service(0).stock().level("kringle").available()).isEqualTo(40);
+      ring.run(Duration.ofMinutes(5));
+
+      assertThatExceptionOfType(ServiceException.class)
+          .isThrownBy(() -> ring.service(1).place(request))
+          .returns(OrderService.CANCELLED, ServiceException::code);
+      assertThat(ring.service(0).stock().level("kringle").available()).isEqualTo(STOCK);
+      assertThat(parcels).isEmpty();
     }
   }
 

@@ -137,6 +137,19 @@ class SamplesTest {
   }
 
   @Test
+  void tripBooking() throws IOException, InterruptedException {
+    Process process = run(TripBooking.class);
+
+    assertThat(output(process).lines())
+        .containsExactly(
+            "Your ticket: ann@Oslo",
+            "COMPLETED",
+            "COMPENSATED: step 'hotel' failed: Rome is sold out",
+            "flights: [ann@Oslo]");
+    assertThat(process.waitFor()).isZero();
+  }
+
+  @Test
   void newsActor() throws IOException, InterruptedException {
     Process process = run(NewsActor.class);
 
