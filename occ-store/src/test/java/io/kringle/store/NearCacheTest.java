@@ -201,6 +201,19 @@ final class NearCacheTest {
   }
 
   @Test
+  void aGuardedConflictDropsAnOlderEntry() {
+    elsewhere(1, "first");
+    confirm();
+    assertThat(get("k")).isEqualTo(entry(1, "first"));
+    elsewhere(2, "last");
+
+    Write write = new Write("k", WriteCondition.ABSENT, Optional.of(bytes("v"))).guardedBy(5);
+    this.<WriteOutcome>soon(done -> cache.put(write, done));
+
+    assertThat(get("k")).isEqualTo(entry(2, "last"));
+  }
+
+  @Test
   void aWriteThatSucceedsIsHeld() {
     confirm();
     assertThat(

@@ -25,7 +25,7 @@ import java.util.function.Supplier;
 /**
  * Bugs of merging arcs, which forget something of what both had: a storage that does so with the
  * batch that makes one arc of two. All members do the same, so that no comparison of their records
- * shows it.
+ * shows it. One bug strikes in a split instead.
  */
 public final class ForgetfulMerge implements WorldFilter {
   private static final int EVERYTHING = Integer.MAX_VALUE;
@@ -40,7 +40,11 @@ public final class ForgetfulMerge implements WorldFilter {
     /** The outcomes of writes that may be tried again. */
     OUTCOMES,
     /** The last items of ledgers. */
-    ITEMS
+    ITEMS,
+    /** The fences of records. */
+    FENCES,
+    /** The fences of the half that a split creates; merges forget nothing. */
+    FENCES_IN_A_SPLIT
   }
 
   public ForgetfulMerge(Codec codec, Forgotten what) {
@@ -62,6 +66,7 @@ public final class ForgetfulMerge implements WorldFilter {
   private final class Observed implements ArcStorage.Batch {
     private final ArcStorage.Batch batch;
     private boolean isMerge;
+    private int arcs;
     private Optional<Arc> whole = Optional.empty();
 
     Observed(ArcStorage.Batch batch) {
@@ -74,6 +79,7 @@ public final class ForgetfulMerge implements WorldFilter {
       isMerge |= meta instanceof RemovedReplica removed && removed.merge().isPresent();
       if (meta instanceof ArcMeta begun && !begun.installing()) {
         whole = Optional.of(begun.configuration().arc());
+        arcs++;
       }
       batch.putMeta(arc, encoded);
     }
@@ -108,6 +114,11 @@ public final class ForgetfulMerge implements WorldFilter {
       batch.removeRecords(arc);
     }
 
+    /** A split stores the metadata of both halves in one batch, that of the new half last. */
+    private boolean isAffected() {
+      return what == Forgotten.FENCES_IN_A_SPLIT ? !isMerge && arcs == 2 : isMerge;
+    }
+
     private void forget(List<ArcStorage.StoredRecord> records) {
       for (int i = records.size() - 1; i >= 0; i--) {
         ArcStorage.StoredRecord record = records.get(i);
@@ -126,7 +137,8 @@ public final class ForgetfulMerge implements WorldFilter {
             batch.removeRecord(record.id(), record.key());
             return true;
           }
-          case OUTCOMES -> put(record, state);
+          case OUTCOMES -> put(record, state, false, state.fence());
+          case FENCES, FENCES_IN_A_SPLIT -> put(record, state, true, 0);
           case ITEMS -> {}
         }
       }
@@ -137,7 +149,8 @@ public final class ForgetfulMerge implements WorldFilter {
       return isItem;
     }
 
-    private void put(ArcStorage.StoredRecord record, StoredState state) {
+    private void put(
+        ArcStorage.StoredRecord record, StoredState state, boolean keepsOutcomes, long fence) {
       StoredState forgetful =
           new StoredState(
               state.index(),
@@ -146,10 +159,10 @@ public final class ForgetfulMerge implements WorldFilter {
               state.value(),
               state.time(),
               state.expires(),
-              List.of(),
+              keepsOutcomes ? state.done() : List.of(),
               state.forgotten(),
               state.contentType(),
-              state.fence());
+              fence);
       batch.putRecord(record.id(), record.key(), RecordChecksum.close(codec, forgetful));
     }
   }
@@ -171,7 +184,7 @@ public final class ForgetfulMerge implements WorldFilter {
       Observed observed = (Observed) batch;
       observed
           .whole
-          .filter(any -> observed.isMerge)
+          .filter(any -> observed.isAffected())
           .ifPresent(whole -> observed.forget(storage.scan(whole, Optional.empty(), EVERYTHING)));
       storage.commit(observed.batch, durable);
     }

@@ -33,12 +33,14 @@ final class Contender {
   private final SeededRandom random;
   private final LeaseChecker checker;
   private final HolderFaults faults;
+  private final GuardedWriter writer;
   private final BooleanSupplier isStopped;
 
   Contender(
       SimulatedProcess<StackNode> process,
       SeededRandom random,
       LeaseChecker checker,
+      FenceChecker fences,
       HolderFaults faults,
       BooleanSupplier isStopped) {
     this.process = process;
@@ -48,6 +50,7 @@ final class Contender {
     this.isStopped = isStopped;
     node = process.runningNode();
     layer = node.layer(LeasesLayer.class);
+    writer = new GuardedWriter(node, random, fences, isStopped);
   }
 
   /** Schedules the next attempt. */
@@ -74,6 +77,7 @@ final class Contender {
               if (result instanceof Result.Ok<Optional<LeaseClaim>> ok && ok.value().isPresent()) {
                 Belief belief = new Belief(process, ok.value().get());
                 checker.granted(wait, belief);
+                writer.start(belief.claim.grant().resource(), belief.token());
                 hold(belief);
               } else {
                 checker.notGranted(wait);

@@ -25,7 +25,15 @@ final class LeaseChecker {
   static final Figure MAX_RECLAIM_DELAY =
       Figure.maximum("max_reclaim_delay_ms", "longest wait for such a lease beyond its ttl");
   static final List<Figure> FIGURES =
-      List.of(GRANTS, LOST, REVOKED, RECLAIMED, MAX_RECLAIM_DELAY, Figure.MESSAGES);
+      List.of(
+          GRANTS,
+          LOST,
+          REVOKED,
+          RECLAIMED,
+          MAX_RECLAIM_DELAY,
+          FenceChecker.GUARDED,
+          FenceChecker.FENCED,
+          Figure.MESSAGES);
 
   /** Without faults, a request is in line after this time. */
   private static final long IN_LINE_NANOS = Duration.ofSeconds(2).toNanos();

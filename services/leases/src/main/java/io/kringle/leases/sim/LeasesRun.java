@@ -26,7 +26,8 @@ import java.util.Optional;
  * <ol>
  *   <li>The ring forms without faults.
  *   <li>A {@link Contender} starts on every node, also after a restart, and then the faults start.
- *       {@link LeaseChecker} checks each grant.
+ *       {@link LeaseChecker} checks each grant, and {@link FenceChecker} the holders' guarded
+ *       writes.
  *   <li>The ring heals, and {@link ReclaimCheck} times the leases of dead holders.
  * </ol>
  */
@@ -43,6 +44,7 @@ final class LeasesRun {
   private final SimulatedCluster<StackNode> ring;
   private final Measurements measured = new Measurements();
   private final LeaseChecker checker;
+  private final FenceChecker fences;
   private final ReclaimCheck orphans;
 
   /** The instance of each process that has a contender, by process number. */
@@ -63,6 +65,7 @@ final class LeasesRun {
     harness = new StackHarness(context, nodes, config.nodes(), POLL_INTERVAL);
     ring = harness.ring();
     checker = new LeaseChecker(context, measured, config.faults().isEmpty());
+    fences = new FenceChecker(context, measured);
     orphans = new ReclaimCheck(context, ring, checker, measured);
   }
 
@@ -73,7 +76,7 @@ final class LeasesRun {
   private Optional<String> execute() {
     context.log(settings.toString());
     Optional<String> late = harness.grow(config.nodes()).or(this::contendUnderFaults);
-    return checker.violation().or(() -> late);
+    return checker.violation().or(fences::violation).or(() -> late);
   }
 
   private Optional<String> contendUnderFaults() {
@@ -98,7 +101,8 @@ final class LeasesRun {
     for (SimulatedProcess<StackNode> process : ring.active()) {
       StackNode node = process.runningNode();
       if (!node.equals(contending.put(process.number(), node))) {
-        new Contender(process, context.random(), checker, faults, () -> haveFaultsEnded).rest();
+        new Contender(process, context.random(), checker, fences, faults, () -> haveFaultsEnded)
+            .rest();
       }
     }
     context.after(POLL_INTERVAL, () -> startContenders(faults));

@@ -21,7 +21,8 @@ public final class LeasesWorkload implements Workload {
   @Override
   public String description() {
     return "Compete for leases and pool resources under random faults. Check that no two holders"
-        + " overlap in true time, that tokens rise, that waiters are served in order, and that a"
+        + " overlap in true time, that tokens rise, that no guarded write follows a newer one,"
+        + " that waiters are served in order, and that a"
         + " dead holder's lease passes on in time.";
   }
 

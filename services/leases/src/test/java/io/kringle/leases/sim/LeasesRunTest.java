@@ -35,6 +35,8 @@ class LeasesRunTest {
 
     assertThat(runs.violations()).isEmpty();
     assertThat(runs.measurements().count(LeaseChecker.GRANTS)).isGreaterThan(60);
+    assertThat(runs.measurements().count(FenceChecker.GUARDED)).isGreaterThan(100);
+    assertThat(runs.measurements().count(FenceChecker.FENCED)).isGreaterThan(100);
   }
 
   @Test
