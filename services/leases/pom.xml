@@ -25,6 +25,12 @@
       <groupId>io.kringle</groupId>
       <artifactId>kringle-node-spi</artifactId>
     </dependency>
+    <!-- For the package http only. -->
+    <dependency>
+      <groupId>io.kringle</groupId>
+      <artifactId>kringle-http</artifactId>
+      <optional>true</optional>
+    </dependency>
     <!-- For the package sim only. -->
     <dependency>
       <groupId>io.kringle</groupId>

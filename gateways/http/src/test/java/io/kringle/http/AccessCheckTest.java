@@ -49,6 +49,11 @@ class AccessCheckTest {
         }
 
         @Override
+        public CompletionStage<Void> disconnected() {
+          throw new AssertionError("not called");
+        }
+
+        @Override
         public void hold() {
           events.add("held");
         }

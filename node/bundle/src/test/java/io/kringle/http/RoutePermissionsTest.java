@@ -93,6 +93,17 @@ class RoutePermissionsTest {
       GET /v1/sagas/{saga}/{id} read
       POST /v1/sagas/{saga}/{id}/retry -
       POST /v1/sagas/{saga}/{id}/skip -
+      GET /v1/leases monitor
+      GET /v1/leases/{lease} monitor
+      POST /v1/leases/{lease} work
+      POST /v1/leases/{lease}/{fence}/renew work
+      DELETE /v1/leases/{lease}/{fence} work
+      POST /v1/leases/{lease}/{fence}/revoke -
+      GET /v1/pools monitor
+      GET /v1/pools/{pool} monitor
+      POST /v1/pools/{pool} work
+      PUT /v1/pools/{pool}/resources/{resource} -
+      DELETE /v1/pools/{pool}/resources/{resource} -
       POST /v1/broadcast publish
       GET /v1/locate/{key...} read
       GET /v1/ring monitor
@@ -119,6 +130,11 @@ class RoutePermissionsTest {
     @Override
     public CompletionStage<Void> read(Reader reader) {
       return CompletableFuture.completedFuture(null);
+    }
+
+    @Override
+    public CompletionStage<Void> disconnected() {
+      throw new AssertionError("not called");
     }
 
     @Override
@@ -185,6 +201,8 @@ class RoutePermissionsTest {
           "/v1/queues",
           "/v1/sagas",
           "/v1/schedules",
+          "/v1/leases",
+          "/v1/pools",
           "/v1/work/{stream}/{number}",
           "/v1/work/{stream}/{number}/heartbeat",
           "/v1/work/{stream}");

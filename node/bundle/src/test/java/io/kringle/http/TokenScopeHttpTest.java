@@ -60,6 +60,8 @@ final class TokenScopeHttpTest {
       succeed("POST", "/v1/queues/" + name + "/tasks", name);
       succeed("PUT", "/v1/queues/" + name + "/schedules/" + name + "?every=1h", name);
       succeed("PUT", "/v1/sagas/" + name + "/" + name, name);
+      succeed("POST", "/v1/leases/" + name + "?ttl=1h", "");
+      succeed("PUT", "/v1/pools/" + name + "/resources/" + name, "");
     }
   }
 
@@ -96,6 +98,16 @@ final class TokenScopeHttpTest {
 
   private static String token(String creator, String fields) {
     return json(create(creator, fields)).required("token").asText();
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"/v1/leases", "/v1/pools"})
+  void leasesAreListedOnlyUnderAPermittedPrefix(String list) {
+    assertThat(send(root, "GET", list, "").body()).contains(SECRET);
+    assertThat(send(limited, "GET", list + "?prefix=d", "").statusCode()).isEqualTo(403);
+    assertThat(send(limited, "GET", list + "?prefix=de", "").body())
+        .contains("demo")
+        .doesNotContain(SECRET);
   }
 
   @Test

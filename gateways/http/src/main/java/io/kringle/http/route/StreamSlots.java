@@ -30,19 +30,30 @@ public final class StreamSlots {
 
   /** Takes a slot that counts towards a gauge; rejects the request with 503 if none is free. */
   public Slot take(String gauge) {
+    long left = Math.max(0, budget - takenBytes.get());
+    long min = Math.max(1, budget / Math.max(1, max));
+    return take(gauge, (int) Math.min(MAX_QUEUE_BYTES, Math.max(min, left / FRACTION)));
+  }
+
+  private Slot take(String gauge, int bytes) {
     if (taken.incrementAndGet() > max) {
       taken.decrementAndGet();
       throw new ProblemException(
               503,
-              max + " event streams are open already, which is this node's maximum; retry later")
+              max
+                  + " event streams are open already, counting requests that wait for a lease,"
+                  + " which is this node's maximum; retry later")
           .header("Connection", "close");
     }
-    long left = Math.max(0, budget - takenBytes.get());
-    long min = Math.max(1, budget / max);
-    Slot slot = new Slot(gauge, (int) Math.min(MAX_QUEUE_BYTES, Math.max(min, left / FRACTION)));
+    Slot slot = new Slot(gauge, bytes);
     takenBytes.addAndGet(slot.bytes);
     open.add(slot);
     return slot;
+  }
+
+  /** Takes a slot for a request that occupies its connection for long, but queues no events. */
+  public Slot takeForWaiting() {
+    return take("", 0);
   }
 
   /** Returns the number of open streams that count towards a gauge. */

@@ -167,6 +167,13 @@ final class Exchange {
       body.abort("the client closed the connection");
       sendIfDue();
     }
+    reportDisconnect();
+  }
+
+  private void reportDisconnect() {
+    if (response.isEmpty()) {
+      body.disconnected().complete(null);
+    }
   }
 
   /** Returns whether the server, and not the client, determines how long the exchange lasts. */
@@ -224,6 +231,7 @@ final class Exchange {
   void abort() {
     isAborted = true;
     body.fail("the client closed the connection");
+    reportDisconnect();
     if (stream.isPresent()) {
       stream.get().close();
     } else {

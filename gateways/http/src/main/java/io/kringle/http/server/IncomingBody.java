@@ -35,6 +35,7 @@ final class IncomingBody implements RequestBody {
   private final long length;
   private final long begun = System.nanoTime();
   private final CompletableFuture<Void> end = new CompletableFuture<>();
+  private final CompletableFuture<Void> disconnected = new CompletableFuture<>();
   private Reader reader = NO_READER;
   private boolean isAwaitingContinue;
   private boolean isHeld;
@@ -89,6 +90,11 @@ final class IncomingBody implements RequestBody {
     isHeld = false;
     lastPart = System.nanoTime();
     released.run();
+  }
+
+  @Override
+  public CompletableFuture<Void> disconnected() {
+    return disconnected;
   }
 
   boolean isHeld() {

@@ -29,4 +29,10 @@ public interface RequestBody {
 
   /** Resumes a held body. Called on the connection's thread. */
   void release();
+
+  /**
+   * Completes on the connection's thread if the client closes or half-closes the connection before
+   * the handler has responded.
+   */
+  CompletionStage<Void> disconnected();
 }

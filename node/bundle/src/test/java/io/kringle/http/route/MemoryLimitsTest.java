@@ -35,6 +35,11 @@ class MemoryLimitsTest {
     }
 
     @Override
+    public CompletionStage<Void> disconnected() {
+      throw new AssertionError("not called");
+    }
+
+    @Override
     public void hold() {
       throw new AssertionError("not called");
     }

@@ -1,0 +1,90 @@
+package io.kringle.leases.http;
+
+import static io.kringle.http.route.ProblemException.badRequest;
+
+import io.kringle.DetachedLease;
+import io.kringle.KringleException;
+import io.kringle.KringleFuture;
+import io.kringle.http.model.LeaseJson;
+import io.kringle.http.route.PercentEncoding;
+import io.kringle.http.route.ProblemException;
+import io.kringle.http.route.Request;
+import io.kringle.http.route.Responses;
+import io.kringle.http.route.StreamSlots;
+import io.kringle.http.server.Response;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CancellationException;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
+
+/** Serves an HTTP request for a lease, and withdraws it if the client disconnects while waiting. */
+final class Acquisition {
+  static final List<String> PARAMETERS = List.of("ttl", "wait", "holder");
+
+  private Acquisition() {}
+
+  /** Acquires a named lease, or a resource of a pool. */
+  interface Source {
+    KringleFuture<DetachedLease> acquire(String holder, Duration ttl, Duration wait);
+  }
+
+  static CompletionStage<Response> serve(Request request, Source source) {
+    Duration ttl =
+        request
+            .query()
+            .duration("ttl")
+            .orElseThrow(() -> badRequest("specify the time to live, such as ttl=10s"));
+    Duration wait =
+        request.query().duration("wait", Duration.ZERO, LeaseJson.MAX_WAIT).orElse(Duration.ZERO);
+    String holder = request.query().text("holder").orElse(request.from().getHostAddress());
+    CompletionStage<DetachedLease> lease =
+        wait.isZero()
+            ? source.acquire(holder, ttl, wait)
+            : whileConnected(request, () -> source.acquire(holder, ttl, wait));
+    return lease.handle((granted, failure) -> failure == null ? created(granted) : denied(failure));
+  }
+
+  private static CompletionStage<DetachedLease> whileConnected(
+      Request request, Supplier<KringleFuture<DetachedLease>> acquire) {
+    StreamSlots.Slot slot = request.context().slots().takeForWaiting();
+    CompletableFuture<DetachedLease> pending = acquire.get().toCompletableFuture();
+    CompletableFuture<Void> disconnected = request.body().disconnected().toCompletableFuture();
+    slot.onShutdown(() -> pending.cancel(false));
+    var unused = disconnected.thenRun(() -> pending.cancel(false));
+    // Disconnects are reported on the connection's thread, so none can come between the check below
+    // and the response.
+    return request
+        .after(pending)
+        .whenComplete((lease, failure) -> slot.release())
+        .thenApply(
+            lease -> {
+              if (disconnected.isDone()) {
+                var unusedRelease = request.node().leases().release(lease.name(), lease.token());
+                throw new CancellationException();
+              }
+              return lease;
+            });
+  }
+
+  private static Response created(DetachedLease lease) {
+    return Responses.json(201, LeaseJson.Granted.of(lease))
+        .header(
+            "Location", "/v1/leases/" + PercentEncoding.encode(lease.name()) + "/" + lease.token());
+  }
+
+  private static Response denied(Throwable thrown) {
+    Throwable cause = ProblemException.unwrap(thrown);
+    if (cause instanceof CancellationException) {
+      String detail = "the wait ended because the node stops or the client closed its connection";
+      return Responses.failure(new KringleException(KringleException.Kind.CLOSED, detail));
+    }
+    // Both are definite answers, whereas 502 and 504 would blame the ring.
+    return cause instanceof KringleException failure
+            && (failure.kind() == KringleException.Kind.TIMEOUT
+                || failure.kind() == KringleException.Kind.REFUSED)
+        ? new ProblemException(409, failure).response()
+        : Responses.failure(cause);
+  }
+}

@@ -1,0 +1,96 @@
+package io.kringle.leases.http;
+
+import static io.kringle.auth.Role.ADMIN;
+import static io.kringle.auth.Role.MONITOR;
+import static io.kringle.auth.Role.WORK;
+import static io.kringle.http.route.Responses.noContent;
+import static io.kringle.http.route.Responses.ok;
+import static io.kringle.http.route.Responses.okOr404;
+import static io.kringle.http.route.RouteBuilder.delete;
+import static io.kringle.http.route.RouteBuilder.get;
+import static io.kringle.http.route.RouteBuilder.post;
+
+import io.kringle.LeaseStatus;
+import io.kringle.Names;
+import io.kringle.http.model.LeaseJson;
+import io.kringle.http.route.Parameters;
+import io.kringle.http.route.Request;
+import io.kringle.http.route.Route;
+import io.kringle.http.route.RouteProvider;
+import io.kringle.http.route.Scope;
+import io.kringle.http.server.Response;
+import java.util.List;
+import java.util.concurrent.CompletionStage;
+
+/**
+ * The HTTP endpoints that acquire, renew, release, inspect and revoke leases.
+ *
+ * <p>A fencing token is no credential: it is predictable, and its holder shows it to other systems.
+ * So the role that reads tokens cannot use them, and the role that uses them is trusted with all
+ * detached leases within its prefixes.
+ */
+public final class LeaseRoutes implements RouteProvider {
+  private static final String LEASE = "/v1/leases/{lease:NAME}";
+  private static final String GRANT = LEASE + "/{fence}";
+
+  @Override
+  public List<Route> routes() {
+    return List.of(
+        get("/v1/leases", MONITOR, "lists the held [leases](#leases)")
+            .scope(Scope.HANDLER)
+            .parameters("prefix", "after", "limit")
+            .to(LeaseRoutes::list),
+        get(LEASE, MONITOR, "returns the holder of a lease")
+            .statuses(200, 404)
+            .to(LeaseRoutes::show),
+        post(LEASE, WORK, "acquires a lease")
+            .parameters(Acquisition.PARAMETERS)
+            .statuses(201, 409)
+            .longRunning()
+            .to(LeaseRoutes::acquire),
+        post(GRANT + "/renew", WORK, "renews a lease").statuses(200, 409).to(LeaseRoutes::renew),
+        delete(GRANT, WORK, "releases a lease")
+            .statuses(204, 409)
+            .to(
+                (request, name, fence) ->
+                    noContent(request.node().leases().release(name, token(fence)))),
+        post(GRANT + "/revoke", ADMIN, "takes a lease from its holder")
+            .statuses(204, 409)
+            .to(
+                (request, name, fence) ->
+                    noContent(request.node().leases().revoke(name, token(fence)))));
+  }
+
+  private static CompletionStage<Response> list(Request request) {
+    PageQuery page = PageQuery.of(request);
+    return ok(
+        request
+            .after(
+                request.node().leases().list(PageQuery.prefix(request), page.after(), page.limit()))
+            .thenApply(
+                leases ->
+                    new LeaseJson.LeasePage(
+                        leases.stream().map(LeaseJson.Held::of).toList(),
+                        page.next(leases, LeaseStatus::name))));
+  }
+
+  private static CompletionStage<Response> show(Request request, String name) {
+    return okOr404(
+        request.node().leases().status(name).thenApply(held -> held.map(LeaseJson.Held::of)),
+        "the lease " + Names.abbreviate(name) + " is free");
+  }
+
+  private static CompletionStage<Response> acquire(Request request, String name) {
+    return Acquisition.serve(
+        request,
+        (holder, ttl, wait) -> request.node().leases().acquireDetached(name, holder, ttl, wait));
+  }
+
+  private static CompletionStage<Response> renew(Request request, String name, String fence) {
+    return ok(request.node().leases().renew(name, token(fence)).thenApply(LeaseJson.Granted::of));
+  }
+
+  private static long token(String fence) {
+    return Parameters.number("the fencing token", fence, 0);
+  }
+}

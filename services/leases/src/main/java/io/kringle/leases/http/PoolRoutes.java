@@ -1,0 +1,85 @@
+package io.kringle.leases.http;
+
+import static io.kringle.auth.Role.ADMIN;
+import static io.kringle.auth.Role.MONITOR;
+import static io.kringle.auth.Role.WORK;
+import static io.kringle.http.route.ProblemException.validated;
+import static io.kringle.http.route.Responses.noContent;
+import static io.kringle.http.route.Responses.ok;
+import static io.kringle.http.route.RouteBuilder.delete;
+import static io.kringle.http.route.RouteBuilder.get;
+import static io.kringle.http.route.RouteBuilder.post;
+import static io.kringle.http.route.RouteBuilder.put;
+
+import io.kringle.KringlePool;
+import io.kringle.PoolStatus;
+import io.kringle.http.model.LeaseJson;
+import io.kringle.http.route.Request;
+import io.kringle.http.route.Route;
+import io.kringle.http.route.RouteProvider;
+import io.kringle.http.route.Scope;
+import io.kringle.http.server.Response;
+import java.util.List;
+import java.util.concurrent.CompletionStage;
+
+/** The HTTP endpoints of pools. {@link LeaseRoutes} renews and releases their leases. */
+public final class PoolRoutes implements RouteProvider {
+  private static final String POOL = "/v1/pools/{pool:NAME}";
+  private static final String RESOURCE = POOL + "/resources/{resource}";
+
+  @Override
+  public List<Route> routes() {
+    return List.of(
+        get("/v1/pools", MONITOR, "lists the names of the [pools](#leases)")
+            .scope(Scope.HANDLER)
+            .parameters("prefix", "after", "limit")
+            .to(PoolRoutes::list),
+        get(POOL, MONITOR, "lists the resources of a pool and their holders")
+            .parameters("after", "limit")
+            .to(PoolRoutes::show),
+        post(POOL, WORK, "leases any free resource of a pool")
+            .parameters(Acquisition.PARAMETERS)
+            .statuses(201, 409)
+            .longRunning()
+            .to(
+                (request, name) ->
+                    Acquisition.serve(request, pool(request, name)::acquireDetached)),
+        put(RESOURCE, ADMIN, "adds a resource to a pool")
+            .statuses(204)
+            .to((request, name, resource) -> noContent(pool(request, name).add(resource))),
+        delete(RESOURCE, ADMIN, "removes a resource from a pool")
+            .statuses(204)
+            .to((request, name, resource) -> noContent(pool(request, name).remove(resource))));
+  }
+
+  private static KringlePool pool(Request request, String name) {
+    return validated(() -> request.node().leases().pool(name));
+  }
+
+  private static CompletionStage<Response> list(Request request) {
+    PageQuery page = PageQuery.of(request);
+    String prefix = PageQuery.prefix(request);
+    return ok(
+        request
+            .after(request.node().leases().pools(prefix, page.after(), page.limit()))
+            .thenApply(names -> new LeaseJson.PoolPage(names, page.next(names, name -> name))));
+  }
+
+  private static CompletionStage<Response> show(Request request, String name) {
+    PageQuery page = PageQuery.of(request);
+    return ok(
+        request
+            .after(pool(request, name).status(page.after(), page.limit()))
+            .thenApply(
+                pool ->
+                    new LeaseJson.ResourcePage(
+                        name,
+                        pool.size(),
+                        pool.free(),
+                        pool.waiters(),
+                        pool.resources().stream()
+                            .map(member -> LeaseJson.Pooled.of(name, member))
+                            .toList(),
+                        page.next(pool.resources(), PoolStatus.Member::resource))));
+  }
+}
