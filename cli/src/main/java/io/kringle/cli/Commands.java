@@ -2,6 +2,7 @@ package io.kringle.cli;
 
 import io.kringle.cli.calls.CallCommands;
 import io.kringle.cli.demo.DemoCommand;
+import io.kringle.cli.leases.LeaseCommands;
 import io.kringle.cli.node.NodeCommands;
 import io.kringle.cli.sagas.SagaCommand;
 import io.kringle.cli.security.SecurityCommands;
@@ -25,6 +26,7 @@ final class Commands {
               CallCommands.ALL,
               TaskCommands.ALL,
               List.of(SagaCommand.class),
+              LeaseCommands.ALL,
               List.of(SimCommand.class, HelpCommand.class, CompletionCommand.class))
           .<Class<?>>flatMap(List::stream)
           .toList();

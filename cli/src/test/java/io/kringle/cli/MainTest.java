@@ -77,6 +77,8 @@ class MainTest {
             "queue",
             "schedule",
             "saga",
+            "lease",
+            "pool",
             "broadcast",
             "token",
             "sim",

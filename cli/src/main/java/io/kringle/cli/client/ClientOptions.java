@@ -58,7 +58,12 @@ public final class ClientOptions {
   public NodeClient client() {
     Optional<String> variable =
         Optional.ofNullable(System.getenv("KRINGLE_NODE")).filter(text -> !text.isEmpty());
-    URI address = parse(url.or(() -> variable).orElse(DEFAULT_URL));
+    return client(url.or(() -> variable).orElse(DEFAULT_URL));
+  }
+
+  /** Creates a client for another node, with the same credentials. */
+  public NodeClient client(String node) {
+    URI address = parse(node);
     SSLContext tls =
         address.getScheme().equals("https") ? TrustedIssuers.context(issuers) : new NoTlsContext();
     return new NodeClient(address, tls, TokenResolver.find(token, tokenFile));

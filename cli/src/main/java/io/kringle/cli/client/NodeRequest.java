@@ -104,8 +104,13 @@ public final class NodeRequest {
 
   /** Sets the parameter {@code timeout}, and waits that much longer for the response. */
   public NodeRequest serverTimeout(Duration time) {
+    return waitLonger(time).param("timeout", time);
+  }
+
+  /** Waits longer than usual for the response. */
+  public NodeRequest waitLonger(Duration time) {
     timeout = Optional.of(TIMEOUT.plus(time));
-    return param("timeout", time);
+    return this;
   }
 
   /** Removes the timeout, for a request whose duration depends on the amount of data. */
@@ -137,6 +142,17 @@ public final class NodeRequest {
   /** Like {@link #exchange}, but does not block. */
   public CompletableFuture<NodeResponse> exchangeAsync() {
     return http.sendAsync(build(), BodyHandlers.ofByteArray()).thenApply(NodeResponse::of);
+  }
+
+  /** Waits for the result of {@link #exchangeAsync}, and fails like {@link #exchange}. */
+  public NodeResponse responseOf(CompletableFuture<NodeResponse> pending) {
+    try {
+      return pending.get();
+    } catch (ExecutionException e) {
+      throw unreachable(e.getCause() == null ? e : e.getCause());
+    } catch (InterruptedException e) {
+      throw CommandFailure.interrupted();
+    }
   }
 
   /**

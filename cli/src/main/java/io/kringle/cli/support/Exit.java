@@ -14,6 +14,12 @@ public final class Exit {
   public static final int SERVICE_ERROR = 6;
   public static final int FENCED = 7;
 
+  /** {@code lease run} did not get its lease in time. Programs rarely use this code or the next. */
+  public static final int LEASE_TAKEN = 124;
+
+  /** {@code lease run} lost its lease. */
+  public static final int LEASE_LOST = 125;
+
   /** The output pipe was closed: the code of SIGPIPE, which a JVM does not receive. */
   public static final int CLOSED_PIPE = 128 + 13;
 

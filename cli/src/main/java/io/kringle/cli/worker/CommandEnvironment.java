@@ -5,7 +5,7 @@ import java.util.HashMap;
 import java.util.Map;
 
 /** Builds the environment of a worker's program: the user's own, minus the access token. */
-final class CommandEnvironment {
+public final class CommandEnvironment {
   /**
    * The {@code kringle} script saves each variable that it may overwrite under this prefix: {@code
    * =VALUE} if it was set, and the empty string if it was not.
@@ -23,13 +23,7 @@ final class CommandEnvironment {
    */
   static void prepare(Map<String, String> environment, Map<String, String> added)
       throws CommandRun.FailedException {
-    for (Map.Entry<String, String> saved : new HashMap<>(environment).entrySet()) {
-      if (saved.getKey().startsWith(SAVED)) {
-        environment.remove(saved.getKey());
-        restore(environment, saved.getKey().substring(SAVED.length()), saved.getValue());
-      }
-    }
-    environment.remove(TokenResolver.VARIABLE);
+    restore(environment);
     for (Map.Entry<String, String> variable : added.entrySet()) {
       if (variable.getValue().indexOf('\0') >= 0) {
         throw new CommandRun.FailedException(
@@ -37,6 +31,17 @@ final class CommandEnvironment {
       }
       environment.put(variable.getKey(), variable.getValue());
     }
+  }
+
+  /** Undoes the changes of the {@code kringle} script, and removes the access token. */
+  public static void restore(Map<String, String> environment) {
+    for (Map.Entry<String, String> saved : new HashMap<>(environment).entrySet()) {
+      if (saved.getKey().startsWith(SAVED)) {
+        environment.remove(saved.getKey());
+        restore(environment, saved.getKey().substring(SAVED.length()), saved.getValue());
+      }
+    }
+    environment.remove(TokenResolver.VARIABLE);
   }
 
   private static void restore(Map<String, String> environment, String name, String saved) {

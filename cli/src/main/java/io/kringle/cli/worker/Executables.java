@@ -6,10 +6,11 @@ import java.util.Arrays;
 import java.util.stream.Stream;
 
 /** Checks that a program exists, by searching as the operating system would. */
-final class Executables {
+public final class Executables {
   private Executables() {}
 
-  static void require(String program) {
+  /** Throws a usage error if the program cannot be run. */
+  public static void require(String program) {
     String path = System.getenv("PATH");
     if (File.separatorChar != '/') {
       return; // Windows searches more directories and extensions.

@@ -1,0 +1,39 @@
+package io.kringle.cli.leases;
+
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+
+/** Compares and waits for deadlines, which are values of {@link System#nanoTime}. */
+final class Deadlines {
+  private Deadlines() {}
+
+  static boolean hasPassed(long deadline) {
+    return deadline - System.nanoTime() <= 0;
+  }
+
+  static long earlier(long first, long second) {
+    return first - second < 0 ? first : second;
+  }
+
+  static long later(long first, long second) {
+    return first - second < 0 ? second : first;
+  }
+
+  /** Returns whether a future completes before a deadline, normally or not. */
+  static boolean await(Future<?> future, long deadline) throws InterruptedException {
+    try {
+      future.get(deadline - System.nanoTime(), TimeUnit.NANOSECONDS);
+      return true;
+    } catch (ExecutionException | TimeoutException noResult) {
+      return future.isDone();
+    }
+  }
+
+  static void pause(Duration time) throws InterruptedException {
+    await(new CompletableFuture<>(), System.nanoTime() + time.toNanos());
+  }
+}

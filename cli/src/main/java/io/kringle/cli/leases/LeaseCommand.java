@@ -1,0 +1,87 @@
+package io.kringle.cli.leases;
+
+import io.kringle.DurationText;
+import io.kringle.cli.client.ClientOptions;
+import io.kringle.cli.client.NodeClient;
+import io.kringle.cli.support.Plural;
+import io.kringle.cli.support.TerminalEscapes;
+import io.kringle.http.model.LeaseJson;
+import java.time.Duration;
+import java.util.Optional;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Parameters;
+
+/** Lists and revokes leases. */
+@Command(
+    name = "lease",
+    description = "Run a command under a lease; list and revoke leases.",
+    subcommands = LeaseRunCommand.class)
+final class LeaseCommand {
+  static final String PATH = "/v1/leases/{lease}";
+  static final String GRANT_PATH = PATH + "/{fence}";
+
+  static String describe(LeaseJson.Held lease) {
+    Duration age = Duration.ofMillis(lease.ageMillis());
+    return "held by %s, token %s, age %s:%02d:%02d, ttl %s%s%s"
+        .formatted(
+            TerminalEscapes.text(lease.holder()),
+            lease.token(),
+            age.toHours(),
+            age.toMinutesPart(),
+            age.toSecondsPart(),
+            DurationText.of(Duration.ofMillis(lease.ttlMillis())),
+            lease.waiters() == 0 ? "" : ", " + Plural.of(lease.waiters(), "waiter"),
+            lease.revoked() ? ", revoked" : "");
+  }
+
+  private static String format(LeaseJson.Held lease) {
+    return TerminalEscapes.text(lease.name()) + ": " + describe(lease);
+  }
+
+  @Command(description = "List the held leases with holder, token and age.")
+  void list(
+      @Mixin ClientOptions node,
+      @Parameters(arity = "0..1", paramLabel = "PREFIX", description = "The start of the names.")
+          Optional<String> prefix) {
+    NodeClient client = node.client();
+    Optional<String> after = Optional.empty();
+    do {
+      LeaseJson.LeasePage page =
+          client
+              .get("/v1/leases")
+              .param("prefix", prefix)
+              .param("after", after)
+              .read(LeaseJson.LeasePage.class);
+      page.leases().forEach(lease -> node.print(lease, format(lease)));
+      after = page.next();
+    } while (after.isPresent());
+  }
+
+  @Command(description = "Show the holder of a lease; exit 3 if the lease is free.")
+  void show(
+      @Mixin ClientOptions node,
+      @Parameters(paramLabel = "NAME", description = "The lease.") String name) {
+    node.print(node.client().get(PATH, name), LeaseJson.Held.class, LeaseCommand::format);
+  }
+
+  @Command(
+      description = {
+        "Take a lease from its holder; exit 3 if the lease is free.",
+        "The lease passes on when the holder has released it, or after its time to live."
+      })
+  void revoke(
+      @Mixin ClientOptions node,
+      @Parameters(index = "0", paramLabel = "NAME", description = "The lease or pool.") String name,
+      @Parameters(
+              index = "1",
+              arity = "0..1",
+              paramLabel = "FENCE",
+              description =
+                  "The holder's fencing token; required for a pool. Default: the current holder's.")
+          Optional<Long> fence) {
+    NodeClient client = node.client();
+    long token = fence.orElseGet(() -> client.get(PATH, name).read(LeaseJson.Held.class).token());
+    client.post(GRANT_PATH + "/revoke", name, Long.toString(token)).send();
+  }
+}

@@ -1,0 +1,11 @@
+package io.kringle.cli.leases;
+
+import java.util.List;
+
+/** Lists the top-level commands of leases. */
+public final class LeaseCommands {
+  /** The commands, in the order of the help. */
+  public static final List<Class<?>> ALL = List.of(LeaseCommand.class, PoolCommand.class);
+
+  private LeaseCommands() {}
+}

@@ -1,0 +1,98 @@
+package io.kringle.cli.leases;
+
+import io.kringle.KringleLeases;
+import io.kringle.cli.client.ClientOptions;
+import io.kringle.cli.client.NodeClient;
+import io.kringle.cli.worker.Executables;
+import io.kringle.http.model.LeaseJson;
+import java.io.IOException;
+import java.lang.management.ManagementFactory;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** Waits for a lease, and runs a program while the lease is held. */
+@Command(
+    name = "run",
+    description = {
+      "Wait for a lease, run a command while holding it, and exit with the command's code.",
+      "$$KRINGLE_FENCE holds the fencing token, and $$KRINGLE_RESOURCE the resource of a pool. The"
+          + " command inherits the standard streams and the environment, except for"
+          + " $$KRINGLE_TOKEN.",
+      "If the lease is revoked or cannot be renewed, the command and all its processes get SIGTERM,"
+          + " and SIGKILL before the lease can pass on. The exit code is then 125. It is 124 if the"
+          + " lease does not become free in time."
+    })
+final class LeaseRunCommand implements Callable<Integer> {
+  @Mixin private final ClientOptions node = new ClientOptions();
+
+  @Parameters(index = "0", paramLabel = "NAME", description = "The lease or pool.")
+  private String name = "";
+
+  @Parameters(
+      index = "1..*",
+      arity = "1..*",
+      paramLabel = "COMMAND",
+      description = "The command and its arguments, after --.")
+  private List<String> command = List.of();
+
+  @Option(
+      names = "--ttl",
+      paramLabel = "TIME",
+      description = "Time for which the lease outlasts this process, 1s to 24h. Default: 10s.")
+  private Duration ttl = Duration.ofSeconds(10);
+
+  @Option(
+      names = "--wait",
+      paramLabel = "TIME",
+      description = "Maximum time to wait for the lease; 0s not to wait. Default: no limit.")
+  private Duration wait = KringleLeases.FOREVER;
+
+  @Option(names = "--pool", description = "Lease any free resource of the pool NAME.")
+  private boolean isPool;
+
+  @Option(
+      names = "--holder",
+      paramLabel = "TEXT",
+      description = "The name of this holder in listings. Default: pid@host.")
+  private Optional<String> holder = Optional.empty();
+
+  @Option(
+      names = "--fallback",
+      paramLabel = "URL",
+      split = ",",
+      description = "Other nodes to use if --node does not respond.")
+  private List<String> fallbacks = new ArrayList<>();
+
+  @Option(
+      names = "--grace",
+      paramLabel = "TIME",
+      description = "Maximum time between SIGTERM and SIGKILL. Default: 20s.")
+  private Duration grace = Duration.ofSeconds(20);
+
+  @Override
+  public Integer call() throws IOException, InterruptedException {
+    Executables.require(command.get(0));
+    List<NodeClient> clients = new ArrayList<>(List.of(node.client()));
+    fallbacks.forEach(url -> clients.add(node.client(url)));
+    NodeRotation nodes = NodeRotation.connect(clients);
+    String self = holder.orElseGet(() -> ManagementFactory.getRuntimeMXBean().getName());
+    String path = isPool ? PoolCommand.PATH : LeaseCommand.PATH;
+    LeaseJson.Granted grant =
+        new LeaseWaiter(
+                nodes, client -> client.post(path, name).param("ttl", ttl).param("holder", self))
+            .acquire(capped(wait));
+    return new LeasedCommand(command, capped(grace)).run(nodes, grant, ttl);
+  }
+
+  /** Keeps a time within the range of {@link System#nanoTime}. */
+  private static Duration capped(Duration time) {
+    return time.compareTo(KringleLeases.FOREVER) > 0 ? KringleLeases.FOREVER : time;
+  }
+}

@@ -1,0 +1,110 @@
+package io.kringle.cli.leases;
+
+import io.kringle.cli.support.Exit;
+import io.kringle.cli.worker.CommandEnvironment;
+import io.kringle.http.model.LeaseJson;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * Runs a program under a lease. The program's processes end before the lease is released, and
+ * before it can expire.
+ */
+final class LeasedCommand {
+  /** The exit code of a process that SIGTERM has ended. */
+  private static final int TERMINATED = 128 + 15;
+
+  private final List<String> command;
+  private final Duration grace;
+  private final String marker = ProcessTree.newMarker();
+  private final ProcessTree processes = new ProcessTree(marker);
+  private final CompletableFuture<Void> signal = new CompletableFuture<>();
+  private final CompletableFuture<Integer> exit = new CompletableFuture<>();
+
+  LeasedCommand(List<String> command, Duration grace) {
+    this.command = command;
+    this.grace = grace;
+  }
+
+  /** Runs the program, releases the lease, and returns the exit code for this process. */
+  int run(NodeRotation nodes, LeaseJson.Granted grant, Duration ttl)
+      throws IOException, InterruptedException {
+    Runtime.getRuntime().addShutdownHook(new Thread(this::onShutdown, "kringle-finish"));
+    try (LeaseWatchdog watchdog = LeaseWatchdog.start(marker)) {
+      RenewedLease lease = new RenewedLease(nodes, grant, ttl, watchdog::killAt);
+      int code;
+      try {
+        code = runUnder(lease, grant, ttl, watchdog);
+      } finally {
+        if (processes.isRunning() || !lease.release()) {
+          System.err.println("kringle: the lease was not released, and will expire");
+        }
+      }
+      exit.complete(code);
+      return code;
+    } finally {
+      exit.complete(Exit.FAILED);
+    }
+  }
+
+  /** Delays the shutdown that a signal begins, and replaces its exit code with the program's. */
+  private void onShutdown() {
+    if (!exit.isDone()) {
+      signal.complete(null);
+      Runtime.getRuntime().halt(exit.join());
+    }
+  }
+
+  private int runUnder(
+      RenewedLease lease, LeaseJson.Granted grant, Duration ttl, LeaseWatchdog watchdog)
+      throws IOException, InterruptedException {
+    Deadlines.await(
+        CompletableFuture.anyOf(lease.start(), lease.rejection(), signal),
+        System.nanoTime() + ttl.toNanos());
+    if (signal.isDone()) {
+      return TERMINATED;
+    }
+    Optional<String> loss = lease.loss();
+    if (loss.isPresent()) {
+      System.err.println("kringle: the command was not started: " + loss.get());
+      return Exit.LEASE_LOST;
+    }
+    Process process = start(grant);
+    processes.add(process.toHandle());
+    watchdog.watch(process.pid());
+    return supervise(process, lease, watchdog);
+  }
+
+  private Process start(LeaseJson.Granted grant) throws IOException {
+    ProcessBuilder builder = new ProcessBuilder(command).inheritIO();
+    CommandEnvironment.restore(builder.environment());
+    builder.environment().put("KRINGLE_FENCE", Long.toString(grant.token()));
+    builder.environment().put("KRINGLE_RESOURCE", grant.resource());
+    builder.environment().put(marker, "1");
+    return builder.start();
+  }
+
+  private int supervise(Process process, RenewedLease lease, LeaseWatchdog watchdog)
+      throws InterruptedException {
+    CompletableFuture<?> event =
+        CompletableFuture.anyOf(process.onExit(), lease.rejection(), watchdog.onExit(), signal);
+    Optional<String> loss;
+    boolean hasEvent;
+    do {
+      hasEvent = Deadlines.await(event, lease.stopAt());
+      loss = lease.loss().or(watchdog::failure);
+    } while (!hasEvent && loss.isEmpty());
+    // A program that has exited may have left processes behind, which need the lease too.
+    long graceEnd = System.nanoTime() + grace.toNanos();
+    processes.stop(() -> Deadlines.earlier(graceEnd, lease.killAt()));
+    // Printing comes last, because it blocks if nobody reads standard error.
+    if (processes.isRunning()) {
+      System.err.println("kringle: some processes of the command could not be killed");
+    }
+    loss.ifPresent(reason -> System.err.println("kringle: the command was stopped: " + reason));
+    return loss.isPresent() ? Exit.LEASE_LOST : process.waitFor();
+  }
+}

@@ -1,0 +1,80 @@
+package io.kringle.cli.leases;
+
+import io.kringle.cli.client.ClientOptions;
+import io.kringle.cli.client.NodeClient;
+import io.kringle.cli.support.TerminalEscapes;
+import io.kringle.http.model.LeaseJson;
+import java.util.List;
+import java.util.Optional;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Parameters;
+
+/** Adds, removes and lists the resources of pools. */
+@Command(name = "pool", description = "Manage pools of resources that have one holder at a time.")
+final class PoolCommand {
+  static final String PATH = "/v1/pools/{pool}";
+  private static final String RESOURCE_PATH = PATH + "/resources/{resource}";
+
+  static final class ResourceNames {
+    @Parameters(index = "0", paramLabel = "POOL", description = "The pool.")
+    String pool = "";
+
+    @Parameters(
+        index = "1..*",
+        arity = "1..*",
+        paramLabel = "RESOURCE",
+        description = "The names of the resources.")
+    List<String> resources = List.of();
+  }
+
+  @Command(description = "Add resources to a pool, unless it has them already.")
+  void add(@Mixin ClientOptions node, @Mixin ResourceNames names) {
+    NodeClient client = node.client();
+    names.resources.forEach(resource -> client.put(RESOURCE_PATH, names.pool, resource).send());
+  }
+
+  @Command(description = "Remove resources from a pool. Their current holders keep them.")
+  void remove(@Mixin ClientOptions node, @Mixin ResourceNames names) {
+    NodeClient client = node.client();
+    names.resources.forEach(resource -> client.delete(RESOURCE_PATH, names.pool, resource).send());
+  }
+
+  @Command(description = "List the resources of one pool or of all, with holder, token and age.")
+  void list(
+      @Mixin ClientOptions node,
+      @Parameters(arity = "0..1", paramLabel = "POOL", description = "The pool.")
+          Optional<String> pool) {
+    NodeClient client = node.client();
+    if (pool.isPresent()) {
+      printResources(node, client, pool.get());
+      return;
+    }
+    Optional<String> after = Optional.empty();
+    do {
+      LeaseJson.PoolPage page =
+          client.get("/v1/pools").param("after", after).read(LeaseJson.PoolPage.class);
+      page.pools().forEach(name -> printResources(node, client, name));
+      after = page.next();
+    } while (after.isPresent());
+  }
+
+  private static void printResources(ClientOptions node, NodeClient client, String pool) {
+    Optional<String> after = Optional.empty();
+    do {
+      LeaseJson.ResourcePage page =
+          client.get(PATH, pool).param("after", after).read(LeaseJson.ResourcePage.class);
+      page.resources().forEach(resource -> node.print(resource, format(resource)));
+      after = page.next();
+    } while (after.isPresent());
+  }
+
+  private static String format(LeaseJson.Pooled resource) {
+    return "%s: %s: %s%s"
+        .formatted(
+            TerminalEscapes.text(resource.pool()),
+            TerminalEscapes.text(resource.resource()),
+            resource.lease().map(LeaseCommand::describe).orElse("free"),
+            resource.removed() ? ", removed" : "");
+  }
+}
