@@ -5,6 +5,7 @@ import io.kringle.Kringle;
 import io.kringle.KringleBuilder;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.function.UnaryOperator;
 
 /** Runs a benchmark's node in a child process, with the arguments of {@link BenchRing#add}. */
 final class BenchNode {
@@ -17,8 +18,10 @@ final class BenchNode {
         BenchRing.builder(
             Durability.valueOf(given[0]), directory, slot, Integer.parseInt(given[3]), given[5]);
     try (Kringle node = builder.seeds(given[4]).startAndWait()) {
+      UnaryOperator<String> commands = UnaryOperator.identity();
       switch (NodeRole.valueOf(given[6])) {
         case PLAIN -> {}
+        case LEASE_HOLDER -> commands = LeaseBenchmark.holder(node);
         case ECHO -> EncryptionBenchmark.serve(node);
         case SUBSCRIBER -> TopicBenchmark.subscribe(node);
         case WORKER -> TaskBenchmark.work(node);
@@ -30,7 +33,7 @@ final class BenchNode {
         case BUSY_SERVER -> OverloadBenchmark.serve(node, slot);
       }
 
-      OtherProcess.serveAs(node.id());
+      OtherProcess.serveAs(node.id(), commands);
     }
   }
 }

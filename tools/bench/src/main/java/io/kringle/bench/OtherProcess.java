@@ -8,6 +8,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.function.UnaryOperator;
 
 /**
  * A child JVM of a benchmark, with the options and the class path of this JVM. The child prints one
@@ -17,9 +18,11 @@ final class OtherProcess implements AutoCloseable {
   private static final long TIMEOUT_SECONDS = 10;
 
   private final Process process;
+  private final BufferedReader output;
   private final String firstLine;
 
-  private OtherProcess(Process process, String firstLine) {
+  private OtherProcess(Process process, BufferedReader output, String firstLine) {
+    this.output = output;
     this.process = process;
     this.firstLine = firstLine;
   }
@@ -39,15 +42,33 @@ final class OtherProcess implements AutoCloseable {
     if (line == null) {
       throw new IOException("a child process exited before it was ready; see its error output");
     }
-    return new OtherProcess(process, line);
+    return new OtherProcess(process, output, line);
   }
 
   /** Called in the child: prints {@code line} and blocks until the parent closes the input. */
   static void serveAs(String line) throws IOException {
+    serveAs(line, UnaryOperator.identity());
+  }
+
+  /** Like {@link #serveAs(String)}, and responds to each line that the parent {@link #ask}s. */
+  static void serveAs(String line, UnaryOperator<String> commands) throws IOException {
     System.out.println(line);
-    while (System.in.read() >= 0) {
-      // Nothing is sent: the end of the input is the end of the measurement.
+    BufferedReader input =
+        new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8));
+    for (String command = input.readLine(); command != null; command = input.readLine()) {
+      System.out.println(commands.apply(command));
     }
+  }
+
+  /** Sends a line to the child, and returns its response. */
+  String ask(String command) throws IOException {
+    process.getOutputStream().write((command + "\n").getBytes(StandardCharsets.UTF_8));
+    process.getOutputStream().flush();
+    String response = output.readLine();
+    if (response == null) {
+      throw new IOException("a child process exited; see its error output");
+    }
+    return response;
   }
 
   String firstLine() {
