@@ -27,7 +27,7 @@ final class ClaimRenewer {
 
   static final Duration MAX_INTERVAL = Duration.ofSeconds(1);
   private static final Duration MIN_INTERVAL = Duration.ofMillis(200);
-  private static final int RENEWALS_PER_TTL = 10;
+  private static final int RENEWALS_PER_TTL = 6;
   private static final Duration TIMEOUT = Duration.ofSeconds(2);
 
   private final World world;
@@ -45,7 +45,7 @@ final class ClaimRenewer {
   /** Receives what happened to claims. */
   interface Outcomes {
 
-    void renewed(LeaseClaim claim, long sentAt);
+    void renewed(LeaseClaim claim, long sentAt, long now);
 
     void granted(LeaseMessage.Granted grant);
 
@@ -160,16 +160,17 @@ final class ClaimRenewer {
   }
 
   private void apply(ShardRenewal result, List<Sent> tickets, long sentAt) {
+    long now = world.clock();
     Set<Long> lost = new HashSet<>(result.lost());
     for (Sent each : tickets) {
       LeaseClaim claim = each.claim();
       if (claim.state == LeaseClaim.State.ENDED || claim.token != each.token()) {
         continue;
       }
-      if (lost.contains(each.token())) {
+      if (!lost.isEmpty() && lost.contains(each.token())) {
         outcomes.lost(claim);
       } else {
-        outcomes.renewed(claim, sentAt);
+        outcomes.renewed(claim, sentAt, now);
       }
     }
     result.granted().forEach(outcomes::granted);

@@ -311,9 +311,9 @@ public final class LeaseClient {
   private final class RenewalOutcomes implements ClaimRenewer.Outcomes {
 
     @Override
-    public void renewed(LeaseClaim claim, long sentAt) {
+    public void renewed(LeaseClaim claim, long sentAt, long now) {
       long until = sentAt + claim.validityNanos;
-      if (claim.state == State.HELD && claim.validUntil - world.clock() <= 0) {
+      if (claim.hasLapsed(now)) {
         lost(claim);
       } else if (until - claim.validUntil > 0) {
         claim.validUntil = until;

@@ -9,6 +9,7 @@ import io.kringle.leases.messages.LeaseItem.Ticket;
 import io.kringle.replication.collection.CollectionContext;
 import io.kringle.ring.Id;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
@@ -184,6 +185,12 @@ final class LeaseExpiry {
       renewedAt.keySet().removeIf(token -> table.ticket(token).isEmpty());
     }
     heardAt.keySet().retainAll(table.sessions());
-    starts.keySet().removeIf(old -> !table.silence(old.subject()).equals(Optional.of(old)));
+    // Until a silence's replacement is committed, the next term may still load the old one.
+    List<Silence> replaced = starts.keySet().stream().filter(this::isReplaced).toList();
+    table.whenCommitted(() -> replaced.stream().filter(this::isReplaced).forEach(starts::remove));
+  }
+
+  private boolean isReplaced(Silence silence) {
+    return !table.silence(silence.subject()).equals(Optional.of(silence));
   }
 }

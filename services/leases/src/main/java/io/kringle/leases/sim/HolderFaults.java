@@ -43,7 +43,7 @@ final class HolderFaults {
   boolean maybeStrand(SimulatedProcess<StackNode> holder, Duration ttl) {
     long now = context.simulation().now();
     // After a first, short pause a renewal is due, so one is in flight when the long pause starts.
-    Duration firstPause = ttl.dividedBy(10);
+    Duration firstPause = ttl.dividedBy(5);
     Duration start = firstPause.plusNanos(1_000);
     Duration heal = start.plus(ttl).plusSeconds(1);
     if (!isAllowed
@@ -53,7 +53,7 @@ final class HolderFaults {
       return false;
     }
     busyUntil = now + heal.toNanos();
-    Duration pause = context.random().between(ttl.dividedBy(3), ttl);
+    Duration pause = context.random().between(ttl.dividedBy(4), ttl.multipliedBy(2).dividedBy(3));
     holder.pause(firstPause);
     SimulatedNetwork network = context.simulation().network();
     context.after(

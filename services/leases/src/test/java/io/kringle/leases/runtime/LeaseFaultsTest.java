@@ -77,15 +77,20 @@ class LeaseFaultsTest extends LeaseRing {
     assertFails(UNAVAILABLE, at(victim).tryAcquire("b", TTL));
   }
 
-  @Test
-  void holdersAndTheOrderOfWaitersSurviveTheCrashOfTheLeader() {
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void holdersAndTheOrderOfWaitersSurviveTheCrashOfTheLeader(boolean isNoticed) {
     start(3);
     int leader = leaderOf("a");
     Lease holder = acquire(after(leader, 1), "a");
     CompletableFuture<Lease> first = enqueue(after(leader, 2), "a");
     CompletableFuture<Lease> second = enqueue(after(leader, 1), "a");
 
-    ring.crash(leader);
+    if (isNoticed) {
+      ring.crash(leader);
+    } else {
+      ring.vanish(leader);
+    }
     run(20);
     assertThat(holder.isValid()).isTrue();
     assertThat(first).isNotDone();

@@ -240,8 +240,8 @@ class LeasesTest extends LeaseRing {
     run(10);
 
     int arcs = get(ring.node(0).describe()).arcs().size();
-    // Two rounds a second; an arc with deadlines saves its clock every 4 s.
-    assertThat(metric(0, "leases_renewals_total") - requests).isBetween(20.0, arcs * 21.0);
+    // Six rounds per ttl; an arc with deadlines saves its clock every 4 s.
+    assertThat(metric(0, "leases_renewals_total") - requests).isBetween(12.0, arcs * 13.0);
     assertThat(appliedEntries() - entries).isLessThanOrEqualTo(arcs * 3L);
     assertThat(metric(0, "leases_held")).isEqualTo(300);
   }
