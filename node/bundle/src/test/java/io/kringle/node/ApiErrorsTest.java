@@ -47,6 +47,7 @@ class ApiErrorsTest {
           Map.entry(Duration.class, Duration.ofSeconds(1)),
           Map.entry(Optional.class, Optional.empty()),
           Map.entry(List.class, List.of()),
+          Map.entry(Set.class, Set.of()),
           Map.entry(Collection.class, List.of()),
           Map.entry(Map.class, Map.of()),
           Map.entry(CallOptions.class, CallOptions.timeout(Duration.ofSeconds(1))),
