@@ -6,7 +6,7 @@
 
   <groupId>io.kringle</groupId>
   <artifactId>kringle</artifactId>
-  <version>0.1.0-SNAPSHOT</version>
+  <version>0.1.0</version>
   <packaging>pom</packaging>
 
   <name>Kringle</name>
