@@ -50,9 +50,11 @@ public interface KringleClock {
 
   /**
    * Schedules a task to run as a handler of this node after a delay. Tasks run sequentially, so a
-   * task that blocks delays the others. The task does not run if the node stops first.
+   * task that blocks delays the others. Tasks keep running while a stopping node waits for its
+   * handlers, so a handler that depends on a task can finish. The node does not wait for tasks that
+   * are not due yet, and runs none once it has stopped.
    *
-   * @param delay zero or positive
+   * @param delay from zero to 10 years
    * @return a registration that cancels the task when closed
    */
   Registration after(Duration delay, Runnable task);

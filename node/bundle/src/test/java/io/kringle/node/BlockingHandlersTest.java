@@ -2,6 +2,8 @@ package io.kringle.node;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
+import static org.assertj.core.api.Assertions.assertThatNoException;
 
 import io.kringle.AnycastOptions;
 import io.kringle.CallOptions;
@@ -9,6 +11,8 @@ import io.kringle.GroupOptions;
 import io.kringle.Kringle;
 import io.kringle.KringleBuilder;
 import io.kringle.KringleException;
+import io.kringle.KringleFuture;
+import io.kringle.KringleService;
 import io.kringle.MapEntry;
 import io.kringle.StoreEntry;
 import io.kringle.TopicHandler;
@@ -399,5 +403,37 @@ final class BlockingHandlersTest {
     end.countDown();
     join(asked);
     assertThat(join(node.metrics())).contains("kringle_loop_held_total");
+  }
+
+  @Test
+  void clockTasksRunWhileAStoppingNodeWaitsForAHandler() throws InterruptedException {
+    Kringle node = Kringle.builder().set("stop-timeout", "1m").startAndWait();
+    nodes.add(node);
+    CompletableFuture<String> response = new CompletableFuture<>();
+    KringleService<String, String> service =
+        node.services().service("slow", String.class, String.class);
+    service.handleAsync(
+        (request, call) -> {
+          begun.countDown();
+          return response;
+        });
+    KringleFuture<String> call = service.call("key", "request", CallOptions.timeout(LONG));
+    begun.await();
+
+    KringleFuture<Void> stopped = node.stop();
+    node.clock().after(Duration.ofMillis(500), () -> response.complete("done"));
+
+    assertThat(call.await()).isEqualTo("done");
+    stopped.await();
+  }
+
+  @Test
+  void aClockRejectsBadDelaysAndIgnoresTasksOnceItsNodeHasStopped() {
+    Kringle node = start(Kringle.builder());
+    for (Duration bad : List.of(Duration.ofMillis(-1), Duration.ofSeconds(Long.MAX_VALUE))) {
+      assertThatIllegalArgumentException().isThrownBy(() -> node.clock().after(bad, () -> {}));
+    }
+    node.close();
+    assertThatNoException().isThrownBy(() -> node.clock().after(Duration.ZERO, () -> {}).close());
   }
 }

@@ -6,6 +6,7 @@ import io.kringle.KringleClock;
 import io.kringle.Registration;
 import io.kringle.node.Platform;
 import io.kringle.node.Supervisor;
+import io.kringle.node.spi.Arguments;
 import io.kringle.node.spi.CallQueue;
 import io.kringle.node.spi.Handlers;
 import io.kringle.node.spi.Mailbox;
@@ -15,6 +16,7 @@ import io.micrometer.core.instrument.MeterRegistry;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
@@ -129,7 +131,8 @@ final class SimulatedPlatform implements Platform {
 
     @Override
     public Registration after(Duration delay, Runnable task) {
-      return instance.world().after(delay, () -> tasks.execute(task))::cancel;
+      Objects.requireNonNull(task, "the task is null");
+      return instance.world().after(Arguments.delay(delay), () -> tasks.execute(task))::cancel;
     }
   }
 }

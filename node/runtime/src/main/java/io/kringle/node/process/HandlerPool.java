@@ -54,12 +54,19 @@ final class HandlerPool implements Handlers {
 
   @Override
   public Executor inOrder(String handler) {
-    return new Lane(handler, 1);
+    return new Lane(handler, 1, true);
+  }
+
+  /**
+   * Like {@link #inOrder}, but the calls continue while the pool stops, until it is interrupted.
+   */
+  Executor inOrderUntilInterrupted(String handler) {
+    return new Lane(handler, 1, false);
   }
 
   @Override
   public Executor concurrent(String handler) {
-    return new Lane(handler, Math.max(2, max / 2));
+    return new Lane(handler, Math.max(2, max / 2), false);
   }
 
   @Override
@@ -90,8 +97,9 @@ final class HandlerPool implements Handlers {
   }
 
   /**
-   * Stops starting ordered calls, and waits for all others. After the timeout it starts no calls at
-   * all, interrupts the running ones, and waits one more second. The stage always completes.
+   * Stops starting the calls of {@link #inOrder}, and waits for all others. After the timeout it
+   * starts no calls at all, interrupts the running ones, and waits one more second. The stage
+   * always completes.
    */
   CompletionStage<Void> quiesce(Duration timeout) {
     stopping = true;
@@ -142,10 +150,12 @@ final class HandlerPool implements Handlers {
   private final class Lane implements Executor {
     private final String handler;
     private final int width;
+    private final boolean endsAtStop;
     private final Queue<Runnable> calls = new ConcurrentLinkedQueue<>();
     private final AtomicInteger count = new AtomicInteger();
 
-    Lane(String handler, int width) {
+    Lane(String handler, int width, boolean endsAtStop) {
+      this.endsAtStop = endsAtStop;
       this.handler = handler;
       this.width = width;
     }
@@ -172,7 +182,7 @@ final class HandlerPool implements Handlers {
 
     /** Ordered calls can resume later, so a stopping pool does not wait for them. */
     private boolean goesOn() {
-      return !(width == 1 && stopping);
+      return !(endsAtStop && stopping);
     }
   }
 }

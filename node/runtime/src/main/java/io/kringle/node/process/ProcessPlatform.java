@@ -12,6 +12,7 @@ import io.kringle.node.InlineHandlers;
 import io.kringle.node.Platform;
 import io.kringle.node.Supervisor;
 import io.kringle.node.config.NodeConfig;
+import io.kringle.node.spi.Arguments;
 import io.kringle.node.spi.CallQueue;
 import io.kringle.node.spi.Handlers;
 import io.kringle.node.spi.Mailbox;
@@ -32,12 +33,14 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Future;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -79,7 +82,7 @@ final class ProcessPlatform implements Platform {
         () ->
             new HandlerPool(
                 max, threads, this::onLoopAfter, new InlineHandlers(this::runOnLoop, failures));
-    clock = new LoopClock(handlers().inOrder("a task scheduled on KringleClock"));
+    clock = new LoopClock(addPool().inOrderUntilInterrupted("a task scheduled on KringleClock"));
     instances = new ProcessNodeFactory(config, runtime);
   }
 
@@ -112,6 +115,10 @@ final class ProcessPlatform implements Platform {
 
   @Override
   public Handlers handlers() {
+    return addPool();
+  }
+
+  private HandlerPool addPool() {
     HandlerPool pool = newPool.get();
     pools.add(pool);
     return pool;
@@ -244,9 +251,15 @@ final class ProcessPlatform implements Platform {
 
     @Override
     public Registration after(Duration delay, Runnable task) {
-      Future<?> scheduled =
-          runtime.loop().schedule(() -> tasks.execute(task), delay.toNanos(), TimeUnit.NANOSECONDS);
-      return () -> scheduled.cancel(false);
+      long nanos = Arguments.delay(delay).toNanos();
+      Objects.requireNonNull(task, "the task is null");
+      try {
+        Future<?> scheduled =
+            runtime.loop().schedule(() -> tasks.execute(task), nanos, TimeUnit.NANOSECONDS);
+        return () -> scheduled.cancel(false);
+      } catch (RejectedExecutionException stopped) {
+        return () -> {};
+      }
     }
   }
 }

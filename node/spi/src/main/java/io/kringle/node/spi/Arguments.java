@@ -37,4 +37,13 @@ public final class Arguments {
     }
     return timeout;
   }
+
+  /** Validates the delay of a timer. */
+  public static Duration delay(Duration delay) {
+    if (delay.isNegative() || delay.compareTo(MAX_TIMEOUT) > 0) {
+      throw new IllegalArgumentException(
+          "delay must be between zero and 10 years, was " + DurationText.of(delay));
+    }
+    return delay;
+  }
 }
