@@ -94,4 +94,36 @@ final class StalledHandlerTest {
     assertThat(failure).hasMessageContaining("a lock that a task scheduled on KringleClock");
     assertThat(failure.getSuppressed()).hasSize(1);
   }
+
+  private synchronized void needLock() {
+    spin.set(false);
+  }
+
+  @Test
+  void aCallbackThatNeedsTheLockOfAWaitingHandler() {
+    node.clock().after(Duration.ZERO, this::sleepWithLock);
+    ring.run(Duration.ZERO);
+    assertBlockedTest(
+        catchThrowable(() -> node.store().put("key", "value").thenRun(this::needLock).await()));
+  }
+
+  @Test
+  void aTestThatNeedsTheLockOfAWaitingHandler() {
+    node.clock().after(Duration.ZERO, this::sleepWithLock);
+    ring.run(Duration.ZERO);
+    needLock();
+    assertBlockedTest(catchThrowable(ring::close));
+  }
+
+  private static void assertBlockedTest(Throwable failure) {
+    assertThat(failure)
+        .isInstanceOf(AssertionError.class)
+        .hasMessageContaining("blocked on a lock that a task scheduled on KringleClock on node0");
+    assertThat(failure.getStackTrace())
+        .extracting(StackTraceElement::getMethodName)
+        .contains("needLock");
+    assertThat(failure.getCause().getStackTrace())
+        .extracting(StackTraceElement::getMethodName)
+        .contains("sleepWithLock");
+  }
 }

@@ -4,6 +4,7 @@ import io.kringle.ring.Timer;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -27,7 +28,7 @@ final class HandlerCall {
   private long resumptions;
 
   private boolean done;
-  private boolean aborted;
+  private volatile boolean aborted;
   private @Nullable Throwable thrown;
 
   /** Unwinds the stack of a handler whose node is down. */
@@ -63,8 +64,13 @@ final class HandlerCall {
    * It continues in an event of its own node, so not while that node is paused.
    *
    * @param resume gives this call its next turn
+   * @param isDeadlocked see {@link HandlerThread#suspendHandler}
    */
-  void await(CompletableFuture<?> future, long timeoutNanos, Consumer<HandlerCall> resume)
+  void await(
+      CompletableFuture<?> future,
+      long timeoutNanos,
+      Consumer<HandlerCall> resume,
+      BooleanSupplier isDeadlocked)
       throws InterruptedException {
     checkMayContinue();
     long suspension = resumptions;
@@ -80,7 +86,7 @@ final class HandlerCall {
     Timer timeout =
         timeoutNanos > MAX_TIMEOUT_NANOS ? () -> {} : node.world().after(delay, resumeOnce);
     var unused = future.whenComplete((value, failure) -> wakeUp.run());
-    thread.suspendHandler(wakeUp);
+    thread.suspendHandler(wakeUp, isDeadlocked);
     timeout.cancel();
     checkMayContinue();
   }

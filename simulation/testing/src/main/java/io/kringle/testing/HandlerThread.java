@@ -2,6 +2,7 @@ package io.kringle.testing;
 
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -11,6 +12,8 @@ import org.jspecify.annotations.Nullable;
  * <p>The two semaphores order all memory accesses of the thread and the simulation.
  */
 final class HandlerThread extends Thread {
+  private static final long DEADLOCK_CHECK_MILLIS = 500;
+
   private final Semaphore turn = new Semaphore(0);
   private final Semaphore yielded = new Semaphore(0);
 
@@ -21,6 +24,9 @@ final class HandlerThread extends Thread {
   private @Nullable Runnable wakeUp;
 
   private boolean interruptPending;
+
+  /** Whether the handler went on without a turn, to end a deadlock. Used by this thread only. */
+  private boolean owesTurn;
 
   HandlerThread() {
     super("kringle-simulated-handler");
@@ -55,14 +61,23 @@ final class HandlerThread extends Thread {
       handler = null;
       // An interrupt that was meant for one handler must not reach the next.
       Thread.interrupted();
-      yieldTurn();
+      endTurn();
+      turn.acquireUninterruptibly();
     }
   }
 
-  /** Ends the turn, and returns at the start of the next. Called on this thread. */
-  void suspendHandler(Runnable onInterrupt) {
+  /**
+   * Ends the turn, and returns at the start of the next. Called on this thread.
+   *
+   * @param isDeadlocked is polled meanwhile. If it is true, no turn will come, and the method
+   *     returns without one
+   */
+  void suspendHandler(Runnable onInterrupt, BooleanSupplier isDeadlocked) {
     wakeUp = onInterrupt;
-    yieldTurn();
+    endTurn();
+    while (!owesTurn && !awaitTurn()) {
+      owesTurn = isDeadlocked.getAsBoolean();
+    }
     wakeUp = null;
     if (interruptPending) {
       interruptPending = false;
@@ -70,9 +85,21 @@ final class HandlerThread extends Thread {
     }
   }
 
-  private void yieldTurn() {
+  private boolean awaitTurn() {
+    try {
+      return turn.tryAcquire(DEADLOCK_CHECK_MILLIS, TimeUnit.MILLISECONDS);
+    } catch (InterruptedException interrupt) {
+      interruptPending = true;
+      return false;
+    }
+  }
+
+  private void endTurn() {
+    if (owesTurn) {
+      owesTurn = false;
+      turn.acquireUninterruptibly();
+    }
     yielded.release();
-    turn.acquireUninterruptibly();
   }
 
   /** Turns the interrupt of a suspended handler into an event of the simulation. */

@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Invariant: exactly one thread runs at any time, either the test's thread, which executes the
  * events of the simulation, or the thread of {@link #running}. Only the test's thread gives turns,
- * and only at points that the seed determines.
+ * and only at points that the seed determines. The exception is a run that has failed with a stall.
  */
 final class Lockstep implements Waiter {
   /** The virtual time for which the test's thread waits for a future without a timeout. */
@@ -38,7 +38,12 @@ final class Lockstep implements Waiter {
   private boolean closed;
 
   /** Kept because a future may swallow the error, and the run cannot continue after it. */
-  private @Nullable AssertionError stall;
+  private volatile @Nullable AssertionError stall;
+
+  private boolean isStallReported;
+
+  /** The thread that gave the latest turn. */
+  private volatile Thread testThread = Thread.currentThread();
 
   /** The settings of {@link SimulatedRingBuilder} for handlers. */
   record Options(boolean inline, Duration stallTimeout) {}
@@ -90,6 +95,7 @@ final class Lockstep implements Waiter {
   private void giveTurn(HandlerCall call) {
     suspended.remove(call);
     running = call;
+    testThread = Thread.currentThread();
     call.thread().giveTurn();
     boolean yielded = StallDetector.awaitYield(call.thread(), options.stallTimeout());
     running = null;
@@ -128,6 +134,31 @@ final class Lockstep implements Waiter {
     call.thread().giveTurn();
   }
 
+  /**
+   * Aborts a suspended handler that holds a lock on which the test's thread is blocked. Nothing can
+   * interrupt a thread that waits for a monitor, so the handler must unwind and release it. Called
+   * on the handler's thread.
+   */
+  private boolean abortIfBlockingTest(HandlerCall call) {
+    Thread test = testThread;
+    Thread.State state = test.getState();
+    if ((state != Thread.State.BLOCKED && state != Thread.State.WAITING)
+        || !StallDetector.lockOwner(test).equals(Optional.of(call.thread().getId()))) {
+      return false;
+    }
+    AssertionError error =
+        new AssertionError(
+            "the test or a callback is blocked on a lock that "
+                + call
+                + " holds while it waits. A handler must hold no lock while it waits: "
+                + describeRun.get(),
+            call.stack());
+    error.setStackTrace(test.getStackTrace());
+    stall = stall == null ? error : stall;
+    call.abort();
+    return true;
+  }
+
   /** Unwinds the suspended handlers of nodes that are down; after the current turn, if any. */
   void unwind() {
     if (running == null) {
@@ -160,7 +191,7 @@ final class Lockstep implements Waiter {
       throws InterruptedException {
     HandlerCall call = current();
     if (call != null) {
-      call.await(future, timeoutNanos, this::resume);
+      call.await(future, timeoutNanos, this::resume, () -> abortIfBlockingTest(call));
       return 0;
     }
     boolean timed = timeoutNanos <= HandlerCall.MAX_TIMEOUT_NANOS;
@@ -204,6 +235,7 @@ final class Lockstep implements Waiter {
 
   private void checkUsable() {
     if (stall != null) {
+      isStallReported = true;
       throw stall;
     }
     if (closed) {
@@ -218,7 +250,7 @@ final class Lockstep implements Waiter {
 
   /** Unwinds all suspended handlers, and waits until all threads have terminated. */
   void close() {
-    boolean wasUsable = isUsable();
+
     closed = true;
     suspended.forEach(HandlerCall::abort);
     unwind();
@@ -232,7 +264,8 @@ final class Lockstep implements Waiter {
     } catch (InterruptedException interrupt) {
       Thread.currentThread().interrupt();
     }
-    if (wasUsable && stall != null) {
+    if (stall != null && !isStallReported) {
+      isStallReported = true;
       throw stall;
     }
   }
