@@ -37,6 +37,7 @@ public final class DefaultMapper {
                   // The JDK's parser takes quadratic time in the number of digits.
                   .enable(StreamReadFeature.USE_FAST_BIG_NUMBER_PARSER)
                   .build())
+          .annotationIntrospector(new SealedTypes())
           .addModules(new JavaTimeModule(), new Jdk8Module(), BuilderTracking.module())
           .addModule(untypedNumbers())
           .disable(SerializationFeature.WRITE_DATES_AS_TIMESTAMPS)

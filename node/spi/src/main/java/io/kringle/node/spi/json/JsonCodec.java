@@ -7,6 +7,8 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.ObjectReader;
 import com.fasterxml.jackson.databind.ObjectWriter;
+import com.fasterxml.jackson.databind.SerializationConfig;
+import com.fasterxml.jackson.databind.introspect.AnnotatedClass;
 import io.kringle.ring.Bytes;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -45,6 +47,7 @@ public final class JsonCodec<T> {
   private final ObjectWriter writer;
   private final ObjectWriter treeWriter;
   private final ObjectMapper mapper;
+  private final boolean isSealedWithTypeId;
 
   /**
    * Creates a codec that supports {@code java.time} and {@code Optional}, and keeps numbers exact.
@@ -63,14 +66,26 @@ public final class JsonCodec<T> {
             .without(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
             .with(DeserializationFeature.FAIL_ON_TRAILING_TOKENS);
     this.exactValues = values.with(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES);
-    // The elements of a generic type get their type ids only from the declared type.
+    this.isSealedWithTypeId =
+        type instanceof Class<?> raw && raw.isSealed() && hasTypeId(raw, mapper);
+    // Sealed types and the elements of a generic type get their type ids only from the declared
+    // type.
     this.writer =
-        type instanceof Class<?> ? mapper.writer() : mapper.writerFor(mapper.constructType(type));
+        type instanceof Class<?> && !isSealedWithTypeId
+            ? mapper.writer()
+            : mapper.writerFor(mapper.constructType(type));
     this.treeWriter = mapper.writer().withoutRootName();
   }
 
-  boolean hasMapperOf(JsonCodec<?> other) {
-    return mapper == other.mapper;
+  private static boolean hasTypeId(Class<?> type, ObjectMapper mapper) {
+    SerializationConfig config = mapper.getSerializationConfig();
+    AnnotatedClass annotated = config.introspectClassAnnotations(type).getClassInfo();
+    return config.getAnnotationIntrospector().findPolymorphicTypeInfo(config, annotated) != null;
+  }
+
+  /** Returns whether another codec can read what this one writes for a value of both types. */
+  boolean canWriteFor(JsonCodec<?> other) {
+    return mapper == other.mapper && (isSealedWithTypeId || !other.isSealedWithTypeId);
   }
 
   /**

@@ -39,7 +39,7 @@ public final class JsonOriginals {
     if (original == null && source.getClass() == value.getClass()) {
       original = originals.getIfPresent(source);
     }
-    return original == null || !original.codec().hasMapperOf(codec)
+    return original == null || !original.codec().canWriteFor(codec)
         ? codec.write(value)
         : original.codec().writeWithUnknown(original.json(), value);
   }
