@@ -240,7 +240,9 @@ public interface KringleStore {
    *
    * <p>Fails with {@code RETRIES_EXHAUSTED} after the last conflict, with {@code REFUSED} if {@code
    * change} throws, and with {@code UNAVAILABLE} if the whole update takes more than ten times
-   * {@code kringle.store.timeout}. In these cases nothing was written.
+   * {@code kringle.store.timeout}. If {@code change} throws a {@link ServiceException}, the update
+   * fails with that exception, so a service can report an expected error from within an update. In
+   * all these cases nothing was written.
    *
    * @param change receives the current value, or empty if there is none. It may be called several
    *     times and may block

@@ -6,15 +6,18 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 import static org.assertj.core.api.Assertions.assertThatNullPointerException;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
+import io.kringle.CallOptions;
 import io.kringle.KeyResult;
 import io.kringle.Kringle;
 import io.kringle.KringleException;
 import io.kringle.KringleMap;
+import io.kringle.KringleService;
 import io.kringle.KringleStore;
 import io.kringle.MapChange;
 import io.kringle.MapEntry;
 import io.kringle.MapPage;
 import io.kringle.NearCacheOptions;
+import io.kringle.ServiceException;
 import io.kringle.StoreEntry;
 import io.kringle.TypeToken;
 import io.kringle.Update;
@@ -221,5 +224,31 @@ final class MapsTest {
     MapEntry<Long> entry = get(cached.getEntry("n"));
     assertThat(entry.value()).contains(7L);
     assertSecondsLeft(entry.timeToLive(), 39);
+  }
+
+  @Test
+  void aServiceReportsAnExpectedErrorFromWithinAnUpdate() {
+    KringleService<String, Boolean> service =
+        ring.node(0).services().service("order", String.class, Boolean.class);
+    for (int i = 0; i < ring.size(); i++) {
+      KringleMap<Order> local = ring.node(i).store().map("orders", Order.class);
+      ring.node(i)
+          .services()
+          .service("order", String.class, Boolean.class)
+          .handle(
+              key ->
+                  local
+                      .update(
+                          key,
+                          old -> {
+                            throw new ServiceException("out-of-stock", TWO);
+                          })
+                      .await()
+                      .written());
+    }
+    assertThat(failure(service.call("key", "1", CallOptions.timeout(MINUTE))))
+        .isInstanceOfSatisfying(
+            ServiceException.class, error -> assertThat(error.body(Order.class)).isEqualTo(TWO));
+    assertThat(orders.get("1").await()).isEmpty();
   }
 }

@@ -6,6 +6,7 @@ import io.kringle.KringleMap;
 import io.kringle.KringleStore;
 import io.kringle.Names;
 import io.kringle.NearCacheOptions;
+import io.kringle.ServiceException;
 import io.kringle.StoreChange;
 import io.kringle.StoreEntry;
 import io.kringle.StorePage;
@@ -241,6 +242,9 @@ record LiveStore(
     } catch (InvalidValueException invalid) {
       details.setCause(invalid);
       return Result.failed(Failure.Kind.INVALID, "failed: " + invalid.getMessage());
+    } catch (ServiceException expected) {
+      details.setException(() -> expected);
+      return Result.failed(Failure.Kind.REFUSED, "threw " + expected);
     } catch (Throwable thrown) {
       details.setCause(thrown);
       return Result.failed(Failure.Kind.REFUSED, "threw " + ApiFailures.reason(thrown));
