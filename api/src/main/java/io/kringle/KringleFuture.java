@@ -25,6 +25,11 @@ import java.util.function.Function;
  * method throws is {@link NullPointerException}, for a null argument. Methods that return no
  * future, such as those that create options and handles, throw {@link IllegalArgumentException}.
  *
+ * <p>As with any {@code CompletionStage}, the callback of {@link #handle}, {@link #whenComplete} or
+ * {@link #exceptionally} may receive the exception as the cause of a {@link
+ * java.util.concurrent.CompletionException}. {@link #await} never wraps it. If your own callback
+ * throws an unchecked exception, {@code await} of the derived future throws that exception.
+ *
  * @param <T> the type of the result
  */
 public interface KringleFuture<T> extends CompletionStage<T> {

@@ -71,9 +71,15 @@ public final class TripBooking {
     trips = node.sagas().saga("trip", Trip.class);
   }
 
+  /** Starts to book a trip without waiting. The result is false if the id is already in use. */
+  public KringleFuture<Boolean> start(String id, Trip trip) {
+    return trips.start(id, trip);
+  }
+
   /** Books a trip and waits for the outcome. Repeating the call with the same id books no more. */
-  public KringleFuture<SagaStatus> book(String id, Trip trip) {
-    return trips.start(id, trip).thenCompose(isNew -> trips.outcome(id, Duration.ofMinutes(1)));
+  public SagaStatus book(String id, Trip trip) {
+    trips.start(id, trip).await();
+    return trips.outcome(id, Duration.ofMinutes(1)).await();
   }
 
   /** Starts a ring of one node, and books one trip that succeeds and one that is undone. */
@@ -81,8 +87,8 @@ public final class TripBooking {
     Agency airline = new Agency("Atlantis");
     try (Kringle node = Kringle.builder().startAndWait()) {
       TripBooking booking = new TripBooking(node, airline, new Agency("Rome"), System.out::println);
-      System.out.println(booking.book("1", new Trip("ann", "Oslo")).await().state());
-      SagaStatus undone = booking.book("2", new Trip("bob", "Rome")).await();
+      System.out.println(booking.book("1", new Trip("ann", "Oslo")).state());
+      SagaStatus undone = booking.book("2", new Trip("bob", "Rome"));
       System.out.println(undone.state() + ": " + undone.failure());
       System.out.println("flights: " + airline.bookings());
     }

@@ -29,7 +29,7 @@ class TripBookingTest {
               .mapToObj(i -> new Trip("traveller " + i, i % 3 == 0 ? "Rome" : "Oslo"))
               .toList();
       for (int i = 0; i < trips.size(); i++) {
-        var unused = ring.service(i % 2).book(trips.get(i).traveller(), trips.get(i));
+        var unused = ring.service(i % 2).start(trips.get(i).traveller(), trips.get(i));
         ring.run(Duration.ofMillis(20));
         if (i == 10) {
           ring.crash(3);
@@ -43,7 +43,7 @@ class TripBookingTest {
       ring.await(ring::isWhole, limit);
 
       for (Trip trip : trips) {
-        assertThat(ring.get(ring.service(0).book(trip.traveller(), trip), limit).state())
+        assertThat(ring.service(0).book(trip.traveller(), trip).state())
             .isEqualTo(trip.city().equals("Rome") ? SagaState.COMPENSATED : SagaState.COMPLETED);
       }
       assertThat(airline.bookings()).hasSize(20).isEqualTo(hotels.bookings());
