@@ -117,6 +117,11 @@ public interface Kringle extends AutoCloseable {
     return feature(KringleLeases.class);
   }
 
+  /** Returns the API for singletons: jobs of which a fixed number of instances run in the ring. */
+  default KringleSingletons singletons() {
+    return feature(KringleSingletons.class);
+  }
+
   /** Returns the API for sagas, whose steps are all completed or all compensated. */
   default KringleSagas sagas() {
     return feature(KringleSagas.class);

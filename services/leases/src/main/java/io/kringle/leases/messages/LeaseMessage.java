@@ -1,5 +1,6 @@
 package io.kringle.leases.messages;
 
+import io.kringle.KringleSingletons;
 import io.kringle.KringleLeases;
 import io.kringle.ring.Failure;
 import io.kringle.ring.Message;
@@ -20,6 +21,7 @@ public sealed interface LeaseMessage extends Message {
    * @param session shared by the tickets that one node renews; a detached lease has its own id
    * @param mayWait whether to join the line if nothing is free
    * @param node receives the {@link Granted}
+   * @param bid present if the name is that of a singleton
    */
   record Acquire(
       long id,
@@ -29,8 +31,7 @@ public sealed interface LeaseMessage extends Message {
       long ttlMillis,
       boolean mayWait,
       String holder,
-      Peer node)
-      implements LeaseMessage {
+      Peer node, Optional<Bid> bid) implements LeaseMessage {
 
     public Acquire {
       LeaseFields.name("name", name);
@@ -40,6 +41,21 @@ public sealed interface LeaseMessage extends Message {
 
     public boolean isDetached() {
       return session == id;
+    }
+  }
+
+  /**
+   * A node's offer to run one more instance of a singleton.
+   *
+   * @param count the ticket is granted only a slot whose index is less than this
+   * @param running the number of instances on the node
+   * @param isReady if false, the ticket is never granted, and only keeps the singleton listed
+   */
+  record Bid(int count, int running, boolean isReady) {
+
+    public Bid {
+      Ranges.within("count", count, 1, KringleSingletons.MAX_COUNT);
+      Ranges.within("running", running, 0, count);
     }
   }
 
@@ -153,6 +169,24 @@ public sealed interface LeaseMessage extends Message {
       LeaseFields.name("pool", pool);
       LeaseFields.nameOrEmpty("cursor", after);
       Ranges.within("limit", limit, 1, KringleLeases.MAX_PAGE);
+    }
+  }
+
+  /** Requests a {@link Listing} of the names of a shard's singletons. */
+  record ListSingletons(String prefix, String after, int limit) implements LeaseMessage {
+
+    public ListSingletons {
+      LeaseFields.nameOrEmpty("prefix", prefix);
+      LeaseFields.nameOrEmpty("cursor", after);
+      Ranges.within("limit", limit, 1, KringleSingletons.MAX_PAGE);
+    }
+  }
+
+  /** Requests a {@link Listing} of all slots of one singleton, in the order of their indexes. */
+  record ListSlots(String singleton) implements LeaseMessage {
+
+    public ListSlots {
+      LeaseFields.name("singleton", singleton);
     }
   }
 

@@ -30,6 +30,9 @@ public final class LeaseWireNumbers {
         .addCarried(618, LeaseItem.Ticket.class)
         .addCarried(619, LeaseItem.PoolResource.class)
         .addCarried(620, LeaseItem.Silence.class)
-        .addCarried(621, LeaseItem.TokenCounter.class);
+        .addCarried(621, LeaseItem.TokenCounter.class)
+        .add(622, LeaseMessage.Bid.class)
+        .addCarried(623, LeaseMessage.ListSingletons.class)
+        .addCarried(624, LeaseMessage.ListSlots.class);
   }
 }

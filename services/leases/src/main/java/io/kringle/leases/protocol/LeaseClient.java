@@ -117,7 +117,7 @@ public final class LeaseClient {
             request.ttl().toMillis(),
             !request.maxWait().isZero(),
             request.detachedHolder().orElseGet(() -> node.ring().self().id().toString()),
-            node.ring().self()));
+            node.ring().self(), request.bid()));
   }
 
   private void send(LeaseClaim claim, LeaseMessage.Acquire request) {

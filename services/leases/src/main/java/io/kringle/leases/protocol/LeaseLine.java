@@ -1,5 +1,8 @@
 package io.kringle.leases.protocol;
 
+import io.kringle.leases.messages.LeaseMessage.Bid;
+import io.kringle.leases.messages.LeaseMessage.Acquire;
+import java.util.List;
 import io.kringle.leases.messages.LeaseItem.Ticket;
 import io.kringle.ring.Invariant;
 import java.util.NavigableMap;
@@ -10,12 +13,24 @@ import java.util.TreeSet;
 
 /**
  * The resources, holders and waiters of one pool. A plain lease is a pool whose only resource is
- * its own name.
+ * its own name. The resources of a singleton are the indexes of its slots; they are not stored,
+ * because each {@link Bid} states how many there are.
  */
 final class LeaseLine {
 
+  /** The kinds have separate name spaces. */
+  enum Kind {
+    LEASE,
+    POOL,
+    SINGLETON;
+
+    static Kind of(Acquire request) {
+      return request.bid().isPresent() ? SINGLETON : request.isPool() ? POOL : LEASE;
+    }
+  }
+
   final String name;
-  final boolean isPool;
+  final Kind kind;
   final NavigableSet<String> resources = new TreeSet<>();
 
   /** Invariant: the resources that have no holder. */
@@ -27,10 +42,7 @@ final class LeaseLine {
   /** By token, which is the order of arrival. */
   final NavigableMap<Long, Ticket> waiters = new TreeMap<>();
 
-  LeaseLine(String name, boolean isPool) {
-    this.name = name;
-    this.isPool = isPool;
-    if (!isPool) {
+  LeaseLine(String name, Kind kind) { this.name = name; this.kind = kind; if (kind == Kind.LEASE) {
       add(name);
     }
   }
@@ -63,15 +75,52 @@ final class LeaseLine {
     ticket.resource().filter(resources::contains).ifPresent(free::add);
   }
 
-  /** Returns the first waiter, if a resource is free. */
+  /** Returns the free resource that a request would be granted, if nobody is ahead of it. */
+  Optional<String> freeFor(Acquire request) {
+    if (request.bid().isEmpty()) {
+      return free.isEmpty() ? Optional.empty() : Optional.of(free.first());
+    }
+    int index = firstFreeSlot();
+    return accepts(request, index) ? Optional.of(Integer.toString(index)) : Optional.empty();
+  }
+
+  /**
+   * Returns the first waiter for which a resource is free. A bid is overtaken only for slots that
+   * it never accepts, so the tokens of each slot still rise.
+   */
   Optional<Ticket> next() {
+    if (kind == Kind.SINGLETON) {
+      int index = firstFreeSlot();
+      return waiters.values().stream().filter(each -> accepts(each.request(), index)).findFirst();
+    }
     return free.isEmpty() || waiters.isEmpty()
         ? Optional.empty()
         : Optional.of(waiters.firstEntry().getValue());
   }
 
+  private int firstFreeSlot() {
+    int index = 0;
+    while (holders.containsKey(Integer.toString(index))) {
+      index++;
+    }
+    return index;
+  }
+
+  private static boolean accepts(Acquire request, int slot) {
+    return request.bid().filter(bid -> bid.isReady() && slot < bid.count()).isPresent();
+  }
+
+  /** Returns the waiters that are ready to start an instance, and run more than a given number. */
+  List<Ticket> busierThan(int running) {
+    return waiters.values().stream()
+        .filter(
+            each ->
+                each.request().bid().filter(bid -> bid.isReady() && bid.running() > running).isPresent())
+        .toList();
+  }
+
   boolean isUnused() {
-    return holders.isEmpty() && waiters.isEmpty() && (!isPool || resources.isEmpty());
+    return holders.isEmpty() && waiters.isEmpty() && (kind != Kind.POOL || resources.isEmpty());
   }
 
   void checkInvariants() {
@@ -82,7 +131,7 @@ final class LeaseLine {
           "a resource is both free and held, or neither");
     }
     for (Ticket holder : holders.values()) {
-      Invariant.holds(waiters.headMap(holder.token()).isEmpty(), "a holder has overtaken a waiter");
+      Invariant.holds(kind == Kind.SINGLETON || waiters.headMap(holder.token()).isEmpty(), "a holder has overtaken a waiter");
     }
   }
 }

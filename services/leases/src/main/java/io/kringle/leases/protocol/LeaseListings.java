@@ -1,5 +1,7 @@
 package io.kringle.leases.protocol;
 
+import io.kringle.leases.protocol.LeaseLine.Kind;
+import java.util.stream.IntStream;
 import io.kringle.leases.messages.LeaseItem.Ticket;
 import io.kringle.leases.messages.LeaseMessage.Holding;
 import io.kringle.leases.messages.LeaseMessage.ListNames;
@@ -11,34 +13,35 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * Builds the pages that list a shard's leases, pools and resources.
+ * Builds the pages that list a shard's leases, pools, resources and singletons.
  *
  * @param time the arc's clock
  */
 record LeaseListings(LeaseTable table, long time) {
 
   Listing names(ListNames query) {
-    boolean isFirstPage = query.after().compareTo(query.prefix()) < 0;
+    Kind kind = query.ofPools() ? Kind.POOL : Kind.LEASE;
+    return names(kind, query.prefix(), query.after(), query.limit());
+  }
+
+  Listing names(Kind kind, String prefix, String after, int limit) {
+    boolean isFirstPage = after.compareTo(prefix) < 0;
     List<Listed> rows =
-        table
-            .lines(query.ofPools())
-            .tailMap(isFirstPage ? query.prefix() : query.after(), isFirstPage)
-            .values()
-            .stream()
-            .takeWhile(line -> line.name.startsWith(query.prefix()))
-            .filter(line -> line.isPool || !line.holders.isEmpty())
-            .limit(query.limit())
+        table.lines(kind).tailMap(isFirstPage ? prefix : after, isFirstPage).values().stream()
+            .takeWhile(line -> line.name.startsWith(prefix))
+            .filter(line -> kind != Kind.LEASE || !line.holders.isEmpty())
+            .limit(limit)
             .map(
                 line ->
-                    line.isPool
-                        ? new Listed(line.name, false, Optional.empty())
-                        : row(line, line.name))
+                    kind == Kind.LEASE
+                        ? row(line, line.name)
+                        : new Listed(line.name, false, Optional.empty()))
             .toList();
     return new Listing(rows, 0, 0, 0);
   }
 
   Listing resources(ListResources query) {
-    LeaseLine line = table.line(query.pool(), true);
+    LeaseLine line = table.line(query.pool(), Kind.POOL);
     List<Listed> rows =
         Stream.of(line.free, line.holders.navigableKeySet())
             .flatMap(names -> names.tailSet(query.after(), false).stream().limit(query.limit()))
@@ -47,6 +50,19 @@ record LeaseListings(LeaseTable table, long time) {
             .map(resource -> row(line, resource))
             .toList();
     return new Listing(rows, line.resources.size(), line.free.size(), line.waiters.size());
+  }
+
+  /** The largest count of any ticket decides the number of slots. */
+  Listing slots(String singleton) {
+    LeaseLine line = table.line(singleton, Kind.SINGLETON);
+    int count =
+        Stream.concat(line.holders.values().stream(), line.waiters.values().stream())
+            .mapToInt(ticket -> ticket.request().bid().orElseThrow().count())
+            .max()
+            .orElse(0);
+    List<Listed> rows =
+        IntStream.range(0, count).mapToObj(index -> row(line, Integer.toString(index))).toList();
+    return new Listing(rows, count, count - line.holders.size(), line.busierThan(-1).size());
   }
 
   private Listed row(LeaseLine line, String resource) {

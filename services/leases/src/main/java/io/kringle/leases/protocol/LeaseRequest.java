@@ -1,5 +1,6 @@
 package io.kringle.leases.protocol;
 
+import io.kringle.leases.messages.LeaseMessage.Bid;
 import io.kringle.DurationText;
 import io.kringle.KringleLeases;
 import io.kringle.leases.messages.LeaseFields;
@@ -11,9 +12,10 @@ import java.util.Optional;
  *
  * @param maxWait zero to give up if nothing is free
  * @param detachedHolder the holder's name, if the holder renews the lease itself
+ * @param bid present if the name is that of a singleton
  */
 public record LeaseRequest(
-    String name, boolean isPool, Duration ttl, Duration maxWait, Optional<String> detachedHolder) {
+    String name, boolean isPool, Duration ttl, Duration maxWait, Optional<String> detachedHolder, Optional<Bid> bid) {
 
   public LeaseRequest {
     LeaseFields.name("name", name);
@@ -28,6 +30,22 @@ public record LeaseRequest(
     }
     ttl = Duration.ofMillis(ttl.toMillis());
     maxWait = maxWait.compareTo(KringleLeases.FOREVER) > 0 ? KringleLeases.FOREVER : maxWait;
+  }
+
+  /** Creates a request for a lease, or for a resource of a pool. */
+  public LeaseRequest(
+      String name, boolean isPool, Duration ttl, Duration maxWait, Optional<String> detachedHolder) {
+    this(name, isPool, ttl, maxWait, detachedHolder, Optional.empty());
+  }
+
+  /** Returns the request from which a {@link SingletonCandidate} derives its bids. */
+  public static LeaseRequest ofSingleton(String name, int count, Duration ttl) {
+    return new LeaseRequest(name, false, ttl, KringleLeases.FOREVER, Optional.empty())
+        .withBid(new Bid(count, 0, false));
+  }
+
+  LeaseRequest withBid(Bid newBid) {
+    return new LeaseRequest(name, isPool, ttl, maxWait, detachedHolder, Optional.of(newBid));
   }
 
   /**

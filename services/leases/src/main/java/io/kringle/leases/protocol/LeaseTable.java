@@ -1,5 +1,7 @@
 package io.kringle.leases.protocol;
 
+import io.kringle.leases.protocol.LeaseLine.Kind;
+import java.util.EnumMap;
 import io.kringle.leases.messages.LeaseItem;
 import io.kringle.leases.messages.LeaseItem.PoolResource;
 import io.kringle.leases.messages.LeaseItem.Silence;
@@ -33,9 +35,8 @@ final class LeaseTable {
   private final Map<Long, Ticket> byRequest = new HashMap<>();
   private final Map<Long, Integer> ticketsPerSession = new LinkedHashMap<>();
   private final Map<Long, Silence> silences = new HashMap<>();
-  private final NavigableMap<String, LeaseLine> leases = new TreeMap<>();
-  private final NavigableMap<String, LeaseLine> pools = new TreeMap<>();
-  private TokenCounter counter = TokenCounter.INITIAL;
+  private final Map<Kind, NavigableMap<String, LeaseLine>> lines = new EnumMap<>(Kind.class);
+private TokenCounter counter = TokenCounter.INITIAL;
 
   /** Loads the items. If the arc was recovered since they were written, a new epoch starts. */
   LeaseTable(CollectionView view, int recoveries) {
@@ -75,18 +76,16 @@ final class LeaseTable {
     return Optional.ofNullable(silences.get(subject));
   }
 
-  NavigableMap<String, LeaseLine> lines(boolean ofPools) {
-    return ofPools ? pools : leases;
+  NavigableMap<String, LeaseLine> lines(Kind kind) { return lines.computeIfAbsent(kind, none -> new TreeMap<>());
   }
 
-  /** Returns the line of a lease or pool; an empty one if it is not in use. */
-  LeaseLine line(String name, boolean isPool) {
-    LeaseLine line = lines(isPool).get(name);
-    return line == null ? new LeaseLine(name, isPool) : line;
+  /** Returns the line of a name; an empty one if it is not in use. */
+  LeaseLine line(String name, Kind kind) { LeaseLine line = lines(kind).get(name);
+    return line == null ? new LeaseLine(name, kind) : line;
   }
 
   LeaseLine line(Ticket ticket) {
-    return line(ticket.request().name(), ticket.request().isPool());
+    return line(ticket.request().name(), Kind.of(ticket.request()));
   }
 
   /** Returns whether a ticket can be renewed: it is neither revoked nor of an earlier epoch. */
@@ -163,7 +162,7 @@ final class LeaseTable {
       ticketsPerSession.merge(ticket.session(), 1, Integer::sum);
       retain(line(ticket)).add(ticket);
     } else if (item instanceof PoolResource member) {
-      retain(line(member.pool(), true)).add(member.resource());
+      retain(line(member.pool(), Kind.POOL)).add(member.resource());
     } else if (item instanceof Silence silence) {
       silences.put(silence.subject(), silence);
     } else if (item instanceof TokenCounter next) {
@@ -181,7 +180,7 @@ final class LeaseTable {
       line.remove(ticket);
       dropIfUnused(line);
     } else if (item instanceof PoolResource member) {
-      LeaseLine line = line(member.pool(), true);
+      LeaseLine line = line(member.pool(), Kind.POOL);
       line.remove(member.resource());
       dropIfUnused(line);
     } else if (item instanceof Silence silence) {
@@ -190,13 +189,13 @@ final class LeaseTable {
   }
 
   private LeaseLine retain(LeaseLine line) {
-    lines(line.isPool).put(line.name, line);
+    lines(line.kind).put(line.name, line);
     return line;
   }
 
   private void dropIfUnused(LeaseLine line) {
     if (line.isUnused()) {
-      lines(line.isPool).remove(line.name);
+      lines(line.kind).remove(line.name);
     }
   }
 
@@ -210,7 +209,6 @@ final class LeaseTable {
     for (Ticket ticket : tickets()) {
       Invariant.holds(ticket.token() <= counter.last(), "a token is ahead of the counter");
     }
-    leases.values().forEach(LeaseLine::checkInvariants);
-    pools.values().forEach(LeaseLine::checkInvariants);
+    lines.values().forEach(ofKind -> ofKind.values().forEach(LeaseLine::checkInvariants));
   }
 }

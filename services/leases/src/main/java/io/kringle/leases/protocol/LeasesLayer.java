@@ -45,6 +45,11 @@ public final class LeasesLayer implements Layer {
     return client;
   }
 
+  /** Creates a candidate, which joins the line on {@link SingletonCandidate#changed}. */
+  public SingletonCandidate candidate(LeaseRequest request, SingletonCandidate.Host host) {
+    return new SingletonCandidate(node.world(), client, request, host);
+  }
+
   /** Returns the thread-safe clock on which the validity of leases is measured. */
   public LongSupplier clock() {
     return node.world()::clock;
@@ -95,14 +100,12 @@ public final class LeasesLayer implements Layer {
   }
 
   /** Merges one page from all shards, and fails if any shard does not respond. */
-  public void list(LeaseMessage.ListNames query, Consumer<Result<List<Listed>>> done) {
-    list(query, 0, List.of(), done);
+  public void list(LeaseMessage query, int limit, Consumer<Result<List<Listed>>> done) { list(query, limit, 0, List.of(), done);
   }
 
   /** Asks a few shards at a time, so that their pages cannot fill a send queue. */
   private void list(
-      LeaseMessage.ListNames query,
-      int first,
+      LeaseMessage query, int limit, int first,
       List<Listed> found,
       Consumer<Result<List<Listed>>> done) {
     if (first == LeaseFields.SHARDS) {
@@ -117,8 +120,8 @@ public final class LeasesLayer implements Layer {
           page -> {
             pages.add(page);
             if (pages.size() == PARALLEL_QUERIES) {
-              merge(found, pages, query.limit())
-                  .proceed(done, rows -> list(query, first + PARALLEL_QUERIES, rows, done));
+              merge(found, pages, limit)
+                  .proceed(done, rows -> list(query, limit, first + PARALLEL_QUERIES, rows, done));
             }
           });
     }

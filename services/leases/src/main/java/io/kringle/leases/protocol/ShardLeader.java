@@ -1,5 +1,7 @@
 package io.kringle.leases.protocol;
 
+import io.kringle.leases.messages.LeaseMessage.Bid;
+import io.kringle.leases.protocol.LeaseLine.Kind;
 import io.kringle.DurationText;
 import io.kringle.KringleLeases;
 import io.kringle.KringlePool;
@@ -112,6 +114,11 @@ final class ShardLeader implements LedCollections.Led {
       return new LeaseListings(table, expiry.arcTime()).names(query);
     } else if (request instanceof LeaseMessage.ListResources query) {
       return new LeaseListings(table, expiry.arcTime()).resources(query);
+    } else if (request instanceof LeaseMessage.ListSingletons query) {
+      return new LeaseListings(table, expiry.arcTime())
+          .names(Kind.SINGLETON, query.prefix(), query.after(), query.limit());
+    } else if (request instanceof LeaseMessage.ListSlots query) {
+      return new LeaseListings(table, expiry.arcTime()).slots(query.singleton());
     }
     return new Denied(Failure.Kind.INVALID, "not a request for a shard of leases");
   }
@@ -124,8 +131,7 @@ final class ShardLeader implements LedCollections.Led {
     if (known.isPresent()) {
       return confirm(known.get(), false);
     }
-    LeaseLine line = table.line(request.name(), request.isPool());
-    if (line.resources.isEmpty()) {
+    LeaseLine line = table.line(request.name(), Kind.of(request)); if (line.kind == Kind.POOL && line.resources.isEmpty()) {
       return new Denied(
           Failure.Kind.REFUSED,
           "the pool " + Names.abbreviate(line.name) + " has no resources; add one first");
@@ -133,7 +139,7 @@ final class ShardLeader implements LedCollections.Led {
     if (!request.mayWait() && table.counter().isRecovering()) {
       return new Denied(Failure.Kind.UNAVAILABLE, describeRecovery());
     }
-    boolean isFree = !line.free.isEmpty() && line.waiters.isEmpty();
+    boolean isFree = line.freeFor(request).isPresent() && line.next().isEmpty();
     if (!isFree && !request.mayWait()) {
       finished.add(request.id());
       return new LeaseMessage.Taken();
@@ -145,10 +151,21 @@ final class ShardLeader implements LedCollections.Led {
     Ticket ticket =
         new Ticket(table.counter().last(), request, Optional.empty(), 0, false, UnknownFields.NONE);
     if (isFree && !table.counter().isRecovering()) {
-      ticket = ticket.granted(line.free.first(), expiry.arcTime());
+      ticket = ticket.granted(line.freeFor(request).orElseThrow(), expiry.arcTime());
     }
     table.put(ticket);
+    if (!ticket.isHeld()) {
+      request.bid().filter(Bid::isReady).ifPresent(bid -> displace(line, bid));
+    }
     return confirm(ticket, true);
+  }
+
+  /**
+   * Keeps the line of a singleton ordered by the nodes' numbers of instances. A ticket cannot move
+   * back, because its token is its place; so it is removed, and its node joins the line again.
+   */
+  private void displace(LeaseLine line, Bid bid) {
+    line.busierThan(bid.running()).stream().limit(MAX_EDITS / 2).forEach(table::remove);
   }
 
   private LeaseMessage confirm(Ticket ticket, boolean isNew) {
@@ -191,7 +208,7 @@ final class ShardLeader implements LedCollections.Led {
 
   private LeaseMessage onToken(ByToken command) {
     Ticket ticket = table.ticket(command.token()).orElse(null);
-    if (ticket == null || !ticket.isHeld() || !ticket.request().name().equals(command.name())) {
+    if (ticket == null || !ticket.isHeld() || ticket.request().bid().isPresent() || !ticket.request().name().equals(command.name())) {
       return notHeld(command, "has expired, was released, or never existed");
     }
     if (command.action() == ByToken.Action.REVOKE) {
@@ -214,7 +231,7 @@ final class ShardLeader implements LedCollections.Led {
   }
 
   private LeaseMessage changePool(ChangePool change) {
-    LeaseLine line = table.line(change.pool(), true);
+    LeaseLine line = table.line(change.pool(), Kind.POOL);
     PoolResource member = new PoolResource(change.pool(), change.resource());
     boolean isMember = line.resources.contains(change.resource());
     if (change.isAdded() && !isMember) {
@@ -227,7 +244,7 @@ final class ShardLeader implements LedCollections.Led {
         return full();
       }
       table.put(member);
-      grantNext(table.line(change.pool(), true));
+      grantNext(table.line(change.pool(), Kind.POOL));
     } else if (!change.isAdded() && isMember) {
       table.remove(member);
     }
@@ -249,7 +266,7 @@ final class ShardLeader implements LedCollections.Led {
   private void grantNext(LeaseLine line) {
     line.next()
         .filter(first -> !table.counter().isRecovering() && expiry.remaining(first) > 0)
-        .map(first -> first.granted(line.free.first(), expiry.arcTime()))
+        .map(first -> first.granted(line.freeFor(first.request()).orElseThrow(), expiry.arcTime()))
         .ifPresent(
             ticket -> {
               table.put(ticket);

@@ -13,7 +13,7 @@ import io.kringle.ring.Schema;
 import io.kringle.ring.settings.SettingsReader;
 import java.util.List;
 
-/** Installs leases and pools in a node. */
+/** Installs leases, pools and singletons in a node. */
 public final class LeasesFeature implements Feature {
 
   @Override

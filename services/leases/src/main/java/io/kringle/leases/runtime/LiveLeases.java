@@ -1,5 +1,8 @@
 package io.kringle.leases.runtime;
 
+import io.kringle.node.spi.MetricsSnapshot;
+import java.util.concurrent.Executor;
+import io.kringle.KringleSingletons;
 import io.kringle.DetachedLease;
 import io.kringle.DurationText;
 import io.kringle.KringleException;
@@ -47,6 +50,7 @@ final class LiveLeases implements KringleLeases, FeatureRuntime {
   private final NodeContext context;
   private final CallQueue calls;
   private final Handlers handlers;
+  private final LiveSingletons singletons;
 
   /** In the order of their grants, which keeps simulations reproducible. */
   private final Set<LiveLease> held = Collections.synchronizedSet(new LinkedHashSet<>());
@@ -58,11 +62,12 @@ final class LiveLeases implements KringleLeases, FeatureRuntime {
     this.context = context;
     calls = context.calls();
     handlers = context.handlerPools().get();
+ singletons = new LiveSingletons(context, this);
   }
 
   @Override
   public Map<Class<?>, Object> apis() {
-    return Map.of(KringleLeases.class, this);
+    return Map.of(KringleLeases.class, this, KringleSingletons.class, singletons);
   }
 
   @Override
@@ -151,8 +156,12 @@ final class LiveLeases implements KringleLeases, FeatureRuntime {
   }
 
   private Lease hold(ProtocolStack stack, LeaseClaim claim) {
-    LiveLease lease =
-        new LiveLease(context, action -> handlers.run(HANDLER, action), stack, claim, held::remove);
+    return hold(stack, claim, action -> handlers.run(HANDLER, action));
+  }
+
+  /** Creates the lease of a claim in the step of its grant; {@code actions} runs its callbacks. */
+  Lease hold(ProtocolStack stack, LeaseClaim claim, Executor actions) {
+    LiveLease lease = new LiveLease(context, actions, stack, claim, held::remove);
     claim.heldBy(lease);
     held.add(lease);
     return lease;
@@ -241,7 +250,7 @@ final class LiveLeases implements KringleLeases, FeatureRuntime {
     return calls.validating(
         () -> {
           LeaseMessage.ListNames query = new LeaseMessage.ListNames(ofPools, prefix, after, limit);
-          return calls.ask((stack, done) -> layer(stack).list(query, done));
+          return calls.ask((stack, done) -> layer(stack).list(query, limit, done));
         });
   }
 
@@ -277,13 +286,19 @@ final class LiveLeases implements KringleLeases, FeatureRuntime {
           orphans.forEach(lease -> lease.resume(stack));
           orphans = List.of();
         });
+    singletons.restarted();
   }
 
-  /** Ends the waits, which could otherwise keep handlers from finishing. */
+  @Override
+  public void metrics(ProtocolStack stack, MetricsSnapshot metrics) {
+    singletons.metrics(metrics);
+  }
+
+  /** Ends the waits, which could otherwise keep handlers from finishing, and the singletons. */
   @Override
   public CompletionStage<Void> drain() {
     inStep(stack -> layer(stack).client().drain());
-    return CompletableFuture.completedFuture(null);
+    return singletons.drain();
   }
 
   /** Runs the holders' actions on this thread, so that they finish before the leases pass on. */

@@ -1,0 +1,126 @@
+package io.kringle.leases.protocol;
+
+import io.kringle.leases.messages.LeaseMessage.Bid;
+import io.kringle.ring.Failure;
+import io.kringle.ring.Result;
+import io.kringle.ring.Timer;
+import io.kringle.ring.World;
+import java.time.Duration;
+import java.util.Optional;
+
+/**
+ * Competes for the slots of one singleton on behalf of one node. Used on the event loop only.
+ *
+ * <p>The candidate keeps one ticket in line, and replaces it whenever its {@link Bid} changes. A
+ * node that cannot start an instance has a ticket too, so that listings show the empty slots.
+ */
+public final class SingletonCandidate {
+
+  private static final Duration MIN_BACKOFF = Duration.ofSeconds(1);
+  private static final Duration MAX_BACKOFF = Duration.ofMinutes(1);
+
+  private final World world;
+  private final LeaseClient client;
+  private final LeaseRequest template;
+  private final int count;
+  private final Host host;
+
+  private Optional<LeaseClaim> waiting = Optional.empty();
+
+  /** While true, the node takes only one slot, so that nodes that start together share them. */
+  private boolean isNew = true;
+
+  private boolean isBackingOff;
+  private boolean isStopped;
+  private Duration backoff = MIN_BACKOFF;
+  private long lastFailure;
+  private Timer backoffTimer = Timer.NONE;
+
+  /** Runs the node's instances, and calls {@link #changed} when one of its answers changes. */
+  public interface Host {
+
+    /** Starts an instance, which {@link #running} counts from now on. The host ends the claim. */
+    void start(LeaseClaim claim);
+
+    /** Returns the number of instances that are not yet closed. */
+    int running();
+
+    /** Returns whether the node may start another instance. */
+    boolean isReady();
+
+    /** Reports that a limit keeps the node out of the line. The candidate tries again. */
+    void rejected(Failure failure);
+  }
+
+  SingletonCandidate(World world, LeaseClient client, LeaseRequest template, Host host) {
+    this.world = world;
+    this.client = client;
+    this.template = template;
+    this.host = host;
+    count = template.bid().orElseThrow().count();
+    world.after(
+        template.ttl().dividedBy(2),
+        () -> {
+          isNew = false;
+          changed();
+        });
+  }
+
+  /** Joins the line, or replaces the ticket if its bid is out of date. */
+  public void changed() {
+    int running = Math.min(count, host.running());
+    boolean isReady = host.isReady() && !isBackingOff && !(isNew && running > 0);
+    LeaseRequest request = template.withBid(new Bid(count, running, isReady));
+    Optional<LeaseClaim> old = waiting;
+    if (!isStopped && old.filter(claim -> claim.request().equals(request)).isEmpty()) {
+      waiting = Optional.of(client.acquire(request, this::onResult));
+      old.ifPresent(this::withdraw);
+    }
+  }
+
+  private void onResult(Result<Optional<LeaseClaim>> result) {
+    if (result instanceof Result.Ok<Optional<LeaseClaim>> ok) {
+      // An empty result is that of a withdrawn ticket.
+      if (ok.value().isPresent()) {
+        waiting = Optional.empty();
+        host.start(ok.value().get());
+        changed();
+      }
+    } else if (result instanceof Result.Failed<Optional<LeaseClaim>> failed) {
+      waiting = waiting.filter(claim -> claim.state == LeaseClaim.State.WAITING);
+      if (failed.failure().kind() != Failure.Kind.CLOSED) {
+        host.rejected(failed.failure());
+        world.after(MIN_BACKOFF, this::changed);
+      }
+    }
+  }
+
+  /** Leaves the slots to other nodes for a while, because an instance has failed. */
+  public void backOff() {
+    boolean isRepeated = world.now() - lastFailure < MAX_BACKOFF.multipliedBy(2).toNanos();
+    Duration delay = isRepeated ? backoff : MIN_BACKOFF;
+    backoff = delay.multipliedBy(2).compareTo(MAX_BACKOFF) < 0 ? delay.multipliedBy(2) : MAX_BACKOFF;
+    lastFailure = world.now();
+    isBackingOff = true;
+    backoffTimer.cancel();
+    backoffTimer =
+        world.after(
+            delay,
+            () -> {
+              isBackingOff = false;
+              changed();
+            });
+    changed();
+  }
+
+  /** Leaves the line for good. The claims of running instances are not affected. */
+  public void stop() {
+    isStopped = true;
+    waiting.ifPresent(this::withdraw);
+    waiting = Optional.empty();
+  }
+
+  private void withdraw(LeaseClaim claim) {
+    client.release(claim, ignored -> {});
+  }
+}

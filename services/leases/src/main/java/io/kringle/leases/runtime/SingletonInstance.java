@@ -1,0 +1,113 @@
+package io.kringle.leases.runtime;
+
+import io.kringle.Lease;
+import io.kringle.SingletonFactory;
+import io.kringle.SingletonSlot;
+import io.kringle.node.spi.Handlers;
+import java.util.Objects;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
+
+/**
+ * One instance of a singleton: it is started, asked to stop, closed, and then releases its lease.
+ * Thread-safe.
+ */
+final class SingletonInstance implements SingletonSlot {
+
+  private static final AutoCloseable NOT_STARTED = () -> {};
+
+  private final Lease lease;
+  private final Handlers handlers;
+  private final Owner owner;
+  private final String description;
+  private final CompletableFuture<AutoCloseable> started = new CompletableFuture<>();
+  private final CompletableFuture<Void> closed = new CompletableFuture<>();
+  private final AtomicBoolean isStopping = new AtomicBoolean();
+
+  /** Learns of the end of an instance, on any thread, before the lease is released. */
+  interface Owner {
+
+    void stopping(boolean hasFailed);
+
+    void closed(SingletonInstance instance);
+  }
+
+  SingletonInstance(Lease lease, Handlers handlers, Owner owner, String description) {
+    this.lease = lease;
+    this.handlers = handlers;
+    this.owner = owner;
+    this.description = description;
+  }
+
+  void start(SingletonFactory factory) {
+    handlers.run(description, () -> started.complete(create(factory)));
+  }
+
+  private AutoCloseable create(SingletonFactory factory) {
+    if (isStopping.get() || !lease.isValid()) {
+      return NOT_STARTED;
+    }
+    return call(() -> Objects.requireNonNull(factory.start(this), "the factory returned null"));
+  }
+
+  /** Closes the instance as soon as its factory has returned, and completes after the release. */
+  CompletableFuture<Void> stop(boolean hasFailed) {
+    if (!isStopping.getAndSet(true)) {
+      owner.stopping(hasFailed);
+      var unused = started.thenAccept(job -> handlers.run(description, () -> close(job)));
+    }
+    return closed;
+  }
+
+  private void close(AutoCloseable job) {
+    call(
+        () -> {
+          job.close();
+          return NOT_STARTED;
+        });
+    owner.closed(this);
+    lease.close();
+    closed.complete(null);
+  }
+
+  // Justification for catching everything: whatever the application throws, the slot must pass on.
+  @SuppressWarnings("IllegalCatch")
+  private AutoCloseable call(Callable<AutoCloseable> code) {
+    try {
+      return code.call();
+    } catch (Throwable thrown) {
+      handlers.failed(description, thrown);
+      var unused = stop(true);
+      return NOT_STARTED;
+    }
+  }
+
+  boolean isStopping() {
+    return isStopping.get();
+  }
+
+  @Override
+  public int index() {
+    return Integer.parseInt(lease.resource());
+  }
+
+  @Override
+  public long token() {
+    return lease.token();
+  }
+
+  @Override
+  public boolean isValid() {
+    return lease.isValid();
+  }
+
+  @Override
+  public void fail(Throwable cause) {
+    Objects.requireNonNull(cause, "the cause is null");
+    if (!isStopping()) {
+      handlers.failed(description, cause);
+      var unused = stop(true);
+    }
+  }
+}
