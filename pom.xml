@@ -71,6 +71,7 @@
     <scala.version>2.13.11</scala.version>
     <slf4j.version>2.0.20</slf4j.version>
     <boot3.version>3.5.16</boot3.version>
+    <shedlock.version>7.7.0</shedlock.version>
     <boot4.version>4.2.0</boot4.version>
 
     <!-- What it is tested with. -->
@@ -297,6 +298,16 @@
         <version>${micrometer.version}</version>
         <type>pom</type>
         <scope>import</scope>
+      </dependency>
+      <dependency>
+        <groupId>net.javacrumbs.shedlock</groupId>
+        <artifactId>shedlock-core</artifactId>
+        <version>${shedlock.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>net.javacrumbs.shedlock</groupId>
+        <artifactId>shedlock-spring</artifactId>
+        <version>${shedlock.version}</version>
       </dependency>
       <dependency>
         <groupId>org.springframework.boot</groupId>

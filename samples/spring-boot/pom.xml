@@ -35,6 +35,17 @@
       <artifactId>spring-boot-starter-actuator</artifactId>
     </dependency>
     <dependency>
+      <groupId>net.javacrumbs.shedlock</groupId>
+      <artifactId>shedlock-spring</artifactId>
+      <exclusions>
+        <!-- Spring Boot chooses the version of Spring. -->
+        <exclusion>
+          <groupId>org.springframework</groupId>
+          <artifactId>spring-context</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
+    <dependency>
       <groupId>io.kringle</groupId>
       <artifactId>kringle-testkit</artifactId>
       <scope>test</scope>

@@ -1,8 +1,10 @@
 package io.kringle.samples.shop;
 
+import net.javacrumbs.shedlock.spring.annotation.EnableSchedulerLock;
 import org.springframework.boot.SpringApplication;
 import org.springframework.boot.autoconfigure.SpringBootApplication;
 import org.springframework.cache.annotation.EnableCaching;
+import org.springframework.scheduling.annotation.EnableScheduling;
 
 /**
  * Starts one instance of the sample shop, a Spring Boot application. Start a second instance with
@@ -10,6 +12,8 @@ import org.springframework.cache.annotation.EnableCaching;
  */
 @SpringBootApplication
 @EnableCaching
+@EnableScheduling
+@EnableSchedulerLock(defaultLockAtMostFor = "1h")
 public class ShopApplication {
   public static void main(String[] arguments) {
     SpringApplication.run(ShopApplication.class, arguments);

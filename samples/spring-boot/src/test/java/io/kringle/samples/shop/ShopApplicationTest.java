@@ -19,7 +19,7 @@ final class ShopApplicationTest {
   private final HttpClient client = HttpClient.newHttpClient();
 
   @Test
-  void twoInstancesShareTheCacheAndTheQueue() {
+  void twoInstancesShareTheCacheTheQueueAndTheLocks() {
     try (ConfigurableApplicationContext first = start("")) {
       String endpoint = first.getBean(Kringle.class).endpoint();
       String recalculated;
@@ -43,11 +43,21 @@ final class ShopApplicationTest {
         assertThat(send(first, "GET", "/actuator/metrics/kringle.operation", ""))
             .contains(endpoint, "\"put\"");
 
+        second.getBean(Reports.class).send();
+        assertThat(sendReport(first)).isEqualTo("1");
+
         second.getBean(Kringle.class).leave(true, Await.LIMIT).await();
         assertThat(send(second, "GET", "/actuator/health/kringle", "")).contains("\"DOWN\"");
       }
       assertThat(send(first, "GET", "/prices/kringle", "")).isEqualTo(recalculated);
+      assertThat(sendReport(first)).as("after the lock's holder has stopped").isEqualTo("1");
     }
+  }
+
+  /** Triggers the scheduled job, and returns how often it has run in any instance. */
+  private static String sendReport(ConfigurableApplicationContext instance) {
+    instance.getBean(Reports.class).send();
+    return instance.getBean(Kringle.class).store().get("reports-sent").await().text().orElseThrow();
   }
 
   private static ConfigurableApplicationContext start(String seeds) {
