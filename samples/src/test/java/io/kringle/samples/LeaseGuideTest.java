@@ -1,19 +1,20 @@
 package io.kringle.samples;
 
+import static io.kringle.testkit.Await.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kringle.Kringle;
 import io.kringle.KringlePool;
 import io.kringle.Lease;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.Test;
 
 /** Runs the examples of docs/leases.md on a real node. */
 class LeaseGuideTest {
 
-  private final List<String> done = new ArrayList<>();
+  private final List<String> done = new CopyOnWriteArrayList<>();
 
   @Test
   void theExamplesRun() {
@@ -29,9 +30,12 @@ class LeaseGuideTest {
       try (Lease lease = addresses.acquire(ttl, Duration.ofMinutes(1)).await()) {
         sendFrom(lease.resource());
       }
+
+      node.singletons().run("imap-poller", 2, slot -> startPoller(slot.index(), slot.token()));
+      await().until(() -> done.contains("poll 0"));
     }
 
-    assertThat(done).containsExactly("import 1", "send 203.0.113.7");
+    assertThat(done).startsWith("import 1", "send 203.0.113.7").contains("stop 0");
   }
 
   private void abortImport() {
@@ -44,5 +48,11 @@ class LeaseGuideTest {
 
   private void sendFrom(String address) {
     done.add("send " + address);
+  }
+
+  private AutoCloseable startPoller(int index, long token) {
+    assertThat(token).isPositive();
+    done.add("poll " + index);
+    return () -> done.add("stop " + index);
   }
 }

@@ -1,7 +1,7 @@
 package io.kringle.leases.messages;
 
-import io.kringle.KringleSingletons;
 import io.kringle.KringleLeases;
+import io.kringle.KringleSingletons;
 import io.kringle.ring.Failure;
 import io.kringle.ring.Message;
 import io.kringle.ring.Peer;
@@ -31,7 +31,9 @@ public sealed interface LeaseMessage extends Message {
       long ttlMillis,
       boolean mayWait,
       String holder,
-      Peer node, Optional<Bid> bid) implements LeaseMessage {
+      Peer node,
+      Optional<Bid> bid)
+      implements LeaseMessage {
 
     public Acquire {
       LeaseFields.name("name", name);

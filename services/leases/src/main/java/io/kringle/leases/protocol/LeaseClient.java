@@ -117,7 +117,8 @@ public final class LeaseClient {
             request.ttl().toMillis(),
             !request.maxWait().isZero(),
             request.detachedHolder().orElseGet(() -> node.ring().self().id().toString()),
-            node.ring().self(), request.bid()));
+            node.ring().self(),
+            request.bid()));
   }
 
   private void send(LeaseClaim claim, LeaseMessage.Acquire request) {

@@ -1,10 +1,10 @@
 package io.kringle.leases.protocol;
 
-import io.kringle.leases.messages.LeaseMessage.Bid;
-import io.kringle.leases.messages.LeaseMessage.Acquire;
-import java.util.List;
 import io.kringle.leases.messages.LeaseItem.Ticket;
+import io.kringle.leases.messages.LeaseMessage.Acquire;
+import io.kringle.leases.messages.LeaseMessage.Bid;
 import io.kringle.ring.Invariant;
+import java.util.List;
 import java.util.NavigableMap;
 import java.util.NavigableSet;
 import java.util.Optional;
@@ -42,7 +42,10 @@ final class LeaseLine {
   /** By token, which is the order of arrival. */
   final NavigableMap<Long, Ticket> waiters = new TreeMap<>();
 
-  LeaseLine(String name, Kind kind) { this.name = name; this.kind = kind; if (kind == Kind.LEASE) {
+  LeaseLine(String name, Kind kind) {
+    this.name = name;
+    this.kind = kind;
+    if (kind == Kind.LEASE) {
       add(name);
     }
   }
@@ -115,7 +118,10 @@ final class LeaseLine {
     return waiters.values().stream()
         .filter(
             each ->
-                each.request().bid().filter(bid -> bid.isReady() && bid.running() > running).isPresent())
+                each.request()
+                    .bid()
+                    .filter(bid -> bid.isReady() && bid.running() > running)
+                    .isPresent())
         .toList();
   }
 
@@ -131,7 +137,9 @@ final class LeaseLine {
           "a resource is both free and held, or neither");
     }
     for (Ticket holder : holders.values()) {
-      Invariant.holds(kind == Kind.SINGLETON || waiters.headMap(holder.token()).isEmpty(), "a holder has overtaken a waiter");
+      Invariant.holds(
+          kind == Kind.SINGLETON || waiters.headMap(holder.token()).isEmpty(),
+          "a holder has overtaken a waiter");
     }
   }
 }

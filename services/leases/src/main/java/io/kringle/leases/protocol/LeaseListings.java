@@ -1,15 +1,15 @@
 package io.kringle.leases.protocol;
 
-import io.kringle.leases.protocol.LeaseLine.Kind;
-import java.util.stream.IntStream;
 import io.kringle.leases.messages.LeaseItem.Ticket;
 import io.kringle.leases.messages.LeaseMessage.Holding;
 import io.kringle.leases.messages.LeaseMessage.ListNames;
 import io.kringle.leases.messages.LeaseMessage.ListResources;
 import io.kringle.leases.messages.LeaseMessage.Listed;
 import io.kringle.leases.messages.LeaseMessage.Listing;
+import io.kringle.leases.protocol.LeaseLine.Kind;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**

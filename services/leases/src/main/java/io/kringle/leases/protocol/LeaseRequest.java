@@ -1,9 +1,9 @@
 package io.kringle.leases.protocol;
 
-import io.kringle.leases.messages.LeaseMessage.Bid;
 import io.kringle.DurationText;
 import io.kringle.KringleLeases;
 import io.kringle.leases.messages.LeaseFields;
+import io.kringle.leases.messages.LeaseMessage.Bid;
 import java.time.Duration;
 import java.util.Optional;
 
@@ -15,7 +15,12 @@ import java.util.Optional;
  * @param bid present if the name is that of a singleton
  */
 public record LeaseRequest(
-    String name, boolean isPool, Duration ttl, Duration maxWait, Optional<String> detachedHolder, Optional<Bid> bid) {
+    String name,
+    boolean isPool,
+    Duration ttl,
+    Duration maxWait,
+    Optional<String> detachedHolder,
+    Optional<Bid> bid) {
 
   public LeaseRequest {
     LeaseFields.name("name", name);
@@ -34,7 +39,11 @@ public record LeaseRequest(
 
   /** Creates a request for a lease, or for a resource of a pool. */
   public LeaseRequest(
-      String name, boolean isPool, Duration ttl, Duration maxWait, Optional<String> detachedHolder) {
+      String name,
+      boolean isPool,
+      Duration ttl,
+      Duration maxWait,
+      Optional<String> detachedHolder) {
     this(name, isPool, ttl, maxWait, detachedHolder, Optional.empty());
   }
 

@@ -1,16 +1,16 @@
 package io.kringle.leases.protocol;
 
-import io.kringle.leases.protocol.LeaseLine.Kind;
-import java.util.EnumMap;
 import io.kringle.leases.messages.LeaseItem;
 import io.kringle.leases.messages.LeaseItem.PoolResource;
 import io.kringle.leases.messages.LeaseItem.Silence;
 import io.kringle.leases.messages.LeaseItem.Ticket;
 import io.kringle.leases.messages.LeaseItem.TokenCounter;
+import io.kringle.leases.protocol.LeaseLine.Kind;
 import io.kringle.replication.collection.CollectionView;
 import io.kringle.ring.Failure;
 import io.kringle.ring.Invariant;
 import java.util.Collection;
+import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -36,7 +36,7 @@ final class LeaseTable {
   private final Map<Long, Integer> ticketsPerSession = new LinkedHashMap<>();
   private final Map<Long, Silence> silences = new HashMap<>();
   private final Map<Kind, NavigableMap<String, LeaseLine>> lines = new EnumMap<>(Kind.class);
-private TokenCounter counter = TokenCounter.INITIAL;
+  private TokenCounter counter = TokenCounter.INITIAL;
 
   /** Loads the items. If the arc was recovered since they were written, a new epoch starts. */
   LeaseTable(CollectionView view, int recoveries) {
@@ -76,11 +76,13 @@ private TokenCounter counter = TokenCounter.INITIAL;
     return Optional.ofNullable(silences.get(subject));
   }
 
-  NavigableMap<String, LeaseLine> lines(Kind kind) { return lines.computeIfAbsent(kind, none -> new TreeMap<>());
+  NavigableMap<String, LeaseLine> lines(Kind kind) {
+    return lines.computeIfAbsent(kind, none -> new TreeMap<>());
   }
 
   /** Returns the line of a name; an empty one if it is not in use. */
-  LeaseLine line(String name, Kind kind) { LeaseLine line = lines(kind).get(name);
+  LeaseLine line(String name, Kind kind) {
+    LeaseLine line = lines(kind).get(name);
     return line == null ? new LeaseLine(name, kind) : line;
   }
 

@@ -100,12 +100,15 @@ public final class LeasesLayer implements Layer {
   }
 
   /** Merges one page from all shards, and fails if any shard does not respond. */
-  public void list(LeaseMessage query, int limit, Consumer<Result<List<Listed>>> done) { list(query, limit, 0, List.of(), done);
+  public void list(LeaseMessage query, int limit, Consumer<Result<List<Listed>>> done) {
+    list(query, limit, 0, List.of(), done);
   }
 
   /** Asks a few shards at a time, so that their pages cannot fill a send queue. */
   private void list(
-      LeaseMessage query, int limit, int first,
+      LeaseMessage query,
+      int limit,
+      int first,
       List<Listed> found,
       Consumer<Result<List<Listed>>> done) {
     if (first == LeaseFields.SHARDS) {

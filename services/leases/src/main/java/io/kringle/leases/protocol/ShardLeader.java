@@ -1,7 +1,5 @@
 package io.kringle.leases.protocol;
 
-import io.kringle.leases.messages.LeaseMessage.Bid;
-import io.kringle.leases.protocol.LeaseLine.Kind;
 import io.kringle.DurationText;
 import io.kringle.KringleLeases;
 import io.kringle.KringlePool;
@@ -12,12 +10,14 @@ import io.kringle.leases.messages.LeaseItem.Ticket;
 import io.kringle.leases.messages.LeaseMessage;
 import io.kringle.leases.messages.LeaseMessage.Acquire;
 import io.kringle.leases.messages.LeaseMessage.Applied;
+import io.kringle.leases.messages.LeaseMessage.Bid;
 import io.kringle.leases.messages.LeaseMessage.ByToken;
 import io.kringle.leases.messages.LeaseMessage.ChangePool;
 import io.kringle.leases.messages.LeaseMessage.Denied;
 import io.kringle.leases.messages.LeaseMessage.Granted;
 import io.kringle.leases.messages.LeaseMessage.ShardRenewal;
 import io.kringle.leases.messages.LeaseMessage.ShardTickets;
+import io.kringle.leases.protocol.LeaseLine.Kind;
 import io.kringle.replication.ItemCollections;
 import io.kringle.replication.collection.CollectionContext;
 import io.kringle.replication.collection.CollectionView;
@@ -131,7 +131,8 @@ final class ShardLeader implements LedCollections.Led {
     if (known.isPresent()) {
       return confirm(known.get(), false);
     }
-    LeaseLine line = table.line(request.name(), Kind.of(request)); if (line.kind == Kind.POOL && line.resources.isEmpty()) {
+    LeaseLine line = table.line(request.name(), Kind.of(request));
+    if (line.kind == Kind.POOL && line.resources.isEmpty()) {
       return new Denied(
           Failure.Kind.REFUSED,
           "the pool " + Names.abbreviate(line.name) + " has no resources; add one first");
@@ -208,7 +209,10 @@ final class ShardLeader implements LedCollections.Led {
 
   private LeaseMessage onToken(ByToken command) {
     Ticket ticket = table.ticket(command.token()).orElse(null);
-    if (ticket == null || !ticket.isHeld() || ticket.request().bid().isPresent() || !ticket.request().name().equals(command.name())) {
+    if (ticket == null
+        || !ticket.isHeld()
+        || ticket.request().bid().isPresent()
+        || !ticket.request().name().equals(command.name())) {
       return notHeld(command, "has expired, was released, or never existed");
     }
     if (command.action() == ByToken.Action.REVOKE) {

@@ -99,7 +99,8 @@ public final class SingletonCandidate {
   public void backOff() {
     boolean isRepeated = world.now() - lastFailure < MAX_BACKOFF.multipliedBy(2).toNanos();
     Duration delay = isRepeated ? backoff : MIN_BACKOFF;
-    backoff = delay.multipliedBy(2).compareTo(MAX_BACKOFF) < 0 ? delay.multipliedBy(2) : MAX_BACKOFF;
+    backoff =
+        delay.multipliedBy(2).compareTo(MAX_BACKOFF) < 0 ? delay.multipliedBy(2) : MAX_BACKOFF;
     lastFailure = world.now();
     isBackingOff = true;
     backoffTimer.cancel();

@@ -1,14 +1,12 @@
 package io.kringle.leases.runtime;
 
-import io.kringle.node.spi.MetricsSnapshot;
-import java.util.concurrent.Executor;
-import io.kringle.KringleSingletons;
 import io.kringle.DetachedLease;
 import io.kringle.DurationText;
 import io.kringle.KringleException;
 import io.kringle.KringleFuture;
 import io.kringle.KringleLeases;
 import io.kringle.KringlePool;
+import io.kringle.KringleSingletons;
 import io.kringle.Lease;
 import io.kringle.LeaseStatus;
 import io.kringle.Names;
@@ -22,6 +20,7 @@ import io.kringle.node.spi.ApiFailures;
 import io.kringle.node.spi.CallQueue;
 import io.kringle.node.spi.FeatureRuntime;
 import io.kringle.node.spi.Handlers;
+import io.kringle.node.spi.MetricsSnapshot;
 import io.kringle.node.spi.NodeContext;
 import io.kringle.node.spi.ProtocolStack;
 import io.kringle.ring.Failure;
@@ -36,6 +35,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BiConsumer;
 import java.util.function.BiFunction;
@@ -62,7 +62,7 @@ final class LiveLeases implements KringleLeases, FeatureRuntime {
     this.context = context;
     calls = context.calls();
     handlers = context.handlerPools().get();
- singletons = new LiveSingletons(context, this);
+    singletons = new LiveSingletons(context, this);
   }
 
   @Override

@@ -22,6 +22,7 @@ final class LeaseChecker {
   static final Figure REVOKED = Figure.total("revoked", "leases revoked");
   static final Figure RECLAIMED =
       Figure.total("reclaimed", "leases of dead holders that were timed");
+  static final Figure INSTANCES = Figure.total("instances", "singleton instances started");
   static final Figure MAX_RECLAIM_DELAY =
       Figure.maximum("max_reclaim_delay_ms", "longest wait for such a lease beyond its ttl");
   static final List<Figure> FIGURES =
@@ -30,6 +31,7 @@ final class LeaseChecker {
           LOST,
           REVOKED,
           RECLAIMED,
+          INSTANCES,
           MAX_RECLAIM_DELAY,
           FenceChecker.GUARDED,
           FenceChecker.FENCED,
@@ -41,7 +43,7 @@ final class LeaseChecker {
   private final RunContext context;
   private final Measurements measured;
   private final boolean isFaultless;
-  private final Map<List<String>, Belief> latest = new HashMap<>();
+  private final Map<String, Belief> latest = new HashMap<>();
   private final List<Wait> waits = new ArrayList<>();
   private long calls;
   private Optional<String> violation = Optional.empty();
@@ -71,13 +73,7 @@ final class LeaseChecker {
     String name = wait.request().name();
     String resource = belief.claim.grant().resource();
     String what = wait.request().isPool() ? resource + " of " + name : name;
-    context.log(what + " is granted to " + belief);
-    Belief previous = latest.put(List.of(name, resource), belief);
-    if (previous != null && previous.isValid()) {
-      fail("%s has two holders: %s and %s".formatted(what, previous, belief));
-    } else if (previous != null && previous.token() >= belief.token()) {
-      fail("the token of %s does not rise: %s after %s".formatted(what, belief, previous));
-    }
+    follows(what, belief);
     // Grants of several resources can overtake each other on their way to the waiters.
     if (isFaultless
         && !wait.request().isPool()
@@ -87,6 +83,17 @@ final class LeaseChecker {
                     other.request().name().equals(name)
                         && wait.since() - other.since() > IN_LINE_NANOS)) {
       fail("%s is granted to %s, ahead of an earlier waiter".formatted(what, belief));
+    }
+  }
+
+  /** Checks a grant against the previous holder of the same lease, resource or slot. */
+  void follows(String what, Belief belief) {
+    context.log(what + " is granted to " + belief);
+    Belief previous = latest.put(what, belief);
+    if (previous != null && previous.isValid()) {
+      fail("%s has two holders: %s and %s".formatted(what, previous, belief));
+    } else if (previous != null && previous.token() >= belief.token()) {
+      fail("the token of %s does not rise: %s after %s".formatted(what, belief, previous));
     }
   }
 
@@ -102,7 +109,7 @@ final class LeaseChecker {
     measured.add(REVOKED, 1);
   }
 
-  private void fail(String reason) {
+  void fail(String reason) {
     context.log(reason);
     violation = violation.or(() -> Optional.of(reason));
   }

@@ -29,6 +29,7 @@ import java.util.Optional;
  *       {@link LeaseChecker} checks each grant, and {@link FenceChecker} the holders' guarded
  *       writes.
  *   <li>The ring heals, and {@link ReclaimCheck} times the leases of dead holders.
+ *   <li>All instances of the singleton must run; {@link SingletonCheck} counts them throughout.
  * </ol>
  */
 final class LeasesRun {
@@ -46,6 +47,7 @@ final class LeasesRun {
   private final LeaseChecker checker;
   private final FenceChecker fences;
   private final ReclaimCheck orphans;
+  private final SingletonCheck singletons;
 
   /** The instance of each process that has a contender, by process number. */
   private final Map<Integer, StackNode> contending = new HashMap<>();
@@ -67,6 +69,7 @@ final class LeasesRun {
     checker = new LeaseChecker(context, measured, config.faults().isEmpty());
     fences = new FenceChecker(context, measured);
     orphans = new ReclaimCheck(context, ring, checker, measured);
+    singletons = new SingletonCheck(context, checker, measured, () -> haveFaultsEnded);
   }
 
   RunResult run() {
@@ -87,7 +90,8 @@ final class LeasesRun {
     orphans.killHalf();
     return harness
         .within(MAX_HEALING, () -> absent().or(ring::disagreement).or(orphans::unreadable))
-        .or(orphans::violation);
+        .or(orphans::violation)
+        .or(() -> harness.within(MAX_HEALING, singletons::shortfall));
   }
 
   private Optional<String> absent() {
@@ -103,6 +107,7 @@ final class LeasesRun {
       if (!node.equals(contending.put(process.number(), node))) {
         new Contender(process, context.random(), checker, fences, faults, () -> haveFaultsEnded)
             .rest();
+        singletons.offer(process);
       }
     }
     context.after(POLL_INTERVAL, () -> startContenders(faults));

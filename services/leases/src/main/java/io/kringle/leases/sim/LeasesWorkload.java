@@ -20,10 +20,10 @@ public final class LeasesWorkload implements Workload {
 
   @Override
   public String description() {
-    return "Compete for leases and pool resources under random faults. Check that no two holders"
-        + " overlap in true time, that tokens rise, that no guarded write follows a newer one,"
-        + " that waiters are served in order, and that a"
-        + " dead holder's lease passes on in time.";
+    return "Compete for leases, pool resources and singleton slots under random faults. Check that"
+        + " no two holders overlap in true time, that tokens rise, that no guarded write follows a"
+        + " newer one, that waiters are served in order, that a dead holder's lease passes on in"
+        + " time, and that a singleton never has too many instances.";
   }
 
   @Override

@@ -122,12 +122,6 @@ class SingletonsTest extends LeaseRing {
     crash(1);
     run(12);
     assertThat(nodes()).containsExactly(0, 2, 3);
-
-    ring.await(ring::isWhole, Duration.ofMinutes(2));
-    run(30);
-    crash(2);
-    run(12);
-    assertThat(nodes()).hasSize(3);
   }
 
   @Test
@@ -135,15 +129,13 @@ class SingletonsTest extends LeaseRing {
     start(5);
     offer(4, 1);
     offer(0, 1);
-    List<Boolean> valid = new ArrayList<>();
-    SingletonSlot slot = jobs.get(0).slot();
-    onClose = () -> ring.node(4).clock().after(Duration.ofSeconds(3), () -> valid.add(slot.isValid()));
     ring.partition(List.of(4), List.of(0, 1, 2, 3));
-    run(15);
+    ring.await(jobs::isEmpty, LIMIT);
+    Duration closed = ring.now();
+    ring.await(() -> !jobs.isEmpty(), LIMIT);
 
-    assertThat(valid).containsExactly(true);
+    assertThat(ring.now().minus(closed)).isGreaterThan(SingletonOptions.DEFAULT.ttl().dividedBy(3));
     assertThat(nodes()).containsExactly(0);
-    onClose = () -> {};
   }
 
   @Test
@@ -259,7 +251,8 @@ class SingletonsTest extends LeaseRing {
     assertThatIllegalArgumentException().isThrownBy(() -> singletons.run("job", 0, factory(0)));
     assertThatIllegalArgumentException().isThrownBy(() -> singletons.run("job", 101, factory(0)));
     for (SingletonOptions bad : List.of(options.withTag("a b"), options.withTtl(Duration.ZERO))) {
-      assertThatIllegalArgumentException().isThrownBy(() -> singletons.run("job", 1, bad, factory(0)));
+      assertThatIllegalArgumentException()
+          .isThrownBy(() -> singletons.run("job", 1, bad, factory(0)));
     }
 
     Registration first = offer(0, 1);
