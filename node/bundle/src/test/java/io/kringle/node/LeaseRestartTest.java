@@ -7,9 +7,13 @@ import io.kringle.KringleException;
 import io.kringle.KringleFuture;
 import io.kringle.KringleLeases;
 import io.kringle.Lease;
+import io.kringle.SingletonOptions;
+import io.kringle.SingletonSlot;
 import io.kringle.testkit.Await;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -45,6 +49,30 @@ class LeaseRestartTest {
       assertThat(leases.tryAcquire("a", TTL).await()).isEmpty();
       lease.release().await();
       assertThat(leases.tryAcquire("a", TTL).await()).isPresent();
+    }
+  }
+
+  @Test
+  void aSingletonKeepsItsInstanceAndItsOfferThroughARestart(@TempDir Path data) {
+    try (Kringle node = Kringle.builder().data(data).startAndWait()) {
+      List<SingletonSlot> slots = new CopyOnWriteArrayList<>();
+      node.singletons()
+          .run(
+              "job",
+              1,
+              SingletonOptions.DEFAULT.withTtl(TTL),
+              slot -> {
+                slots.add(slot);
+                return () -> {};
+              });
+      Await.await().until(() -> slots.size() == 1);
+
+      Breakdown.of(node);
+
+      node.singletons().list("", "", 1).await();
+      assertThat(slots.get(0).isValid()).isTrue();
+      slots.get(0).fail(new IllegalStateException("planted"));
+      Await.await().until(() -> slots.size() == 2);
     }
   }
 }

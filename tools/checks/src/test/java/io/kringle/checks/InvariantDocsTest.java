@@ -35,6 +35,10 @@ final class InvariantDocsTest {
           "ApplicationRunner",
           "CacheManager",
           "CompletableFuture",
+          "KeepAliveLockProvider",
+          "LockException",
+          "LockExtender",
+          "LockProvider",
           "LoggingCacheErrorHandler",
           "MeterRegistry",
           "ObjectMapper");

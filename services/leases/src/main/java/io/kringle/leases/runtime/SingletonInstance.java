@@ -15,8 +15,6 @@ import java.util.concurrent.atomic.AtomicBoolean;
  */
 final class SingletonInstance implements SingletonSlot {
 
-  private static final AutoCloseable NOT_STARTED = () -> {};
-
   private final Lease lease;
   private final Handlers handlers;
   private final Owner owner;
@@ -46,7 +44,7 @@ final class SingletonInstance implements SingletonSlot {
 
   private AutoCloseable create(SingletonFactory factory) {
     if (isStopping.get() || !lease.isValid()) {
-      return NOT_STARTED;
+      return () -> {};
     }
     return call(() -> Objects.requireNonNull(factory.start(this), "the factory returned null"));
   }
@@ -64,7 +62,7 @@ final class SingletonInstance implements SingletonSlot {
     call(
         () -> {
           job.close();
-          return NOT_STARTED;
+          return job;
         });
     owner.closed(this);
     lease.close();
@@ -79,7 +77,7 @@ final class SingletonInstance implements SingletonSlot {
     } catch (Throwable thrown) {
       handlers.failed(description, thrown);
       var unused = stop(true);
-      return NOT_STARTED;
+      return () -> {};
     }
   }
 
