@@ -12,7 +12,7 @@ import java.time.Duration;
  * @param age the time since the grant
  * @param ttl the time to live that the holder chose
  * @param revoked whether the lease can no longer be renewed, and is about to pass on
- * @param waiters the number of waiters for the lease or its pool
+ * @param waiters the number of waiters for the lease or its pool; zero for a singleton's slot
  */
 public record LeaseStatus(
     String name,

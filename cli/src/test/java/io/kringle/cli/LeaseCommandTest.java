@@ -3,7 +3,9 @@ package io.kringle.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kringle.Kringle;
+import io.kringle.SingletonOptions;
 import io.kringle.cli.support.Exit;
+import io.kringle.testkit.Await;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
 import java.io.PrintWriter;
@@ -91,5 +93,22 @@ class LeaseCommandTest {
     assertThat(run("lease run empty --pool -- true")).isEqualTo(Exit.FAILED);
     assertThat(err.toString())
         .contains("did not become free within 50ms", "between 1s and 24h", "has no resources");
+  }
+
+  @Test
+  void theSlotsOfSingletonsAreListed() {
+    SingletonOptions options = SingletonOptions.DEFAULT.withTtl(TTL);
+    node.singletons().run("poller", 1, options, slot -> () -> {});
+    node.singletons().run("trainer", 1, options.withTag("gpu"), slot -> () -> {});
+
+    Await.await()
+        .untilAsserted(
+            () ->
+                assertThat(output("singleton list"))
+                    .matches(
+                        "poller #0: held by "
+                            + node.id()
+                            + ", token \\d+, age 0:\\d\\d:\\d\\d, ttl 1h\\R"
+                            + "trainer #0: no instance, 0 nodes ready\\R"));
   }
 }

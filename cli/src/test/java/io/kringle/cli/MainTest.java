@@ -79,6 +79,7 @@ class MainTest {
             "saga",
             "lease",
             "pool",
+            "singleton",
             "broadcast",
             "token",
             "sim",

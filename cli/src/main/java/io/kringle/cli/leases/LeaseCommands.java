@@ -5,7 +5,8 @@ import java.util.List;
 /** Lists the top-level commands of leases. */
 public final class LeaseCommands {
   /** The commands, in the order of the help. */
-  public static final List<Class<?>> ALL = List.of(LeaseCommand.class, PoolCommand.class);
+  public static final List<Class<?>> ALL =
+      List.of(LeaseCommand.class, PoolCommand.class, SingletonCommand.class);
 
   private LeaseCommands() {}
 }

@@ -171,4 +171,18 @@ final class LeasesHttpTest extends GatewayTest {
     assertThat(last.findValuesAsText("name")).containsExactly("page-c");
     assertThat(last.has("next")).isFalse();
   }
+
+  @Test
+  void singletonsAreListedInPages() {
+    node.singletons().run("job-a", 2, slot -> () -> {});
+    node.singletons().run("job-b", 1, slot -> () -> {});
+    Await.await().until(() -> json(get("/v1/singletons?prefix=job-")).path("slots").size() == 3);
+
+    JsonNode first = json(get("/v1/singletons?prefix=job-&limit=1"));
+    assertThat(first.path("slots").findValuesAsText("index")).containsExactly("0", "1");
+    assertThat(first.path("next").asText()).isEqualTo("job-a");
+    assertThat(json(get("/v1/singletons?prefix=job-&after=job-a")).findValuesAsText("singleton"))
+        .containsExactly("job-b");
+    assertProblem(get("/v1/singletons?limit=101"), 400);
+  }
 }

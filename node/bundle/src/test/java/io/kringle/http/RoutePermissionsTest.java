@@ -104,6 +104,7 @@ class RoutePermissionsTest {
       POST /v1/pools/{pool} work
       PUT /v1/pools/{pool}/resources/{resource} -
       DELETE /v1/pools/{pool}/resources/{resource} -
+      GET /v1/singletons monitor
       POST /v1/broadcast publish
       GET /v1/locate/{key...} read
       GET /v1/ring monitor
@@ -203,6 +204,7 @@ class RoutePermissionsTest {
           "/v1/schedules",
           "/v1/leases",
           "/v1/pools",
+          "/v1/singletons",
           "/v1/work/{stream}/{number}",
           "/v1/work/{stream}/{number}/heartbeat",
           "/v1/work/{stream}");

@@ -62,6 +62,8 @@ final class TokenScopeHttpTest {
       succeed("PUT", "/v1/sagas/" + name + "/" + name, name);
       succeed("POST", "/v1/leases/" + name + "?ttl=1h", "");
       succeed("PUT", "/v1/pools/" + name + "/resources/" + name, "");
+      node.singletons().run(name, 1, slot -> () -> {});
+      Await.await().until(() -> !node.singletons().list(name, "", 1).await().isEmpty());
     }
   }
 
@@ -101,7 +103,7 @@ final class TokenScopeHttpTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"/v1/leases", "/v1/pools"})
+  @ValueSource(strings = {"/v1/leases", "/v1/pools", "/v1/singletons"})
   void leasesAreListedOnlyUnderAPermittedPrefix(String list) {
     assertThat(send(root, "GET", list, "").body()).contains(SECRET);
     assertThat(send(limited, "GET", list + "?prefix=d", "").statusCode()).isEqualTo(403);

@@ -8,13 +8,16 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
 
-/** The query parameters that select one page of leases, pools or resources. */
+/** The query parameters that select one page of leases, pools, resources or singletons. */
 record PageQuery(String after, int limit) {
 
   static PageQuery of(Request request) {
+    return of(request, KringleLeases.MAX_PAGE);
+  }
+
+  static PageQuery of(Request request, int max) {
     return new PageQuery(
-        request.query().text("after").orElse(""),
-        request.query().count("limit", KringleLeases.MAX_PAGE).orElse(KringleLeases.MAX_PAGE));
+        request.query().text("after").orElse(""), request.query().count("limit", max).orElse(max));
   }
 
   /** Returns the parameter {@code prefix}; rejects one that the caller's token does not cover. */

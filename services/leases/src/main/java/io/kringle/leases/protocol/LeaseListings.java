@@ -79,6 +79,6 @@ record LeaseListings(LeaseTable table, long time) {
         Math.max(0, time - ticket.grantedAt()),
         ticket.request().ttlMillis(),
         !table.isRenewable(ticket),
-        line.waiters.size());
+        line.kind == Kind.SINGLETON ? 0 : line.waiters.size());
   }
 }

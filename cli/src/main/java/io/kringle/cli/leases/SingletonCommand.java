@@ -1,0 +1,44 @@
+package io.kringle.cli.leases;
+
+import io.kringle.cli.client.ClientOptions;
+import io.kringle.cli.client.NodeClient;
+import io.kringle.cli.support.Plural;
+import io.kringle.cli.support.TerminalEscapes;
+import io.kringle.http.model.LeaseJson;
+import java.util.Optional;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Parameters;
+
+/** Lists the instances of singletons. */
+@Command(name = "singleton", description = "List the instances of singletons.")
+final class SingletonCommand {
+
+  private static String format(LeaseJson.Slot slot) {
+    String empty = "no instance, " + Plural.of(slot.candidates(), "node") + " ready";
+    return "%s #%s: %s"
+        .formatted(
+            TerminalEscapes.text(slot.singleton()),
+            slot.index(),
+            slot.lease().map(LeaseCommand::describe).orElse(empty));
+  }
+
+  @Command(description = "List the slots with holder, token and age, including empty slots.")
+  void list(
+      @Mixin ClientOptions node,
+      @Parameters(arity = "0..1", paramLabel = "PREFIX", description = "The start of the names.")
+          Optional<String> prefix) {
+    NodeClient client = node.client();
+    Optional<String> after = Optional.empty();
+    do {
+      LeaseJson.SlotPage page =
+          client
+              .get("/v1/singletons")
+              .param("prefix", prefix)
+              .param("after", after)
+              .read(LeaseJson.SlotPage.class);
+      page.slots().forEach(slot -> node.print(slot, format(slot)));
+      after = page.next();
+    } while (after.isPresent());
+  }
+}

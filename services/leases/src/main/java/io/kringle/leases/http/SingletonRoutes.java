@@ -1,0 +1,42 @@
+package io.kringle.leases.http;
+
+import static io.kringle.auth.Role.MONITOR;
+import static io.kringle.http.route.Responses.ok;
+import static io.kringle.http.route.RouteBuilder.get;
+
+import io.kringle.KringleSingletons;
+import io.kringle.SingletonStatus;
+import io.kringle.http.model.LeaseJson;
+import io.kringle.http.route.Request;
+import io.kringle.http.route.Route;
+import io.kringle.http.route.RouteProvider;
+import io.kringle.http.route.Scope;
+import io.kringle.http.server.Response;
+import java.util.List;
+import java.util.concurrent.CompletionStage;
+
+/** The HTTP endpoint that lists singletons. */
+public final class SingletonRoutes implements RouteProvider {
+
+  @Override
+  public List<Route> routes() {
+    return List.of(
+        get("/v1/singletons", MONITOR, "lists the slots of the [singletons](#leases)")
+            .scope(Scope.HANDLER)
+            .parameters("prefix", "after", "limit")
+            .to(SingletonRoutes::list));
+  }
+
+  private static CompletionStage<Response> list(Request request) {
+    PageQuery page = PageQuery.of(request, KringleSingletons.MAX_PAGE);
+    String prefix = PageQuery.prefix(request);
+    return ok(
+        request
+            .after(request.node().singletons().list(prefix, page.after(), page.limit()))
+            .thenApply(
+                found ->
+                    new LeaseJson.SlotPage(
+                        found.stream().flatMap(LeaseJson.Slot::allOf).toList(),
+                        page.next(found, SingletonStatus::name))));
+  }
+}
