@@ -208,4 +208,35 @@ public interface KringleTopics {
    * @return whether the subscription existed
    */
   KringleFuture<Boolean> deleteSubscription(String topic, String name);
+
+  /**
+   * Lists one page of the topics that {@linkplain #describe exist} and have stored something. A new
+   * topic appears shortly after its first use: publishing does not wait for the index of names.
+   *
+   * @param prefix the beginning of the names; empty for all topics
+   * @param after empty for the first page, then {@link TopicPage#next}
+   */
+  KringleFuture<TopicPage> list(String prefix, String after);
+
+  /**
+   * Returns the retention, the retained messages and the consumers of a topic.
+   *
+   * @return empty if the topic does not exist: it has no retained messages, subscribers, durable
+   *     subscriptions or groups, and has the default retention
+   */
+  KringleFuture<Optional<TopicStatus>> describe(String topic);
+
+  /**
+   * Deletes a topic's messages, durable subscriptions and groups without members, and resets its
+   * retention. Messages that are published during the call may remain. Deletion is not atomic:
+   * repeat the call if it fails. Dead-letter topics are separate topics, and remain.
+   *
+   * <p>The subscriber of a durable subscription is notified through {@link TopicHandler#ended}.
+   * Other subscribers, and groups with members, stay connected. They may still receive deleted
+   * messages that are already in memory, and miss the others. If the name is used again, the
+   * sequence numbers continue, so a number never refers to two messages.
+   *
+   * @return whether the topic {@linkplain #describe existed}
+   */
+  KringleFuture<Boolean> delete(String topic);
 }

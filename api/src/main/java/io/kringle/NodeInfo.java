@@ -1,5 +1,6 @@
 package io.kringle;
 
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -19,6 +20,7 @@ import java.util.OptionalLong;
  * @param arcs the replicas that the node stores
  * @param resources the names that the node's features report, by kind. For example, {@code queues}
  *     lists up to 200 task queues of which the node leads a partition
+ * @param vitals the health, storage use and certificate expiry of the node
  */
 public record NodeInfo(
     RingMember member,
@@ -29,7 +31,8 @@ public record NodeInfo(
     List<Member> clockwise,
     List<Member> counterClockwise,
     List<Replica> arcs,
-    Map<String, List<String>> resources) {
+    Map<String, List<String>> resources,
+    Vitals vitals) {
 
   /** Copies the collections. */
   public NodeInfo {
@@ -53,6 +56,21 @@ public record NodeInfo(
   public String endpoint() {
     return member.endpoint();
   }
+
+  /**
+   * The condition of a node. A value is empty if it does not apply, as in a simulation.
+   *
+   * @param health the node's health, with at most 32 problems and 32 warnings
+   * @param storedBytes the approximate size of the node's replicas, on disk or in memory
+   * @param freeDiskBytes the usable space of the disk; empty if the data is kept in memory
+   * @param certificateExpiry when the certificate expires with which the node is admitted to the
+   *     ring
+   */
+  public record Vitals(
+      Health health,
+      OptionalLong storedBytes,
+      OptionalLong freeDiskBytes,
+      Optional<Instant> certificateExpiry) {}
 
   /**
    * The identity and address of a node.

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import org.junit.jupiter.api.Test;
 
 /** Several nodes tell of one arc. */
@@ -19,7 +20,12 @@ class ReplicaReportsTest {
         List.of(),
         List.of(),
         List.of(arcs),
-        Map.of());
+        Map.of(),
+        new NodeInfo.Vitals(
+            new Health(true, true, List.of(), List.of()),
+            OptionalLong.empty(),
+            OptionalLong.empty(),
+            Optional.empty()));
   }
 
   private static NodeInfo.Replica arc(

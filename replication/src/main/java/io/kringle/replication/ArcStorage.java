@@ -6,6 +6,7 @@ import io.kringle.ring.Id;
 import io.kringle.ring.Result;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.function.Consumer;
 
 /**
@@ -70,6 +71,11 @@ public interface ArcStorage {
    * space.
    */
   StorageSpace space();
+
+  /** Returns the approximate size of all stored data; empty if the engine does not know it. */
+  default OptionalLong storedBytes() {
+    return OptionalLong.empty();
+  }
 
   /**
    * Returns the sequence number of the latest durable change. It grows with every commit, also

@@ -70,6 +70,25 @@ public interface Ledgers {
   void retain(Id ledger, Retention retention, Duration timeout, Consumer<Result<Retention>> done);
 
   /**
+   * Removes old items, and sets the retention. One call removes a bounded number of items; repeat
+   * it until {@link Summary#firstStored} has reached {@code before}. Numbers are not reused.
+   *
+   * @param before a number that has once been the next one, so that it does not divide a batch
+   * @param done as for {@link #retain}
+   */
+  void trim(
+      Id ledger,
+      long before,
+      Retention retention,
+      Duration timeout,
+      Consumer<Result<Retention>> done);
+
+  /**
+   * Reads the summary of a ledger, linearizably; fails with {@code UNAVAILABLE} after the timeout.
+   */
+  void describe(Id ledger, Duration timeout, Consumer<Result<Summary>> done);
+
+  /**
    * Whether this node leads a ledger and has applied all commits, so that listeners see every
    * further item. A deposed leader may still return true, but appends nothing.
    */
@@ -110,6 +129,18 @@ public interface Ledgers {
 
   /** The number of an appended item, and its number of subscribers at the leader. */
   record Appended(long sequence, int audience) {}
+
+  /**
+   * The extent of a ledger.
+   *
+   * @param firstStored number of the oldest item on disk, which may be past its retention
+   * @param first as in {@link Page}
+   * @param last as in {@link Page}
+   * @param bytes the size of the retained payloads
+   * @param audience the number of subscribers at the leader
+   */
+  record Summary(
+      long firstStored, long first, long last, long bytes, Retention retention, int audience) {}
 
   /** An item with its number. */
   record Item(long sequence, Bytes payload) {}

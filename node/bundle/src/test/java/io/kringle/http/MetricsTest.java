@@ -90,7 +90,7 @@ final class MetricsTest extends GatewayTest {
           assertThat(metrics).contains("# HELP " + name + " ");
           assertThat(name).matches("[a-z][a-z0-9_]*");
           assertThat(name.endsWith("_total")).as(name).isEqualTo(type.equals("counter"));
-          assertThat(name).doesNotMatch(".*_(count|sum|bucket|info|gauge|counter|histogram)");
+          assertThat(name).doesNotMatch(".*_(count|sum|bucket|gauge|counter|histogram)");
           assertThat(name.split("_")).as(name).doesNotContainAnyElementsOf(NO_UNITS);
         });
     assertThat(metrics.lines().filter(line -> line.matches("# HELP \\S+ *"))).isEmpty();
@@ -127,13 +127,22 @@ final class MetricsTest extends GatewayTest {
       if (family.startsWith("kringle_") && !family.endsWith("_max")) {
         String plain = family.replaceFirst("_total$", "");
         present.add(
-            List.of("kringle_operation_seconds", "kringle_http_requests_seconds").contains(plain)
+            List.of(
+                        "kringle_operation_seconds",
+                        "kringle_http_requests_seconds",
+                        "kringle_storage_fsync_seconds")
+                    .contains(plain)
                 ? plain.replaceFirst("_seconds$", "")
                 : plain);
       }
     }
-    // Of this node's directory, and it has none.
-    present.add("kringle_storage_syncs");
+    // This node has no directory, certificate or consumer group. MonitoringFilesTest has them.
+    present.addAll(
+        List.of(
+            "kringle_storage_syncs",
+            "kringle_storage_disk_free_bytes",
+            "kringle_certificate_expiry_timestamp_seconds",
+            "kringle_topics_group_lag"));
 
     assertThat(documented).containsExactlyInAnyOrderElementsOf(present);
   }

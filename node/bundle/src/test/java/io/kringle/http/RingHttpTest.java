@@ -17,7 +17,7 @@ final class RingHttpTest extends GatewayTest {
   @ParameterizedTest
   @CsvSource({
     "POST, /v1/kv/a, 'GET, HEAD, PUT, DELETE'",
-    "DELETE, /v1/topics/t, 'POST, GET'",
+    "PUT, /v1/topics/t, 'DELETE, POST, GET'",
     "GET, /v1/topics/t/anycast, POST",
     "GET, /v1/broadcast, POST",
     "GET, /v1/topics/t/retention, PUT",
@@ -45,7 +45,7 @@ final class RingHttpTest extends GatewayTest {
         "/v1",
         "/v2/kv/a",
         "/v1/ring/nodes/x",
-        "/v1/topics",
+        "/v1/topic",
         "/v1/topics/t/x",
         "/v1/topics/t/durable",
         "/v1/topics/t/anycast/x",

@@ -47,6 +47,9 @@ class RoutePermissionsTest {
       DELETE /v1/fences/{key...} write
       POST /v1/kv:batch read,write
       GET /v1/watch read
+      GET /v1/topics monitor
+      GET /v1/topics/{topic}/status read
+      DELETE /v1/topics/{topic} -
       POST /v1/topics/{topic} publish
       GET /v1/topics/{topic} read
       POST /v1/topics/{topic}/streams/{stream}/ack read
@@ -199,6 +202,7 @@ class RoutePermissionsTest {
   private static final List<String> CHECKED_BY_HANDLER =
       List.of(
           "/v1/kv:batch",
+          "/v1/topics",
           "/v1/queues",
           "/v1/sagas",
           "/v1/schedules",

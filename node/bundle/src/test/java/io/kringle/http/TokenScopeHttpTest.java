@@ -113,6 +113,23 @@ final class TokenScopeHttpTest {
   }
 
   @Test
+  void topicsAreListedOnlyUnderAPermittedPrefix() {
+    // The name of the last topic begins with a permitted prefix, but it holds another's messages.
+    for (String topic : List.of("demo", SECRET, "dead-letters%2Fgroup%2F" + SECRET)) {
+      assertThat(send(root, "POST", "/v1/topics/" + topic, "x").statusCode()).isEqualTo(202);
+    }
+    Await.await()
+        .untilAsserted(
+            () ->
+                assertThat(send(root, "GET", "/v1/topics?prefix=de", "").body())
+                    .contains("demo", SECRET));
+    assertThat(send(limited, "GET", "/v1/topics", "").statusCode()).isEqualTo(403);
+    assertThat(send(limited, "GET", "/v1/topics?prefix=de", "").body())
+        .contains("demo")
+        .doesNotContain(SECRET);
+  }
+
+  @Test
   void noRouteRevealsANameOutsideThePrefixes() {
     for (String list : List.of("/v1/queues", "/v1/schedules", "/v1/sagas")) {
       Await.await()

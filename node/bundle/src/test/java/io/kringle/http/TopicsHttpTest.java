@@ -309,4 +309,23 @@ final class TopicsHttpTest extends GatewayTest {
                             .statusCode())
                     .isEqualTo(404));
   }
+
+  @Test
+  void aTopicIsListedDescribedAndDeleted() {
+    assertProblem(get("/v1/topics/managed/status"), 404);
+    node.topics().publish("managed", "abc").await();
+
+    Await.await()
+        .untilAsserted(
+            () ->
+                assertThat(json(get("/v1/topics?prefix=man")).at("/topics/0/name").asText())
+                    .isEqualTo("managed"));
+    assertThat(get("/v1/topics/managed/status").body())
+        .contains("\"firstSequence\":1,\"lastSequence\":1,\"bytes\":3");
+    assertProblem(get("/v1/topics?prefix=man&after=other"), 400);
+
+    assertThat(delete("/v1/topics/managed").statusCode()).isEqualTo(204);
+    assertProblem(delete("/v1/topics/managed"), 404);
+    assertThat(json(get("/v1/topics?prefix=man")).path("topics")).isEmpty();
+  }
 }

@@ -18,6 +18,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 
 /**
  * Exchanges node descriptions, such as names and tags, with other nodes, and caches theirs. It
@@ -34,6 +35,7 @@ final class MembersLayer implements Layer, RingListener {
   private final BoundedMap<Id, RingMember> lastSeen = new BoundedMap<>(KringleMembers.MAX_MEMBERS);
 
   private State state = State.JOINING;
+  private Supplier<HostStatus> host = () -> HostStatus.NONE;
   private Consumer<State> stateListener = changed -> {};
   private Optional<MemberMonitor> monitor = Optional.empty();
 
@@ -69,7 +71,12 @@ final class MembersLayer implements Layer, RingListener {
   NodeMessage.NodeDescription describe(ProtocolStack stack) {
     List<Peer> stopped =
         farewells.keySet().stream().filter(peer -> farewells.get(peer) == State.STOPPED).toList();
-    return NodeMessage.NodeDescription.of(stack, profile(), stopped);
+    return NodeMessage.NodeDescription.of(
+        stack, profile(), stopped, NodeMessage.NodeVitals.of(stack.health(), host.get()));
+  }
+
+  void setHost(Supplier<HostStatus> source) {
+    host = source;
   }
 
   void list(ProtocolStack stack, Duration timeout, Consumer<MemberList> done) {
@@ -138,5 +145,7 @@ final class MembersLayer implements Layer, RingListener {
   @Override
   public void metrics(MetricsSnapshot metrics) {
     metrics.gauge("members.monitored", monitor.map(MemberMonitor::size).orElse(0));
+    metrics.series("build.info", 1, "version", Release.VERSION);
+    host.get().addTo(metrics);
   }
 }

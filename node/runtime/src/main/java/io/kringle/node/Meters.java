@@ -2,6 +2,7 @@ package io.kringle.node;
 
 import io.kringle.KringleClock;
 import io.kringle.node.spi.MetricsSnapshot;
+import io.kringle.node.spi.MetricsSnapshot.Series;
 import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.Meter;
@@ -12,7 +13,10 @@ import io.micrometer.core.instrument.distribution.pause.PauseDetector;
 import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
@@ -36,6 +40,8 @@ final class Meters {
         }
       };
   private final Map<String, Double> latest = new ConcurrentHashMap<>();
+  private final Map<Series, Gauge> series = new HashMap<>();
+  private volatile Map<Series, Double> latestSeries = Map.of();
   private volatile @Nullable MeterExport export;
 
   Meters() {
@@ -83,7 +89,24 @@ final class Meters {
     }
   }
 
+  private void updateSeries(Map<Series, Double> values) {
+    latestSeries = values;
+    for (Series gone : List.copyOf(series.keySet())) {
+      if (!values.containsKey(gone)) {
+        registry.remove(Objects.requireNonNull(series.remove(gone)));
+      }
+    }
+    values.keySet().forEach(each -> series.computeIfAbsent(each, this::register));
+  }
+
+  private Gauge register(Series added) {
+    return Gauge.builder(added.name(), () -> latestSeries.getOrDefault(added, 0.0))
+        .tags(added.labels().toArray(String[]::new))
+        .register(registry);
+  }
+
   private synchronized void update(MetricsSnapshot metrics) {
+    updateSeries(metrics.labelled());
     metrics
         .counters()
         .forEach(

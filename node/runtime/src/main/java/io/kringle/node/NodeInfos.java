@@ -3,13 +3,16 @@ package io.kringle.node;
 import static java.util.stream.Collectors.toMap;
 
 import io.kringle.ArcRecovery;
+import io.kringle.Health;
 import io.kringle.NodeInfo;
 import io.kringle.node.NodeMessage.Resources;
 import io.kringle.replication.ArcStatus;
 import io.kringle.replication.Recovery;
 import io.kringle.ring.Peer;
+import java.time.Instant;
 import java.util.List;
 import java.util.Locale;
+import java.util.OptionalLong;
 
 /** Converts a node's view of itself and its arcs to the types of the Java API. */
 final class NodeInfos {
@@ -26,7 +29,20 @@ final class NodeInfos {
         members(node.counterClockwise()),
         node.arcs().stream().map(NodeInfos::of).toList(),
         node.resources().stream()
-            .collect(toMap(Resources::kind, Resources::names, (first, repeated) -> first)));
+            .collect(toMap(Resources::kind, Resources::names, (first, repeated) -> first)),
+        of(node.vitals().orElse(NodeMessage.NodeVitals.UNKNOWN)));
+  }
+
+  private static NodeInfo.Vitals of(NodeMessage.NodeVitals vitals) {
+    return new NodeInfo.Vitals(
+        new Health(true, vitals.ready(), vitals.problems(), vitals.warnings()),
+        known(vitals.storedBytes()),
+        known(vitals.freeDiskBytes()),
+        known(vitals.certificateExpiryMillis()).stream().mapToObj(Instant::ofEpochMilli).findAny());
+  }
+
+  private static OptionalLong known(long value) {
+    return value < 0 ? OptionalLong.empty() : OptionalLong.of(value);
   }
 
   static NodeInfo.Replica of(ArcStatus arc) {

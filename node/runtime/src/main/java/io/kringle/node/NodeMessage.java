@@ -1,5 +1,6 @@
 package io.kringle.node;
 
+import io.kringle.Health;
 import io.kringle.RingMember;
 import io.kringle.node.spi.MemberSettings;
 import io.kringle.node.spi.ProtocolStack;
@@ -11,6 +12,7 @@ import io.kringle.ring.LeafSet;
 import io.kringle.ring.Message;
 import io.kringle.ring.Peer;
 import io.kringle.ring.Ranges;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 
@@ -79,6 +81,7 @@ sealed interface NodeMessage extends Message {
    * @param arcs its replicas
    * @param stopped the former leaves that announced a temporary stop, and have not returned
    * @param resources the names that its features report
+   * @param vitals empty if the node's release does not report them
    */
   record NodeDescription(
       Peer self,
@@ -92,7 +95,8 @@ sealed interface NodeMessage extends Message {
       List<ArcStatus> arcs,
       Profile profile,
       List<Peer> stopped,
-      @Added List<Resources> resources)
+      @Added List<Resources> resources,
+      @Added Optional<NodeVitals> vitals)
       implements NodeMessage {
 
     public NodeDescription {
@@ -103,7 +107,8 @@ sealed interface NodeMessage extends Message {
       resources = List.copyOf(resources);
     }
 
-    static NodeDescription of(ProtocolStack stack, Profile profile, List<Peer> stopped) {
+    static NodeDescription of(
+        ProtocolStack stack, Profile profile, List<Peer> stopped, NodeVitals vitals) {
       LeafSet leaves = stack.ring().leafSet();
       Arc owned = leaves.arc();
       return new NodeDescription(
@@ -120,7 +125,35 @@ sealed interface NodeMessage extends Message {
           stopped,
           stack.resources().entrySet().stream()
               .map(kind -> new Resources(kind.getKey(), kind.getValue()))
-              .toList());
+              .toList(),
+          Optional.of(vitals));
+    }
+  }
+
+  /** The wire form of {@link io.kringle.NodeInfo.Vitals}; a negative number is an absent value. */
+  record NodeVitals(
+      boolean ready,
+      List<String> problems,
+      List<String> warnings,
+      long storedBytes,
+      long freeDiskBytes,
+      long certificateExpiryMillis) {
+    static final NodeVitals UNKNOWN = new NodeVitals(true, List.of(), List.of(), -1, -1, -1);
+    private static final int MAX_LINES = 32;
+
+    public NodeVitals {
+      problems = problems.stream().limit(MAX_LINES).toList();
+      warnings = warnings.stream().limit(MAX_LINES).toList();
+    }
+
+    static NodeVitals of(Health health, HostStatus host) {
+      return new NodeVitals(
+          health.isReady(),
+          health.problems(),
+          HealthCheck.warned(health, host.warnings()).warnings(),
+          host.storedBytes().orElse(-1),
+          host.freeDiskBytes().orElse(-1),
+          host.certificateExpiry().map(Instant::toEpochMilli).orElse(-1L));
     }
   }
 

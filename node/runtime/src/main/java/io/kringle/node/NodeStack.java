@@ -46,6 +46,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 
 /**
@@ -373,6 +374,11 @@ public final class NodeStack implements ProtocolStack {
   /** Returns {@link Replication#durableSequenceOf}. */
   public long durablyHeardOf(Peer other) {
     return replication.durableSequenceOf(other);
+  }
+
+  /** Sets the source of the process's part in the node's description and metrics. */
+  public void setHost(Supplier<HostStatus> source) {
+    members().setHost(source);
   }
 
   /** Adds a source of metrics, which {@link #metrics} includes. */

@@ -24,7 +24,8 @@ public final class Schemas {
         .addCarried(253, NodeMessage.NodeDescription.class)
         .addCarried(255, NodeMessage.CountHops.class)
         .addCarried(256, NodeMessage.HopCount.class)
-        .add(270, NodeMessage.Resources.class);
+        .add(270, NodeMessage.Resources.class)
+        .add(271, NodeMessage.NodeVitals.class);
     Features.all().forEach(feature -> feature.messages(schema));
     return schema;
   }

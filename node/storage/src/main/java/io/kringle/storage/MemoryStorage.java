@@ -5,6 +5,7 @@ import io.kringle.replication.StorageSpace;
 import io.kringle.ring.Bytes;
 import io.kringle.ring.Result;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
@@ -74,6 +75,11 @@ public final class MemoryStorage extends TableStorage {
   @Override
   public StorageSpace space() {
     return new StorageSpace.Memory(USED_BY_JVM.get(), limitBytes, hardLimitBytes);
+  }
+
+  @Override
+  public OptionalLong storedBytes() {
+    return OptionalLong.of(accountedBytes);
   }
 
   private void account() {

@@ -12,12 +12,14 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
+import java.util.function.LongConsumer;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.WALRecoveryMode;
 
@@ -53,6 +55,7 @@ public final class RocksStorage extends TableStorage {
   /** The first failure. Set once, by the node's thread or the sync thread. */
   private volatile Optional<String> fault = Optional.empty();
 
+  private volatile LongConsumer syncListener = nanos -> {};
   private boolean closed;
   private long durableSequence;
   private long freeBytes;
@@ -180,9 +183,26 @@ public final class RocksStorage extends TableStorage {
     return syncCount.get();
   }
 
+  /** Sets the listener that receives the duration of each fsync, in nanoseconds, on its thread. */
+  public void onSync(LongConsumer listener) {
+    syncListener = listener;
+  }
+
   private Result<Void> sync() {
     syncCount.incrementAndGet();
-    return unlessFaulty(tables::sync);
+    long start = System.nanoTime();
+    Result<Void> result = unlessFaulty(tables::sync);
+    syncListener.accept(System.nanoTime() - start);
+    return result;
+  }
+
+  @Override
+  public OptionalLong storedBytes() {
+    try {
+      return closed ? OptionalLong.empty() : OptionalLong.of(tables.storedBytes());
+    } catch (RocksDBException unknown) {
+      return OptionalLong.empty();
+    }
   }
 
   private Result<Void> unlessFaulty(Write write) {

@@ -183,6 +183,13 @@ final class RocksTables implements AutoCloseable {
     return writtenBytes;
   }
 
+  /** Returns the size of the table files, and of the rows that are not in such a file yet. */
+  long storedBytes() throws RocksDBException {
+    return database.getAggregatedLongProperty("rocksdb.total-sst-files-size")
+        + database.getAggregatedLongProperty("rocksdb.total-blob-file-size")
+        + database.getAggregatedLongProperty("rocksdb.cur-size-all-mem-tables");
+  }
+
   boolean hasOpenViews() {
     return openViews > 0;
   }

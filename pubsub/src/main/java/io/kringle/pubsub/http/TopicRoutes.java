@@ -1,6 +1,7 @@
 package io.kringle.pubsub.http;
 
 import static io.kringle.auth.Role.ADMIN;
+import static io.kringle.auth.Role.MONITOR;
 import static io.kringle.auth.Role.PUBLISH;
 import static io.kringle.auth.Role.READ;
 import static io.kringle.http.route.ProblemException.badRequest;
@@ -20,14 +21,19 @@ import io.kringle.KringleTopics;
 import io.kringle.ManycastReplies;
 import io.kringle.Retention;
 import io.kringle.TopicMessage;
+import io.kringle.TopicPage;
+import io.kringle.TopicStatus;
+import io.kringle.auth.Grant;
 import io.kringle.http.model.JsonBytes;
 import io.kringle.http.model.TopicJson;
 import io.kringle.http.model.Utf8;
 import io.kringle.http.route.Parameters;
+import io.kringle.http.route.ProblemException;
 import io.kringle.http.route.Request;
 import io.kringle.http.route.Responses;
 import io.kringle.http.route.Route;
 import io.kringle.http.route.RouteProvider;
+import io.kringle.http.route.Scope;
 import io.kringle.http.server.Response;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -35,6 +41,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Predicate;
 
 /** The HTTP endpoints for topics, dead letters and broadcasts. */
 public final class TopicRoutes implements RouteProvider {
@@ -56,6 +63,21 @@ public final class TopicRoutes implements RouteProvider {
   @Override
   public List<Route> routes() {
     return List.of(
+        get("/v1/topics", MONITOR, "[lists](#managing-topics) the topics of the ring")
+            .scope(Scope.HANDLER)
+            .parameters("prefix", "after")
+            .to(TopicRoutes::list),
+        get(TOPIC + "/status", READ, "[describes](#managing-topics) a topic and its consumers")
+            .statuses(200, 404)
+            .to(
+                (request, topic) ->
+                    okOr404(request.node().topics().describe(topic), absent(topic))),
+        delete(TOPIC, ADMIN, "[deletes](#managing-topics) a topic's messages and offsets")
+            .statuses(204, 404)
+            .longRunning()
+            .to(
+                (request, topic) ->
+                    noContentOr404(request.node().topics().delete(topic), absent(topic))),
         post(TOPIC, PUBLISH, "[publishes](#publishing) a message")
             .statuses(202, 413, 415)
             .to(TopicRoutes::publish),
@@ -88,6 +110,29 @@ public final class TopicRoutes implements RouteProvider {
             .parameters("flood")
             .statuses(200, 202, 413, 415)
             .to(TopicRoutes::broadcast));
+  }
+
+  private static String absent(String topic) {
+    return "there is no topic '" + topic + "'";
+  }
+
+  /** The token must cover the prefix, because the cursor would reveal names outside of it. */
+  private static CompletionStage<Response> list(Request request) {
+    Grant caller = request.caller();
+    String prefix = request.query().text("prefix").orElse("");
+    Optional<String> denial = caller.nameDenial(MONITOR, prefix);
+    if (denial.isPresent()) {
+      throw new ProblemException(403, denial.get());
+    }
+    Predicate<TopicStatus> isVisible = topic -> caller.topicDenial(MONITOR, topic.name()).isEmpty();
+    return ok(
+        request
+            .node()
+            .topics()
+            .list(prefix, request.query().text("after").orElse(""))
+            .thenApply(
+                page ->
+                    new TopicPage(page.topics().stream().filter(isVisible).toList(), page.next())));
   }
 
   private static CompletionStage<Response> publish(Request request, String topic) {

@@ -39,6 +39,13 @@ public final class TopicWireNumbers {
         .addCarried(235, GroupMessage.Redirect.class)
         .addCarried(236, GroupMessage.Deliver.class)
         .addCarried(237, GroupMessage.DeliverAck.class)
-        .add(238, GroupName.class);
+        .add(238, GroupName.class)
+        .addCarried(239, IndexMessage.IndexEntry.class)
+        .addCarried(240, IndexMessage.UpdateIndex.class)
+        .addCarried(241, IndexMessage.IndexUpdated.class)
+        .addCarried(242, IndexMessage.ReadIndex.class)
+        .addCarried(243, IndexMessage.IndexPage.class)
+        .addCarried(244, IndexMessage.CountMembers.class)
+        .addCarried(245, IndexMessage.MemberCount.class);
   }
 }

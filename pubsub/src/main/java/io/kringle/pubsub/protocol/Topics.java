@@ -16,6 +16,7 @@ import io.kringle.pubsub.internal.MessageChunks;
 import io.kringle.pubsub.internal.PageFetcher;
 import io.kringle.pubsub.internal.TopicsContext;
 import io.kringle.pubsub.internal.TopicsCounters;
+import io.kringle.pubsub.internal.admin.TopicAdmin;
 import io.kringle.pubsub.internal.anycast.Anycast;
 import io.kringle.pubsub.internal.anycast.AnycastOutcome;
 import io.kringle.pubsub.internal.anycast.AnycastRequests;
@@ -40,8 +41,10 @@ import io.kringle.pubsub.messages.TreeMessage.ParentHeartbeat;
 import io.kringle.pubsub.messages.TreeMessage.ProbeRequest;
 import io.kringle.pubsub.messages.TreeMessage.Refresh;
 import io.kringle.pubsub.messages.TreeMessage.TakenOver;
+import io.kringle.replication.ItemCollections;
 import io.kringle.replication.Ledgers;
 import io.kringle.ring.Bytes;
+import io.kringle.ring.Codec;
 import io.kringle.ring.DeferredCalls;
 import io.kringle.ring.Failure;
 import io.kringle.ring.Id;
@@ -113,6 +116,11 @@ public final class Topics implements TopicOperations {
     requests.serve(routing);
     ring.listen(topics);
     ledgers.listen(topics);
+  }
+
+  /** Creates the part that lists, describes and deletes topics. Call it at most once. */
+  public TopicAdmin createAdmin(ItemCollections collections, Codec codec) {
+    return new TopicAdmin(context, this, collections, codec, groups::memberCount);
   }
 
   @Override

@@ -12,6 +12,7 @@ import io.kringle.node.spi.CallQueue;
 import io.kringle.node.spi.Handlers;
 import io.kringle.node.spi.ProtocolStack;
 import io.kringle.pubsub.TopicOperations;
+import io.kringle.pubsub.messages.IndexMessage;
 import io.kringle.ring.Result;
 import java.util.Map;
 import java.util.Objects;
@@ -67,7 +68,15 @@ final class LiveMembership implements GroupMembership {
     return calls
         .<TopicOperations.Membership>ask(
             (stack, done) ->
-                TopicsLayer.topics(stack).join(topic, group, member(stack), options, done))
+                TopicsLayer.topics(stack)
+                    .join(
+                        topic,
+                        group,
+                        member(stack),
+                        options,
+                        TopicsLayer.admin(stack)
+                            .index()
+                            .addConsumer(IndexMessage.Kind.GROUP, topic, group, done)))
         .thenApply(this::opened);
   }
 

@@ -13,6 +13,8 @@ import io.kringle.node.spi.CallQueue;
 import io.kringle.node.spi.Handlers;
 import io.kringle.node.spi.ProtocolStack;
 import io.kringle.pubsub.TopicOperations;
+import io.kringle.pubsub.internal.admin.TopicIndex;
+import io.kringle.pubsub.messages.IndexMessage;
 import io.kringle.ring.Bytes;
 import io.kringle.ring.Failure;
 import io.kringle.ring.Result;
@@ -77,12 +79,18 @@ final class LiveSubscription implements TopicSubscription {
   private void open(ProtocolStack stack, Consumer<Result<TopicOperations.Subscription>> done) {
     SubscribeOptions now =
         tracker.hasBegun() ? options.from(new Start.Resume(tracker.settled())) : options;
+    TopicIndex index = TopicsLayer.admin(stack).index();
+    Consumer<Result<TopicOperations.Subscription>> confirmed =
+        options
+            .durable()
+            .map(name -> index.addConsumer(IndexMessage.Kind.DURABLE, topic, name, done))
+            .orElse(done);
     TopicsLayer.topics(stack)
         .subscribe(
             topic,
             subscriber(stack),
             now,
-            result -> done.accept(result.map(this::recordStartOffset)));
+            result -> confirmed.accept(result.map(this::recordStartOffset)));
   }
 
   /** Records the start offset. The subscriber is still notified of messages missed before it. */

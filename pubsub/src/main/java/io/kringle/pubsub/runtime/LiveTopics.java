@@ -7,12 +7,15 @@ import io.kringle.KringleFuture;
 import io.kringle.KringleTopic;
 import io.kringle.KringleTopics;
 import io.kringle.ManycastReplies;
+import io.kringle.Names;
 import io.kringle.PublishResult;
 import io.kringle.Retention;
 import io.kringle.SubscribeOptions;
 import io.kringle.TopicEvent;
 import io.kringle.TopicHandler;
 import io.kringle.TopicMessage;
+import io.kringle.TopicPage;
+import io.kringle.TopicStatus;
 import io.kringle.TopicSubscription;
 import io.kringle.node.spi.Arguments;
 import io.kringle.node.spi.CallQueue;
@@ -20,6 +23,8 @@ import io.kringle.node.spi.Handlers;
 import io.kringle.node.spi.json.PayloadTypes;
 import io.kringle.pubsub.GroupName;
 import io.kringle.pubsub.TopicOperations;
+import io.kringle.pubsub.messages.IndexMessage;
+import io.kringle.pubsub.messages.IndexMessage.IndexEntry;
 import io.kringle.ring.Bytes;
 import io.kringle.ring.Id;
 import io.kringle.ring.Result;
@@ -32,6 +37,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Flow;
+import java.util.stream.Stream;
 
 /** Implements {@link KringleTopics} by passing each call to the topics layer. */
 record LiveTopics(
@@ -106,7 +112,11 @@ record LiveTopics(
     Arguments.topic(topic);
     Bytes bytes = Bytes.of(Arguments.bytes(payload));
     return calls.ask(
-        "publish", (stack, done) -> TopicsLayer.topics(stack).publish(topic, once, bytes, done));
+        "publish",
+        (stack, done) -> {
+          TopicsLayer.admin(stack).index().addTopic(topic);
+          TopicsLayer.topics(stack).publish(topic, once, bytes, done);
+        });
   }
 
   @Override
@@ -196,15 +206,55 @@ record LiveTopics(
     Arguments.topic(topic);
     Objects.requireNonNull(retention, "the retention is null");
     return calls.ask(
-        (stack, done) -> TopicsLayer.topics(stack).setRetention(topic, retention, done));
+        (stack, done) -> {
+          TopicsLayer.admin(stack).index().addTopic(topic);
+          TopicsLayer.topics(stack).setRetention(topic, retention, done);
+        });
   }
 
   @Override
   public KringleFuture<Boolean> deleteSubscription(String topic, String name) {
     Arguments.topic(topic);
     Objects.requireNonNull(name, "the name is null");
-    return calls.ask(
-        (stack, done) -> TopicsLayer.topics(stack).deleteSubscription(topic, name, done));
+    return calls.validating(
+        () -> {
+          IndexEntry entry = new IndexEntry(IndexMessage.Kind.DURABLE, topic, name);
+          return calls.ask((stack, done) -> TopicsLayer.admin(stack).deleteConsumer(entry, done));
+        });
+  }
+
+  @Override
+  public KringleFuture<TopicPage> list(String prefix, String after) {
+    Objects.requireNonNull(prefix, "the prefix is null");
+    Objects.requireNonNull(after, "after is null");
+    return calls.validating(
+        () -> {
+          Stream.of(prefix, after).filter(name -> !name.isEmpty()).forEach(Names::check);
+          if (!after.isEmpty() && !after.startsWith(prefix)) {
+            throw new IllegalArgumentException("after must be empty, or begin with the prefix");
+          }
+          return calls.ask(
+              (stack, done) -> TopicsLayer.admin(stack).inspector().list(prefix, after, done));
+        });
+  }
+
+  @Override
+  public KringleFuture<Optional<TopicStatus>> describe(String topic) {
+    return calls.validating(
+        () -> {
+          Names.check(Arguments.topic(topic));
+          return calls.ask(
+              (stack, done) -> TopicsLayer.admin(stack).inspector().describe(topic, done));
+        });
+  }
+
+  @Override
+  public KringleFuture<Boolean> delete(String topic) {
+    return calls.validating(
+        () -> {
+          Names.check(Arguments.topic(topic));
+          return calls.ask((stack, done) -> TopicsLayer.admin(stack).delete(topic, done));
+        });
   }
 
   /**

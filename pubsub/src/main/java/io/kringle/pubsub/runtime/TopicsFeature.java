@@ -38,8 +38,11 @@ public final class TopicsFeature implements Feature {
   @Override
   public Layer layer(LayerContext context) {
     TopicsConfig config = context.settings().get(TopicsConfig.class);
+    Topics topics =
+        new Topics(context.world(), context.ring(), context.routing(), context.ledgers(), config);
     return new TopicsLayer(
-        new Topics(context.world(), context.ring(), context.routing(), context.ledgers(), config),
+        topics,
+        topics.createAdmin(context.collections(), context.codec()),
         new Broadcasts(
             context.world(), context.ring(), context.routing(), TopicsConfig.MAX_PAYLOAD_BYTES));
   }

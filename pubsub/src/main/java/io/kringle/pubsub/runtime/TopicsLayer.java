@@ -6,6 +6,8 @@ import io.kringle.node.spi.ProtocolStack;
 import io.kringle.pubsub.BroadcastStats;
 import io.kringle.pubsub.TopicOperations;
 import io.kringle.pubsub.TopicsStats;
+import io.kringle.pubsub.internal.admin.GroupLags;
+import io.kringle.pubsub.internal.admin.TopicAdmin;
 import io.kringle.pubsub.messages.RingWideMessage;
 import io.kringle.pubsub.messages.TreeMessage;
 import io.kringle.pubsub.protocol.Broadcasts;
@@ -14,9 +16,13 @@ import io.kringle.ring.Message;
 import io.kringle.ring.Peer;
 
 /** Holds a node's topic and broadcast protocols; each node start creates a new instance. */
-public record TopicsLayer(Topics topics, Broadcasts broadcasts) implements Layer {
+public record TopicsLayer(Topics topics, TopicAdmin admin, Broadcasts broadcasts) implements Layer {
   public static TopicOperations topics(ProtocolStack stack) {
     return stack.layer(TopicsLayer.class).topics;
+  }
+
+  static TopicAdmin admin(ProtocolStack stack) {
+    return stack.layer(TopicsLayer.class).admin;
   }
 
   public static Broadcasts broadcasts(ProtocolStack stack) {
@@ -41,6 +47,15 @@ public record TopicsLayer(Topics topics, Broadcasts broadcasts) implements Layer
   public void metrics(MetricsSnapshot metrics) {
     add(topics.stats(), metrics);
     add(broadcasts.stats(), metrics);
+    for (GroupLags.GroupLag lag : admin.lags().poll()) {
+      metrics.series(
+          "topics.group.lag",
+          lag.messages(),
+          "topic",
+          lag.name().topic(),
+          "group",
+          lag.name().group());
+    }
   }
 
   private static void add(TopicsStats stats, MetricsSnapshot metrics) {

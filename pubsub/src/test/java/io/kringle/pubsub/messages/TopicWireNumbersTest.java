@@ -55,6 +55,7 @@ class TopicWireNumbersTest {
         new LinkedHashSet<>(List.of(TreeMessage.class.getPermittedSubclasses()));
     expected.addAll(List.of(RingWideMessage.class.getPermittedSubclasses()));
     expected.addAll(List.of(GroupMessage.class.getPermittedSubclasses()));
+    expected.addAll(List.of(IndexMessage.class.getPermittedSubclasses()));
     expected.add(GroupName.class);
     expected.addAll(List.of(MessageId.class, NumberedMessage.class, TreeMessage.Branch.class));
     assertThat(new LinkedHashSet<Class<?>>(schema.types().values())).isEqualTo(expected);

@@ -217,6 +217,21 @@ public final class FakeLedgers implements Ledgers {
   }
 
   @Override
+  public void trim(
+      Id ledger,
+      long before,
+      Retention retention,
+      Duration timeout,
+      Consumer<Result<Retention>> done) {
+    throw new UnsupportedOperationException("topics are deleted on real ledgers only");
+  }
+
+  @Override
+  public void describe(Id ledger, Duration timeout, Consumer<Result<Summary>> done) {
+    throw new UnsupportedOperationException("topics are described on real ledgers only");
+  }
+
+  @Override
   public boolean leads(Id ledger) {
     return !shared.isUnsettled && shared.term(ledger, world.now()).leader.equals(self);
   }

@@ -57,11 +57,28 @@ public sealed interface LedgerMessage extends ClientMessage {
     }
   }
 
-  /** Sets the retention of a ledger. Idempotent. */
-  record Retain(OpId op, Id ledger, Retention retention) implements LedgerMessage, Mutation {
+  /** Sets the retention of a ledger, and trims items below {@code before}. Idempotent. */
+  record Retain(
+      OpId op, Id ledger, Retention retention, @io.kringle.ring.Added(omitZero = true) long before)
+      implements LedgerMessage, Mutation {
+    public Retain {
+      Ranges.notNegative("an item number", before);
+    }
+
     @Override
     public Retain bornAt(long applied) {
       return this;
+    }
+  }
+
+  /** Requests the summary of a ledger. */
+  record DescribeLedger(Id ledger) implements LedgerMessage, SentOnce {}
+
+  /** The reply to {@link DescribeLedger}. */
+  record LedgerSummary(Ledgers.Summary summary) implements LedgerMessage, Reply {
+    public LedgerSummary {
+      Ranges.number("an item number", summary.first());
+      Ranges.number("an item number", summary.last());
     }
   }
 

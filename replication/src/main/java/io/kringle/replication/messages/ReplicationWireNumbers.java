@@ -6,6 +6,7 @@ import io.kringle.replication.ArcHealth;
 import io.kringle.replication.ArcStatus;
 import io.kringle.replication.Edit;
 import io.kringle.replication.ItemCollections;
+import io.kringle.replication.Ledgers;
 import io.kringle.replication.Scan;
 import io.kringle.replication.Write;
 import io.kringle.replication.WriteOutcome;
@@ -140,6 +141,9 @@ public final class ReplicationWireNumbers {
         .add(317, WriteOutcome.Overflow.class)
         .add(318, Edit.RaiseFence.class)
         .add(319, Edit.RemoveFence.class)
-        .add(320, WriteOutcome.Fenced.class);
+        .add(320, WriteOutcome.Fenced.class)
+        .addCarried(340, LedgerMessage.DescribeLedger.class)
+        .addCarried(341, LedgerMessage.LedgerSummary.class)
+        .add(342, Ledgers.Summary.class);
   }
 }

@@ -5,6 +5,7 @@ import io.kringle.KeyLocation;
 import io.kringle.MemberList;
 import io.kringle.NodeInfo;
 import io.kringle.RingMember;
+import java.time.Instant;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -58,7 +59,13 @@ public final class RingJson {
       boolean active,
       Range arc,
       Leaves leafSet,
-      List<Replica> arcs) {
+      List<Replica> arcs,
+      boolean ready,
+      List<String> problems,
+      List<String> warnings,
+      OptionalLong storedBytes,
+      OptionalLong freeDiskBytes,
+      Optional<Instant> certificateExpiry) {
     public static Node of(NodeInfo node) {
       return new Node(
           node.id(),
@@ -71,7 +78,13 @@ public final class RingJson {
           node.active(),
           new Range(node.from(), node.to(), Optional.empty()),
           new Leaves(node.clockwise(), node.counterClockwise()),
-          replicas(node.arcs()));
+          replicas(node.arcs()),
+          node.vitals().health().isReady(),
+          node.vitals().health().problems(),
+          node.vitals().health().warnings(),
+          node.vitals().storedBytes(),
+          node.vitals().freeDiskBytes(),
+          node.vitals().certificateExpiry());
     }
   }
 

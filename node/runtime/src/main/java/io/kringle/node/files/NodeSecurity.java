@@ -16,6 +16,7 @@ import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Locale;
@@ -217,6 +218,13 @@ public final class NodeSecurity {
     if (warning.isEmpty()) {
       warnedAt = Long.MAX_VALUE;
     }
+  }
+
+  /** Returns when the node's certificate expires; empty if it has none. Thread-safe. */
+  public Optional<Instant> certificateExpiry() {
+    return files.hasCertificate()
+        ? Optional.of(identification.credentials().until())
+        : Optional.empty();
   }
 
   private Duration left() {

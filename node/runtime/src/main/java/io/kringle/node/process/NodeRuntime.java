@@ -22,6 +22,7 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.LongConsumer;
 
 /**
  * The threads of one node in this process: an event loop with one thread, and an actor system. The
@@ -40,6 +41,8 @@ final class NodeRuntime {
   private final ScheduledExecutorService watcher =
       Executors.newSingleThreadScheduledExecutor(new DefaultThreadFactory("kringle-watch", true));
 
+  private volatile LongConsumer syncTimer = nanos -> {};
+
   NodeRuntime() {
     ThreadFactory threads = EventLoopThread.factory(name);
     group =
@@ -55,6 +58,15 @@ final class NodeRuntime {
     system = ActorSystem.create(Behaviors.empty(), name, config);
     long every = EventLoopWatchdog.TICK_INTERVAL.toNanos();
     var unused = watcher.scheduleAtFixedRate(watch::tick, every, every, TimeUnit.NANOSECONDS);
+  }
+
+  /** Returns the recorder of fsync durations, in nanoseconds, which outlives restarts. */
+  LongConsumer syncTimer() {
+    return syncTimer;
+  }
+
+  void setSyncTimer(LongConsumer timer) {
+    syncTimer = timer;
   }
 
   EventLoopWatchdog watch() {

@@ -12,7 +12,6 @@ import io.kringle.node.files.NodeSecurity;
 import io.kringle.node.files.PeersFile;
 import io.kringle.node.spi.ApiFailures;
 import io.kringle.node.spi.Mailbox;
-import io.kringle.node.spi.MetricsSnapshot;
 import io.kringle.node.spi.ProtocolStack;
 import io.kringle.node.spi.Step;
 import io.kringle.replication.ArcStorage;
@@ -30,7 +29,6 @@ import io.kringle.ring.tcp.TcpIdentity;
 import io.kringle.ring.tcp.TcpTransport;
 import io.kringle.ring.tcp.TransportConfig;
 import io.kringle.ring.wire.KryoCodec;
-import io.kringle.storage.RocksStorage;
 import io.netty.util.concurrent.ScheduledFuture;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
@@ -221,7 +219,7 @@ final class ProcessNode implements NodeInstance {
                       new NodeStack(
                           world, codec, bound.self(), layers(bound.self()), storage, remembered);
                   made.addMetricsSource(metrics -> TransportMetrics.add(bound.stats(), metrics));
-                  made.addMetricsSource(this::addSyncs);
+                  new HostMonitor(storage, security, runtime).attach(made);
                   ProvisionalRing choosing = new ProvisionalRing(made, config, this::retire);
                   made.ring().listen(choosing);
                   made.ring().listen(new PeerRecorder(bound));
@@ -235,12 +233,6 @@ final class ProcessNode implements NodeInstance {
                 () -> retired,
                 broken)));
     return bound;
-  }
-
-  private void addSyncs(MetricsSnapshot metrics) {
-    if (storage instanceof RocksStorage onDisk) {
-      metrics.counter("storage.syncs", onDisk.syncs());
-    }
   }
 
   private Optional<Id> ringIdNow() {

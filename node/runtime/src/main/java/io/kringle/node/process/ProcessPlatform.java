@@ -22,6 +22,7 @@ import io.kringle.spi.Frontend;
 import io.kringle.spi.FrontendContext;
 import io.kringle.spi.HttpSettings;
 import io.micrometer.core.instrument.MeterRegistry;
+import io.micrometer.core.instrument.Timer;
 import io.micrometer.core.instrument.binder.jvm.JvmGcMetrics;
 import io.micrometer.core.instrument.binder.jvm.JvmMemoryMetrics;
 import io.micrometer.core.instrument.binder.jvm.JvmThreadMetrics;
@@ -145,6 +146,8 @@ final class ProcessPlatform implements Platform {
     new UptimeMetrics().bindTo(registry);
     new FileDescriptorMetrics().bindTo(registry);
     collections.bindTo(registry);
+    Timer syncs = registry.timer("kringle.storage.fsync");
+    runtime.setSyncTimer(nanos -> syncs.record(nanos, TimeUnit.NANOSECONDS));
   }
 
   @Override

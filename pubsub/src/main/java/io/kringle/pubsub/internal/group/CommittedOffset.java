@@ -27,6 +27,9 @@ public record CommittedOffset(
   /** The maximum number of failed messages that are set aside so that others can proceed. */
   public static final int MAX_ASIDE = 256;
 
+  /** Takes the place of the offset of a deleted group. */
+  public static final Bytes DELETED = Bytes.of(new byte[] {0});
+
   /** The shorter format, used when nothing is set aside. */
   private static final byte FORM = 2;
 

@@ -337,6 +337,10 @@ final class GroupDispatcher implements RelaySubscriber {
     }
   }
 
+  int memberCount() {
+    return hasEnded ? 0 : members.size() + early.size();
+  }
+
   private Duration lease() {
     return context.config().tree().beat().multipliedBy(4);
   }

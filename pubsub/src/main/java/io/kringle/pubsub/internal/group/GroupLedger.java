@@ -83,7 +83,8 @@ final class GroupLedger {
     }
     Optional<CommittedOffset> offset = last.flatMap(CommittedOffset::of);
     boolean isRead = page.filter(some -> sequence == some.last()).isPresent();
-    if (!isRead || offset.isEmpty() && sequence > 0) {
+    boolean isAbsent = sequence == 0 || last.equals(Optional.of(CommittedOffset.DELETED));
+    if (!isRead || offset.isEmpty() && !isAbsent) {
       return Result.failed(Failure.Kind.UNAVAILABLE, "cannot read the group's committed offset");
     }
     offset.ifPresent(this::restore);

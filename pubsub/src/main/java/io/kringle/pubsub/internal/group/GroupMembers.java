@@ -34,6 +34,10 @@ final class GroupMembers {
     return members.isEmpty();
   }
 
+  int size() {
+    return members.size();
+  }
+
   boolean isFullFor(MemberReport report) {
     return members.size() >= context.config().limits().subscribers()
         && !members.containsKey(key(report));

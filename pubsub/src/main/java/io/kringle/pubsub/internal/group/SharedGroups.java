@@ -66,6 +66,12 @@ public final class SharedGroups {
     member.begin();
   }
 
+  /** Returns the number of members of a group; 0 unless this node dispatches to them. */
+  public int memberCount(GroupName name) {
+    GroupDispatcher dispatcher = dispatchers.get(name);
+    return dispatcher == null ? 0 : dispatcher.memberCount();
+  }
+
   private void onDeliver(Deliver request, Responder responder) {
     GroupMember member = members.get(request.member());
     if (member != null && member.name().equals(request.name()) && member.onDeliver(request)) {

@@ -75,4 +75,28 @@ public final class LedgerReader {
     }
     return Optional.of(page.build());
   }
+
+  /** Returns the summary of a ledger; empty if an item is corrupt. */
+  Optional<Ledgers.Summary> summary(Id ledger) {
+    return head(ledger).flatMap(head -> summary(ledger, head));
+  }
+
+  private Optional<Ledgers.Summary> summary(Id ledger, LedgerHead head) {
+    LedgerPageBuilder page = new LedgerPageBuilder(head, 0, replica.clock.now());
+    long bytes = 0;
+    while (page.wantsMore() && page.build().items().isEmpty()) {
+      Optional<LedgerItems> batch = items(ledger, head, page.next());
+      if (batch.isEmpty()) {
+        return Optional.empty();
+      }
+      page.add(batch.get());
+      bytes = head.total() - batch.get().begin() - batch.get().bytes();
+    }
+    Ledgers.Page oldest = page.build();
+    bytes += oldest.items().stream().mapToLong(item -> item.payload().size()).sum();
+    int audience = replica.node.ledgerListeners().audience(ledger);
+    return Optional.of(
+        new Ledgers.Summary(
+            head.first(), oldest.first(), head.last(), bytes, head.retention(), audience));
+  }
 }

@@ -111,12 +111,34 @@ final class LedgerService {
   }
 
   void retain(LedgerMessage.Retain retain, Consumer<ClientMessage.Reply> done) {
-    if (!proposals.takeOver(retain.op(), done)) {
+    Id id = retain.ledger();
+    Consumer<ClientMessage.Reply> callback = done;
+    long first = 0;
+    if (retain.before() > 0) {
+      long max = reader.head(id).map(head -> head.first() + OpenLedger.MAX_TRIM).orElse(0L);
+      first = Math.min(retain.before(), max);
+      // The cache would still deduplicate against the removed items.
+      callback =
+          reply -> {
+            open.remove(id);
+            done.accept(reply);
+          };
+    }
+    if (!proposals.takeOver(retain.op(), callback)) {
       proposals.propose(
           retain.op(),
-          new Entry.KeepItems(replica.term(), retain.ledger(), Optional.of(retain.retention()), 0),
-          done);
+          new Entry.KeepItems(replica.term(), id, Optional.of(retain.retention()), first),
+          callback);
     }
+  }
+
+  void describe(Id ledger, Consumer<ClientMessage.Reply> done) {
+    Optional<Ledgers.Summary> summary =
+        replica.range().contains(ledger) ? reader.summary(ledger) : Optional.empty();
+    done.accept(
+        summary
+            .<ClientMessage.Reply>map(LedgerMessage.LedgerSummary::new)
+            .orElse(ClientMessage.NotLeader.UNKNOWN));
   }
 
   void read(LedgerMessage.ReadLedger read, Consumer<ClientMessage.Reply> done) {

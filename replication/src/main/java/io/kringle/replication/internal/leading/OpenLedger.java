@@ -20,7 +20,7 @@ final class OpenLedger {
   private static final int DEDUP_WINDOW = 1_024;
 
   /** The maximum number of items that one entry trims, rounded up to a whole batch. */
-  private static final int MAX_TRIM = 1_024;
+  static final int MAX_TRIM = 1_024;
 
   private final LedgerReader reader;
   private final Id id;

@@ -182,6 +182,11 @@ public final class RecordService {
     confirm(reply -> ledgerService.read(read, reply), done);
   }
 
+  public void describeLedger(
+      LedgerMessage.DescribeLedger request, Consumer<ClientMessage.Reply> done) {
+    confirm(reply -> ledgerService.describe(request.ledger(), reply), done);
+  }
+
   public long time() {
     return replica.clock.now();
   }

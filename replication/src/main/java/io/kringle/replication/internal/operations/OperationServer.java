@@ -55,6 +55,10 @@ public final class OperationServer {
         LedgerMessage.ReadLedger::ledger,
         RecordService::readLedger);
     onLeader(
+        LedgerMessage.DescribeLedger.class,
+        LedgerMessage.DescribeLedger::ledger,
+        RecordService::describeLedger);
+    onLeader(
         CollectionMessage.CollectionRequest.class,
         CollectionMessage.CollectionRequest::collection,
         RecordService::handle);

@@ -117,9 +117,30 @@ public final class RingLedgers implements Ledgers {
   @Override
   public void retain(
       Id ledger, Retention retention, Duration timeout, Consumer<Result<Retention>> done) {
+    trim(ledger, 0, retention, timeout, done);
+  }
+
+  @Override
+  public void describe(Id ledger, Duration timeout, Consumer<Result<Summary>> done) {
     client.call(
         ledger,
-        new LedgerMessage.Retain(nextOperation(), ledger, retention),
+        new LedgerMessage.DescribeLedger(ledger),
+        timeout,
+        LedgerMessage.LedgerSummary.class,
+        LedgerMessage.LedgerSummary::summary,
+        done);
+  }
+
+  @Override
+  public void trim(
+      Id ledger,
+      long before,
+      Retention retention,
+      Duration timeout,
+      Consumer<Result<Retention>> done) {
+    client.call(
+        ledger,
+        new LedgerMessage.Retain(nextOperation(), ledger, retention, before),
         timeout,
         LedgerMessage.Retained.class,
         LedgerMessage.Retained::retention,

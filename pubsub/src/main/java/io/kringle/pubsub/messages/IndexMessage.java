@@ -1,0 +1,58 @@
+package io.kringle.pubsub.messages;
+
+import io.kringle.Names;
+import io.kringle.pubsub.GroupName;
+import io.kringle.ring.Message;
+import io.kringle.ring.Ranges;
+import java.util.List;
+
+/** The requests and responses of the index that keeps the names of topics and their consumers. */
+public sealed interface IndexMessage extends Message {
+  /** The maximum number of entries in a response. */
+  int PAGE_SIZE = 100;
+
+  /** What an entry names. */
+  enum Kind {
+    TOPIC,
+    DURABLE,
+    GROUP
+  }
+
+  /** A topic, or one of its consumers; also the stored form. A topic's {@code name} is its own. */
+  record IndexEntry(Kind kind, String topic, String name) implements IndexMessage {
+    public IndexEntry {
+      Names.check(topic);
+      Names.check(name);
+    }
+
+    public static IndexEntry ofTopic(String topic) {
+      return new IndexEntry(Kind.TOPIC, topic, topic);
+    }
+  }
+
+  /** Adds or removes an entry. Idempotent. */
+  record UpdateIndex(IndexEntry entry, boolean present) implements IndexMessage {}
+
+  /** The response to {@link UpdateIndex}; not committed if the leader is overloaded or full. */
+  record IndexUpdated(boolean committed) implements IndexMessage {}
+
+  /** Requests the entries whose keys have a prefix; {@code after} is empty for the first page. */
+  record ReadIndex(String prefix, String after) implements IndexMessage {}
+
+  /** The response to {@link ReadIndex}; {@code next} is empty on the last page. */
+  record IndexPage(List<IndexEntry> entries, String next) implements IndexMessage {
+    public IndexPage {
+      entries = List.copyOf(Ranges.atMost("entries", PAGE_SIZE, entries));
+    }
+  }
+
+  /** Asks the leader of a group's ledger for the number of members. */
+  record CountMembers(GroupName group) implements IndexMessage {}
+
+  /** The response to {@link CountMembers}. */
+  record MemberCount(int members) implements IndexMessage {
+    public MemberCount {
+      Ranges.count("members", members);
+    }
+  }
+}
