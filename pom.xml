@@ -37,6 +37,7 @@
     <module>services/sagas</module>
     <module>gateways/auth</module>
     <module>gateways/http</module>
+    <module>gateways/console</module>
     <module>node/runtime</module>
     <module>simulation/testing</module>
     <module>simulation/explorer</module>
@@ -190,6 +191,11 @@
       <dependency>
         <groupId>io.kringle</groupId>
         <artifactId>kringle-auth</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.kringle</groupId>
+        <artifactId>kringle-console</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>
@@ -722,6 +728,13 @@
       <properties>
         <test.included>%regex[io/kringle/(ring/(tcp|disk|identity|wire)|storage|auth|http|\w+/http|node|cli)/.*]</test.included>
       </properties>
+    </profile>
+    <!-- Adds the tests of the web console, which need Chromium and download Playwright (200 MB). -->
+    <profile>
+      <id>browser</id>
+      <modules>
+        <module>tools/browser</module>
+      </modules>
     </profile>
     <profile>
       <id>jdk-21</id>

@@ -59,6 +59,11 @@
     </dependency>
     <dependency>
       <groupId>io.kringle</groupId>
+      <artifactId>kringle-console</artifactId>
+      <scope>runtime</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.kringle</groupId>
       <artifactId>kringle-testing</artifactId>
       <scope>test</scope>
     </dependency>

@@ -187,6 +187,10 @@
               <testIncludes>
                 <testInclude>**/src/test/java/**/*.java</testInclude>
               </testIncludes>
+              <!-- These need Playwright, which only the profile browser downloads. -->
+              <testExcludes>
+                <testExclude>tools/browser/**</testExclude>
+              </testExcludes>
               <compilerArgs>
                 <arg>-XDcompilePolicy=simple</arg>
                 <arg>--should-stop=ifError=FLOW</arg>

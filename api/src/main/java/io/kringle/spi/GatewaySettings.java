@@ -24,6 +24,7 @@ import java.util.regex.Pattern;
  *     https://a.example}
  * @param access {@code tokens} to require tokens, or {@code open}. If empty, tokens are required
  *     unless only this machine can connect
+ * @param console whether the node serves the web console, if it is on the class path
  * @param tls the TLS configuration
  */
 public record GatewaySettings(
@@ -37,6 +38,7 @@ public record GatewaySettings(
     List<String> allowedHosts,
     List<String> allowedOrigins,
     Optional<String> access,
+    boolean console,
     Tls tls) {
   private static final double MAX_SHARE = 0.25;
   private static final Duration SHORTEST = Duration.ofMillis(1);

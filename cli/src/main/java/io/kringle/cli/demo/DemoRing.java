@@ -1,5 +1,6 @@
 package io.kringle.cli.demo;
 
+import io.kringle.Kringle;
 import io.kringle.cli.client.NodeClient;
 import io.kringle.http.model.RingJson;
 import io.kringle.testkit.JvmNode;
@@ -33,6 +34,7 @@ final class DemoRing implements AutoCloseable {
   private final Map<String, NodeClient> clients = new ConcurrentHashMap<>();
   private final Map<String, JvmNode> processes = new LinkedHashMap<>();
 
+  private Optional<Kringle> embedded = Optional.empty();
   private boolean closed;
 
   DemoRing(Class<?> main) throws IOException {
@@ -61,7 +63,7 @@ final class DemoRing implements AutoCloseable {
   void startOne(String name, String seed) {
     List<String> arguments =
         new ArrayList<>(List.of("node", "--listen", "127.0.0.1:0", "--http", "127.0.0.1:0"));
-    arguments.addAll(List.of("--data", directory.resolve(name).toString()));
+    arguments.addAll(List.of("--name", name, "--data", directory.resolve(name).toString()));
     if (!seed.isEmpty()) {
       arguments.addAll(List.of("--seeds", seed));
     }
@@ -77,6 +79,23 @@ final class DemoRing implements AutoCloseable {
         process.kill();
       }
     }
+  }
+
+  /** Starts a node in this process, which outlives any process that the user kills. */
+  Kringle embed(String name) {
+    Kringle node =
+        Kringle.builder()
+            .environment(System.getenv())
+            .name(name)
+            .listen("127.0.0.1:0")
+            .http("127.0.0.1:0")
+            .data(directory.resolve(name))
+            .seeds(process(live().get(0)).listen())
+            .startAndWait();
+    synchronized (this) {
+      embedded = Optional.of(node);
+    }
+    return node;
   }
 
   private Path log(String name) {
@@ -162,6 +181,7 @@ final class DemoRing implements AutoCloseable {
   public void close() {
     synchronized (this) {
       closed = true;
+      embedded.ifPresent(Kringle::close);
       processes.values().forEach(JvmNode::kill);
     }
     try (Stream<Path> files = Files.walk(directory)) {

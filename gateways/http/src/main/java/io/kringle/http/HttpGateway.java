@@ -37,6 +37,8 @@ final class HttpGateway implements RequestHandler {
           HttpMethod.CONNECT,
           HttpMethod.TRACE);
 
+  private static final Set<String> PROBES = Set.of("/livez", "/readyz");
+
   private final RouteContext context;
   private final RouteTable routes = new RouteTable(RouteTable.ROUTES);
   private final BrowserRules browsers;
@@ -93,7 +95,7 @@ final class HttpGateway implements RequestHandler {
 
   @Override
   public boolean isProbe(HttpRequest head) {
-    return find(head).filter(route -> route.permission().isAnonymous()).isPresent();
+    return find(head).filter(route -> PROBES.contains(route.path().toString())).isPresent();
   }
 
   @Override

@@ -1,5 +1,8 @@
 package io.kringle.http;
 
+import static java.util.function.Predicate.not;
+import static java.util.stream.Collectors.joining;
+
 import io.kringle.http.route.PathTemplate;
 import io.kringle.http.route.RequestPath;
 import io.kringle.http.route.Route;
@@ -112,7 +115,8 @@ final class PathTree {
     if (!similar.isEmpty()) {
       return "did you mean " + prefix + "/" + String.join(" or ", similar) + "?";
     }
-    String known = String.join(", ", literals.keySet());
+    // The empty segment, of the route "/", is no useful suggestion.
+    String known = literals.keySet().stream().filter(not(String::isEmpty)).collect(joining(", "));
     return "expected " + (literals.size() > 1 ? "one of " : "") + known + " after " + prefix + "/";
   }
 

@@ -41,7 +41,6 @@ final class RingHttpTest extends GatewayTest {
   @ParameterizedTest
   @ValueSource(
       strings = {
-        "/",
         "/v1",
         "/v2/kv/a",
         "/v1/ring/nodes/x",

@@ -72,7 +72,7 @@ class RouteLookupTest {
   @CsvSource(
       delimiter = '|',
       value = {
-        "/ | expected one of healthz, livez, metrics, readyz, v1 after /",
+        "/x | expected one of console, healthz, livez, metrics, readyz, v1 after /",
         "/v1/locate | expected {key} after /v1/locate/",
         "/v1/topics | expected {topic} after /v1/topics/",
         "/v1/arcs/1 | expected recover after /v1/arcs/1/",

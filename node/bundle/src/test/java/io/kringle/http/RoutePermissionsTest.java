@@ -119,6 +119,9 @@ class RoutePermissionsTest {
       GET /v1/tokens -
       POST /v1/tokens -
       DELETE /v1/tokens/{token} -
+      GET /v1/whoami read,write,publish,work,monitor
+      GET / read,write,publish,work,monitor,nothing
+      GET /console/{file...} read,write,publish,work,monitor,nothing
       GET /metrics monitor
       GET /livez read,write,publish,work,monitor,nothing
       GET /readyz read,write,publish,work,monitor,nothing
@@ -206,6 +209,7 @@ class RoutePermissionsTest {
           "/v1/queues",
           "/v1/sagas",
           "/v1/schedules",
+          "/v1/whoami",
           "/v1/leases",
           "/v1/pools",
           "/v1/singletons",
@@ -220,7 +224,8 @@ class RoutePermissionsTest {
     for (Route route : RouteTable.ROUTES) {
       String path = route.path().toString();
       boolean namesOne = path.contains("{") && !path.matches("/v1/(arcs|tokens|work)/.*");
-      boolean isExempt = CHECKED_BY_HANDLER.contains(path) || path.matches("/livez|/readyz");
+      boolean isExempt =
+          CHECKED_BY_HANDLER.contains(path) || path.matches("/livez|/readyz|/|/console/.*");
       assertThat(isAllowed(route, within)).as(path).isEqualTo(namesOne || isExempt);
       assertThat(isAllowed(route, outside)).as(path).isEqualTo(isExempt);
     }

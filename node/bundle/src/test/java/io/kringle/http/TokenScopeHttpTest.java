@@ -145,6 +145,14 @@ final class TokenScopeHttpTest {
   }
 
   @Test
+  void aTokenLearnsItsOwnPrefixes() {
+    JsonNode caller = json(send(limited, "GET", "/v1/whoami", ""));
+
+    assertThat(caller.path("open").asBoolean(true)).isFalse();
+    assertThat(caller.path("keys")).extracting(JsonNode::asText).containsExactly("de");
+  }
+
+  @Test
   void aCursorRevealsNoKeyOutsideThePrefix() {
     assertThat(cursors(limited, "de", 8)).noneMatch(cursor -> cursor.contains(SECRET));
   }

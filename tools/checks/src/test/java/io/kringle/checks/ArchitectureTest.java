@@ -56,6 +56,7 @@ final class ArchitectureTest {
     layers.put("api", List.of());
     layers.put("auth", List.of("api"));
     layers.put("http", List.of("api", "auth"));
+    layers.put("console", List.of("api", "auth", "http"));
     layers.put("ring", List.of());
     layers.put("testkit", List.of("ring"));
     layers.put("routing", List.of("ring"));
@@ -79,7 +80,9 @@ final class ArchitectureTest {
         "testing", List.of("api", "ring", "testkit", "replication", "storage", "node.spi", "node"));
     layers.put(
         "sim",
-        allBut(layers, "auth", "http", "store", "pubsub", "calls", "tasks", "leases", "sagas"));
+        allBut(
+            layers, "auth", "http", "console", "store", "pubsub", "calls", "tasks", "leases",
+            "sagas"));
     layers.put("cli", List.of("api", "ring", "http", "node.spi", "node", "sim", "testkit"));
     layers.put("bench", allBut(layers, "sim", "cli"));
     layers.put("actors", List.of("api"));

@@ -21,18 +21,21 @@ import io.kringle.http.route.Request;
 import io.kringle.http.route.RequestJson;
 import io.kringle.http.route.Route;
 import io.kringle.http.route.RouteProvider;
+import io.kringle.http.route.Scope;
 import io.kringle.http.server.Response;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.Collectors;
 
 /**
- * The routes that create, list and revoke tokens. They require an administrator without prefixes,
- * so a new token could exceed its creator only in lifetime, which {@link #expiry} prevents.
+ * The routes that describe the caller, and that create, list and revoke tokens. The latter require
+ * an administrator without prefixes, so a new token could exceed its creator only in lifetime,
+ * which {@link #expiry} prevents.
  */
 public final class TokenRoutes implements RouteProvider {
   /** Names appear unescaped in log lines and error messages. */
@@ -52,7 +55,23 @@ public final class TokenRoutes implements RouteProvider {
             .to(TokenRoutes::create),
         delete("/v1/tokens/{token}", ADMIN, "revokes a token")
             .statuses(204, 404)
-            .to(TokenRoutes::revoke));
+            .to(TokenRoutes::revoke),
+        get("/v1/whoami", Role.READ, "returns the caller's [roles and prefixes](#tokens)")
+            .scope(Scope.HANDLER, Role.WRITE, Role.PUBLISH, Role.WORK, Role.MONITOR)
+            .to(TokenRoutes::whoami));
+  }
+
+  private static CompletionStage<Response> whoami(Request request) {
+    Grant grant = request.caller();
+    TokenJson.Caller caller =
+        new TokenJson.Caller(
+            grant.name(),
+            grant.roles().stream().map(Role::toString).toList(),
+            grant.keys(),
+            grant.topics(),
+            grant.expires(),
+            grant.equals(Grant.OPEN));
+    return CompletableFuture.completedFuture(json(200, caller).header("Cache-Control", "no-store"));
   }
 
   private static Tokens tokens(Request request) {

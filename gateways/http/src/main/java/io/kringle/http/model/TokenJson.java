@@ -33,6 +33,18 @@ public final class TokenJson {
     }
   }
 
+  /**
+   * The response of {@code GET /v1/whoami}. If the node requires no tokens, {@code open} is true
+   * and the caller has every role.
+   */
+  public record Caller(
+      String name,
+      List<String> roles,
+      List<String> keys,
+      List<String> topics,
+      Optional<Instant> expires,
+      boolean open) {}
+
   /** A page of tokens; {@code next} is the cursor of the next page. */
   public record Page(List<Description> tokens, Optional<String> next) {}
 }

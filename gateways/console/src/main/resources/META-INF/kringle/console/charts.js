@@ -1,0 +1,111 @@
+// Charts of the rate and latency of this node's operations, computed from successive readings of /metrics.
+
+import uPlot from './lib/uplot.js';
+import { Card, Loaded, format, get, html, useEffect, useLoad, useRef } from './kit.js';
+
+const WINDOW_SECONDS = 120;
+const HEIGHT = 96;
+
+/** The samples of the window, as [time, rate, failure rate, median, 99th percentile]. They outlive the page. */
+let samples = [];
+let previous;
+
+/** Sums the histogram of operations over its labels. `buckets` maps upper bounds in seconds to cumulative counts. */
+function read(text) {
+  const reading = { time: Date.now() / 1000, total: 0, failed: 0, buckets: new Map() };
+  for (const [, kind, labels, value] of text.matchAll(/^kringle_operation_seconds_(count|bucket)\{(.*)} (\S+)$/gm)) {
+    if (kind === 'count') {
+      reading.total += Number(value);
+      if (!labels.includes('outcome="ok"')) reading.failed += Number(value);
+    } else {
+      const bound = Number(/\ble="([^"]+)"/.exec(labels)[1].replace('+Inf', 'Infinity'));
+      reading.buckets.set(bound, (reading.buckets.get(bound) ?? 0) + Number(value));
+    }
+  }
+  return reading;
+}
+
+/** Interpolates within a bucket, like histogram_quantile of Prometheus. Returns milliseconds, or null if idle. */
+function quantile(fraction, before, after) {
+  const rank = fraction * (after.total - before.total);
+  let [lower, below] = [0, 0];
+  for (const bound of [...after.buckets.keys()].sort((one, other) => one - other)) {
+    const upTo = after.buckets.get(bound) - (before.buckets.get(bound) ?? 0);
+    if (rank > 0 && upTo >= rank) {
+      return 1000 * (bound === Infinity ? lower : lower + ((bound - lower) * (rank - below)) / (upTo - below));
+    }
+    [lower, below] = [bound, upTo];
+  }
+  return null;
+}
+
+async function sample() {
+  const [before, after] = [previous, read(await get('/metrics'))];
+  previous = after;
+  // The counters start again when the node restarts.
+  if (before && after.total >= before.total && after.time > before.time) {
+    const rate = (field) => (after[field] - before[field]) / (after.time - before.time);
+    samples = samples.filter(([time]) => time > after.time - WINDOW_SECONDS);
+    samples.push([after.time, rate('total'), rate('failed'), quantile(0.5, before, after), quantile(0.99, before, after)]);
+  }
+  return samples;
+}
+
+/** A series is {label, column, colour}. A canvas cannot use CSS variables, so colours are read from the legend. */
+function Chart({ title, rows, series, unit }) {
+  const box = useRef();
+  const plot = useRef();
+  useEffect(() => {
+    const colour = (selector, index = 0) => () =>
+      getComputedStyle(box.current.parentNode.querySelectorAll(selector)[index]).color;
+    const shown = (time, first, last) => [Math.min(first, last - 30), last];
+    plot.current = new uPlot({
+      width: box.current.clientWidth,
+      height: HEIGHT,
+      padding: [8, 0, 8, 0],
+      legend: { show: false },
+      cursor: { show: false },
+      scales: { x: { range: shown }, y: { range: (self, min, max) => [0, (max || 1) * 1.15] } },
+      axes: [{ show: false }, {
+        size: 42,
+        space: 26,
+        font: `11px ${getComputedStyle(box.current).fontFamily}`,
+        stroke: colour('.legend'),
+        ticks: { show: false },
+        grid: { stroke: '#8883', width: 1 },
+      }],
+      series: [{}, ...series.map((each, index) => ({ stroke: colour('.dot', index), width: 1.75, points: { show: false } }))],
+    }, [[], ...series.map(() => [])], box.current);
+    const resizing = new ResizeObserver(([{ contentRect }]) => plot.current.setSize({ width: contentRect.width, height: HEIGHT }));
+    resizing.observe(box.current);
+    return () => {
+      resizing.disconnect();
+      plot.current.destroy();
+    };
+  }, []);
+  useEffect(() => {
+    plot.current.setData([0, ...series.map(({ column }) => column)].map((column) => rows.map((row) => row[column])));
+  }, [rows]);
+  const latest = (column) => (rows.at(-1)?.[column] ?? null) === null ? '–' : unit(rows.at(-1)[column]);
+  return html`
+    <figure class="chart" aria-label=${title}>
+      <figcaption class="legend">
+        ${series.map(({ label, column, colour }) => html`
+          <span><i class="dot ${colour}" />${label} <strong>${latest(column)}</strong></span>`)}
+      </figcaption>
+      <div ref=${box} aria-hidden="true" />
+    </figure>`;
+}
+
+export function Traffic() {
+  const rates = [{ label: 'Rate', column: 1, colour: 'hue-0' }, { label: 'Failed', column: 2, colour: 'hue-bad' }];
+  const latencies = [{ label: 'Median', column: 3, colour: 'hue-1' }, { label: 'p99', column: 4, colour: 'hue-2' }];
+  return html`
+    <${Card} title="Operations through this node" actions=${html`<span class="muted">up to 2 minutes</span>`}>
+      <${Loaded} from=${useLoad(sample, [])}>${(rows) => html`
+        <div class="charts">
+          <${Chart} title="Rate" rows=${rows} series=${rates} unit=${(rate) => `${format.count(Math.round(rate))}/s`} />
+          <${Chart} title="Latency" rows=${rows} series=${latencies} unit=${format.duration} />
+        </div>`}<//>
+    <//>`;
+}

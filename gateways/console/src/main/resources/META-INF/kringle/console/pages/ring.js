@@ -1,0 +1,165 @@
+// The first page: the live ring, its nodes, its health and its traffic.
+
+import {
+  Badge, Card, Facts, Field, Heading, Loaded, Notice, Table, can, format, get, html, link, path, useEffect, useLoad, useState,
+} from '../kit.js';
+import { RingDiagram, share } from '../ring-diagram.js';
+import { Traffic } from '../charts.js';
+
+const HUES = 8;
+const MAX_REASONS = 8;
+const TYPING_PAUSE_MILLIS = 150;
+const STATE_TONES = { up: 'ok', joining: 'info', leaving: 'warn', stopped: 'warn', unreachable: 'bad' };
+
+/** A node keeps its colour for as long as the console is open. */
+const hues = new Map();
+
+function hueOf(id) {
+  if (!hues.has(id)) hues.set(id, `hue-${hues.size % HUES}`);
+  return hues.get(id);
+}
+
+function model({ nodes: present, absent, arcs, partial }) {
+  const nodes = [...present, ...absent.map((node) => ({ ...node, isAbsent: true }))]
+    .map((node) => ({ ...node, name: node.name || format.shortId(node.id), isLocal: node.id === present[0]?.id }))
+    .sort((one, other) => one.name.localeCompare(other.name, 'en', { numeric: true }) || one.id.localeCompare(other.id))
+    .map((node) => ({ ...node, hue: hueOf(node.id) }));
+  const byId = new Map(nodes.map((node) => [node.id, node]));
+  const node = (id) => byId.get(id) ?? { id, name: id ? format.shortId(id) : 'no node', hue: 'hue-none' };
+  const transfers = arcs.filter((arc) => arc.leader).flatMap((arc) => arc.learners.map(({ id }) => ({
+    id: arc.number + id,
+    from: node(arc.leader),
+    to: node(id),
+    records: arc.records,
+    received: node(id).arcs?.find(({ number }) => number === arc.number)?.records ?? 0,
+  })));
+  return { nodes, arcs, partial, transfers, node };
+}
+
+/** Lists what is wrong as [tone, subject, reason], worst first. */
+function reasons({ nodes, arcs, partial }, health = {}) {
+  const ofArc = (arc) => [
+    arc.health === 'unavailable' ? 'bad' : 'warn',
+    `Arc ${format.shortId(arc.from)} is ${arc.health}`,
+    arc.problems.join('; '),
+  ];
+  return [
+    ...nodes.filter((node) => node.isAbsent).map((node) => ['warn', `${node.name} is ${node.state}`, node.endpoint]),
+    ...(partial ? [['warn', 'The list of nodes may be incomplete', 'some nodes did not respond in time']] : []),
+    ...arcs.filter((arc) => arc.health !== 'ok').map(ofArc),
+    ...(health.problems ?? []).map((text) => [health.ready ? 'warn' : 'bad', 'This node', text]),
+    ...(health.warnings ?? []).map((text) => ['info', 'This node', text]),
+  ].sort((one, other) => (other[0] === 'bad') - (one[0] === 'bad'));
+}
+
+const NodeName = ({ node }) => html`<span class="node-name"><i class="dot ${node.hue}" />${node.name}</span>`;
+
+function Health({ ring }) {
+  const health = useLoad(() => get('/healthz'), []);
+  const all = reasons(ring, health.data);
+  const has = (tone) => all.some(([each]) => each === tone);
+  const [tone, verdict] = has('bad') ? ['bad', 'Unavailable'] : has('warn') ? ['warn', 'Degraded'] : ['ok', 'Healthy'];
+  return html`
+    <${Card} title="Health" actions=${html`<${Badge} tone=${tone}>${verdict}<//>`}>
+      <ul class="reasons">
+        ${tone === 'ok' && html`<li class="ok">Every node responds, and every arc has a leader and its replicas.</li>`}
+        ${all.slice(0, MAX_REASONS).map(([each, subject, text]) => html`
+          <li class=${each}><span><strong>${subject}</strong>${text && `: ${text}`}</span></li>`)}
+        ${all.length > MAX_REASONS && html`<li>and ${all.length - MAX_REASONS} more</li>`}
+      </ul>
+    <//>`;
+}
+
+function Nodes({ ring }) {
+  const reported = (cell) => (node) => (node.isAbsent ? '–' : cell(node));
+  const columns = [
+    { title: 'Node', cell: (node) => html`<${NodeName} node=${node} />${node.isLocal && html` <small class="muted">this node</small>`}` },
+    { title: 'State', cell: (node) => html`<${Badge} tone=${STATE_TONES[node.state]}>${node.state}<//>` },
+    { title: 'Address', kind: 'optional', cell: (node) => html`<code title="Version ${node.version}">${node.endpoint}</code>` },
+    { title: 'Share', kind: 'number', cell: reported((node) => `${(100 * share(node.arc)).toFixed(1)}%`) },
+    { title: 'Leads', kind: 'number optional', cell: reported((node) => ring.arcs.filter(({ leader }) => leader === node.id).length) },
+    { title: 'Records', kind: 'number', cell: reported((node) => format.count(node.arcs.reduce((sum, arc) => sum + arc.records, 0))) },
+  ];
+  return html`<${Card} title="Nodes"><${Table} columns=${columns} rows=${ring.nodes} id=${(node) => node.id} /><//>`;
+}
+
+function Transfers({ transfers }) {
+  const columns = [
+    { title: 'From', cell: ({ from }) => html`<${NodeName} node=${from} />` },
+    { title: 'To', cell: ({ to }) => html`<${NodeName} node=${to} />` },
+    { title: 'Progress', cell: ({ received, records }) => html`<progress aria-label="Received" value=${received} max=${records || 1} />` },
+    { title: 'Records', kind: 'number', cell: ({ records }) => format.count(records) },
+  ];
+  return html`<${Card} title="Transfers"><${Table} columns=${columns} rows=${transfers} id=${({ id }) => id} /><//>`;
+}
+
+function Place({ ring, located }) {
+  const replica = ({ id, lag }) => html`
+    <span><${NodeName} node=${ring.node(id)} />
+      <small class="muted">${id === located.leader?.id ? ' leader' : lag > 0 && ` ${format.count(lag)} behind`}</small></span>`;
+  return html`
+    <${Facts} items=${[
+      ['Position', html`<code>${format.shortId(located.id)}</code>, in the arc from <code>${format.shortId(located.arc.from)}</code>`],
+      ['Replicas', html`<span class="replicas">${located.members.map(replica)}</span>`],
+      ['Problems', located.problems.join('; ')],
+      ['Record', html`<a href=${link('keys', { key: located.key })}>Open in Keys</a>`],
+    ]} />`;
+}
+
+function Picture({ ring }) {
+  const [typed, setTyped] = useState('');
+  const [key, setKey] = useState('');
+  useEffect(() => {
+    const timer = setTimeout(() => setKey(typed), TYPING_PAUSE_MILLIS);
+    return () => clearTimeout(timer);
+  }, [typed]);
+  const { data: located, error } = useLoad(async () => (key ? get(path`/v1/locate/${key}`) : undefined), [key]);
+  return html`
+    <section class="card picture" aria-label="The ring">
+      <${RingDiagram} ring=${ring} located=${located} />
+      <p class="legend">
+        <span><i class="sample" />Arc, in its leader's colour</span>
+        <span><i class="sample degraded" />Degraded</span>
+        <span><i class="sample unavailable" />Unavailable</span>
+        <span><i class="sample moving" />Transfer</span>
+      </p>
+      ${can('read') && html`
+        <div class="fields locate" aria-live="polite">
+          <${Field} label="Locate a key" type="search" placeholder="Type a key to see where it is stored" value=${typed} onChange=${setTyped} />
+          ${error ? html`<${Notice} tone="bad">${error.message}<//>` : located && html`<${Place} ring=${ring} located=${located} />`}
+        </div>`}
+    </section>`;
+}
+
+function RingPage() {
+  const [size, setSize] = useState(0);
+  // Listing the ring sends a request to every node, so a large ring is listed less often.
+  const loaded = useLoad(async () => {
+    const ring = model(await get('/v1/ring/nodes'));
+    setSize(ring.nodes.length);
+    return ring;
+  }, [], Math.max(750, 20 * size));
+  const arcs = loaded.data?.arcs;
+  const records = arcs?.reduce((sum, arc) => sum + arc.records, 0);
+  return html`
+    <${Heading} title="Ring" about=${arcs && `About ${format.plural(records, 'record')} in ${format.plural(arcs.length, 'arc')}`} />
+    <${Loaded} from=${loaded}>${(ring) => html`
+      <div class="split ring-page">
+        <${Picture} ring=${ring} />
+        <div class="stack">
+          <${Health} ring=${ring} />
+          <${Nodes} ring=${ring} />
+          ${ring.transfers.length > 0 && html`<${Transfers} transfers=${ring.transfers} />`}
+          <${Traffic} />
+        </div>
+      </div>`}<//>`;
+}
+
+export default {
+  path: 'ring',
+  title: 'Ring',
+  order: 0,
+  icon: 'M9.5 4.4a8 8 0 0 0-5.4 8.8M7 18.2a8 8 0 0 0 10 0M19.9 13.2a8 8 0 0 0-5.4-8.8M12 2a2 2 0 1 0 0 4 2 2 0 0 0 0-4zM5 14a2 2 0 1 0 0 4 2 2 0 0 0 0-4zM19 14a2 2 0 1 0 0 4 2 2 0 0 0 0-4z',
+  allowed: () => can('monitor', { ring: true }),
+  view: RingPage,
+};

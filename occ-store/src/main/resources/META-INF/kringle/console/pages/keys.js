@@ -1,0 +1,167 @@
+// The console's page for the store: browse records by prefix, view them, and edit them on the condition of a version.
+
+import {
+  Action, ApiError, Card, Details, Empty, Facts, Field, Form, Heading, Loaded, Lookup, Notice, Pager, Payload, Table,
+  can, format, get, go, html, link, path, perform, request, session, useLoad, usePaging, useState,
+} from '../kit.js';
+
+const PAGE_SIZE = 50;
+const MAX_EDITED_CHARACTERS = 262_144;
+
+/** A batch names its key in the body, and returns the version and the stored content type with the value. */
+async function operate(operation, ...expectedFailures) {
+  const { results: [result] } = await request('POST', '/v1/kv:batch', { json: { operations: [operation] } });
+  if (result.status >= 400 && !expectedFailures.includes(result.status)) throw new ApiError(result.status, result.detail);
+  return result;
+}
+
+async function timeToLive(key) {
+  try {
+    return (await get(path`/v1/expiry/${key}`)).ttlMillis;
+  } catch (error) {
+    if (error.status === 404) return undefined;
+    throw error;
+  }
+}
+
+async function read(key) {
+  const [record, ttlMillis] = await Promise.all([operate({ get: key }, 404), timeToLive(key)]);
+  return { ...record, ttlMillis };
+}
+
+/** A text area would silently change carriage returns. */
+const isEditable = ({ value }) => value !== undefined && value.length <= MAX_EDITED_CHARACTERS && !value.includes('\r');
+
+/** Edits a record, or creates one if `record` has no version. A refused edit keeps the user's text. */
+function Editor({ record, onSaved, onCancel }) {
+  const isNew = record.version === undefined;
+  const [key, setKey] = useState(record.key);
+  const [value, setValue] = useState(record.value ?? '');
+  const [ttl, setTtl] = useState('');
+  const [isStale, setStale] = useState(false);
+  const keepsExpiry = record.ttlMillis !== undefined;
+  async function save() {
+    // A put replaces the expiry, so the remaining time is written again.
+    const remaining = !ttl && keepsExpiry ? await timeToLive(key) : undefined;
+    const result = await operate({
+      put: key,
+      value,
+      contentType: record.contentType,
+      ttl: ttl || (remaining === undefined ? undefined : `${Math.max(1, remaining)}ms`),
+      ...(isNew ? { ifAbsent: true } : { ifVersion: record.version }),
+    }, 412);
+    setStale(result.status === 412);
+    if (result.status !== 412) onSaved(key);
+    return result.status !== 412 && `Saved as version ${result.version}.`;
+  }
+  return html`
+    <${Form} onSubmit=${() => perform(save, (text) => text)}>
+      ${isNew && html`<${Field} label="Key" required value=${key} onChange=${setKey} />`}
+      <${Field} label="Value" rows="10" value=${value} onChange=${setValue} />
+      <${Field} label="Time to live" value=${ttl} onChange=${setTtl}
+        placeholder=${keepsExpiry ? 'Keep the current expiry' : 'None; for example 90s or 2h'} />
+      ${isStale && html`
+        <${Notice} tone="bad">
+          ${isNew ? 'Not saved: this key already has a value.'
+            : `Not saved: the record has changed since version ${record.version}. Copy your text, and cancel to see the new value.`}
+        <//>`}
+      <div class="actions">
+        <button class="primary">Save</button>
+        <button type="button" onClick=${onCancel}>Cancel</button>
+        ${!isNew && html`<span class="muted">Saves only over version ${record.version}</span>`}
+      </div>
+    <//>`;
+}
+
+function Record({ name: key, prefix, onChanged }) {
+  const loaded = useLoad(() => read(key), [key], 0);
+  const [isEditing, setEditing] = useState(false);
+  function refresh() {
+    setEditing(false);
+    loaded.reload();
+    onChanged();
+  }
+  async function remove({ version }) {
+    const { status } = await operate({ delete: key, ifVersion: version }, 412);
+    refresh();
+    if (status === 412) throw new ApiError(status, `Not deleted: the record has changed since version ${version}.`);
+  }
+  const view = (record) => html`
+    <div class="fields">
+      <${Facts} items=${[
+        ['Version', record.version],
+        ['Content type', record.contentType],
+        ['Expires', record.ttlMillis === undefined ? 'never' : `in ${format.duration(record.ttlMillis)}`],
+      ]} />
+      <${Payload} value=${record.value} base64=${record.base64} />
+      <div class="actions">
+        ${can('write', { key }) && isEditable(record) && html`<button class="primary" onClick=${() => setEditing(true)}>Edit</button>`}
+        <button onClick=${refresh}>Reload</button>
+        ${can('write', { key }) && html`
+          <${Action} label="Delete" run=${() => remove(record)} done="Deleted."
+            ask=${{ title: 'Delete this record?', text: `The value of ${key} will be lost.` }} />`}
+      </div>
+      ${can('write', { key }) && !isEditable(record) && html`
+        <small class="muted">Values that are binary, very large or contain carriage returns cannot be edited here.</small>`}
+    </div>`;
+  return html`
+    <${Details} title=${key} close=${link('keys', { prefix })}>
+      <${Loaded} from=${loaded}>${(record) => {
+        if (record.status === 404) return html`<${Empty} title="No value">This key was never written, was deleted or has expired.<//>`;
+        return isEditing ? html`<${Editor} record=${record} onSaved=${refresh} onCancel=${refresh} />` : view(record);
+      }}<//>
+    <//>`;
+}
+
+async function list(prefix, after) {
+  const { records, next } = await get('/v1/kv', { prefix, after, limit: PAGE_SIZE });
+  const rows = records.map((record) => ({
+    key: record.key, version: record.version, size: format.decode(record).length, preview: format.preview(record),
+  }));
+  return { next, rows: rows.sort((one, other) => one.key.localeCompare(other.key, 'en', { numeric: true })) };
+}
+
+function KeysPage({ parameters: { prefix = session.get().caller.keys[0], key, create } }) {
+  const paging = usePaging([prefix]);
+  const loaded = useLoad(() => list(prefix, paging.after), [prefix, paging.after], 0);
+  const columns = [
+    { title: 'Key', cell: (row) => html`<a href=${link('keys', { prefix, key: row.key })}>${row.key}</a>` },
+    { title: 'Value', kind: 'clip optional', cell: (row) => html`<code>${row.preview}</code>` },
+    { title: 'Size', kind: 'number', cell: (row) => format.bytes(row.size) },
+    { title: 'Version', kind: 'number', cell: (row) => row.version },
+  ];
+  function created(name) {
+    loaded.reload();
+    go('keys', { prefix, key: name });
+  }
+  const search = (text) => (text === prefix ? loaded.reload() : go('keys', { prefix: text }));
+  return html`
+    <${Heading} title="Keys" about="The records of the store. Pages follow the order of the ring, not of the alphabet.">
+      ${can('write') && html`<button class="primary" onClick=${() => go('keys', { prefix, create: 1 })}>New record</button>`}
+    <//>
+    <div class="split">
+      <${Card} title="Records" actions=${html`<${Lookup} key=${prefix} label="Key prefix" button="Browse" initial=${prefix} onSubmit=${search} />`}>
+        <${Loaded} from=${loaded}>${({ rows, next }) => html`
+          <${Table} columns=${columns} rows=${rows} id=${(row) => row.key} selected=${key}>
+            <${Empty} title=${next ? 'No records on this page' : 'No records'}>
+              ${next ? 'The next page may have some.' : prefix ? `No further key begins with ${prefix}.` : 'Records appear here once they are written.'}
+            <//>
+          <//>
+          <${Pager} paging=${paging} next=${next} />`}<//>
+      <//>
+      ${key && html`<${Record} key=${key} name=${key} prefix=${prefix} onChanged=${loaded.reload} />`}
+      ${create && !key && html`
+        <${Details} title="New record" close=${link('keys', { prefix })}>
+          <${Editor} record=${{ key: prefix }} onSaved=${created} onCancel=${() => go('keys', { prefix })} />
+        <//>`}
+    </div>`;
+}
+
+export default {
+  path: 'keys',
+  title: 'Keys',
+  order: 10,
+  icon: 'M8 11a4.5 4.5 0 1 0 0 9 4.5 4.5 0 0 0 0-9zM11.5 12.5 20 4M16.5 7.5l3 3',
+  allowed: () => can('read') && session.get().caller.keys.length > 0,
+  view: KeysPage,
+};
