@@ -80,7 +80,9 @@
     <assertj.version>3.27.7</assertj.version>
     <awaitility.version>4.3.0</awaitility.version>
     <jqwik.version>1.9.3</jqwik.version>
+    <json-schema-validator.version>1.5.9</json-schema-validator.version>
     <junit.version>5.14.4</junit.version>
+    <swagger-parser.version>2.1.49</swagger-parser.version>
 
     <!--
       What it is checked with. Error Prone after 2.42 and google-java-format after 1.28 need JDK 21 to run; the profile
@@ -383,6 +385,16 @@
         <groupId>org.awaitility</groupId>
         <artifactId>awaitility</artifactId>
         <version>${awaitility.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>com.networknt</groupId>
+        <artifactId>json-schema-validator</artifactId>
+        <version>${json-schema-validator.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.swagger.parser.v3</groupId>
+        <artifactId>swagger-parser-v3</artifactId>
+        <version>${swagger-parser.version}</version>
       </dependency>
       <dependency>
         <groupId>net.jqwik</groupId>

@@ -7,6 +7,7 @@ import io.kringle.KringleQueue;
 import io.kringle.Registration;
 import io.kringle.TaskOptions;
 import io.kringle.cli.support.Exit;
+import io.kringle.http.model.Parameter;
 import io.kringle.http.model.TaskParameters;
 import io.kringle.testkit.Await;
 import java.io.ByteArrayOutputStream;
@@ -248,9 +249,9 @@ class QueueCommandTest {
     assertOptions(commands.get("schedule"), "put", TaskParameters.SCHEDULE);
   }
 
-  private static void assertOptions(CommandLine parent, String name, List<String> parameters) {
+  private static void assertOptions(CommandLine parent, String name, List<Parameter> parameters) {
     assertThat(parent.getSubcommands().get(name).getCommandSpec().optionsMap().keySet())
-        .containsAll(parameters.stream().map(parameter -> "--" + parameter).toList());
+        .containsAll(parameters.stream().map(parameter -> "--" + parameter.name()).toList());
   }
 
   @ParameterizedTest

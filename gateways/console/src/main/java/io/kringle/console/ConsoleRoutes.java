@@ -1,8 +1,10 @@
 package io.kringle.console;
 
 import static io.kringle.auth.Role.MONITOR;
+import static io.kringle.http.model.Parameter.text;
 import static io.kringle.http.route.RouteBuilder.get;
 
+import io.kringle.http.route.Body;
 import io.kringle.http.route.ProblemException;
 import io.kringle.http.route.Request;
 import io.kringle.http.route.Route;
@@ -26,15 +28,26 @@ public final class ConsoleRoutes implements RouteProvider {
   private final ConsoleFiles files = new ConsoleFiles(ConsoleRoutes.class.getClassLoader());
 
   @Override
+  public String tag() {
+    return "console";
+  }
+
+  @Override
   public List<Route> routes() {
     return List.of(
-        get("/", MONITOR, "returns the [web console](console.md)")
+        get("getConsole", "/", MONITOR, "returns the [web console](console.md)")
             .anonymous()
             .statuses(200, 304, 404)
+            .headers(text("If-None-Match"))
+            .responseHeaders("ETag")
+            .returns(Body.of("text/html"), 200)
             .to(request -> serve(request, "index.html")),
-        get("/console/{file...}", MONITOR, "returns a file of the web console")
+        get("getConsoleFile", "/console/{file...}", MONITOR, "returns a file of the web console")
             .anonymous()
             .statuses(200, 304, 404)
+            .headers(text("If-None-Match"))
+            .responseHeaders("ETag")
+            .returns(Body.BYTES, 200)
             .to(this::serve));
   }
 

@@ -12,12 +12,16 @@ import java.util.stream.Collectors;
 
 /** Finds the route of a request among the routes of all {@link RouteProvider}s. */
 public final class RouteTable {
-  /** The routes on the class path, ordered by the class names of their providers. */
-  public static final List<Route> ROUTES =
+  /** The providers on the class path, ordered by their class names. */
+  public static final List<RouteProvider> PROVIDERS =
       ServiceLoader.load(RouteProvider.class, RouteProvider.class.getClassLoader()).stream()
           .sorted(Comparator.comparing(provider -> provider.type().getName()))
-          .flatMap(provider -> provider.get().routes().stream())
+          .map(ServiceLoader.Provider::get)
           .toList();
+
+  /** The routes of all providers. */
+  public static final List<Route> ROUTES =
+      PROVIDERS.stream().flatMap(provider -> provider.routes().stream()).toList();
 
   private final PathTree paths = new PathTree();
 

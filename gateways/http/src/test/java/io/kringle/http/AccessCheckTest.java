@@ -82,7 +82,7 @@ class AccessCheckTest {
     Request request = Request.of(null, http, body, thread::add, InetAddress.getLoopbackAddress());
     return access
         .admit(
-            RouteBuilder.put("/v1/kv/{key...:KEY}", Role.WRITE, "")
+            RouteBuilder.put("test", "/v1/kv/{key...:KEY}", Role.WRITE, "")
                 .to((unused, key) -> new CompletableFuture<>()),
             request,
             admitted -> {

@@ -28,7 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** What nodes that need tokens answer to callers with, without, and with the wrong one. */
 final class AccessHttpTest {
-  private static final HttpClient CLIENT = HttpClient.newHttpClient();
+  private static final HttpClient CLIENT = GatewayTest.CLIENT;
 
   @TempDir static Path directory;
 

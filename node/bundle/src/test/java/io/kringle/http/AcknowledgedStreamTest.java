@@ -22,7 +22,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** Streams whose clients say what they are done with. */
 class AcknowledgedStreamTest {
-  private static final HttpClient CLIENT = HttpClient.newHttpClient();
+  private static final HttpClient CLIENT = GatewayTest.CLIENT;
   private static final int ROOM = 4;
 
   private static Kringle node;

@@ -5,11 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.kringle.Kringle;
-import io.kringle.http.route.ProblemException;
-import io.kringle.http.route.RequestPath;
-import io.kringle.http.route.Route;
 import io.kringle.testkit.Await;
-import io.netty.handler.codec.http.HttpMethod;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -17,19 +13,12 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
-import java.util.ArrayList;
-import java.util.List;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 
 /** Sends requests to the gateway of a real node that is alone. */
 abstract class GatewayTest {
-  private static final RouteTable ROUTES = new RouteTable(RouteTable.ROUTES);
-
-  /** The statuses that any route may return. */
-  static final List<Integer> COMMON_STATUSES = List.of(400, 401, 403, 414, 417, 429, 500, 503, 504);
-
-  static final HttpClient CLIENT = HttpClient.newHttpClient();
+  static final HttpClient CLIENT = new ContractClient();
   static Kringle node;
 
   @BeforeAll
@@ -55,26 +44,10 @@ abstract class GatewayTest {
 
   static HttpResponse<String> send(HttpRequest.Builder request) {
     try {
-      HttpResponse<String> response = CLIENT.send(request.build(), BodyHandlers.ofString());
-      assertStatusIsInTheTable(response);
-      return response;
+      return CLIENT.send(request.build(), BodyHandlers.ofString());
     } catch (IOException | InterruptedException failed) {
       throw new AssertionError(failed);
     }
-  }
-
-  /** Unless the request has no route. */
-  private static void assertStatusIsInTheTable(HttpResponse<?> response) {
-    String method = response.request().method();
-    Route route;
-    try {
-      route = ROUTES.find(HttpMethod.valueOf(method), RequestPath.parse(response.uri().toString()));
-    } catch (ProblemException noRoute) {
-      return;
-    }
-    List<Integer> statuses = new ArrayList<>(route.statuses());
-    statuses.addAll(COMMON_STATUSES);
-    assertThat(statuses).as(method + " " + route.path()).contains(response.statusCode());
   }
 
   static HttpResponse<String> get(String path) {

@@ -59,7 +59,7 @@ class HttpDocTest {
     assertThat(Files.readAllLines(DOCUMENT))
         .filteredOn(line -> line.matches("\\| \\d{3} \\|.*"))
         .extracting(line -> Integer.valueOf(line.substring(2, 5)))
-        .isEqualTo(GatewayTest.COMMON_STATUSES);
+        .isEqualTo(Route.COMMON_STATUSES);
   }
 
   /** The sections that the rows link to exist. */

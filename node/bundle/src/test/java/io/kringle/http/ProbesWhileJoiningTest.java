@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 
 /** A node that waits for others on its way into the ring: alive, and not ready. */
 final class ProbesWhileJoiningTest {
-  private final HttpClient client = HttpClient.newHttpClient();
+  private final HttpClient client = GatewayTest.CLIENT;
 
   private static CompletionStage<Kringle> start(String listen, String http, String... seeds) {
     return Kringle.builder()

@@ -74,14 +74,14 @@ class RouteLookupTest {
       value = {
         "/x | expected one of console, healthz, livez, metrics, readyz, v1 after /",
         "/v1/locate | expected {key} after /v1/locate/",
-        "/v1/topics | expected {topic} after /v1/topics/",
+        "/v1/services | expected {service} after /v1/services/",
         "/v1/arcs/1 | expected recover after /v1/arcs/1/",
         "/v1/rings | did you mean /v1/ring?",
         "/v1/lokate/a | did you mean /v1/locate?",
         "/v1/topics/t/retension | a slash in {topic} must be written as %2F;"
             + " did you mean /v1/topics/t/retention?",
         "/v1/topics/bread/white | a slash in {topic} must be written as %2F;"
-            + " expected one of anycast, durable, groups, retention, streams"
+            + " expected one of anycast, durable, groups, retention, status, streams"
             + " after /v1/topics/bread/",
         "/metrics/x | the URL path must end after /metrics",
         "/healthz/ | the URL path must end after /healthz"
@@ -98,10 +98,11 @@ class RouteLookupTest {
             .map(
                 template ->
                     new Route(
+                        "test",
                         HttpMethod.GET,
                         new PathTemplate(template),
                         "",
-                        List.of(),
+                        RouteTable.ROUTES.get(0).signature(),
                         List.of(),
                         Permission.NONE,
                         Optional.empty(),
@@ -136,7 +137,8 @@ class RouteLookupTest {
 
   @Test
   void aRouteRequiresAnUnrestrictedTokenByDefault() {
-    Route route = RouteBuilder.get("/a", Role.READ, "").to(request -> new CompletableFuture<>());
+    Route route =
+        RouteBuilder.get("test", "/a", Role.READ, "").to(request -> new CompletableFuture<>());
 
     assertThat(route.permission()).isEqualTo(new Permission(List.of(Role.READ), Scope.RING));
   }
@@ -146,7 +148,7 @@ class RouteLookupTest {
     assertThatIllegalArgumentException()
         .isThrownBy(
             () ->
-                RouteBuilder.get("/v1/kv/{key}", Role.READ, "")
+                RouteBuilder.get("test", "/v1/kv/{key}", Role.READ, "")
                     .to(request -> new CompletableFuture<>()))
         .withMessageContaining("has 1 variables, but its handler takes 0");
   }

@@ -122,6 +122,7 @@ class RoutePermissionsTest {
       GET /v1/whoami read,write,publish,work,monitor
       GET / read,write,publish,work,monitor,nothing
       GET /console/{file...} read,write,publish,work,monitor,nothing
+      GET /v1/openapi.json read,write,publish,work,monitor
       GET /metrics monitor
       GET /livez read,write,publish,work,monitor,nothing
       GET /readyz read,write,publish,work,monitor,nothing
@@ -225,7 +226,8 @@ class RoutePermissionsTest {
       String path = route.path().toString();
       boolean namesOne = path.contains("{") && !path.matches("/v1/(arcs|tokens|work)/.*");
       boolean isExempt =
-          CHECKED_BY_HANDLER.contains(path) || path.matches("/livez|/readyz|/|/console/.*");
+          CHECKED_BY_HANDLER.contains(path)
+              || path.matches("/livez|/readyz|/v1/openapi.json|/|/console/.*");
       assertThat(isAllowed(route, within)).as(path).isEqualTo(namesOne || isExempt);
       assertThat(isAllowed(route, outside)).as(path).isEqualTo(isExempt);
     }
@@ -236,7 +238,7 @@ class RoutePermissionsTest {
     assertThatIllegalArgumentException()
         .isThrownBy(
             () ->
-                RouteBuilder.delete("/v1/queues/{queue:NAME}", Role.ADMIN, "")
+                RouteBuilder.delete("test", "/v1/queues/{queue:NAME}", Role.ADMIN, "")
                     .scope(Scope.HANDLER));
   }
 

@@ -30,7 +30,7 @@ import org.junit.jupiter.api.Test;
 
 /** Services over HTTP: called by clients, and served by them. */
 final class ServicesHttpTest {
-  private static final HttpClient CLIENT = HttpClient.newHttpClient();
+  private static final HttpClient CLIENT = GatewayTest.CLIENT;
   private static Kringle node;
 
   record Image(String name, int width) {}

@@ -21,7 +21,7 @@ import java.nio.charset.StandardCharsets;
 
 /** A client that does work of a node over a stream, event by event. */
 final class StreamWorker implements AutoCloseable {
-  private static final HttpClient CLIENT = HttpClient.newHttpClient();
+  private static final HttpClient CLIENT = GatewayTest.CLIENT;
   private static final ObjectMapper JSON = new ObjectMapper();
 
   private final Kringle node;

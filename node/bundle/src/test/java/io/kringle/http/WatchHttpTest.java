@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Test;
 
 /** Watches over HTTP. */
 final class WatchHttpTest {
-  private static final HttpClient CLIENT = HttpClient.newHttpClient();
+  private static final HttpClient CLIENT = GatewayTest.CLIENT;
   private static Kringle node;
 
   @BeforeAll

@@ -2,15 +2,23 @@ package io.kringle.store.http;
 
 import static io.kringle.auth.Role.READ;
 import static io.kringle.auth.Role.WRITE;
+import static io.kringle.http.model.Parameter.duration;
+import static io.kringle.http.model.Parameter.flag;
+import static io.kringle.http.model.Parameter.integer;
+import static io.kringle.http.model.Parameter.text;
 import static io.kringle.http.route.RouteBuilder.delete;
 import static io.kringle.http.route.RouteBuilder.get;
 import static io.kringle.http.route.RouteBuilder.post;
 import static io.kringle.http.route.RouteBuilder.put;
 
+import io.kringle.http.model.Parameter;
+import io.kringle.http.model.StoreJson;
+import io.kringle.http.route.Body;
 import io.kringle.http.route.Route;
 import io.kringle.http.route.RouteProvider;
 import io.kringle.http.route.Scope;
 import java.util.List;
+import java.util.Map;
 
 /** Declares the HTTP endpoints of the key-value store. */
 public final class StoreRoutes implements RouteProvider {
@@ -18,51 +26,106 @@ public final class StoreRoutes implements RouteProvider {
   private static final String EXPIRY = "/v1/expiry/{key...:KEY}";
   private static final String FENCE = "/v1/fences/{key...:KEY}";
 
+  private static final Parameter IF_MATCH = text("If-Match");
+  private static final Parameter IF_NONE_MATCH = text("If-None-Match");
+  private static final Parameter FENCING_TOKEN = integer(StoreJson.FENCE_HEADER);
+  private static final Map<String, Body> EVENTS =
+      Map.of(
+          "put",
+          Body.json(StoreJson.Entry.class),
+          "deleted",
+          Body.json(StoreJson.Entry.class),
+          "current",
+          Body.json(StoreJson.Marker.class),
+          "reset",
+          Body.json(StoreJson.Marker.class));
+
+  @Override
+  public String tag() {
+    return "store";
+  }
+
   @Override
   public List<Route> routes() {
     return List.of(
-        get("/v1/kv", READ, "lists records, [page by page](#records)")
+        get("listRecords", "/v1/kv", READ, "lists records, [page by page](#records)")
             .scope(Scope.QUERY)
-            .parameters("prefix", "limit", "after")
+            .parameters(text("prefix"), integer("limit"), text("after"))
+            .returns(StoreJson.Page.class)
             .to(RecordHandlers::scan),
-        get(KEY, READ, "reads a [record](#records)")
-            .parameters("stale-ok")
+        get("getRecord", KEY, READ, "reads a [record](#records)")
+            .parameters(flag("stale-ok"))
             .statuses(200, 304, 404, 412)
+            .headers(IF_MATCH, IF_NONE_MATCH)
+            .returns(Body.BYTES, 200)
+            .responseHeaders("ETag", StoreJson.FENCE_HEADER, "Kringle-Read")
             .to(RecordHandlers::get),
-        put(KEY, WRITE, "writes a record")
-            .parameters("ttl")
+        put("putRecord", KEY, WRITE, "writes a record")
+            .parameters(duration("ttl"))
             .statuses(200, 201, 412, 413, 415)
+            .headers(IF_MATCH, IF_NONE_MATCH, FENCING_TOKEN)
+            .responseHeaders("ETag")
+            .accepts(Body.BYTES)
+            .returns(Body.NONE, 200, 201)
             .to(RecordHandlers::put),
-        delete(KEY, WRITE, "deletes a record").statuses(204, 404, 412).to(RecordHandlers::delete),
-        post("/v1/counters/{key...:KEY}", WRITE, "increments a [counter](#counters)")
-            .parameters("by")
+        delete("deleteRecord", KEY, WRITE, "deletes a record")
+            .statuses(204, 404, 412)
+            .headers(IF_MATCH, FENCING_TOKEN)
+            .responseHeaders("ETag")
+            .to(RecordHandlers::delete),
+        post(
+                "incrementCounter",
+                "/v1/counters/{key...:KEY}",
+                WRITE,
+                "increments a [counter](#counters)")
+            .parameters(integer("by"))
             .statuses(200, 409, 412, 413, 415)
+            .headers(FENCING_TOKEN)
+            .returns(StoreJson.Counter.class)
             .to(RecordHandlers::increment),
-        get(EXPIRY, READ, "reads the [expiry](#expiry) of a record")
+        get("getExpiry", EXPIRY, READ, "reads the [expiry](#expiry) of a record")
             .statuses(200, 404)
+            .returns(StoreJson.Expiry.class)
+            .responseHeaders("ETag")
             .to(RecordHandlers::getExpiry),
-        put(EXPIRY, WRITE, "sets the expiry of a record")
-            .parameters("ttl")
+        put("setExpiry", EXPIRY, WRITE, "sets the expiry of a record")
+            .parameters(duration("ttl").required())
             .statuses(204, 404, 412)
+            .headers(IF_MATCH, FENCING_TOKEN)
+            .responseHeaders("ETag")
             .to(RecordHandlers::putExpiry),
-        delete(EXPIRY, WRITE, "removes the expiry of a record")
+        delete("removeExpiry", EXPIRY, WRITE, "removes the expiry of a record")
             .statuses(204, 404, 412)
+            .headers(IF_MATCH, FENCING_TOKEN)
+            .responseHeaders("ETag")
             .to(RecordHandlers::deleteExpiry),
-        get(FENCE, READ, "reads the [fence](#fencing) of a key")
+        get("getFence", FENCE, READ, "reads the [fence](#fencing) of a key")
             .statuses(200, 404)
+            .returns(StoreJson.Fence.class)
             .to(FenceHandlers::get),
-        put(FENCE, WRITE, "raises the fence of a key").statuses(204, 412).to(FenceHandlers::raise),
-        delete(FENCE, WRITE, "removes the fence of a key")
+        put("raiseFence", FENCE, WRITE, "raises the fence of a key")
             .statuses(204, 412)
+            .headers(FENCING_TOKEN.required())
+            .to(FenceHandlers::raise),
+        delete("removeFence", FENCE, WRITE, "removes the fence of a key")
+            .statuses(204, 412)
+            .headers(FENCING_TOKEN)
             .to(FenceHandlers::remove),
-        post("/v1/kv:batch", READ, "reads, writes and deletes [many records](#batches)")
+        post(
+                "batchRecords",
+                "/v1/kv:batch",
+                READ,
+                "reads, writes and deletes [many records](#batches)")
             .scope(Scope.HANDLER, WRITE)
             .statuses(200, 413, 415)
+            .headers(FENCING_TOKEN)
+            .accepts(StoreJson.Batch.class)
+            .returns(StoreJson.Results.class)
             .to(BatchHandler::handle),
-        get("/v1/watch", READ, "[watches](#watching-records) a key or a prefix")
+        get("watchRecords", "/v1/watch", READ, "[watches](#watching-records) a key or a prefix")
             .scope(Scope.QUERY)
-            .events(WatchStream.GAUGE)
-            .parameters("key", "prefix")
+            .parameters(text("key"), text("prefix"))
+            .events(WatchStream.GAUGE, EVENTS)
             .to(WatchStream::open));
   }
 }

@@ -14,7 +14,6 @@ import io.kringle.http.stream.EventStream;
 import io.kringle.http.stream.QueuedEvent;
 import java.io.ByteArrayOutputStream;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -74,7 +73,8 @@ final class WatchStream {
     for (StoreChange change : changes) {
       if (!(change instanceof StoreChange.Entry entry)) {
         text.writeBytes(
-            QueuedEvent.json(change instanceof StoreChange.Reset ? "reset" : "current", Map.of()));
+            QueuedEvent.json(
+                change instanceof StoreChange.Reset ? "reset" : "current", new StoreJson.Marker()));
       } else if (!ReservedKeys.contain(entry.key())) {
         StoreJson.Entry json =
             new StoreJson.Entry(

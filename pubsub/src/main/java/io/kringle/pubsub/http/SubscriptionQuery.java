@@ -1,11 +1,17 @@
 package io.kringle.pubsub.http;
 
+import static io.kringle.http.model.Parameter.choice;
+import static io.kringle.http.model.Parameter.duration;
+import static io.kringle.http.model.Parameter.flag;
+import static io.kringle.http.model.Parameter.integer;
+import static io.kringle.http.model.Parameter.text;
 import static io.kringle.http.route.ProblemException.badRequest;
 import static io.kringle.http.route.ProblemException.validated;
 
 import io.kringle.GroupOptions;
 import io.kringle.SubscribeOptions;
 import io.kringle.SubscribeOptions.Start;
+import io.kringle.http.model.Parameter;
 import io.kringle.http.route.Parameters;
 import io.kringle.http.route.Request;
 import java.util.List;
@@ -25,16 +31,16 @@ record SubscriptionQuery(
     GroupOptions join,
     boolean acceptsAnycasts,
     boolean isAcknowledged) {
-  static final List<String> PARAMETERS =
+  static final List<Parameter> PARAMETERS =
       List.of(
-          "from",
-          "durable",
-          "group",
-          "ack-timeout",
-          "max-attempts",
-          "retry-delay",
-          "acknowledge",
-          "accept");
+          text("from"),
+          text("durable"),
+          text("group"),
+          duration("ack-timeout"),
+          integer("max-attempts"),
+          duration("retry-delay"),
+          flag("acknowledge"),
+          choice("accept", List.of("anycast")));
 
   /** Parses the query and the header {@code Last-Event-ID}. */
   static SubscriptionQuery of(Request request) {

@@ -4,6 +4,11 @@ import static io.kringle.auth.Role.ADMIN;
 import static io.kringle.auth.Role.MONITOR;
 import static io.kringle.auth.Role.PUBLISH;
 import static io.kringle.auth.Role.READ;
+import static io.kringle.http.model.Parameter.choice;
+import static io.kringle.http.model.Parameter.duration;
+import static io.kringle.http.model.Parameter.flag;
+import static io.kringle.http.model.Parameter.integer;
+import static io.kringle.http.model.Parameter.text;
 import static io.kringle.http.route.ProblemException.badRequest;
 import static io.kringle.http.route.ProblemException.validated;
 import static io.kringle.http.route.Responses.json;
@@ -16,9 +21,11 @@ import static io.kringle.http.route.RouteBuilder.post;
 import static io.kringle.http.route.RouteBuilder.put;
 
 import io.kringle.AnycastOptions;
+import io.kringle.BroadcastReach;
 import io.kringle.KringleBroadcasts;
 import io.kringle.KringleTopics;
 import io.kringle.ManycastReplies;
+import io.kringle.PublishResult;
 import io.kringle.Retention;
 import io.kringle.TopicMessage;
 import io.kringle.TopicPage;
@@ -27,6 +34,7 @@ import io.kringle.auth.Grant;
 import io.kringle.http.model.JsonBytes;
 import io.kringle.http.model.TopicJson;
 import io.kringle.http.model.Utf8;
+import io.kringle.http.route.Body;
 import io.kringle.http.route.Parameters;
 import io.kringle.http.route.ProblemException;
 import io.kringle.http.route.Request;
@@ -60,55 +68,125 @@ public final class TopicRoutes implements RouteProvider {
           "round-robin",
           AnycastOptions.Order.ROUND_ROBIN);
 
+  private static final Map<String, Body> EVENTS =
+      Map.of(
+          "subscribed",
+          Body.json(TopicJson.Subscribed.class),
+          "message",
+          Body.TEXT,
+          "binary",
+          Body.TEXT,
+          "anycast",
+          Body.TEXT,
+          "binary-anycast",
+          Body.TEXT,
+          "missed",
+          Body.json(TopicJson.Missed.class),
+          "ended",
+          Body.json(TopicJson.Ended.class));
+
+  @Override
+  public String tag() {
+    return "topics";
+  }
+
   @Override
   public List<Route> routes() {
     return List.of(
-        get("/v1/topics", MONITOR, "[lists](#managing-topics) the topics of the ring")
+        get("listTopics", "/v1/topics", MONITOR, "[lists](#managing-topics) the topics of the ring")
             .scope(Scope.HANDLER)
-            .parameters("prefix", "after")
+            .parameters(text("prefix"), text("after"))
+            .returns(TopicPage.class)
             .to(TopicRoutes::list),
-        get(TOPIC + "/status", READ, "[describes](#managing-topics) a topic and its consumers")
+        get(
+                "getTopic",
+                TOPIC + "/status",
+                READ,
+                "[describes](#managing-topics) a topic and its consumers")
             .statuses(200, 404)
+            .returns(TopicStatus.class)
             .to(
                 (request, topic) ->
                     okOr404(request.node().topics().describe(topic), absent(topic))),
-        delete(TOPIC, ADMIN, "[deletes](#managing-topics) a topic's messages and offsets")
+        delete(
+                "deleteTopic",
+                TOPIC,
+                ADMIN,
+                "[deletes](#managing-topics) a topic's messages and offsets")
             .statuses(204, 404)
             .longRunning()
             .to(
                 (request, topic) ->
                     noContentOr404(request.node().topics().delete(topic), absent(topic))),
-        post(TOPIC, PUBLISH, "[publishes](#publishing) a message")
+        post("publish", TOPIC, PUBLISH, "[publishes](#publishing) a message")
             .statuses(202, 413, 415)
+            .headers(text(IDEMPOTENCY_KEY))
+            .accepts(Body.BYTES)
+            .returns(Body.json(PublishResult.class), 202)
             .to(TopicRoutes::publish),
-        get(TOPIC, READ, "[subscribes](#subscribing) to a topic")
-            .events(TopicStreams.GAUGE)
+        get("subscribe", TOPIC, READ, "[subscribes](#subscribing) to a topic")
             .parameters(SubscriptionQuery.PARAMETERS)
+            .headers(integer("Last-Event-ID"))
+            .events(TopicStreams.GAUGE, EVENTS)
             .to(TopicStreams::open),
-        post(TOPIC + "/streams/{stream}/ack", READ, "[acknowledges](#acknowledging) messages")
-            .parameters("message", "upto")
+        post(
+                "acknowledgeMessages",
+                TOPIC + "/streams/{stream}/ack",
+                READ,
+                "[acknowledges](#acknowledging) messages")
+            .parameters(integer("message"), integer("upto"))
             .statuses(200, 404)
+            .returns(TopicJson.Acknowledged.class)
             .to(TopicStreams::acknowledge),
-        post(TOPIC + "/anycast", PUBLISH, "delivers a message to [one subscriber](#anycast)")
-            .parameters("order", "timeout", "idempotent", "acceptors")
+        post(
+                "anycast",
+                TOPIC + "/anycast",
+                PUBLISH,
+                "delivers a message to [one subscriber](#anycast)")
+            .parameters(
+                choice("order", ORDERS.keySet()),
+                duration("timeout"),
+                flag("idempotent"),
+                integer("acceptors"))
             .statuses(200, 404, 413, 415)
+            .accepts(Body.BYTES)
+            .returns(Body.BYTES, 200)
+            .returns(TopicJson.Manycast.class)
             .to(TopicRoutes::anycast),
-        put(TOPIC + "/retention", ADMIN, "sets the [retention](#retention) of a topic")
-            .parameters("items", "bytes", "age")
+        put(
+                "setRetention",
+                TOPIC + "/retention",
+                ADMIN,
+                "sets the [retention](#retention) of a topic")
+            .parameters(integer("items"), integer("bytes"), duration("age"))
+            .returns(Retention.class)
             .to(TopicRoutes::setRetention),
-        delete(TOPIC + "/durable/{name...}", ADMIN, "deletes a durable subscription")
+        delete(
+                "deleteSubscription",
+                TOPIC + "/durable/{name...}",
+                ADMIN,
+                "deletes a durable subscription")
             .statuses(204, 404)
             .to(TopicRoutes::deleteSubscription),
-        get(DEAD_LETTERS, READ, "lists the [dead letters](#dead-letters) of a group")
-            .parameters("after")
+        get(
+                "listDeadLetters",
+                DEAD_LETTERS,
+                READ,
+                "lists the [dead letters](#dead-letters) of a group")
+            .parameters(integer("after"))
+            .returns(TopicJson.DeadLetterPage.class)
             .to(TopicRoutes::deadLetters),
-        post(DEAD_LETTERS, PUBLISH, "republishes a dead letter")
-            .parameters("message")
+        post("republishDeadLetter", DEAD_LETTERS, PUBLISH, "republishes a dead letter")
+            .parameters(integer("message").required())
             .statuses(200, 404)
+            .returns(TopicJson.Republished.class)
             .to(TopicRoutes::republish),
-        post("/v1/broadcast", PUBLISH, "sends a message to [every node](#broadcast)")
-            .parameters("flood")
+        post("broadcast", "/v1/broadcast", PUBLISH, "sends a message to [every node](#broadcast)")
+            .parameters(integer("flood"))
             .statuses(200, 202, 413, 415)
+            .accepts(Body.BYTES)
+            .returns(BroadcastReach.class)
+            .returns(Body.json(TopicJson.Flooded.class), 202)
             .to(TopicRoutes::broadcast));
   }
 

@@ -15,8 +15,10 @@ import static io.kringle.http.route.RouteBuilder.post;
 import io.kringle.ArcRecovery;
 import io.kringle.DurationText;
 import io.kringle.Health;
+import io.kringle.LeaveProgress;
 import io.kringle.RecoveryConsent;
 import io.kringle.http.model.RingJson;
+import io.kringle.http.route.Body;
 import io.kringle.http.route.ContentType;
 import io.kringle.http.route.Request;
 import io.kringle.http.route.RequestJson;
@@ -35,32 +37,59 @@ public final class NodeRoutes implements RouteProvider {
   private static final Duration DEFAULT_LEAVE_TIMEOUT = Duration.ofMinutes(10);
 
   @Override
+  public String tag() {
+    return "node";
+  }
+
+  @Override
   public List<Route> routes() {
     return List.of(
-        get("/v1/locate/{key...:KEY}", READ, "returns the nodes that store a key")
+        get("locateKey", "/v1/locate/{key...:KEY}", READ, "returns the nodes that store a key")
+            .returns(RingJson.Location.class)
             .to((request, key) -> ok(request.node().locate(key).thenApply(RingJson.Location::of))),
-        get("/v1/ring", MONITOR, "describes this node")
+        get("getNode", "/v1/ring", MONITOR, "describes this node")
+            .returns(RingJson.Node.class)
             .to(request -> ok(request.node().describe().thenApply(RingJson.Node::of))),
-        get("/v1/ring/nodes", MONITOR, "lists [all nodes and arcs](#the-ring)")
+        get("listNodes", "/v1/ring/nodes", MONITOR, "lists [all nodes and arcs](#the-ring)")
+            .returns(RingJson.Ring.class)
             .to(NodeRoutes::nodes),
-        get("/v1/leave", MONITOR, "returns this node's progress in [leaving](#leaving)")
+        get(
+                "getLeaveProgress",
+                "/v1/leave",
+                MONITOR,
+                "returns this node's progress in [leaving](#leaving)")
+            .returns(LeaveProgress.class)
             .to(request -> ok(request.node().leaveProgress())),
-        post("/v1/leave", ADMIN, "removes this node from the ring permanently")
+        post("startLeave", "/v1/leave", ADMIN, "removes this node from the ring permanently")
             .statuses(202, 409, 413, 415)
+            .accepts(RingJson.LeaveRequest.class)
+            .returns(Body.json(LeaveProgress.class), 202)
             .to(NodeRoutes::leave),
-        delete("/v1/leave", ADMIN, "cancels leaving")
+        delete("cancelLeave", "/v1/leave", ADMIN, "cancels leaving")
+            .returns(LeaveProgress.class)
             .to(request -> ok(request.node().cancelLeave())),
-        post("/v1/arcs/{arc}/recover", ADMIN, "[recovers](#recovery) an arc that lost its majority")
+        post(
+                "recoverArc",
+                "/v1/arcs/{arc}/recover",
+                ADMIN,
+                "[recovers](#recovery) an arc that lost its majority")
             .statuses(200, 409, 413, 415)
+            .accepts(RingJson.RecoveryRequest.class)
+            .returns(RingJson.Recovery.class)
             .to(NodeRoutes::recover),
-        get("/metrics", MONITOR, "returns metrics for Prometheus").to(NodeRoutes::metrics),
-        get("/livez", MONITOR, "reports whether the process is [live](#health)")
+        get("getMetrics", "/metrics", MONITOR, "returns metrics for Prometheus")
+            .returns(Body.TEXT, 200)
+            .to(NodeRoutes::metrics),
+        get("getLiveness", "/livez", MONITOR, "reports whether the process is [live](#health)")
             .anonymous()
+            .returns(Body.json(RingJson.Probe.class), 200, 503)
             .to(request -> probe(request, Health::isLive)),
-        get("/readyz", MONITOR, "reports whether the node can serve requests")
+        get("getReadiness", "/readyz", MONITOR, "reports whether the node can serve requests")
             .anonymous()
+            .returns(Body.json(RingJson.Probe.class), 200, 503)
             .to(request -> probe(request, Health::isReady)),
-        get("/healthz", MONITOR, "lists the problems and warnings of the node")
+        get("getHealth", "/healthz", MONITOR, "lists the problems and warnings of the node")
+            .returns(Body.json(RingJson.Probe.class), 200, 503)
             .to(request -> probe(request, Health::isOk)));
   }
 

@@ -1,6 +1,7 @@
 package io.kringle.http.admin;
 
 import static io.kringle.auth.Role.ADMIN;
+import static io.kringle.http.model.Parameter.text;
 import static io.kringle.http.route.ProblemException.badRequest;
 import static io.kringle.http.route.Responses.json;
 import static io.kringle.http.route.Responses.noContentOr404;
@@ -16,6 +17,7 @@ import io.kringle.auth.IssuedToken;
 import io.kringle.auth.Role;
 import io.kringle.auth.Tokens;
 import io.kringle.http.model.TokenJson;
+import io.kringle.http.route.Body;
 import io.kringle.http.route.ProblemException;
 import io.kringle.http.route.Request;
 import io.kringle.http.route.RequestJson;
@@ -45,19 +47,33 @@ public final class TokenRoutes implements RouteProvider {
   private static final Duration MAX_TTL = Duration.ofDays(36_500);
 
   @Override
+  public String tag() {
+    return "tokens";
+  }
+
+  @Override
   public List<Route> routes() {
     return List.of(
-        get("/v1/tokens", ADMIN, "lists the [tokens](#tokens) of the ring")
-            .parameters("after")
+        get("listTokens", "/v1/tokens", ADMIN, "lists the [tokens](#tokens) of the ring")
+            .parameters(text("after"))
+            .returns(TokenJson.Page.class)
             .to(TokenRoutes::list),
-        post("/v1/tokens", ADMIN, "creates a token")
+        post("createToken", "/v1/tokens", ADMIN, "creates a token")
             .statuses(201, 413, 415)
+            .accepts(TokenJson.Creation.class)
+            .returns(Body.json(TokenJson.Description.class), 201)
+            .responseHeaders("Location")
             .to(TokenRoutes::create),
-        delete("/v1/tokens/{token}", ADMIN, "revokes a token")
+        delete("revokeToken", "/v1/tokens/{token}", ADMIN, "revokes a token")
             .statuses(204, 404)
             .to(TokenRoutes::revoke),
-        get("/v1/whoami", Role.READ, "returns the caller's [roles and prefixes](#tokens)")
+        get(
+                "getCaller",
+                "/v1/whoami",
+                Role.READ,
+                "returns the caller's [roles and prefixes](#tokens)")
             .scope(Scope.HANDLER, Role.WRITE, Role.PUBLISH, Role.WORK, Role.MONITOR)
+            .returns(TokenJson.Caller.class)
             .to(TokenRoutes::whoami));
   }
 

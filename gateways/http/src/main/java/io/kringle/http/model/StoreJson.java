@@ -66,4 +66,7 @@ public final class StoreJson {
       @JsonUnwrapped JsonBytes content,
       Optional<String> type,
       Optional<String> detail) {}
+
+  /** The data of the events {@code current} and {@code reset} of a watch. */
+  public record Marker() {}
 }

@@ -1,5 +1,12 @@
 package io.kringle.http.model;
 
+import static io.kringle.http.model.Parameter.decimal;
+import static io.kringle.http.model.Parameter.duration;
+import static io.kringle.http.model.Parameter.flag;
+import static io.kringle.http.model.Parameter.instant;
+import static io.kringle.http.model.Parameter.integer;
+import static io.kringle.http.model.Parameter.text;
+
 import java.util.List;
 import java.util.stream.Stream;
 
@@ -7,20 +14,37 @@ import java.util.stream.Stream;
 public final class TaskParameters {
   private TaskParameters() {}
 
-  public static final List<String> RETRY_POLICY =
-      List.of("retry-delay", "retry-factor", "retry-max-delay", "retry-jitter");
+  public static final List<Parameter> RETRY_POLICY =
+      List.of(
+          duration("retry-delay"),
+          decimal("retry-factor"),
+          duration("retry-max-delay"),
+          decimal("retry-jitter"));
 
-  private static final List<String> COMMON =
-      List.of("tenant", "priority", "max-attempts", "timeout", "expire-after");
+  private static final List<Parameter> COMMON =
+      List.of(
+          text("tenant"),
+          integer("priority"),
+          integer("max-attempts"),
+          duration("timeout"),
+          duration("expire-after"));
 
-  public static final List<String> TASK = withCommon("in", "at", "unique", "lane");
+  public static final List<Parameter> TASK =
+      withCommon(duration("in"), instant("at"), text("unique"), text("lane"));
 
-  public static final List<String> BATCH = withCommon("in", "at", "lane");
+  public static final List<Parameter> BATCH =
+      withCommon(duration("in"), instant("at"), text("lane"));
 
-  public static final List<String> SCHEDULE =
-      withCommon("cron", "zone", "every", "once", "missed", "overlaps");
+  public static final List<Parameter> SCHEDULE =
+      withCommon(
+          text("cron"),
+          text("zone"),
+          text("every"),
+          instant("once"),
+          integer("missed"),
+          flag("overlaps"));
 
-  private static List<String> withCommon(String... names) {
-    return Stream.of(List.of(names), COMMON, RETRY_POLICY).flatMap(List::stream).toList();
+  private static List<Parameter> withCommon(Parameter... own) {
+    return Stream.of(List.of(own), COMMON, RETRY_POLICY).flatMap(List::stream).toList();
   }
 }

@@ -24,4 +24,7 @@ public final class WorkJson {
       int maxAttempts,
       long timeoutMillis,
       @JsonUnwrapped JsonBytes content) {}
+
+  /** The data of the event {@code over}, whose id names the call or task. */
+  public record Over() {}
 }

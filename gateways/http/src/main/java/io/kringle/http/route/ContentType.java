@@ -11,6 +11,7 @@ import java.util.regex.Pattern;
 /** Parses and guesses values of {@code Content-Type} (RFC 9110, section 8.3). */
 public final class ContentType {
   public static final String JSON = "application/json";
+  public static final String PROBLEM = "application/problem+json";
   public static final String TEXT = "text/plain; charset=UTF-8";
 
   private static final String TOKEN = "[!#$%&'*+.^_`|~0-9A-Za-z-]+";

@@ -122,7 +122,7 @@ public final class ProblemException extends RuntimeException {
   }
 
   public Response response() {
-    Response response = Response.of(status, "application/problem+json", HttpJson.write(json()));
+    Response response = Response.of(status, ContentType.PROBLEM, HttpJson.write(json()));
     headers.forEach(response::header);
     return response;
   }

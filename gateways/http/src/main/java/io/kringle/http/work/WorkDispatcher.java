@@ -1,6 +1,7 @@
 package io.kringle.http.work;
 
 import io.kringle.UnfinishedException;
+import io.kringle.http.model.WorkJson;
 import io.kringle.http.stream.EventQueue;
 import io.kringle.http.stream.QueuedEvent;
 import java.time.Duration;
@@ -228,7 +229,7 @@ public final class WorkDispatcher {
       if (isInFlight(number)) {
         boolean isDelivered = !events.remove(event);
         if (isDelivered) {
-          events.offer(QueuedEvent.of(QueuedEvent.json(number, "over", Map.of())));
+          events.offer(QueuedEvent.of(QueuedEvent.json(number, "over", new WorkJson.Over())));
         }
         if (!isDelivered || !confirms) {
           settle(number, over -> false);

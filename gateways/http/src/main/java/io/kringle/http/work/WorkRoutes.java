@@ -1,6 +1,10 @@
 package io.kringle.http.work;
 
 import static io.kringle.auth.Role.WORK;
+import static io.kringle.http.model.Parameter.duration;
+import static io.kringle.http.model.Parameter.flag;
+import static io.kringle.http.model.Parameter.integer;
+import static io.kringle.http.model.Parameter.text;
 import static io.kringle.http.route.ProblemException.badRequest;
 import static io.kringle.http.route.ProblemException.validated;
 import static io.kringle.http.route.Responses.noContentOr404;
@@ -13,6 +17,7 @@ import io.kringle.ServiceException;
 import io.kringle.TaskOptions;
 import io.kringle.UnfinishedException;
 import io.kringle.http.model.Utf8;
+import io.kringle.http.route.Body;
 import io.kringle.http.route.Parameters;
 import io.kringle.http.route.Request;
 import io.kringle.http.route.Route;
@@ -30,21 +35,43 @@ import java.util.function.Function;
 /** The routes by which an HTTP worker posts results and closes its stream. */
 public final class WorkRoutes implements RouteProvider {
   @Override
+  public String tag() {
+    return "work";
+  }
+
+  @Override
   public List<Route> routes() {
     return List.of(
-        post("/v1/work/{stream}/{number}", WORK, "reports the result of a call or task")
+        post(
+                "reportResult",
+                "/v1/work/{stream}/{number}",
+                WORK,
+                "reports the result of a call or task")
             .scope(Scope.HANDLER)
-            .parameters("failed", "no-retry", "retry-after", "error", "returned")
+            .parameters(
+                flag("failed"),
+                flag("no-retry"),
+                duration("retry-after"),
+                text("error"),
+                flag("returned"))
             .statuses(204, 404, 413, 415)
+            .variables(integer("number"))
+            .accepts(Body.BYTES)
             .to(WorkRoutes::reply),
         post(
+                "sendHeartbeat",
                 "/v1/work/{stream}/{number}/heartbeat",
                 WORK,
                 "[restarts the timeout](#working-on-tasks) of a task")
             .scope(Scope.HANDLER)
             .statuses(204, 404)
+            .variables(integer("number"))
             .to(WorkRoutes::heartbeat),
-        delete("/v1/work/{stream}", WORK, "[closes](#serving) a worker's event stream gracefully")
+        delete(
+                "closeWorker",
+                "/v1/work/{stream}",
+                WORK,
+                "[closes](#serving) a worker's event stream gracefully")
             .scope(Scope.HANDLER)
             .statuses(204, 404)
             .to(WorkRoutes::retire));

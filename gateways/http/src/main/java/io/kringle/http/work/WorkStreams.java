@@ -5,6 +5,7 @@ import static io.kringle.http.route.ProblemException.badRequest;
 import io.kringle.ResourceRequest;
 import io.kringle.auth.Role;
 import io.kringle.http.model.WorkJson;
+import io.kringle.http.route.Body;
 import io.kringle.http.route.Parameters;
 import io.kringle.http.route.ProblemException;
 import io.kringle.http.route.Request;
@@ -37,6 +38,17 @@ public final class WorkStreams {
   private final Map<String, Session> open = new ConcurrentHashMap<>();
 
   private WorkStreams() {}
+
+  /** Returns the event types of a worker's stream, whose items have the given type and data. */
+  public static Map<String, Body> events(String type, Class<? extends Record> data) {
+    return Map.of(
+        "serving",
+        Body.json(WorkJson.Serving.class),
+        type,
+        Body.json(data),
+        "over",
+        Body.json(WorkJson.Over.class));
+  }
 
   /**
    * A registered worker.

@@ -2,6 +2,10 @@ package io.kringle.calls.http;
 
 import static io.kringle.auth.Role.PUBLISH;
 import static io.kringle.auth.Role.WORK;
+import static io.kringle.http.model.Parameter.duration;
+import static io.kringle.http.model.Parameter.flag;
+import static io.kringle.http.model.Parameter.integer;
+import static io.kringle.http.model.Parameter.text;
 import static io.kringle.http.route.ProblemException.badRequest;
 import static io.kringle.http.route.RouteBuilder.get;
 import static io.kringle.http.route.RouteBuilder.post;
@@ -14,6 +18,9 @@ import io.kringle.http.model.HttpJson;
 import io.kringle.http.model.JsonBytes;
 import io.kringle.http.model.ProblemJson;
 import io.kringle.http.model.ServiceErrorJson;
+import io.kringle.http.model.WorkJson;
+import io.kringle.http.route.Body;
+import io.kringle.http.route.ContentType;
 import io.kringle.http.route.ProblemException;
 import io.kringle.http.route.Request;
 import io.kringle.http.route.Responses;
@@ -30,19 +37,39 @@ public final class CallRoutes implements RouteProvider {
   private static final int MAX_KEY_LENGTH = 256;
 
   @Override
+  public String tag() {
+    return "services";
+  }
+
+  @Override
   public List<Route> routes() {
     return List.of(
-        post("/v1/services/{service:NAME}/{key...}", PUBLISH, "calls a [service](#services) by key")
-            .parameters("timeout")
+        post(
+                "callService",
+                "/v1/services/{service:NAME}/{key...}",
+                PUBLISH,
+                "calls a [service](#services) by key")
+            .parameters(duration("timeout"))
             .statuses(200, 404, 413, 415, 422, 429, 502)
+            .headers(text("Idempotency-Key"))
+            .accepts(Body.BYTES)
+            .returns(Body.BYTES, 200)
+            .returns(Body.problem(ServiceErrorJson.class), 422)
             .to(CallRoutes::call),
         get(
+                "serveCalls",
                 "/v1/services/{service:NAME}",
                 WORK,
                 "[serves](#serving) the calls that reach this node")
-            .events(WorkStreams.GAUGE)
-            .parameters("concurrency", "confirm", "deduplicate", "idempotent", "needs", "anywhere")
+            .parameters(
+                integer("concurrency"),
+                flag("confirm"),
+                duration("deduplicate"),
+                flag("idempotent"),
+                text("needs"),
+                flag("anywhere"))
             .statuses(200, 409)
+            .events(WorkStreams.GAUGE, WorkStreams.events("request", WorkJson.Call.class))
             .to(ClientServices::open));
   }
 
@@ -67,7 +94,7 @@ public final class CallRoutes implements RouteProvider {
       ProblemJson problem = ProblemException.of(error).json();
       ServiceErrorJson json =
           new ServiceErrorJson(problem, error.code(), JsonBytes.of(error.body(byte[].class)));
-      return Response.of(problem.status(), "application/problem+json", HttpJson.write(json));
+      return Response.of(problem.status(), ContentType.PROBLEM, HttpJson.write(json));
     }
     return ProblemException.unwrap(thrown) instanceof KringleException failure
             && failure.kind() == KringleException.Kind.OVERLOADED

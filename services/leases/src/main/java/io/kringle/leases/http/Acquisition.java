@@ -1,11 +1,14 @@
 package io.kringle.leases.http;
 
+import static io.kringle.http.model.Parameter.duration;
+import static io.kringle.http.model.Parameter.text;
 import static io.kringle.http.route.ProblemException.badRequest;
 
 import io.kringle.DetachedLease;
 import io.kringle.KringleException;
 import io.kringle.KringleFuture;
 import io.kringle.http.model.LeaseJson;
+import io.kringle.http.model.Parameter;
 import io.kringle.http.route.PercentEncoding;
 import io.kringle.http.route.ProblemException;
 import io.kringle.http.route.Request;
@@ -21,7 +24,8 @@ import java.util.function.Supplier;
 
 /** Serves an HTTP request for a lease, and withdraws it if the client disconnects while waiting. */
 final class Acquisition {
-  static final List<String> PARAMETERS = List.of("ttl", "wait", "holder");
+  static final List<Parameter> PARAMETERS =
+      List.of(duration("ttl").required(), duration("wait"), text("holder"));
 
   private Acquisition() {}
 

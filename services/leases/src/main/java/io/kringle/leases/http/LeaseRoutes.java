@@ -3,6 +3,8 @@ package io.kringle.leases.http;
 import static io.kringle.auth.Role.ADMIN;
 import static io.kringle.auth.Role.MONITOR;
 import static io.kringle.auth.Role.WORK;
+import static io.kringle.http.model.Parameter.integer;
+import static io.kringle.http.model.Parameter.text;
 import static io.kringle.http.route.Responses.noContent;
 import static io.kringle.http.route.Responses.ok;
 import static io.kringle.http.route.Responses.okOr404;
@@ -13,6 +15,7 @@ import static io.kringle.http.route.RouteBuilder.post;
 import io.kringle.LeaseStatus;
 import io.kringle.Names;
 import io.kringle.http.model.LeaseJson;
+import io.kringle.http.route.Body;
 import io.kringle.http.route.Parameters;
 import io.kringle.http.route.Request;
 import io.kringle.http.route.Route;
@@ -34,28 +37,43 @@ public final class LeaseRoutes implements RouteProvider {
   private static final String GRANT = LEASE + "/{fence}";
 
   @Override
+  public String tag() {
+    return "leases";
+  }
+
+  @Override
   public List<Route> routes() {
     return List.of(
-        get("/v1/leases", MONITOR, "lists the held [leases](#leases)")
+        get("listLeases", "/v1/leases", MONITOR, "lists the held [leases](#leases)")
             .scope(Scope.HANDLER)
-            .parameters("prefix", "after", "limit")
+            .parameters(text("prefix"), text("after"), integer("limit"))
+            .returns(LeaseJson.LeasePage.class)
             .to(LeaseRoutes::list),
-        get(LEASE, MONITOR, "returns the holder of a lease")
+        get("getLease", LEASE, MONITOR, "returns the holder of a lease")
             .statuses(200, 404)
+            .returns(LeaseJson.Held.class)
             .to(LeaseRoutes::show),
-        post(LEASE, WORK, "acquires a lease")
+        post("acquireLease", LEASE, WORK, "acquires a lease")
             .parameters(Acquisition.PARAMETERS)
             .statuses(201, 409)
             .longRunning()
+            .returns(Body.json(LeaseJson.Granted.class), 201)
+            .responseHeaders("Location")
             .to(LeaseRoutes::acquire),
-        post(GRANT + "/renew", WORK, "renews a lease").statuses(200, 409).to(LeaseRoutes::renew),
-        delete(GRANT, WORK, "releases a lease")
+        post("renewLease", GRANT + "/renew", WORK, "renews a lease")
+            .statuses(200, 409)
+            .variables(integer("fence"))
+            .returns(LeaseJson.Granted.class)
+            .to(LeaseRoutes::renew),
+        delete("releaseLease", GRANT, WORK, "releases a lease")
             .statuses(204, 409)
+            .variables(integer("fence"))
             .to(
                 (request, name, fence) ->
                     noContent(request.node().leases().release(name, token(fence)))),
-        post(GRANT + "/revoke", ADMIN, "takes a lease from its holder")
+        post("revokeLease", GRANT + "/revoke", ADMIN, "takes a lease from its holder")
             .statuses(204, 409)
+            .variables(integer("fence"))
             .to(
                 (request, name, fence) ->
                     noContent(request.node().leases().revoke(name, token(fence)))));

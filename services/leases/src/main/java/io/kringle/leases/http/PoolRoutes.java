@@ -3,6 +3,8 @@ package io.kringle.leases.http;
 import static io.kringle.auth.Role.ADMIN;
 import static io.kringle.auth.Role.MONITOR;
 import static io.kringle.auth.Role.WORK;
+import static io.kringle.http.model.Parameter.integer;
+import static io.kringle.http.model.Parameter.text;
 import static io.kringle.http.route.ProblemException.validated;
 import static io.kringle.http.route.Responses.noContent;
 import static io.kringle.http.route.Responses.ok;
@@ -14,6 +16,7 @@ import static io.kringle.http.route.RouteBuilder.put;
 import io.kringle.KringlePool;
 import io.kringle.PoolStatus;
 import io.kringle.http.model.LeaseJson;
+import io.kringle.http.route.Body;
 import io.kringle.http.route.Request;
 import io.kringle.http.route.Route;
 import io.kringle.http.route.RouteProvider;
@@ -28,26 +31,35 @@ public final class PoolRoutes implements RouteProvider {
   private static final String RESOURCE = POOL + "/resources/{resource}";
 
   @Override
+  public String tag() {
+    return "pools";
+  }
+
+  @Override
   public List<Route> routes() {
     return List.of(
-        get("/v1/pools", MONITOR, "lists the names of the [pools](#leases)")
+        get("listPools", "/v1/pools", MONITOR, "lists the names of the [pools](#leases)")
             .scope(Scope.HANDLER)
-            .parameters("prefix", "after", "limit")
+            .parameters(text("prefix"), text("after"), integer("limit"))
+            .returns(LeaseJson.PoolPage.class)
             .to(PoolRoutes::list),
-        get(POOL, MONITOR, "lists the resources of a pool and their holders")
-            .parameters("after", "limit")
+        get("getPool", POOL, MONITOR, "lists the resources of a pool and their holders")
+            .parameters(text("after"), integer("limit"))
+            .returns(LeaseJson.ResourcePage.class)
             .to(PoolRoutes::show),
-        post(POOL, WORK, "leases any free resource of a pool")
+        post("acquireFromPool", POOL, WORK, "leases any free resource of a pool")
             .parameters(Acquisition.PARAMETERS)
             .statuses(201, 409)
             .longRunning()
+            .returns(Body.json(LeaseJson.Granted.class), 201)
+            .responseHeaders("Location")
             .to(
                 (request, name) ->
                     Acquisition.serve(request, pool(request, name)::acquireDetached)),
-        put(RESOURCE, ADMIN, "adds a resource to a pool")
+        put("addPoolResource", RESOURCE, ADMIN, "adds a resource to a pool")
             .statuses(204)
             .to((request, name, resource) -> noContent(pool(request, name).add(resource))),
-        delete(RESOURCE, ADMIN, "removes a resource from a pool")
+        delete("removePoolResource", RESOURCE, ADMIN, "removes a resource from a pool")
             .statuses(204)
             .to((request, name, resource) -> noContent(pool(request, name).remove(resource))));
   }

@@ -1,6 +1,8 @@
 package io.kringle.leases.http;
 
 import static io.kringle.auth.Role.MONITOR;
+import static io.kringle.http.model.Parameter.integer;
+import static io.kringle.http.model.Parameter.text;
 import static io.kringle.http.route.Responses.ok;
 import static io.kringle.http.route.RouteBuilder.get;
 
@@ -19,11 +21,21 @@ import java.util.concurrent.CompletionStage;
 public final class SingletonRoutes implements RouteProvider {
 
   @Override
+  public String tag() {
+    return "singletons";
+  }
+
+  @Override
   public List<Route> routes() {
     return List.of(
-        get("/v1/singletons", MONITOR, "lists the slots of the [singletons](#leases)")
+        get(
+                "listSingletons",
+                "/v1/singletons",
+                MONITOR,
+                "lists the slots of the [singletons](#leases)")
             .scope(Scope.HANDLER)
-            .parameters("prefix", "after", "limit")
+            .parameters(text("prefix"), text("after"), integer("limit"))
+            .returns(LeaseJson.SlotPage.class)
             .to(SingletonRoutes::list));
   }
 

@@ -3,6 +3,10 @@ package io.kringle.sagas.http;
 import static io.kringle.auth.Role.ADMIN;
 import static io.kringle.auth.Role.PUBLISH;
 import static io.kringle.auth.Role.READ;
+import static io.kringle.http.model.Parameter.choice;
+import static io.kringle.http.model.Parameter.duration;
+import static io.kringle.http.model.Parameter.integer;
+import static io.kringle.http.model.Parameter.text;
 import static io.kringle.http.route.ProblemException.conflicting;
 import static io.kringle.http.route.Responses.json;
 import static io.kringle.http.route.Responses.noContentOr404;
@@ -18,6 +22,7 @@ import io.kringle.KringleSagas;
 import io.kringle.SagaState;
 import io.kringle.SagaStatus;
 import io.kringle.http.model.SagaJson;
+import io.kringle.http.route.Body;
 import io.kringle.http.route.Parameters;
 import io.kringle.http.route.Request;
 import io.kringle.http.route.Route;
@@ -45,28 +50,46 @@ public final class SagaRoutes implements RouteProvider {
               Collectors.toMap(state -> state.name().toLowerCase(Locale.ROOT), state -> state));
 
   @Override
+  public String tag() {
+    return "sagas";
+  }
+
+  @Override
   public List<Route> routes() {
     return List.of(
-        get("/v1/sagas", READ, "lists the names of the [sagas](#sagas) of the ring")
+        get(
+                "listSagaNames",
+                "/v1/sagas",
+                READ,
+                "lists the names of the [sagas](#sagas) of the ring")
             .scope(Scope.HANDLER)
+            .returns(SagaJson.NameList.class)
             .to(SagaRoutes::names),
-        get("/v1/sagas/{saga:NAME}", READ, "lists the sagas of a name")
-            .parameters("state", "after", "limit")
+        get("listSagas", "/v1/sagas/{saga:NAME}", READ, "lists the sagas of a name")
+            .parameters(choice("state", STATES.keySet()), text("after"), integer("limit"))
+            .returns(SagaJson.SagaList.class)
             .to(SagaRoutes::list),
-        put(SAGA, PUBLISH, "starts a [saga](#sagas), unless its id is taken")
+        put("startSaga", SAGA, PUBLISH, "starts a [saga](#sagas), unless its id is taken")
             .statuses(200, 201, 409, 413, 415)
+            .accepts(Body.BYTES)
+            .returns(Body.json(SagaJson.Started.class), 200, 201)
             .to(SagaRoutes::start),
-        get(SAGA, READ, "returns the status of a saga, or waits for its outcome")
-            .parameters("wait")
+        get("getSaga", SAGA, READ, "returns the status of a saga, or waits for its outcome")
+            .parameters(duration("wait"))
             .statuses(200, 404)
             .longRunning()
+            .returns(SagaJson.Saga.class)
             .to(SagaRoutes::find),
-        post(SAGA + "/retry", ADMIN, "retries the compensation of a stuck saga")
+        post(
+                "retryCompensation",
+                SAGA + "/retry",
+                ADMIN,
+                "retries the compensation of a stuck saga")
             .statuses(204, 404, 409)
             .to(
                 (request, name, id) ->
                     noContentOr404(conflicting(saga(request, name).retry(id)), missing(name, id))),
-        post(SAGA + "/skip", ADMIN, "skips the compensation of a stuck saga")
+        post("skipCompensation", SAGA + "/skip", ADMIN, "skips the compensation of a stuck saga")
             .statuses(204, 404, 409)
             .to(
                 (request, name, id) ->

@@ -4,6 +4,8 @@ import static io.kringle.auth.Role.ADMIN;
 import static io.kringle.auth.Role.MONITOR;
 import static io.kringle.auth.Role.PUBLISH;
 import static io.kringle.auth.Role.READ;
+import static io.kringle.http.model.Parameter.integer;
+import static io.kringle.http.model.Parameter.text;
 import static io.kringle.http.route.ProblemException.badRequest;
 import static io.kringle.http.route.ProblemException.conflicting;
 import static io.kringle.http.route.ProblemException.validated;
@@ -19,6 +21,7 @@ import io.kringle.KringleQueue;
 import io.kringle.QueueLimits;
 import io.kringle.QueueStatus;
 import io.kringle.RetryPolicy;
+import io.kringle.http.model.Parameter;
 import io.kringle.http.model.TaskJson;
 import io.kringle.http.model.TaskParameters;
 import io.kringle.http.route.Request;
@@ -30,55 +33,90 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 
 /** The HTTP endpoints that inspect, configure and delete queues. */
 public final class QueueRoutes implements RouteProvider {
   static final String QUEUE = "/v1/queues/{queue:NAME}";
 
   @Override
+  public String tag() {
+    return "queues";
+  }
+
+  @Override
   public List<Route> routes() {
     return List.of(
-        get("/v1/queues", MONITOR, "lists the [queues](#queues) of the ring")
+        get("listQueues", "/v1/queues", MONITOR, "lists the [queues](#queues) of the ring")
             .scope(Scope.HANDLER)
+            .returns(TaskJson.QueueList.class)
             .to(request -> ok(visibleQueues(request).thenApply(TaskJson.QueueList::new))),
-        get(QUEUE, READ, "returns the status of a queue, and why its tasks wait")
+        get("getQueue", QUEUE, READ, "returns the status of a queue, and why its tasks wait")
+            .returns(QueueStatus.class)
             .to((request, name) -> ok(queue(request, name).status())),
-        put(QUEUE, ADMIN, "creates a queue with several partitions")
-            .parameters("partitions")
+        put("createQueue", QUEUE, ADMIN, "creates a queue with several partitions")
+            .parameters(integer("partitions"))
             .statuses(204, 409)
             .to(QueueRoutes::create),
-        put(QUEUE + "/pause", ADMIN, "pauses a queue")
+        put("pauseQueue", QUEUE + "/pause", ADMIN, "pauses a queue")
             .statuses(204)
             .to((request, name) -> noContent(queue(request, name).pause())),
-        delete(QUEUE + "/pause", ADMIN, "resumes a queue")
+        delete("resumeQueue", QUEUE + "/pause", ADMIN, "resumes a queue")
             .statuses(204)
             .to((request, name) -> noContent(queue(request, name).resume())),
-        put(QUEUE + "/limits", ADMIN, "sets the ring-wide [concurrency and rate limits](#tasks)")
-            .parameters("running", "rate")
+        put(
+                "setQueueLimits",
+                QUEUE + "/limits",
+                ADMIN,
+                "sets the ring-wide [concurrency and rate limits](#tasks)")
+            .parameters(integer("running"), text("rate"))
             .statuses(204)
             .to(QueueRoutes::limit),
-        put(QUEUE + "/retry-policy", ADMIN, "sets the [retry policy](#tasks) of a queue")
+        put(
+                "setRetryPolicy",
+                QUEUE + "/retry-policy",
+                ADMIN,
+                "sets the [retry policy](#tasks) of a queue")
             .parameters(TaskParameters.RETRY_POLICY)
             .statuses(204)
             .to(QueueRoutes::setRetryPolicy),
-        delete(QUEUE + "/retry-policy", ADMIN, "removes the retry policy of a queue")
+        delete(
+                "removeRetryPolicy",
+                QUEUE + "/retry-policy",
+                ADMIN,
+                "removes the retry policy of a queue")
             .statuses(204)
             .to((request, name) -> noContent(queue(request, name).removeRetryPolicy())),
-        post(QUEUE + "/dead:retry", PUBLISH, "retries all [dead tasks](#removing-tasks-and-queues)")
+        post(
+                "retryDeadTasks",
+                QUEUE + "/dead:retry",
+                PUBLISH,
+                "retries all [dead tasks](#removing-tasks-and-queues)")
             .longRunning()
+            .returns(TaskJson.Retried.class)
             .to(
                 (request, name) ->
                     ok(queue(request, name).retryDead().thenApply(TaskJson.Retried::new))),
-        delete(QUEUE + "/dead/{task}", PUBLISH, "removes a dead task")
+        delete("removeDeadTask", QUEUE + "/dead/{task}", PUBLISH, "removes a dead task")
             .statuses(204, 404)
             .to(QueueRoutes::removeDead),
-        delete(QUEUE + "/dead", ADMIN, "removes all dead tasks")
+        delete("removeDeadTasks", QUEUE + "/dead", ADMIN, "removes all dead tasks")
             .longRunning()
+            .returns(TaskJson.Removed.class)
             .to((request, name) -> removed(queue(request, name).removeDead())),
-        post(QUEUE + "/purge", ADMIN, "[removes](#removing-tasks-and-queues) all waiting tasks")
+        post(
+                "purgeQueue",
+                QUEUE + "/purge",
+                ADMIN,
+                "[removes](#removing-tasks-and-queues) all waiting tasks")
             .longRunning()
+            .returns(TaskJson.Removed.class)
             .to((request, name) -> removed(queue(request, name).purge())),
-        delete(QUEUE, ADMIN, "[deletes](#removing-tasks-and-queues) a queue and its contents")
+        delete(
+                "deleteQueue",
+                QUEUE,
+                ADMIN,
+                "[deletes](#removing-tasks-and-queues) a queue and its contents")
             .statuses(204, 404)
             .longRunning()
             .to(QueueRoutes::deleteQueue));
@@ -119,7 +157,9 @@ public final class QueueRoutes implements RouteProvider {
                 () ->
                     badRequest(
                         "specify at least one of "
-                            + String.join(", ", TaskParameters.RETRY_POLICY)));
+                            + TaskParameters.RETRY_POLICY.stream()
+                                .map(Parameter::name)
+                                .collect(Collectors.joining(", "))));
     return noContent(queue(request, name).retryPolicy(policy));
   }
 

@@ -17,9 +17,11 @@ import io.kringle.KringleQueue;
 import io.kringle.KringleSchedules;
 import io.kringle.QueueStatus;
 import io.kringle.Schedule;
+import io.kringle.ScheduleStatus;
 import io.kringle.TaskOptions;
 import io.kringle.http.model.TaskJson;
 import io.kringle.http.model.TaskParameters;
+import io.kringle.http.route.Body;
 import io.kringle.http.route.Parameters;
 import io.kringle.http.route.Request;
 import io.kringle.http.route.Route;
@@ -40,26 +42,53 @@ public final class ScheduleRoutes implements RouteProvider {
   private static final String SCHEDULE = QUEUE + "/schedules/{schedule}";
 
   @Override
+  public String tag() {
+    return "schedules";
+  }
+
+  @Override
   public List<Route> routes() {
     return List.of(
-        get("/v1/schedules", MONITOR, "lists the [schedules](#schedules) of all queues")
+        get(
+                "listAllSchedules",
+                "/v1/schedules",
+                MONITOR,
+                "lists the [schedules](#schedules) of all queues")
             .scope(Scope.HANDLER)
+            .returns(TaskJson.ScheduleList.class)
             .to(ScheduleRoutes::listAll),
-        get(QUEUE + "/schedules", READ, "lists the [schedules](#schedules) of a queue")
+        get(
+                "listSchedules",
+                QUEUE + "/schedules",
+                READ,
+                "lists the [schedules](#schedules) of a queue")
+            .returns(TaskJson.ScheduleList.class)
             .to((request, queue) -> list(request, List.of(queue))),
-        put(SCHEDULE, PUBLISH, "creates or replaces a schedule; the body is the task")
+        put(
+                "putSchedule",
+                SCHEDULE,
+                PUBLISH,
+                "creates or replaces a schedule; the body is the task")
             .parameters(TaskParameters.SCHEDULE)
             .statuses(200, 413, 415)
+            .accepts(Body.BYTES)
+            .returns(ScheduleStatus.class)
             .to(ScheduleRoutes::save),
-        get(SCHEDULE, READ, "returns the status of a schedule")
+        get("getSchedule", SCHEDULE, READ, "returns the status of a schedule")
             .statuses(200, 404)
+            .returns(ScheduleStatus.class)
             .to(
                 (request, queue, name) ->
                     okOr404(of(request, queue).find(name), missing(queue, name))),
-        change(delete(SCHEDULE, PUBLISH, "deletes a schedule"), KringleSchedules::remove),
-        change(put(SCHEDULE + "/pause", PUBLISH, "pauses a schedule"), KringleSchedules::pause),
         change(
-            delete(SCHEDULE + "/pause", PUBLISH, "resumes a schedule"), KringleSchedules::resume));
+            delete("deleteSchedule", SCHEDULE, PUBLISH, "deletes a schedule"),
+            KringleSchedules::remove),
+        change(
+            put("pauseSchedule", SCHEDULE + "/pause", PUBLISH, "pauses a schedule"),
+            KringleSchedules::pause),
+        change(
+            delete("resumeSchedule", SCHEDULE + "/pause", PUBLISH, "resumes a schedule"),
+            KringleSchedules::resume));
   }
 
   private static Route change(

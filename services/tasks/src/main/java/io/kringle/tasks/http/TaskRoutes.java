@@ -3,6 +3,10 @@ package io.kringle.tasks.http;
 import static io.kringle.auth.Role.PUBLISH;
 import static io.kringle.auth.Role.READ;
 import static io.kringle.auth.Role.WORK;
+import static io.kringle.http.model.Parameter.choice;
+import static io.kringle.http.model.Parameter.flag;
+import static io.kringle.http.model.Parameter.integer;
+import static io.kringle.http.model.Parameter.text;
 import static io.kringle.http.route.ProblemException.badRequest;
 import static io.kringle.http.route.ProblemException.conflicting;
 import static io.kringle.http.route.ProblemException.validated;
@@ -26,10 +30,12 @@ import io.kringle.TaskFilter;
 import io.kringle.TaskOptions;
 import io.kringle.TaskRequest;
 import io.kringle.http.model.JsonBytes;
+import io.kringle.http.model.Parameter;
 import io.kringle.http.model.ProblemJson;
 import io.kringle.http.model.TaskJson;
 import io.kringle.http.model.TaskParameters;
 import io.kringle.http.model.WorkJson;
+import io.kringle.http.route.Body;
 import io.kringle.http.route.Parameters;
 import io.kringle.http.route.ProblemException;
 import io.kringle.http.route.Request;
@@ -59,32 +65,44 @@ public final class TaskRoutes implements RouteProvider {
       Map.of("open", TaskFilter.OPEN, "ended", TaskFilter.ENDED, "dead", TaskFilter.DEAD);
 
   @Override
+  public String tag() {
+    return "tasks";
+  }
+
+  @Override
   public List<Route> routes() {
     return List.of(
-        get(TASKS, READ, "lists the tasks of a queue")
-            .parameters("kind", "after", "limit")
+        get("listTasks", TASKS, READ, "lists the tasks of a queue")
+            .parameters(choice("kind", FILTERS.keySet()), text("after"), integer("limit"))
+            .returns(TaskJson.TaskList.class)
             .to(TaskRoutes::list),
-        post(TASKS, PUBLISH, "enqueues a [task](#tasks)")
+        post("enqueueTask", TASKS, PUBLISH, "enqueues a [task](#tasks)")
             .parameters(TaskParameters.TASK)
             .statuses(200, 201, 413, 415)
+            .accepts(Body.BYTES)
+            .returns(Body.json(EnqueuedTask.class), 200, 201)
+            .responseHeaders("Location")
             .to(TaskRoutes::enqueue),
-        post(TASKS + ":batch", PUBLISH, "enqueues [many tasks](#tasks)")
+        post("enqueueTasks", TASKS + ":batch", PUBLISH, "enqueues [many tasks](#tasks)")
             .parameters(TaskParameters.BATCH)
             .statuses(200, 413, 415)
+            .accepts(TaskJson.Batch.class)
+            .returns(TaskJson.Results.class)
             .to(TaskRoutes::enqueueAll),
-        get(TASKS + "/{task}", READ, "returns the status of a task")
+        get("getTask", TASKS + "/{task}", READ, "returns the status of a task")
             .statuses(200, 404)
+            .returns(TaskJson.Task.class)
             .to(TaskRoutes::find),
-        delete(TASKS + "/{task}", PUBLISH, "cancels an unfinished task")
+        delete("cancelTask", TASKS + "/{task}", PUBLISH, "cancels an unfinished task")
             .statuses(204, 404, 409)
             .to(TaskRoutes::cancel),
-        post(TASKS + "/{task}/retry", PUBLISH, "retries a dead task")
+        post("retryTask", TASKS + "/{task}/retry", PUBLISH, "retries a dead task")
             .statuses(204, 404, 409)
             .to(TaskRoutes::retry),
-        get(QUEUE + "/work", WORK, "[runs](#working-on-tasks) the tasks of a queue")
-            .events(WorkStreams.GAUGE)
-            .parameters("concurrency", "confirm", "needs")
+        get("workOnTasks", QUEUE + "/work", WORK, "[runs](#working-on-tasks) the tasks of a queue")
+            .parameters(integer("concurrency"), flag("confirm"), text("needs"))
             .statuses(200, 409)
+            .events(WorkStreams.GAUGE, WorkStreams.events("task", WorkJson.Attempt.class))
             .to(TaskRoutes::work));
   }
 
@@ -111,7 +129,9 @@ public final class TaskRoutes implements RouteProvider {
 
   /** Returns the policy, if any of its parameters is given. The others then have their defaults. */
   static Optional<RetryPolicy> retryPolicy(Parameters query) {
-    if (TaskParameters.RETRY_POLICY.stream().allMatch(name -> query.text(name).isEmpty())) {
+    if (TaskParameters.RETRY_POLICY.stream()
+        .map(Parameter::name)
+        .allMatch(name -> query.text(name).isEmpty())) {
       return Optional.empty();
     }
     RetryPolicy defaults = RetryPolicy.DEFAULT;
