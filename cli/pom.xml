@@ -16,6 +16,7 @@
   <description>The command line: kringle COMMAND.</description>
 
   <properties>
+    <publish.skip>true</publish.skip>
     <!-- The commit that the command line reports as its version; the kringle script sets it. -->
     <build.commit>-</build.commit>
   </properties>

@@ -78,6 +78,9 @@ class ScriptTest {
       Files.createFile(home.resolve(module).resolve("pom.xml"));
     }
     Files.createFile(home.resolve("pom.xml"));
+    Path launcher = Path.of("cli/src/main/bash/launcher.sh");
+    Files.createDirectories(home.resolve(launcher).getParent());
+    Files.copy(checkout().resolve(launcher), home.resolve(launcher));
     Manifest manifest = new Manifest();
     manifest.getMainAttributes().put(Attributes.Name.MANIFEST_VERSION, "1.0");
     manifest

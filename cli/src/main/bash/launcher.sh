@@ -1,0 +1,126 @@
+# shellcheck shell=bash disable=SC2154
+# Starts the JVM of Kringle's command line, for both ./kringle in a checkout and bin/kringle in the distribution. A
+# script sources this file before it sets any lower-case variable, and ends by calling launch.
+#
+#   JAVA_HOME          the Java to run with; default: the first java on the PATH
+#   KRINGLE_JAVA_OPTS  extra JVM options, which override those below
+
+# Commands that a worker runs get the caller's environment back (CommandEnvironment). The launcher overwrites LC_ALL, and
+# any exported variable that has the lower-case name of one of its own.
+case ${1:-} in serve | task | lease)
+  for KRINGLE_VARIABLE in LC_ALL $(compgen -e); do
+    if [[ $KRINGLE_VARIABLE == LC_ALL || $KRINGLE_VARIABLE == [[:lower:]]* && $KRINGLE_VARIABLE != *[![:alnum:]_]* ]]; then
+      export "KRINGLE_SAVED_$KRINGLE_VARIABLE=${!KRINGLE_VARIABLE+=}${!KRINGLE_VARIABLE-}"
+    fi
+  done
+  ;;
+esac
+
+# Force a UTF-8 locale: Java decodes arguments, variables and file names by the locale, and drops unmappable bytes. In a
+# UTF-8 locale, the two bytes of this letter count as one character. If no such locale exists, the command line rejects
+# ambiguous arguments.
+letter=$'\xc3\xbc'
+for locale in C.UTF-8 en_US.UTF-8 C; do
+  { export LC_ALL=$locale; } 2>/dev/null
+  if ((${#letter} == 1)); then break; fi
+done
+
+# If standard input is closed, the first file that Java opens would take its descriptor. Use an unreadable placeholder.
+if ! { true 3<&0; } 2>/dev/null; then exec 0>/dev/null; fi
+
+fail() {
+  echo "kringle: $1" >&2
+  exit 1
+}
+
+# Class loading takes half of the startup time, so a training run archives the classes of a node and some commands (JEP
+# 350). The JVM ignores an archive that does not match. An empty archive records that none can be created.
+archive() {
+  local data
+  data=$(mktemp -d)
+  "$java" "${options[@]}" -XX:TieredStopAtLevel=1 -XX:ArchiveClassesAtExit="$classes.new" -cp "$class_path" io.kringle.cli.CdsTrainingRun "$data" \
+    </dev/null &>/dev/null || rm -f "$classes.new"
+  rm -rf "$data"
+  if [[ ! -s $classes.new ]]; then : >"$classes.new"; fi
+  sync "$classes.new" 2>/dev/null || true
+  cksum <"$classes.new" >"$classes.sum"
+  mv "$classes.new" "$classes"
+}
+# The JVM crashes on a corrupt or truncated archive, so verify its checksum.
+archive_intact() {
+  [[ -s $classes && -r $classes.sum && $(cksum <"$classes") == "$(<"$classes.sum")" ]]
+}
+
+# Replaces this process with the command line. The caller sets these variables:
+#
+#   class_path         the class path
+#   main_jar           the jar of the command line; an older class archive is rebuilt
+#   classes_directory  the directory of the class archive; none is created if it is read-only
+#   lock_file          an existing file that is locked while the class archive is created
+launch() {
+  if [[ -n ${JAVA_HOME:-} ]]; then
+    java=$JAVA_HOME/bin/java
+    [[ -x $java ]] || fail "JAVA_HOME is $JAVA_HOME, which has no bin/java; correct or unset it"
+  else
+    java=$(readlink -f "$(command -v java)") || fail 'no java on the PATH; install Java 17 or newer, or set JAVA_HOME'
+  fi
+  # Reading the release file is quicker than asking java.
+  release=0
+  if [[ -r ${java%/bin/java}/release && $(<"${java%/bin/java}/release") =~ JAVA_VERSION=\"([0-9]+) ]]; then
+    release=${BASH_REMATCH[1]}
+    ((release >= 17)) || fail "$java is older than Java 17; set JAVA_HOME to a newer Java"
+  fi
+
+  options=(
+    -Djava.util.concurrent.ForkJoinPool.common.parallelism=2
+    -XX:-UsePerfData
+    # Keys and messages are UTF-8 on their way out too. (The first two are what JDK 17 goes by.)
+    -Dsun.stdout.encoding=UTF-8 -Dsun.stderr.encoding=UTF-8
+    -Dstdout.encoding=UTF-8 -Dstderr.encoding=UTF-8
+  )
+  if [[ ${KRINGLE_JAVA_OPTS:-} != *-XX:+Use*GC* ]]; then options+=(-XX:+UseSerialGC); fi
+
+  classes=$classes_directory/classes-$release.jsa
+  if [[ ! $classes -nt $main_jar && -w ${classes%/*} ]]; then
+    exec 9<"$lock_file"
+    if command -v flock >/dev/null; then flock 9; fi
+    if [[ ! $classes -nt $main_jar ]]; then archive || true; fi
+    exec 9<&-
+  fi
+  # Otherwise RocksDB starts a shell to detect the C library.
+  if [[ ${1:-} != serve && ${1:-} != task && ${1:-} != lease ]] && ! compgen -G '/lib/ld-musl-*' >/dev/null; then export ROCKSDB_MUSL_LIBC=false; fi
+  if archive_intact; then
+    # Keep JVM messages about the archive out of the output. JDK 25 logs errors even when it uses the archive.
+    options+=(-XX:SharedArchiveFile="$classes" -Xlog:disable '-Xlog:all=error,cds*=off:stderr')
+  fi
+
+  # After running out of memory, the state of the process is unknown, so kill it. Exit code 137 is unambiguous, whereas
+  # the JVM's ExitOnOutOfMemoryError uses 3, which means 'not found' here.
+  kill_on_oom=(-XX:+DisplayVMOutputToStderr '-XX:OnOutOfMemoryError=kill -9 %p')
+  case ${1:-} in
+    # A node runs for long and uses the optimizing compiler, which finishes in a third of the time if it inlines only
+    # small methods (docs/benchmarks.md#warm-up). Records are in RocksDB, off the heap.
+    node) options+=(-Xmx512m -XX:FreqInlineSize=60 "${kill_on_oom[@]}") ;;
+    # The demo ends before the optimizing compiler pays off.
+    demo) options+=(-Xmx512m -XX:TieredStopAtLevel=1 "${kill_on_oom[@]}") ;;
+    sim | load) options+=("${kill_on_oom[@]}") ;;
+    # One-shot commands must start fast. Relocating the class archive costs more than reading it.
+    *) options+=(-Xmx256m -XX:TieredStopAtLevel=1 -XX:+UnlockDiagnosticVMOptions -XX:ArchiveRelocationMode=0) ;;
+  esac
+  # Netty and RocksDB use native code; Netty and Scala use sun.misc.Unsafe. Newer JDKs require an opt-in.
+  if ((release >= 22)); then options+=(--enable-native-access=ALL-UNNAMED); fi
+  if ((release >= 23)); then options+=(--sun-misc-unsafe-memory-access=allow); fi
+
+  # Report which streams are terminals, since Java cannot test a single stream.
+  if [[ -t 1 ]]; then options+=(-Dkringle.terminal.out=true); fi
+  if [[ -t 2 ]]; then options+=(-Dkringle.terminal.err=true); fi
+
+  # Split into words on purpose.
+  # shellcheck disable=SC2206
+  options+=(${KRINGLE_JAVA_OPTS:-})
+
+  # Keep a node's files private to its user; RocksDB relies on the umask.
+  case ${1:-} in node | demo) umask 077 ;; esac
+
+  exec "$java" "${options[@]}" -cp "$class_path" io.kringle.cli.Main "$@"
+}
