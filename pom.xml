@@ -1,7 +1,8 @@
 <?xml version="1.0" encoding="UTF-8"?>
 <project xmlns="http://maven.apache.org/POM/4.0.0"
          xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance"
-         xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd">
+         xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd"
+         child.project.url.inherit.append.path="false">
   <modelVersion>4.0.0</modelVersion>
 
   <groupId>io.kringle</groupId>
@@ -11,6 +12,8 @@
 
   <name>Kringle</name>
   <description>A Pastry-style ring for Java: routing by key, a replicated store, topics.</description>
+  <!-- The domain of the group id. Confirm this URL and those under scm before the first upload: see CONTRIBUTING.md. -->
+  <url>https://kringle.io</url>
 
   <licenses>
     <license>
@@ -19,6 +22,22 @@
       <distribution>repo</distribution>
     </license>
   </licenses>
+
+  <developers>
+    <developer>
+      <id>maintainers</id>
+      <name>The Kringle maintainers</name>
+      <url>https://kringle.io</url>
+    </developer>
+  </developers>
+
+  <scm child.scm.connection.inherit.append.path="false"
+       child.scm.developerConnection.inherit.append.path="false"
+       child.scm.url.inherit.append.path="false">
+    <connection>scm:git:https://kringle.io/kringle.git</connection>
+    <developerConnection>scm:git:https://kringle.io/kringle.git</developerConnection>
+    <url>https://kringle.io/kringle.git</url>
+  </scm>
 
   <modules>
     <module>tools/lint</module>
@@ -43,7 +62,9 @@
     <module>simulation/explorer</module>
     <module>node/bundle</module>
     <module>gateways/spring</module>
+    <module>bom</module>
     <module>cli</module>
+    <module>tools/dist</module>
     <module>tools/bench</module>
     <module>samples</module>
     <module>samples/spring-boot</module>
@@ -99,6 +120,10 @@
 
     <!-- Only the starter, its sample and tools/lint turn this on. -->
     <spring.allowed>false</spring.allowed>
+
+    <!-- The command line, tools and samples turn this on. Every other module is published, and listed in bom/pom.xml. -->
+    <publish.skip>false</publish.skip>
+    <maven.deploy.skip>${publish.skip}</maven.deploy.skip>
 
     <!-- Whether tools/lint/pom.xml checks nothing: the profile quick. -->
     <lint.skip>false</lint.skip>
@@ -714,6 +739,7 @@
             <configuration>
               <excludes>
                 <exclude>io/kringle/checks/process/**</exclude>
+                <exclude>io/kringle/dist/**</exclude>
                 <exclude>**/sim/**</exclude>
                 <exclude>**/CopiedDirectoryTest.java</exclude>
                 <exclude>**/ReadmeTest.java</exclude>
@@ -747,6 +773,71 @@
       <modules>
         <module>tools/browser</module>
       </modules>
+    </profile>
+    <!-- What Maven Central requires besides the jars: sources, Javadoc and signatures. See tools/stage-release. -->
+    <profile>
+      <id>release</id>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-source-plugin</artifactId>
+            <version>3.4.0</version>
+            <configuration>
+              <skipSource>${publish.skip}</skipSource>
+            </configuration>
+            <executions>
+              <execution>
+                <id>sources</id>
+                <goals>
+                  <goal>jar-no-fork</goal>
+                </goals>
+              </execution>
+            </executions>
+          </plugin>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-javadoc-plugin</artifactId>
+            <version>3.12.0</version>
+            <configuration>
+              <skip>${publish.skip}</skip>
+              <!-- tools/lint runs doc lint. -->
+              <doclint>none</doclint>
+              <quiet>true</quiet>
+              <use>false</use>
+              <detectOfflineLinks>false</detectOfflineLinks>
+              <additionalJOptions>
+                <additionalJOption>-J-XX:TieredStopAtLevel=1</additionalJOption>
+                <additionalJOption>-J-XX:+UseSerialGC</additionalJOption>
+              </additionalJOptions>
+            </configuration>
+            <executions>
+              <execution>
+                <id>javadoc</id>
+                <goals>
+                  <goal>jar</goal>
+                </goals>
+              </execution>
+            </executions>
+          </plugin>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-gpg-plugin</artifactId>
+            <version>3.2.8</version>
+            <configuration>
+              <skip>${publish.skip}</skip>
+            </configuration>
+            <executions>
+              <execution>
+                <id>signatures</id>
+                <goals>
+                  <goal>sign</goal>
+                </goals>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
     </profile>
     <profile>
       <id>jdk-21</id>

@@ -15,6 +15,10 @@
   <name>Kringle samples</name>
   <description>Small programs to copy from.</description>
 
+  <properties>
+    <publish.skip>true</publish.skip>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>io.kringle</groupId>

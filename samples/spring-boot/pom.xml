@@ -17,6 +17,7 @@
   <description>A web shop whose instances share a cache, a service and a task queue.</description>
 
   <properties>
+    <publish.skip>true</publish.skip>
     <spring.allowed>true</spring.allowed>
     <test.forks>1</test.forks>
   </properties>

@@ -16,6 +16,10 @@
   <name>Kringle bench</name>
   <description>Measurements of whole nodes against references in the same run. Not shipped.</description>
 
+  <properties>
+    <publish.skip>true</publish.skip>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>io.kringle</groupId>

@@ -17,6 +17,7 @@
   <description>Tests the web console in the system's Chromium. Part of the build only with the profile browser.</description>
 
   <properties>
+    <publish.skip>true</publish.skip>
     <maven.install.skip>true</maven.install.skip>
     <maven.deploy.skip>true</maven.deploy.skip>
   </properties>

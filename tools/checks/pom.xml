@@ -17,6 +17,7 @@
   <description>What holds for the whole: architecture, documents, and rings of real processes. Tests only.</description>
 
   <properties>
+    <publish.skip>true</publish.skip>
     <!-- Processes wait for each other more than they work. -->
     <test.forks>3</test.forks>
   </properties>

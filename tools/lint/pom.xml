@@ -22,6 +22,7 @@
   <description>Checks of the sources of all modules.</description>
 
   <properties>
+    <publish.skip>true</publish.skip>
     <spring.allowed>true</spring.allowed>
   </properties>
 

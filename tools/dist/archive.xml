@@ -1,0 +1,93 @@
+<?xml version="1.0" encoding="UTF-8"?>
+<!-- Builds target/kringle-VERSION.tar.gz for one platform. pom.xml passes root, target, name and requested. -->
+<project default="archive">
+  <!-- The supported platforms, with the names that RocksDB and Netty give them. bin/kringle derives the same names. -->
+  <property name="rocksdb.linux-x86_64" value="linux64.so"/>
+  <property name="rocksdb.linux-x86_64-musl" value="linux64-musl.so"/>
+  <property name="rocksdb.linux-aarch64" value="linux-aarch64.so"/>
+  <property name="rocksdb.linux-aarch64-musl" value="linux-aarch64-musl.so"/>
+  <property name="rocksdb.macos-x86_64" value="osx-x86_64.jnilib"/>
+  <property name="rocksdb.macos-aarch64" value="osx-arm64.jnilib"/>
+  <property name="epoll.linux-x86_64" value="linux-x86_64"/>
+  <property name="epoll.linux-aarch64" value="linux-aarch_64"/>
+
+  <!-- Sets a property to the value of another, if that one exists. -->
+  <macrodef name="lookup">
+    <attribute name="property"/>
+    <attribute name="from"/>
+    <sequential>
+      <condition property="@{property}" value="${@{from}}">
+        <isset property="@{from}"/>
+      </condition>
+    </sequential>
+  </macrodef>
+
+  <target name="platform">
+    <condition property="host.os" value="macos">
+      <os family="mac"/>
+    </condition>
+    <condition property="host.os" value="linux" else="${os.name}">
+      <os name="linux"/>
+    </condition>
+    <condition property="host.arch" value="x86_64" else="${os.arch}">
+      <os arch="amd64"/>
+    </condition>
+    <condition property="host.libc" value="-musl" else="">
+      <and>
+        <available file="/lib/ld-musl-${host.arch}.so.1"/>
+        <!-- A glibc system may have musl installed too. -->
+        <not>
+          <available file="/etc/ld.so.conf"/>
+        </not>
+      </and>
+    </condition>
+    <condition property="platform" value="${host.os}-${host.arch}${host.libc}" else="${requested}">
+      <equals arg1="${requested}" arg2="host"/>
+    </condition>
+    <lookup property="rocksdb" from="rocksdb.${platform}"/>
+    <lookup property="epoll" from="epoll.${platform}"/>
+    <property name="epoll" value="none"/>
+    <fail unless="rocksdb"
+          message="There is no distribution for ${platform}. Set -Ddist.platform to linux-x86_64, linux-aarch64, one of these followed by -musl, macos-x86_64 or macos-aarch64."/>
+  </target>
+
+  <target name="archive" depends="platform">
+    <property name="home" location="${target}/stage"/>
+    <delete dir="${home}"/>
+    <delete>
+      <fileset dir="${target}" includes="kringle-*.tar.gz" erroronmissingdir="false"/>
+    </delete>
+
+    <copy todir="${home}">
+      <fileset dir="${root}/tools/dist/src/main/dist"/>
+      <fileset dir="${root}" includes="LICENSE CHANGELOG.md"/>
+    </copy>
+    <copy todir="${home}/lib" file="${root}/cli/src/main/bash/launcher.sh"/>
+    <echo file="${home}/lib/platform" message="${platform}&#10;"/>
+
+    <copy todir="${home}/lib" flatten="true">
+      <restrict>
+        <path refid="maven.runtime.classpath"/>
+        <name name="*.jar"/>
+        <not>
+          <name name="*rocksdbjni-*.jar"/>
+        </not>
+        <or>
+          <name name="*-native-epoll-*-${epoll}.jar"/>
+          <not>
+            <name name="*-native-epoll-*.jar"/>
+          </not>
+        </or>
+      </restrict>
+    </copy>
+    <basename property="rocksdb.jar" file="${org.rocksdb:rocksdbjni:jar}" suffix=".jar"/>
+    <zip destfile="${home}/lib/${rocksdb.jar}-${platform}.jar">
+      <zipfileset src="${org.rocksdb:rocksdbjni:jar}" includes="META-INF/** org/** librocksdbjni-${rocksdb}"/>
+    </zip>
+
+    <tar destfile="${target}/${name}.tar.gz" compression="gzip" longfile="posix">
+      <tarfileset dir="${home}" prefix="${name}" excludes="bin/*"/>
+      <tarfileset dir="${home}" prefix="${name}" includes="bin/*" filemode="755"/>
+    </tar>
+  </target>
+</project>

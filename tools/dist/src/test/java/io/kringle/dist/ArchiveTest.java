@@ -1,0 +1,191 @@
+package io.kringle.dist;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.kringle.testkit.Await;
+import io.kringle.testkit.Checkout;
+import io.kringle.testkit.FreeAddresses;
+import java.io.File;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import java.util.zip.ZipEntry;
+import java.util.zip.ZipFile;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Unpacks the archive that {@code mvn package} built, and uses it as an operator would. */
+final class ArchiveTest {
+  /** Hides the modules that only a JDK has, such as the compiler. */
+  private static final String JRE_OPTIONS =
+      "--limit-modules=java.se,jdk.crypto.ec,jdk.management,jdk.net,jdk.unsupported"
+          + " -XX:TieredStopAtLevel=1";
+
+  @TempDir static Path directory;
+  private static Path home;
+  private static String version;
+
+  @BeforeAll
+  static void unpack() throws Exception {
+    String pom = Files.readString(Checkout.root().resolve("pom.xml"));
+    version = pom.replaceFirst("(?s).*?<version>([^<]+)</version>.*", "$1");
+    Path archive = Checkout.root().resolve("tools/dist/target/kringle-" + version + ".tar.gz");
+    Path parent = Files.createDirectory(directory.resolve("with space"));
+    succeed("tar", "-xzf", archive.toString(), "-C", parent.toString());
+    home = parent.resolve("kringle-" + version);
+    Files.createSymbolicLink(directory.resolve("kringle"), home.resolve("bin/kringle"));
+    // Saves the training run, which ScriptTest covers: an empty class archive is not rebuilt.
+    Files.createFile(home.resolve("lib/classes-" + Runtime.version().feature() + ".jsa"));
+  }
+
+  @Test
+  void threeNodesFormARingAndSurviveTheLossOfOne() throws Exception {
+    List<String> addresses = FreeAddresses.of(6);
+    List<String> peers = addresses.subList(0, 3);
+    List<String> http = addresses.subList(3, 6);
+    List<Process> nodes = new ArrayList<>();
+    try {
+      for (int i = 0; i < 3; i++) {
+        nodes.add(
+            start(
+                directory.resolve(i + ".log"),
+                "./kringle",
+                "node",
+                "--config=" + home.resolve("conf/kringle.conf"),
+                "--data=data-" + i,
+                "--listen=" + peers.get(i),
+                "--http=" + http.get(i),
+                "--seeds=" + String.join(",", peers),
+                "--expect=3"));
+      }
+      for (int i = 0; i < 3; i++) {
+        Path log = directory.resolve(i + ".log");
+        Await.await().untilAsserted(() -> assertThat(log).content().contains("ready id="));
+      }
+      Await.await()
+          .untilAsserted(() -> succeed("./kringle", "put", "--node", http.get(0), "k", "v"));
+
+      nodes.get(0).destroy();
+      assertThat(exitCode(nodes.get(0))).isZero();
+
+      Await.await()
+          .untilAsserted(
+              () ->
+                  assertThat(succeed("./kringle", "get", "--node", http.get(2), "k"))
+                      .isEqualTo("v"));
+      assertThat(directory.resolve("data-2/records/CURRENT")).exists();
+    } finally {
+      nodes.forEach(node -> node.destroyForcibly().onExit().join());
+    }
+  }
+
+  @Test
+  void commentedSettingsAreValid() throws Exception {
+    String settings = Files.readString(home.resolve("conf/kringle.conf"));
+    Files.writeString(directory.resolve("all.conf"), settings.replaceAll("#(?=\\w)", ""));
+
+    assertThat(succeed("./kringle", "node", "--config=all.conf", "--print-config"))
+        .contains("kringle.expect = 3");
+  }
+
+  @Test
+  void aNodeRefusesToStartOnAnotherPlatform() throws Exception {
+    Path file = home.resolve("lib/platform");
+    String platform = Files.readString(file);
+    Files.writeString(file, "linux-vax\n");
+    try {
+      Path output = directory.resolve("platform.log");
+      assertThat(exitCode(start(output, "./kringle", "node", "--print-config"))).isEqualTo(1);
+      assertThat(output).content().contains("is for linux-vax", "=" + platform.strip());
+    } finally {
+      Files.writeString(file, platform);
+    }
+  }
+
+  @Test
+  void containsTheNativeLibrariesOfOnePlatform() throws IOException {
+    List<String> libraries = new ArrayList<>();
+    for (String jar : jars()) {
+      try (ZipFile zip = new ZipFile(home.resolve("lib").resolve(jar).toFile())) {
+        zip.stream()
+            .map(ZipEntry::getName)
+            .filter(name -> name.matches(".*\\.(so|jnilib|dylib|dll)"))
+            .forEach(libraries::add);
+      }
+    }
+    assertThat(libraries).filteredOn(name -> name.contains("rocksdb")).hasSize(1);
+    assertThat(libraries).filteredOn(name -> !name.contains("rocksdb")).hasSizeLessThan(2);
+  }
+
+  @Test
+  void everyLibraryHasANotice() throws IOException {
+    List<String> prefixes =
+        Pattern.compile("`([\\w-]+-)`")
+            .matcher(Files.readString(home.resolve("THIRD-PARTY.md")))
+            .results()
+            .map(match -> match.group(1))
+            .toList();
+
+    assertThat(home.resolve("LICENSE")).isNotEmptyFile();
+    assertThat(jars())
+        .filteredOn(jar -> !jar.startsWith("kringle-"))
+        .isNotEmpty()
+        .allMatch(jar -> prefixes.stream().anyMatch(jar::startsWith), "is in THIRD-PARTY.md");
+  }
+
+  @Test
+  void manifestsNameTheImageOfThisVersion() throws IOException {
+    for (String file : List.of("Containerfile", "compose.yaml", "kubernetes.yaml")) {
+      String text = Files.readString(home.resolve("deploy").resolve(file));
+      assertThat(Pattern.compile("kringle:(\\d+\\.\\S+)").matcher(text).results())
+          .as(file)
+          .extracting(match -> match.group(1))
+          .containsOnly(version);
+    }
+  }
+
+  private static List<String> jars() throws IOException {
+    try (Stream<Path> files = Files.list(home.resolve("lib"))) {
+      return files
+          .map(file -> file.getFileName().toString())
+          .filter(name -> name.endsWith(".jar"))
+          .toList();
+    }
+  }
+
+  /** Runs a command that must succeed, and returns its output. */
+  private static String succeed(String... command) throws IOException, InterruptedException {
+    Path output = Files.createTempFile(directory, "command", ".log");
+    int code = exitCode(start(output, command));
+    assertThat(code).as(Files.readString(output)).isZero();
+    return Files.readString(output);
+  }
+
+  private static int exitCode(Process process) throws InterruptedException {
+    try {
+      assertThat(process.waitFor(Await.LIMIT.toSeconds(), TimeUnit.SECONDS)).isTrue();
+      return process.exitValue();
+    } finally {
+      process.destroyForcibly();
+    }
+  }
+
+  private static Process start(Path output, String... command) throws IOException {
+    ProcessBuilder builder = new ProcessBuilder(command);
+    builder.environment().put("JAVA_HOME", System.getProperty("java.home"));
+    builder.environment().put("KRINGLE_JAVA_OPTS", JRE_OPTIONS);
+    builder.environment().put("KRINGLE_START_TIMEOUT", Await.LIMIT.toSeconds() + "s");
+    return builder
+        .directory(directory.toFile())
+        .redirectInput(new File("/dev/null"))
+        .redirectErrorStream(true)
+        .redirectOutput(output.toFile())
+        .start();
+  }
+}
