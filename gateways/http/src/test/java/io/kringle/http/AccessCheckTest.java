@@ -3,6 +3,7 @@ package io.kringle.http;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kringle.KringleException;
+import io.kringle.KringleFuture;
 import io.kringle.KringleStore;
 import io.kringle.StoreEntry;
 import io.kringle.auth.Authenticator;
@@ -64,6 +65,19 @@ class AccessCheckTest {
         }
       };
 
+  private static Object asKringleFuture(Object stage) {
+    return Proxy.newProxyInstance(
+        KringleFuture.class.getClassLoader(),
+        new Class<?>[] {KringleFuture.class},
+        (proxy, method, arguments) -> {
+          Object result =
+              CompletionStage.class
+                  .getMethod(method.getName(), method.getParameterTypes())
+                  .invoke(stage, arguments);
+          return method.getReturnType().isInterface() ? asKringleFuture(result) : result;
+        });
+  }
+
   private CompletableFuture<Response> put() {
     KringleStore store =
         (KringleStore)
@@ -72,7 +86,7 @@ class AccessCheckTest {
                 new Class<?>[] {KringleStore.class},
                 (proxy, method, arguments) -> {
                   assertThat(method.getName()).isEqualTo("get");
-                  return ring;
+                  return asKringleFuture(ring);
                 });
     AccessCheck access =
         new AccessCheck(Optional.of(new Authenticator(new Tokens(store), Optional.empty())));
