@@ -16,9 +16,14 @@ import java.util.concurrent.CompletableFuture;
 
 /** The route that serves the OpenAPI document to any caller with a valid token. */
 public final class OpenApiRoutes implements RouteProvider {
-  /** Generated for the first request, so that a node's start does not pay for it. */
+  /**
+   * Generated for the first request, on its own thread so that other connections are not delayed.
+   */
   private static final class Document {
-    static final byte[] JSON = HttpJson.write(OpenApi.describe(RouteTable.PROVIDERS));
+    static final CompletableFuture<byte[]> JSON =
+        CompletableFuture.supplyAsync(
+            () -> HttpJson.write(OpenApi.describe(RouteTable.PROVIDERS)),
+            task -> new Thread(task, "kringle-openapi").start());
   }
 
   @Override
@@ -38,7 +43,8 @@ public final class OpenApiRoutes implements RouteProvider {
             .returns(Body.json(Object.class), 200)
             .to(
                 request ->
-                    CompletableFuture.completedFuture(
-                        Response.of(200, ContentType.JSON, Document.JSON))));
+                    request
+                        .after(Document.JSON)
+                        .thenApply(json -> Response.of(200, ContentType.JSON, json))));
   }
 }
