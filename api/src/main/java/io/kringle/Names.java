@@ -17,6 +17,9 @@ public final class Names {
    */
   public static final String RESERVED = "\uDBFF\uDFFF";
 
+  /** The prefix of the keys in which Kringle keeps its own records, such as access tokens. */
+  public static final String INTERNAL = ".kringle/";
+
   private static final int ABBREVIATED_LENGTH = 40;
 
   private Names() {}

@@ -1,5 +1,6 @@
 package io.kringle.cli;
 
+import io.kringle.cli.backup.BackupCommands;
 import io.kringle.cli.calls.CallCommands;
 import io.kringle.cli.demo.DemoCommand;
 import io.kringle.cli.leases.LeaseCommands;
@@ -20,6 +21,7 @@ final class Commands {
       Stream.of(
               List.of(DemoCommand.class),
               NodeCommands.ALL,
+              BackupCommands.ALL,
               SecurityCommands.ALL,
               StoreCommands.ALL,
               TopicCommands.ALL,

@@ -50,9 +50,9 @@ public interface ItemCollections {
 
   /**
    * Returns the collection's clock, in milliseconds since its arc was created; 0 if this node does
-   * not lead it. The clock stops only while a majority is down, and is never set. A crash sets it
-   * back by at most {@link #MAX_CLOCK_LOSS} while the handler {@linkplain Handler#hasDeadline has a
-   * deadline}.
+   * not lead it. The clock stops only while a majority is down, and between a backup and its
+   * restore. A crash sets it back by at most {@link #MAX_CLOCK_LOSS} while the handler {@linkplain
+   * Handler#hasDeadline has a deadline}.
    */
   long time(Id collection);
 
@@ -149,13 +149,23 @@ public interface ItemCollections {
      * each quiet arc that is led here.
      */
     boolean hasDeadline(Arc range);
+
+    /**
+     * Returns the value with which an item of a backup is restored; empty to leave the item out.
+     * Override it for items that refer to the nodes of the original ring. Times need no change, as
+     * the collection's {@link ItemCollections#time} continues. The item comes from a file, so the
+     * method must not throw whatever the item contains.
+     */
+    default Optional<Bytes> restoredValue(Item item) {
+      return Optional.of(item.value());
+    }
   }
 
   /**
    * Identifies a period of leadership by the arc's number and its Raft term.
    *
    * @param recoveries how often the arc was recovered; each recovery may have lost committed
-   *     changes
+   *     changes. A restore from a backup counts as more recoveries than the original ring has had
    */
   record LeaderTerm(long arc, long term, int recoveries) {}
 

@@ -13,6 +13,8 @@ package io.kringle.replication;
  * @param sent records sent in snapshots
  * @param damaged times that records were found corrupt, or different from other replicas
  * @param recovered arcs recovered here without a majority
+ * @param backupSnapshots current number of snapshots that backups hold
+ * @param restoring current number of replicas whose restore is unfinished
  * @param space current space of the storage
  */
 public record ReplicationStats(
@@ -26,4 +28,6 @@ public record ReplicationStats(
     long sent,
     long damaged,
     long recovered,
+    int backupSnapshots,
+    int restoring,
     StorageSpace space) {}

@@ -113,6 +113,12 @@ public final class NodeRequest {
     return this;
   }
 
+  /** Waits this long for the response, instead of 15 seconds. */
+  public NodeRequest timeout(Duration time) {
+    timeout = Optional.of(time);
+    return this;
+  }
+
   /** Removes the timeout, for a request whose duration depends on the amount of data. */
   public NodeRequest noTimeout() {
     timeout = Optional.empty();

@@ -8,7 +8,6 @@ import io.kringle.cli.load.LoadCounts;
 import io.kringle.cli.node.RingDiagram;
 import io.kringle.cli.support.Progress;
 import io.kringle.cli.support.Terminal;
-import io.kringle.http.model.JsonBytes;
 import io.kringle.http.model.RingJson;
 import io.kringle.http.model.StoreJson;
 import io.kringle.ring.Bytes;
@@ -17,7 +16,6 @@ import java.io.PrintStream;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongConsumer;
@@ -209,11 +207,7 @@ final class Demo {
       List<UnicodeRecords.Row> some = records.subList(i, Math.min(records.size(), i + BATCH_SIZE));
       NodeClient node = nodes.get(i / BATCH_SIZE % nodes.size());
       List<StoreJson.Operation> operations =
-          some.stream()
-              .map(
-                  row ->
-                      LoadBatch.operation(Optional.of(row.key()), Optional.empty(), JsonBytes.NONE))
-              .toList();
+          some.stream().map(row -> LoadBatch.get(row.key())).toList();
       reads.submit(
           node.post("/v1/kv:batch").json(new StoreJson.Batch(operations)),
           response -> {

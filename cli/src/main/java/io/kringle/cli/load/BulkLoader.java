@@ -11,6 +11,7 @@ import java.util.Comparator;
 import java.util.HashSet;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -76,6 +77,11 @@ public final class BulkLoader implements LoadBatch.Listener {
 
   /** Adds a row, blocking while the buffer is full; throws if an earlier batch has failed. */
   public void put(long line, String key, Bytes value) throws InterruptedException {
+    put(new LoadBatch.Row(line, key, value, Optional.empty(), Optional.empty()));
+  }
+
+  /** Adds a row that may have a content type or a time to live. */
+  public void put(LoadBatch.Row row) throws InterruptedException {
     counts.read.incrementAndGet();
     int maxRows = target.isOrdered() ? MAX_ORDERED_ROWS : MAX_ROWS;
     synchronized (this) {
@@ -83,8 +89,8 @@ public final class BulkLoader implements LoadBatch.Listener {
         wait();
       }
       rethrow();
-      waiting.add(new LoadBatch.Row(line, key, value));
-      waitingBytes += value.size();
+      waiting.add(row);
+      waitingBytes += row.value().size();
     }
     sendBatches();
   }

@@ -57,13 +57,7 @@ public final class LoadBatch {
     Target RECORDS =
         (node, rows) ->
             node.post("/v1/kv:batch")
-                .json(
-                    new StoreJson.Batch(
-                        rows.stream()
-                            .map(
-                                row ->
-                                    operation(Optional.empty(), Optional.of(row.key()), row.json()))
-                            .toList()));
+                .json(new StoreJson.Batch(rows.stream().map(Row::put).toList()));
 
     /** Builds the idempotent request for some rows. Its response must bind to {@code Results}. */
     NodeRequest request(NodeClient node, List<Row> rows);
@@ -78,7 +72,23 @@ public final class LoadBatch {
   }
 
   /** A key and value, with their line number in the input. */
-  public record Row(long line, String key, Bytes value) {
+  public record Row(
+      long line, String key, Bytes value, Optional<String> contentType, Optional<Long> ttlMillis) {
+    private StoreJson.Operation put() {
+      JsonBytes json = json();
+      return new StoreJson.Operation(
+          Optional.empty(),
+          Optional.of(key),
+          Optional.empty(),
+          json.value(),
+          json.base64(),
+          ttlMillis.map(millis -> millis + "ms"),
+          contentType,
+          Optional.empty(),
+          false,
+          false);
+    }
+
     public JsonBytes json() {
       return JsonBytes.of(value.array());
     }
@@ -91,12 +101,11 @@ public final class LoadBatch {
 
   private record Retry(List<Row> rows, String reason) {}
 
-  /** Creates an unconditional read or write for a batch of the store. */
-  public static StoreJson.Operation operation(
-      Optional<String> get, Optional<String> put, JsonBytes value) {
+  /** Creates a read for a batch of the store. */
+  public static StoreJson.Operation get(String key) {
     Optional<String> none = Optional.empty();
     return new StoreJson.Operation(
-        get, put, none, value.value(), value.base64(), none, none, Optional.empty(), false, false);
+        Optional.of(key), none, none, none, none, none, none, Optional.empty(), false, false);
   }
 
   /** Sends the rows; fails if a row is still not stored after the last attempt. */

@@ -20,16 +20,21 @@ final class JsonRowReader implements RowReader {
   /** A longer line is refused without being buffered. */
   private static final int MAX_LINE_LENGTH = 2 << 20;
 
+  /** Fits the largest value, even if every byte is printed as an escape of six characters. */
+  private static final int MAX_SCAN_LINE_LENGTH = 6 << 20;
+
   private static final JsonFactory STRICT =
       JsonFactory.builder().enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION).build();
 
   private final BufferedReader reader;
   private final String field;
+  private final int maxLength;
   private long line;
 
   JsonRowReader(BufferedReader reader, String field) {
     this.reader = reader;
     this.field = field;
+    this.maxLength = field.isEmpty() ? MAX_SCAN_LINE_LENGTH : MAX_LINE_LENGTH;
   }
 
   @Override
@@ -37,9 +42,9 @@ final class JsonRowReader implements RowReader {
     StringBuilder text = new StringBuilder();
     while (readLine(text)) {
       line++;
-      if (text.length() > MAX_LINE_LENGTH) {
+      if (text.length() > maxLength) {
         return Optional.of(
-            new Refused(line, "the line is longer than " + MAX_LINE_LENGTH + " characters"));
+            new Refused(line, "the line is longer than " + maxLength + " characters"));
       }
       if (!text.toString().isBlank()) {
         return Optional.of(parse(text.toString().strip()));
@@ -55,7 +60,7 @@ final class JsonRowReader implements RowReader {
       return false;
     }
     while (character >= 0 && character != '\n') {
-      if (text.length() <= MAX_LINE_LENGTH) {
+      if (text.length() <= maxLength) {
         text.append((char) character);
       }
       character = reader.read();
@@ -66,6 +71,9 @@ final class JsonRowReader implements RowReader {
   private Row parse(String text) throws IOException {
     if (RowReader.hasLoneSurrogate(text)) {
       return new Refused(line, "not UTF-8");
+    }
+    if (field.isEmpty()) {
+      return ScanLines.parse(line, text);
     }
     try (JsonParser parser = STRICT.createParser(text)) {
       return parser.nextToken() == JsonToken.START_OBJECT

@@ -19,7 +19,9 @@ import picocli.CommandLine.Parameters;
     name = "load",
     description = {
       "Store every row of a file: JSON Lines, or CSV with a header line.",
-      "Each row is stored as JSON, with its key field as the key; JSON rows are stored "
+      "Without --key, the file is the output of scan --json, and each record gets the same value,"
+          + " content type and remaining time to live.",
+      "With --key, each row is stored as JSON, with its key field as the key; JSON rows are stored "
           + "verbatim. Existing values are overwritten, and the last row of a key wins.",
       "Rows that cannot be stored are reported with their line numbers, and the command exits 1. If"
           + " the node is unavailable for a minute, the command stops and exits 5.",
@@ -36,9 +38,8 @@ final class LoadCommand implements Callable<Integer> {
 
   @Option(
       names = "--key",
-      required = true,
       paramLabel = "FIELD",
-      description = "The field that holds the key.")
+      description = "The field that holds the key. Default: the file is the output of scan --json.")
   private String field = "";
 
   /** The fields of the first row without a key. */
@@ -79,7 +80,9 @@ final class LoadCommand implements Callable<Integer> {
       loader.refuse(keylessRow.line(), "the key field '" + field + "' is missing");
     } else if (row instanceof RowReader.Valid valid) {
       hasKeys = true;
-      loader.put(valid.line(), valid.key(), valid.value());
+      loader.put(
+          new LoadBatch.Row(
+              valid.line(), valid.key(), valid.value(), valid.contentType(), valid.ttlMillis()));
     }
   }
 }

@@ -42,7 +42,13 @@ interface RowReader extends AutoCloseable {
   }
 
   /** A row that can be stored. */
-  record Valid(long line, String key, Bytes value) implements Row {}
+  record Valid(
+      long line, String key, Bytes value, Optional<String> contentType, Optional<Long> ttlMillis)
+      implements Row {
+    Valid(long line, String key, Bytes value) {
+      this(line, key, value, Optional.empty(), Optional.empty());
+    }
+  }
 
   /** A row that cannot be read. */
   record Refused(long line, String reason) implements Row {}
@@ -54,7 +60,7 @@ interface RowReader extends AutoCloseable {
    * Opens a reader for JSON Lines if the input starts with a brace or bracket, and otherwise for
    * CSV.
    *
-   * @param field the field that holds the key
+   * @param field the field that holds the key; empty for the output of {@code scan --json}
    * @throws CommandFailure if the header of a CSV file lacks that field
    */
   static RowReader read(InputStream in, String field) throws IOException {
@@ -72,7 +78,7 @@ interface RowReader extends AutoCloseable {
       throw CommandFailure.usage(
           "the input is compressed with gzip: pipe it through 'gunzip -c' and pass - as FILE");
     }
-    return first == '{' || first == '['
+    return field.isEmpty() || first == '{' || first == '['
         ? new JsonRowReader(reader, field)
         : new CsvRowReader(reader, field);
   }

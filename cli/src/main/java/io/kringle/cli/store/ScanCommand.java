@@ -18,7 +18,8 @@ import picocli.CommandLine.Option;
       "List the keys that have a value, one per line, ordered by the hash of the key.",
       "Keys are escaped: \\n"
           + " for a newline, \\t for a tab, \\\\ for a backslash, and for example \\u001b for other"
-          + " control characters. With --json, keys are JSON strings."
+          + " control characters. With --json, each line is a whole record, which load can store"
+          + " again."
     })
 final class ScanCommand implements Runnable {
   private static final int PAGE_SIZE = 500;
@@ -59,7 +60,13 @@ final class ScanCommand implements Runnable {
   private void print(StoreJson.Entry entry) {
     byte[] value = entry.content().bytes().orElseThrow();
     if (node.json()) {
-      node.printValue(value, json -> json.put("key", entry.key()).put("version", entry.version()));
+      node.printValue(
+          value,
+          json -> {
+            json.put("key", entry.key()).put("version", entry.version());
+            entry.contentType().ifPresent(type -> json.put("contentType", type));
+            entry.ttlMillis().ifPresent(millis -> json.put("ttlMillis", millis));
+          });
     } else if (values) {
       Terminal.printLine(TerminalEscapes.text(entry.key()) + "\t", value);
     } else {

@@ -1,8 +1,10 @@
 package io.kringle.auth;
 
+import io.kringle.Names;
+
 /** Identifies the store keys that Kringle uses internally, and hides from remote clients. */
 public final class ReservedKeys {
-  public static final String PREFIX = ".kringle/";
+  public static final String PREFIX = Names.INTERNAL;
 
   private ReservedKeys() {}
 

@@ -116,6 +116,10 @@ class RoutePermissionsTest {
       POST /v1/leave -
       DELETE /v1/leave -
       POST /v1/arcs/{arc}/recover -
+      POST /v1/backup -
+      POST /v1/restore/begin -
+      POST /v1/restore/pages -
+      POST /v1/restore/finish -
       GET /v1/tokens -
       POST /v1/tokens -
       DELETE /v1/tokens/{token} -

@@ -71,6 +71,10 @@ public final class HealthCheck implements RingListener {
     problems.addAll(ring.otherRings());
     List<String> warnings = lostRedundancy();
     SpaceHealth.warning(space).ifPresent(warnings::add);
+    if (replication.stats().restoring() > 0) {
+      // Not a reason to be unready: the restore itself must reach the node.
+      warnings.add("the ring is closed to clients until a restore from a backup is finished");
+    }
     return new Health(true, isReady, problems, warnings);
   }
 

@@ -12,10 +12,14 @@ import io.kringle.node.spi.NodeContext;
 import io.kringle.node.spi.ProtocolStack;
 import io.kringle.ring.Schema;
 import io.kringle.ring.settings.SettingsReader;
+import io.kringle.spi.BackupService;
 import java.util.List;
 import java.util.Map;
 
-/** Installs {@link KringleMembers} and {@link KringleRing}, which every node has. */
+/**
+ * Installs {@link KringleMembers}, {@link KringleRing} and {@link BackupService}, which every node
+ * has.
+ */
 public final class MembersFeature implements Feature {
 
   /** First, so that a node reports that it stops before the other layers begin to stop. */
@@ -46,14 +50,19 @@ public final class MembersFeature implements Feature {
   public FeatureRuntime runtime(NodeContext context) {
     Handlers handlers = context.handlerPools().get();
     LiveMembers members = new LiveMembers(context, handlers);
-    return new Api(members, new LiveRing(context.calls(), handlers, members::isServing));
+    return new Api(
+        members,
+        new LiveRing(context.calls(), handlers, members::isServing),
+        new LiveBackups(context.calls()));
   }
 
-  private record Api(LiveMembers members, LiveRing ring) implements FeatureRuntime {
+  private record Api(LiveMembers members, LiveRing ring, BackupService backups)
+      implements FeatureRuntime {
 
     @Override
     public Map<Class<?>, Object> apis() {
-      return Map.of(KringleMembers.class, members, KringleRing.class, ring);
+      return Map.of(
+          KringleMembers.class, members, KringleRing.class, ring, BackupService.class, backups);
     }
 
     @Override

@@ -11,6 +11,7 @@ import io.kringle.node.spi.MetricsSnapshot;
 import io.kringle.node.spi.ProtocolStack;
 import io.kringle.replication.ArcStatus;
 import io.kringle.replication.ArcStorage;
+import io.kringle.replication.Backups;
 import io.kringle.replication.ItemCollections;
 import io.kringle.replication.Records;
 import io.kringle.replication.Recovery;
@@ -320,6 +321,11 @@ public final class NodeStack implements ProtocolStack {
   }
 
   @Override
+  public Backups backups() {
+    return replication.backups();
+  }
+
+  @Override
   public void recover(long arc, RecoveryConsent consent, Consumer<Result<Recovery>> done) {
     replication.recover(arc, consent, done);
   }
@@ -420,6 +426,8 @@ public final class NodeStack implements ProtocolStack {
         .gauge("replication.leading", stats.leading())
         .gauge("replication.broken", stats.broken())
         .gauge("replication.pending", stats.pending())
+        .gauge("replication.backups", stats.backupSnapshots())
+        .gauge("replication.restoring", stats.restoring())
         .counter("replication.elections", stats.elections())
         .counter("replication.applied", stats.applied())
         .counter("replication.snapshots", stats.snapshots())

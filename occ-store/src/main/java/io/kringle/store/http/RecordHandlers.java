@@ -248,7 +248,8 @@ final class RecordHandlers {
         entry.version(),
         entry.contentType(),
         JsonBytes.of(entry.value()),
-        entry.fence().stream().boxed().findFirst());
+        entry.fence().stream().boxed().findFirst(),
+        entry.timeToLive().map(Duration::toMillis));
   }
 
   /**

@@ -82,6 +82,7 @@ final class WatchStream {
                 entry.version(),
                 entry.contentType(),
                 JsonBytes.of(entry.value()),
+                Optional.empty(),
                 Optional.empty());
         text.writeBytes(
             QueuedEvent.json(entry.version(), entry.value().isPresent() ? "put" : "deleted", json));

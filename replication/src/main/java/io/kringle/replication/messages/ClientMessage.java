@@ -50,7 +50,8 @@ public interface ClientMessage extends Message {
           Dropped,
           Busy,
           OutOfSpace,
-          NoMajority {}
+          NoMajority,
+          Restoring {}
 
   /** The leader's own status of the arc. */
   record Located(Peer leader, ArcStatus status) implements Reply {}
@@ -127,4 +128,7 @@ public interface ClientMessage extends Message {
 
   /** Rejects a request without effect, because a majority is down. */
   record NoMajority() implements MutationReply {}
+
+  /** Rejects a request without effect, because the arc is being restored from a backup. */
+  record Restoring() implements MutationReply {}
 }

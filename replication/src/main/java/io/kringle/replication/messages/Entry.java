@@ -9,6 +9,7 @@ import io.kringle.ring.Bytes;
 import io.kringle.ring.Id;
 import io.kringle.ring.Message;
 import io.kringle.ring.Peer;
+import io.kringle.spi.RestorePlan;
 import java.util.List;
 import java.util.Optional;
 
@@ -29,6 +30,7 @@ public sealed interface Entry extends Message {
   /** Returns whether the entry adds data, and so is rejected when space has run out. */
   default boolean hasValue() {
     return this instanceof AddItems
+        || this instanceof RestoreRow
         || (this instanceof ChangeCollection change && change.addsData())
         || (this instanceof Put put
             && (put.write().value().isPresent()
@@ -54,6 +56,9 @@ public sealed interface Entry extends Message {
     }
     if (this instanceof Expire expire) {
       return Optional.of(Id.ofKey(expire.key()));
+    }
+    if (this instanceof RestoreRow restore) {
+      return Optional.of(StorageKeys.of(restore.key()).id());
     }
     if (this instanceof AddItems items) {
       return Optional.of(items.ledger());
@@ -139,6 +144,16 @@ public sealed interface Entry extends Message {
       removed = List.copyOf(removed);
     }
   }
+
+  /**
+   * Stores one row of a backup, whose times and version the leader has converted.
+   *
+   * @param value encoded as in storage, with its checksum
+   */
+  record RestoreRow(long term, String key, Bytes value, long time) implements Entry {}
+
+  /** Closes the arc for a restore, or opens it again. */
+  record MarkRestore(long term, RestorePlan plan, RestoreMark.Step step) implements Entry {}
 
   /** Changes the membership; {@code by} is the proposing leader. */
   record ChangeMembers(long term, Peer by, List<Peer> voters, List<Peer> learners)

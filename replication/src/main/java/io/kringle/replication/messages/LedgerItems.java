@@ -32,4 +32,9 @@ public record LedgerItems(
     }
     return bytes;
   }
+
+  /** Returns a copy with another log index and time, for a restore. */
+  public LedgerItems at(long newIndex, long newTime) {
+    return new LedgerItems(newIndex, first, ops, newTime, begin, payloads);
+  }
 }

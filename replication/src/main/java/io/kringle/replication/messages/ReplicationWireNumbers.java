@@ -12,6 +12,7 @@ import io.kringle.replication.Write;
 import io.kringle.replication.WriteOutcome;
 import io.kringle.ring.Arc;
 import io.kringle.ring.Schema;
+import io.kringle.spi.RestorePlan;
 
 /**
  * Assigns the numbers that identify replication's message types on the wire: 100 to 199, and 300 to
@@ -142,6 +143,22 @@ public final class ReplicationWireNumbers {
         .add(318, Edit.RaiseFence.class)
         .add(319, Edit.RemoveFence.class)
         .add(320, WriteOutcome.Fenced.class)
+        .addCarried(324, BackupMessage.Declined.class)
+        .addCarried(325, ClientMessage.Restoring.class)
+        .add(326, RestorePlan.class)
+        .add(327, RestoreMark.class)
+        .addCarried(328, Entry.RestoreRow.class)
+        .addCarried(329, Entry.MarkRestore.class)
+        .add(330, BackupMessage.Row.class)
+        .add(331, BackupMessage.Bookmark.class)
+        .addCarried(332, BackupMessage.Content.class)
+        .addCarried(333, BackupMessage.ReadPage.class)
+        .addCarried(334, BackupMessage.PageReply.class)
+        .addCarried(335, BackupMessage.SnapshotLost.class)
+        .addCarried(336, BackupMessage.TakeStep.class)
+        .addCarried(337, BackupMessage.StepTaken.class)
+        .addCarried(338, BackupMessage.WriteRows.class)
+        .addCarried(339, BackupMessage.RowsWritten.class)
         .addCarried(340, LedgerMessage.DescribeLedger.class)
         .addCarried(341, LedgerMessage.LedgerSummary.class)
         .add(342, Ledgers.Summary.class);

@@ -163,8 +163,7 @@ public record StoredState(
       met = true;
     }
     return met
-        ? new WriteOutcome.Written(
-            after(version == 0 ? watermark.version() : version), value.isEmpty())
+        ? new WriteOutcome.Written(after(watermark.lastVersion(version)), value.isEmpty())
         : new WriteOutcome.Conflict(version, value.isPresent());
   }
 
@@ -251,6 +250,28 @@ public record StoredState(
     }
     boolean isReplaced = outcome instanceof WriteOutcome.Written && write.value().isPresent();
     return isReplaced ? DEDUP_WINDOW : Math.max(DEDUP_WINDOW, done.size());
+  }
+
+  /** Returns a copy for a backup or restore, without references to the log of its arc. */
+  public StoredState detached(long newVersion, long newTime, long newExpires) {
+    return new StoredState(
+        0, 0, newVersion, value, newTime, newExpires, List.of(), 0, contentType, fence);
+  }
+
+  /** Returns the state after a restore has replaced it. Neither version nor fence goes back. */
+  public StoredState replacedBy(
+      long entryIndex, StoredState restored, TombstoneWatermark watermark) {
+    return new StoredState(
+        entryIndex,
+        entryIndex,
+        Math.max(restored.version, after(watermark.lastVersion(version))),
+        restored.value,
+        restored.time,
+        restored.expires,
+        done,
+        forgotten,
+        restored.contentType,
+        Math.max(fence, restored.fence));
   }
 
   /** Returns the next version; it saturates. */

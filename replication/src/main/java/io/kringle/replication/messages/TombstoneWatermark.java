@@ -1,6 +1,8 @@
 package io.kringle.replication.messages;
 
+import io.kringle.ring.Added;
 import io.kringle.ring.Message;
+import java.util.Optional;
 
 /**
  * The highest version and log index among the deleted keys whose deletion markers (tombstones) have
@@ -9,13 +11,51 @@ import io.kringle.ring.Message;
  *
  * @param index the highest log index that any of them remembered
  * @param version the highest version that any of them had
+ * @param restore the arc's restore from a backup, which skips versions too. It is kept here because
+ *     splits, merges and snapshots all pass the watermark on
  */
-public record TombstoneWatermark(long index, long version) implements Message {
+public record TombstoneWatermark(long index, long version, @Added Optional<RestoreMark> restore)
+    implements Message {
   /** The watermark before any collection. */
-  public static final TombstoneWatermark NONE = new TombstoneWatermark(0, 0);
+  public static final TombstoneWatermark NONE = new TombstoneWatermark(0, 0, Optional.empty());
 
   public TombstoneWatermark raisedBy(Entry.Tombstone tombstone) {
     return new TombstoneWatermark(
-        Math.max(index, tombstone.index()), Math.max(version, tombstone.version()));
+        Math.max(index, tombstone.index()), Math.max(version, tombstone.version()), restore);
+  }
+
+  /** Returns the version that the next write of a key follows; {@code stored} is 0 if absent. */
+  public long lastVersion(long stored) {
+    long last = stored == 0 ? version : stored;
+    return restore.isPresent() && restore.get().isFinished()
+        ? Math.max(last, restore.get().plan().versionBase())
+        : last;
+  }
+
+  /** Whether the arc is closed to clients, because its restore is unfinished. */
+  public boolean isRestoring() {
+    return restore.isPresent() && !restore.get().isFinished();
+  }
+
+  /** Returns the watermark after a step of a restore. A step out of turn has no effect. */
+  public TombstoneWatermark after(Entry.MarkRestore entry) {
+    Optional<RestoreMark> closed = Optional.of(new RestoreMark(entry.plan(), false));
+    Optional<RestoreMark> next =
+        switch (entry.step()) {
+          case CHECK -> restore;
+          case CLOSE -> restore.or(() -> closed);
+          case CANCEL -> restore.equals(closed) ? Optional.empty() : restore;
+          case FINISH ->
+              restore.equals(closed) ? Optional.of(new RestoreMark(entry.plan(), true)) : restore;
+        };
+    return new TombstoneWatermark(index, version, next);
+  }
+
+  /** Returns the watermark of two merged arcs, with the restore of the one that is further on. */
+  public TombstoneWatermark mergedWith(TombstoneWatermark other) {
+    return new TombstoneWatermark(
+        Math.max(index, other.index),
+        Math.max(version, other.version),
+        restore.filter(RestoreMark::isFinished).or(() -> other.restore).or(() -> restore));
   }
 }

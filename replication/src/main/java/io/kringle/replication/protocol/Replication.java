@@ -4,6 +4,7 @@ import io.kringle.RecoveryConsent;
 import io.kringle.replication.ArcHealth;
 import io.kringle.replication.ArcStatus;
 import io.kringle.replication.ArcStorage;
+import io.kringle.replication.Backups;
 import io.kringle.replication.ItemCollections;
 import io.kringle.replication.Ledgers;
 import io.kringle.replication.Records;
@@ -36,6 +37,7 @@ import io.kringle.replication.internal.group.UnderReplication;
 import io.kringle.replication.internal.leading.RecordService;
 import io.kringle.replication.internal.operations.OperationClient;
 import io.kringle.replication.internal.operations.OperationServer;
+import io.kringle.replication.internal.operations.RingBackups;
 import io.kringle.replication.internal.operations.RingCollections;
 import io.kringle.replication.internal.operations.RingLedgers;
 import io.kringle.replication.internal.operations.RingRecords;
@@ -104,6 +106,7 @@ public final class Replication {
   private final Records records;
   private final Ledgers ledgers;
   private final ItemCollections collections;
+  private final Backups backups;
   private boolean hasStarted;
 
   /** Creates the protocol, which does nothing before {@link #start}. */
@@ -140,6 +143,7 @@ public final class Replication {
     this.records = new RingRecords(node, client, server, groups.all());
     this.ledgers = new RingLedgers(node, client, server);
     this.collections = new RingCollections(node, client, server);
+    this.backups = new RingBackups(node, client);
   }
 
   /** Recovers the replicas from storage, and starts listening. Call it once, first. */
@@ -356,6 +360,10 @@ public final class Replication {
     return collections;
   }
 
+  public Backups backups() {
+    return backups;
+  }
+
   /**
    * Surveys an arc that has lost its majority and, with consent, forces the local replica to
    * continue alone: see {@link Recovery}. Other arcs are not affected.
@@ -407,6 +415,8 @@ public final class Replication {
         node.counters.sent,
         node.counters.damaged,
         node.counters.recovered,
+        server.openSnapshots(),
+        groups.restoring(),
         node.space());
   }
 

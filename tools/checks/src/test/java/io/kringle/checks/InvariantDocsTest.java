@@ -53,6 +53,7 @@ final class InvariantDocsTest {
   @ValueSource(
       strings = {
         "docs/internals/store.md",
+        "docs/internals/backup.md",
         "docs/internals/topics.md",
         "docs/internals/tasks.md",
         "docs/internals/leases.md"

@@ -15,14 +15,15 @@ public final class StoreJson {
 
   /**
    * A record in a scan, or the data of a {@code put} or {@code deleted} event of a watch. Events
-   * have no {@code fence}.
+   * have no {@code fence} and no {@code ttlMillis}.
    */
   public record Entry(
       String key,
       long version,
       Optional<String> contentType,
       @JsonUnwrapped JsonBytes content,
-      Optional<Long> fence) {}
+      Optional<Long> fence,
+      Optional<Long> ttlMillis) {}
 
   /** The response of {@code GET /v1/kv}; {@code next} is the cursor of the next page. */
   public record Page(List<Entry> records, Optional<String> next) {}

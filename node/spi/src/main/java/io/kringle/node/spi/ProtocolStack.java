@@ -2,6 +2,7 @@ package io.kringle.node.spi;
 
 import io.kringle.Health;
 import io.kringle.RecoveryConsent;
+import io.kringle.replication.Backups;
 import io.kringle.replication.Records;
 import io.kringle.replication.Recovery;
 import io.kringle.ring.Endpoint;
@@ -82,6 +83,8 @@ public interface ProtocolStack extends Inbound {
   Routing routing();
 
   Records records();
+
+  Backups backups();
 
   /** Recovers an arc that has permanently lost its majority: see {@link Recovery}. */
   void recover(long arc, RecoveryConsent consent, Consumer<Result<Recovery>> done);

@@ -5,10 +5,12 @@ import io.kringle.replication.internal.ReplicationContext;
 import io.kringle.replication.internal.machine.LedgerMachine;
 import io.kringle.replication.internal.machine.RecordMachine;
 import io.kringle.replication.messages.ArcMeta;
+import io.kringle.replication.messages.BackupMessage;
 import io.kringle.replication.messages.ClientMessage;
 import io.kringle.replication.messages.Configuration;
 import io.kringle.replication.messages.Entry;
 import io.kringle.replication.messages.PastSplit;
+import io.kringle.replication.messages.RecordChecksum;
 import io.kringle.ring.Arc;
 import io.kringle.ring.Bytes;
 import io.kringle.ring.Id;
@@ -172,6 +174,18 @@ public final class LogApplier {
       change.puts().forEach(item -> compaction.applied(item.value().size()));
       return true;
     }
+    if (entry instanceof Entry.RestoreRow restore) {
+      compaction.applied(restore.value().size());
+      return RecordChecksum.open(node.codec, restore.value())
+          .map(
+              value ->
+                  applyRestored(index, new BackupMessage.Row(restore.key(), value), configuration))
+          .orElse(true);
+    }
+    if (entry instanceof Entry.MarkRestore mark) {
+      machine.apply(mark);
+      replica.metaChanged();
+    }
     if (entry instanceof Entry.Expire expire && !machine.apply(index, expire, configuration)) {
       replica.damaged(Id.ofKey(expire.key()));
       return false;
@@ -182,6 +196,15 @@ public final class LogApplier {
       replica.metaChanged();
     }
     return true;
+  }
+
+  private boolean applyRestored(long index, BackupMessage.Row row, Configuration configuration) {
+    boolean isIntact = machine.apply(index, row, configuration);
+    if (!isIntact) {
+      replica.damaged(row.id());
+    }
+
+    return isIntact;
   }
 
   private boolean applyToLedger(long index, Entry.AddItems items, Arc arc, Effects effects) {

@@ -8,6 +8,7 @@ import io.kringle.replication.messages.ArcMeta;
 import io.kringle.replication.messages.Configuration;
 import io.kringle.replication.messages.Entry;
 import io.kringle.replication.messages.RecoveryFence;
+import io.kringle.replication.messages.RestoreMark;
 import io.kringle.replication.messages.SnapshotMessage;
 import io.kringle.replication.messages.StoredState;
 import io.kringle.replication.messages.TombstoneWatermark;
@@ -251,6 +252,13 @@ public final class Replica implements Journal.Writer {
 
   public TombstoneWatermark watermark() {
     return machine.watermark();
+  }
+
+  /** Returns how often the arc may have lost committed changes; a restore counts several times. */
+  public int recoveries() {
+    int recovered = RecoveryFence.recoveries(generation());
+    Optional<RestoreMark> restore = watermark().restore();
+    return restore.isPresent() ? recovered + restore.get().plan().recoveries() : recovered;
   }
 
   /** Whether the replica is waiting for the rest of a snapshot. */

@@ -9,7 +9,6 @@ import io.kringle.replication.messages.Entry;
 import io.kringle.replication.messages.PastMerge;
 import io.kringle.replication.messages.PastSplit;
 import io.kringle.replication.messages.RecoveryFence;
-import io.kringle.replication.messages.TombstoneWatermark;
 import io.kringle.ring.Id;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -82,9 +81,7 @@ public final class Merges {
         merge.whole(),
         term,
         index,
-        new TombstoneWatermark(
-            Math.max(left.watermark().index(), right.watermark().index()),
-            Math.max(left.watermark().version(), right.watermark().version())),
+        left.watermark().mergedWith(right.watermark()),
         // With the later of both times, records might expire too soon.
         Math.min(left.clock.now(), right.clock.now()));
   }

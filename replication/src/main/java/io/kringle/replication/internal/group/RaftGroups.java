@@ -85,4 +85,9 @@ public final class RaftGroups {
     }
     apart.add(group.replica.configurations.applied());
   }
+
+  /** Returns the number of replicas that are closed to clients by an unfinished restore. */
+  public int restoring() {
+    return (int) all().stream().filter(group -> group.replica.watermark().isRestoring()).count();
+  }
 }

@@ -5,6 +5,7 @@ import io.kringle.replication.ItemCollections;
 import io.kringle.replication.SpaceLevel;
 import io.kringle.replication.internal.consensus.Replica;
 import io.kringle.replication.internal.machine.WriteBuffer;
+import io.kringle.replication.messages.BackupRows;
 import io.kringle.replication.messages.ClientMessage;
 import io.kringle.replication.messages.CollectionMessage;
 import io.kringle.replication.messages.Entry;
@@ -14,6 +15,7 @@ import io.kringle.replication.messages.RecordMessage;
 import io.kringle.replication.messages.StorageKeys;
 import io.kringle.replication.messages.Stored;
 import io.kringle.ring.Arc;
+import io.kringle.ring.BoundedMap;
 import io.kringle.ring.Bytes;
 import io.kringle.ring.Codec;
 import io.kringle.ring.Failure;
@@ -26,17 +28,23 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.stream.LongStream;
 
 /** Serves reads, requests and changes of replicated collections at the Raft leader. */
 final class CollectionService {
   /** The maximum number of unanswered requests; more are rejected. */
   private static final int MAX_OPEN = 65_536;
 
+  private static final int MAX_CACHED_CLOCKS = 4_096;
+
   private final Replica replica;
   private final Proposals proposals;
 
   /** The unanswered requests, by number. */
   private final Map<Long, Consumer<ClientMessage.Reply>> open = new LinkedHashMap<>();
+
+  /** The offsets of the collections' clocks from the arc's clock; 0 unless they were restored. */
+  private final Map<Id, Long> offsets = new BoundedMap<>(MAX_CACHED_CLOCKS);
 
   private long requests;
 
@@ -82,7 +90,41 @@ final class CollectionService {
             });
   }
 
+  /** Returns the time of a collection, which continues across a backup and restore. */
+  long time(Id collection) {
+    Long offset = offsets.get(collection);
+    if (offset == null) {
+      offset = item(collection, BackupRows.CLOCK_KEY).map(BackupRows::offset).orElse(0L);
+      offsets.put(collection, offset);
+    }
+    return replica.clock.now() + offset;
+  }
+
+  /** Removes the clock of a restored collection once no item, stored or pending, depends on it. */
+  void removeUnusedClock(Id collection) {
+    if (items(collection, BackupRows.CLOCK_KEY, 1).isEmpty()
+        && replica.isLeader()
+        && !hasPendingChange(collection)) {
+      List<String> clock = List.of(BackupRows.CLOCK_KEY);
+      replica.append(
+          new Entry.ChangeCollection(
+              replica.term(), collection, List.of(), clock, replica.clock.now(), false));
+      offsets.put(collection, 0L);
+    }
+  }
+
+  private boolean hasPendingChange(Id collection) {
+    return LongStream.rangeClosed(replica.applied() + 1, replica.log.last())
+        .mapToObj(replica.log::entry)
+        .anyMatch(
+            entry ->
+                entry instanceof Entry.ChangeCollection change
+                    && change.collection().equals(collection));
+  }
+
+  /** Drops the unanswered requests and the cached clocks. */
   void end() {
+    offsets.clear();
     List<Consumer<ClientMessage.Reply>> unanswered = List.copyOf(open.values());
     open.clear();
     unanswered.forEach(done -> done.accept(new ClientMessage.Dropped()));

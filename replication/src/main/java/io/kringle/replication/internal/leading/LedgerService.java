@@ -198,6 +198,11 @@ final class LedgerService {
         || open.values().stream().anyMatch(ledger -> ledger.expiresAt() > persisted);
   }
 
+  /** Empties the cache, because a restore replaces the ledgers. */
+  void clear() {
+    open.clear();
+  }
+
   private Optional<OpenLedger> find(Id id) {
     OpenLedger known = open.get(id);
     if (known != null) {

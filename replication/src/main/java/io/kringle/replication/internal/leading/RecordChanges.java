@@ -4,6 +4,7 @@ import io.kringle.replication.ArcStorage;
 import io.kringle.replication.internal.consensus.Replica;
 import io.kringle.replication.messages.Entry;
 import io.kringle.replication.messages.RecordChecksum;
+import io.kringle.replication.messages.StorageKeys;
 import io.kringle.replication.messages.Stored;
 import io.kringle.replication.messages.StoredState;
 import io.kringle.replication.messages.WatchMessage;
@@ -46,6 +47,9 @@ final class RecordChanges {
         keys.add(put.write().key());
       } else if (entry instanceof Entry.Expire expire) {
         keys.add(expire.key());
+      } else if (entry instanceof Entry.RestoreRow restore
+          && !StorageKeys.isReserved(restore.key())) {
+        keys.add(restore.key());
       }
     }
     keys.removeIf(key -> !replica.range().contains(Id.ofKey(key)));

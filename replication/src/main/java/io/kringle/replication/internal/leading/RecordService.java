@@ -1,5 +1,6 @@
 package io.kringle.replication.internal.leading;
 
+import io.kringle.Names;
 import io.kringle.replication.ItemCollections;
 import io.kringle.replication.internal.consensus.LeaderLease;
 import io.kringle.replication.internal.consensus.Leadership;
@@ -22,6 +23,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.Function;
 
 /**
  * Serves reads and writes of records while this node is an arc's Raft leader, for one term. Reads
@@ -40,6 +42,8 @@ public final class RecordService {
   private final Auditor auditor;
   private final ClockCheckpointer checkpointer;
   private final WatchHub watches;
+  private final RestoreService restore;
+  private boolean wasRestoring;
 
   public RecordService(Replica replica, Leadership leadership) {
     this.replica = replica;
@@ -50,10 +54,12 @@ public final class RecordService {
     this.collectionService = new CollectionService(replica, proposals);
     this.reader = new RecordReader(replica, leadership, reads);
     this.expiry = new ExpiryQueue(replica, leadership);
-    this.sweep = new RecordSweeper(replica, leadership, expiry, ledgerService);
+    this.sweep = new RecordSweeper(replica, leadership, expiry, ledgerService, collectionService);
     this.auditor = new Auditor(replica, leadership);
     this.checkpointer = new ClockCheckpointer(replica, leadership, this::hasDeadline);
     this.watches = new WatchHub(replica);
+    this.restore = new RestoreService(replica, leadership, proposals);
+    this.wasRestoring = replica.watermark().isRestoring();
   }
 
   public void begin() {
@@ -82,9 +88,13 @@ public final class RecordService {
     return auditor;
   }
 
-  /** Whether all earlier commits are applied; nothing is served before that. */
+  public RestoreService restore() {
+    return restore;
+  }
+
+  /** Whether all earlier commits are applied and no restore is running; else nothing is served. */
   public boolean isSettled() {
-    return leadership.isSettled();
+    return leadership.isSettled() && !restore.isClosed();
   }
 
   public Duration settledFor() {
@@ -144,7 +154,9 @@ public final class RecordService {
   }
 
   private void admit(Id id, Runnable write, Consumer<ClientMessage.Reply> done) {
-    if (!isSettled() || !replica.range().contains(id)) {
+    if (restore.isClosed()) {
+      done.accept(new ClientMessage.Restoring());
+    } else if (!isSettled() || !replica.range().contains(id)) {
       done.accept(ClientMessage.NotLeader.UNKNOWN);
     } else if (leadership.transfer().isInFlight() || leadership.isMerging()) {
       leadership.transfer().hold(() -> admit(id, write, done), done);
@@ -166,29 +178,43 @@ public final class RecordService {
       }
     }
     watches.applied(effects.touched());
+    if (wasRestoring != replica.watermark().isRestoring()) {
+      wasRestoring = !wasRestoring;
+      restartAfterRestoreStep();
+    }
+  }
+
+  /** To handlers and listeners, a restore looks like losing and regaining the leadership. */
+  private void restartAfterRestoreStep() {
+    collectionService.end();
+    ledgerService.clear();
+    sweep.restart();
+    replica.node.leadershipChanged();
   }
 
   // Reads.
 
   public void read(RecordMessage.Read read, Consumer<ClientMessage.Reply> done) {
-    confirm(reply -> reader.read(read.key(), reply), done);
+    ReadQueue.Read request = reply -> reader.read(read.key(), reply);
+    // The operator's access token must stay readable during a restore.
+    confirm(read.key().startsWith(Names.INTERNAL) ? request : unlessRestoring(request), done);
   }
 
   public void readAll(Map<Integer, String> keys, ReadReplies together) {
-    confirm(reply -> reader.readAll(keys, together, reply), together::take);
+    confirm(unlessRestoring(reply -> reader.readAll(keys, together, reply)), together::take);
   }
 
   public void readLedger(LedgerMessage.ReadLedger read, Consumer<ClientMessage.Reply> done) {
-    confirm(reply -> ledgerService.read(read, reply), done);
+    confirm(unlessRestoring(reply -> ledgerService.read(read, reply)), done);
   }
 
   public void describeLedger(
       LedgerMessage.DescribeLedger request, Consumer<ClientMessage.Reply> done) {
-    confirm(reply -> ledgerService.describe(request.ledger(), reply), done);
+    confirm(unlessRestoring(reply -> ledgerService.describe(request.ledger(), reply)), done);
   }
 
-  public long time() {
-    return replica.clock.now();
+  public long time(Id collection) {
+    return collectionService.time(collection);
   }
 
   public Optional<Bytes> item(Id collection, String key) {
@@ -200,11 +226,27 @@ public final class RecordService {
   }
 
   public void scan(RecordMessage.ScanRequest scan, Consumer<ClientMessage.Reply> done) {
-    confirm(reply -> reader.scan(scan, reply), done);
+    confirm(unlessRestoring(reply -> reader.scan(scan, reply)), done);
   }
 
   public void watch(WatchMessage.WatchRequest request, Consumer<ClientMessage.Reply> done) {
-    readIndex(reply -> watches.handle(request, reply), done);
+    readIndex(unlessRestoring(reply -> watches.handle(request, reply)), done);
+  }
+
+  /** Lets a backup read the replica at a moment when it has every acknowledged write. */
+  public void snapshot(
+      Function<Replica, ClientMessage.Reply> read, Consumer<ClientMessage.Reply> done) {
+    readIndex(unlessRestoring(reply -> reply.accept(read.apply(replica))), done);
+  }
+
+  private ReadQueue.Read unlessRestoring(ReadQueue.Read request) {
+    return reply -> {
+      if (restore.isClosed()) {
+        reply.accept(new ClientMessage.Restoring());
+      } else {
+        request.answer(reply);
+      }
+    };
   }
 
   /** Serves a read linearizably: under the lease, or else by {@link #readIndex}. */

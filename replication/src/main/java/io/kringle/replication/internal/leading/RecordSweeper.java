@@ -4,6 +4,7 @@ import io.kringle.replication.ArcStorage;
 import io.kringle.replication.internal.ReplicationContext;
 import io.kringle.replication.internal.consensus.Leadership;
 import io.kringle.replication.internal.consensus.Replica;
+import io.kringle.replication.messages.BackupRows;
 import io.kringle.replication.messages.Entry;
 import io.kringle.replication.messages.LedgerHead;
 import io.kringle.replication.messages.RecordChecksum;
@@ -50,6 +51,7 @@ final class RecordSweeper {
   private final Leadership leadership;
   private final ExpiryQueue expiry;
   private final LedgerService ledgerService;
+  private final CollectionService collectionService;
   private Optional<ArcStorage.RecordKey> cursor = Optional.empty();
   private boolean isInFirstPass = true;
   private Timer timer = () -> {};
@@ -60,16 +62,30 @@ final class RecordSweeper {
   private OptionalLong lastLowAt = OptionalLong.empty();
 
   RecordSweeper(
-      Replica replica, Leadership leadership, ExpiryQueue expiry, LedgerService ledgerService) {
+      Replica replica,
+      Leadership leadership,
+      ExpiryQueue expiry,
+      LedgerService ledgerService,
+      CollectionService collectionService) {
     this.replica = replica;
     this.node = replica.node;
     this.leadership = leadership;
     this.expiry = expiry;
     this.ledgerService = ledgerService;
+    this.collectionService = collectionService;
   }
 
   void begin() {
     timer = node.world.after(BETWEEN_CHUNKS, this::step);
+  }
+
+  /** Starts over, as after an election, because a restore has replaced the data. */
+  void restart() {
+    timer.cancel();
+    cursor = Optional.empty();
+    isInFirstPass = true;
+    idleSince = OptionalLong.empty();
+    begin();
   }
 
   void end() {
@@ -101,7 +117,7 @@ final class RecordSweeper {
 
   private void step() {
     idleSince = OptionalLong.empty();
-    if (!leadership.mayPropose()) {
+    if (!leadership.mayPropose() || replica.watermark().isRestoring()) {
       // Retry soon: expiring records and collections with pending work depend on the sweep.
       timer = node.world.after(MIN_PAUSE, this::step);
       return;
@@ -146,7 +162,11 @@ final class RecordSweeper {
       } else if (stored.get() instanceof LedgerHead && leadership.mayPropose()) {
         ledgerService.trim(item.id());
       } else if (stored.get() instanceof Stored.CollectionItem) {
-        collections.add(item.id());
+        if (BackupRows.isClock(item.key())) {
+          collectionService.removeUnusedClock(item.id());
+        } else {
+          collections.add(item.id());
+        }
       }
     }
     collections.forEach(
@@ -177,6 +197,8 @@ final class RecordSweeper {
         keys.add(put.write().key());
       } else if (entry instanceof Entry.Expire expire) {
         keys.add(expire.key());
+      } else if (entry instanceof Entry.RestoreRow restore) {
+        keys.add(restore.key());
       } else if (entry instanceof Entry.Collect collect) {
         collect.tombstones().forEach(each -> keys.add(each.key()));
       }

@@ -1,5 +1,6 @@
 package io.kringle.replication.internal.machine;
 
+import io.kringle.replication.messages.BackupMessage;
 import io.kringle.replication.messages.ClientMessage;
 import io.kringle.replication.messages.Entry;
 import io.kringle.replication.messages.LedgerHead;
@@ -91,6 +92,25 @@ public final class LedgerMachine {
     }
     kept.add(ledger);
     return Optional.of(new LedgerMessage.Retained(head.retention()));
+  }
+
+  /**
+   * Stores a head or a batch of a backup; returns false if the stored head is corrupt. They arrive
+   * in any order, so no ledger may be read until the restore is finished.
+   */
+  boolean restore(long index, Id ledger, BackupMessage.Row row) {
+    Optional<LedgerHead> found = head(ledger);
+    if (found.isPresent() && found.get().index() < index) {
+      if (row.value() instanceof LedgerItems items) {
+        buffer.put(ledger, row.key(), items.at(index, items.time()));
+      } else if (row.value() instanceof LedgerHead head) {
+        buffer.put(
+            ledger,
+            row.key(),
+            new LedgerHead(index, head.first(), head.last(), head.total(), 0, head.retention()));
+      }
+    }
+    return found.isPresent();
   }
 
   private Optional<LedgerHead> head(Id ledger) {

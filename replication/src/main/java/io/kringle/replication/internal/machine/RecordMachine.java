@@ -3,6 +3,8 @@ package io.kringle.replication.internal.machine;
 import io.kringle.replication.ArcStorage;
 import io.kringle.replication.ItemCollections;
 import io.kringle.replication.WriteOutcome;
+import io.kringle.replication.messages.BackupMessage;
+import io.kringle.replication.messages.BackupRows;
 import io.kringle.replication.messages.ClientMessage;
 import io.kringle.replication.messages.Configuration;
 import io.kringle.replication.messages.Entry;
@@ -155,6 +157,31 @@ public final class RecordMachine {
         buffer.remove(id, tombstone.key());
       }
     }
+  }
+
+  public void apply(Entry.MarkRestore mark) {
+    moveWatermark(watermark.after(mark));
+  }
+
+  /** Stores a row of a backup; returns false if the value that it replaces is corrupt. */
+  public boolean apply(long index, BackupMessage.Row row, Configuration configuration) {
+    Id id = row.id();
+    if (!configuration.arc().contains(id) || !BackupRows.isValid(row)) {
+      return true;
+    }
+    if (row.value() instanceof StoredState restored) {
+      Optional<StoredState> state = current(id, row.key());
+      state
+          .filter(before -> before.index() < index)
+          .ifPresent(
+              before -> buffer.put(id, row.key(), before.replacedBy(index, restored, watermark)));
+      return state.isPresent();
+    }
+    if (row.value() instanceof Stored.CollectionItem item) {
+      buffer.put(id, row.key(), new Stored.CollectionItem(index, item.value()));
+      return true;
+    }
+    return ledgers.restore(index, id, row);
   }
 
   public boolean hasChanges() {

@@ -26,8 +26,9 @@ final class ClientOperation extends Deadline {
   private static final long MAX_BACK_OFF_MILLIS = 200;
 
   /**
-   * A write that was rejected for lack of space is not retried with less time left than this. A
-   * retry that is in flight at the deadline would turn a definite failure into an unknown outcome.
+   * A write that was rejected for lack of space, or during a restore, is not retried with less time
+   * left than this. A retry that is in flight at the deadline would turn a definite failure into an
+   * unknown outcome.
    */
   private static final long LAST_RETRY_NANOS = Duration.ofSeconds(1).toNanos();
 
@@ -35,6 +36,12 @@ final class ClientOperation extends Deadline {
       Failure.of(
           Failure.Kind.UNAVAILABLE,
           "the key's range has no leader that can reach a majority of its replicas");
+
+  private static final Failure RESTORING =
+      Failure.of(
+          Failure.Kind.UNAVAILABLE,
+          "the ring is being restored from a backup; wait for the restore, or repeat it if it was"
+              + " interrupted");
 
   private final OperationClient client;
   private final ReplicationContext node;
@@ -174,17 +181,23 @@ final class ClientOperation extends Deadline {
               "the node that leads the key's range has too many pending operations; retry later");
       backOff();
     } else if (reply instanceof ClientMessage.OutOfSpace outOfSpace) {
-      refusal = Failure.of(Failure.Kind.UNAVAILABLE, outOfSpace.message());
-      if (!maybeAppended && deadline - node.world.now() < LAST_RETRY_NANOS) {
-        finish(Result.failed(refusal.kind(), refusal.message()));
-      } else {
-        backOff();
-      }
+      refused(Failure.of(Failure.Kind.UNAVAILABLE, outOfSpace.message()));
+    } else if (reply instanceof ClientMessage.Restoring) {
+      refused(RESTORING);
     } else if (reply instanceof ClientMessage.NoMajority) {
       backOff();
     } else {
       learn(reply);
       finish(Result.ok(reply));
+    }
+  }
+
+  private void refused(Failure reason) {
+    refusal = reason;
+    if (!maybeAppended && deadline - node.world.now() < LAST_RETRY_NANOS) {
+      finish(Result.failed(reason));
+    } else {
+      backOff();
     }
   }
 
@@ -292,7 +305,7 @@ final class ClientOperation extends Deadline {
           Result.failed(
               Failure.Kind.OUTCOME_UNKNOWN, "no response from the leader of " + id.brief()));
     } else {
-      Failure reason = mutation ? refusal : NO_LEADER;
+      Failure reason = mutation || refusal.equals(RESTORING) ? refusal : NO_LEADER;
       finish(Result.failed(reason.kind(), reason.message() + " (key id " + id.brief() + ")"));
     }
   }

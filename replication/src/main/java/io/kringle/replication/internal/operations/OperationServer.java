@@ -10,11 +10,11 @@ import io.kringle.replication.internal.group.RaftGroups;
 import io.kringle.replication.internal.leading.LedgerReader;
 import io.kringle.replication.internal.leading.ReadReplies;
 import io.kringle.replication.internal.leading.RecordService;
+import io.kringle.replication.messages.BackupMessage;
 import io.kringle.replication.messages.ClientMessage;
 import io.kringle.replication.messages.CollectionMessage;
 import io.kringle.replication.messages.LedgerMessage;
 import io.kringle.replication.messages.RecordMessage;
-import io.kringle.replication.messages.RecoveryFence;
 import io.kringle.replication.messages.WatchMessage;
 import io.kringle.ring.Id;
 import io.kringle.ring.Peer;
@@ -35,6 +35,7 @@ public final class OperationServer {
 
   private final ReplicationContext node;
   private final RaftGroups groups;
+  private final BackupSnapshots snapshots;
   private final Map<
           Class<? extends ClientMessage>, BiConsumer<ClientMessage, Consumer<ClientMessage.Reply>>>
       handlers = new LinkedHashMap<>();
@@ -45,6 +46,7 @@ public final class OperationServer {
   public OperationServer(ReplicationContext node, RaftGroups groups) {
     this.node = node;
     this.groups = groups;
+    this.snapshots = new BackupSnapshots(node, groups);
     onLeader(RecordMessage.Read.class, read -> Id.ofKey(read.key()), RecordService::read);
     onLeader(RecordMessage.ScanRequest.class, RecordMessage.ScanRequest::id, RecordService::scan);
     onLeader(WatchMessage.WatchRequest.class, WatchMessage.WatchRequest::at, RecordService::watch);
@@ -62,6 +64,15 @@ public final class OperationServer {
         CollectionMessage.CollectionRequest.class,
         CollectionMessage.CollectionRequest::collection,
         RecordService::handle);
+    onLeader(
+        BackupMessage.TakeStep.class,
+        BackupMessage.TakeStep::at,
+        (here, request, reply) -> here.restore().step(request, reply));
+    onLeader(
+        BackupMessage.WriteRows.class,
+        BackupMessage.WriteRows::at,
+        (here, request, reply) -> here.restore().write(request, reply));
+    on(BackupMessage.ReadPage.class, this::readPage);
     on(RecordMessage.WriteRequest.class, this::write);
     on(RecordMessage.ReadAll.class, this::readAll);
     on(RecordMessage.WriteAll.class, this::writeAll);
@@ -111,9 +122,7 @@ public final class OperationServer {
         .map(
             group ->
                 new ItemCollections.LeaderTerm(
-                    group.replica.arc,
-                    group.replica.term(),
-                    RecoveryFence.recoveries(group.replica.generation())));
+                    group.replica.arc, group.replica.term(), group.replica.recoveries()));
   }
 
   /** Returns the service for an id, if the local replica leads and has applied all commits. */
@@ -123,7 +132,10 @@ public final class OperationServer {
 
   /** Reads a page from the local replica; empty if there is none, or it is corrupt. */
   Optional<Ledgers.Page> ledgerPage(Id ledger, long after) {
-    return groups.at(ledger).flatMap(group -> new LedgerReader(group.replica).page(ledger, after));
+    return groups
+        .at(ledger)
+        .filter(group -> !group.replica.watermark().isRestoring())
+        .flatMap(group -> new LedgerReader(group.replica).page(ledger, after));
   }
 
   /** Returns the applied index of the local replica of an id. */
@@ -153,6 +165,28 @@ public final class OperationServer {
   private void write(RecordMessage.WriteRequest request, Consumer<ClientMessage.Reply> reply) {
     Id id = Id.ofKey(request.key());
     leading(id, reply).ifPresent(here -> here.write(id, request, reply));
+  }
+
+  /** A former leader still serves the snapshots that it has taken. */
+  private void readPage(BackupMessage.ReadPage request, Consumer<ClientMessage.Reply> reply) {
+    if (request.after().isEmpty()) {
+      leading(request.at(), reply)
+          .ifPresent(here -> here.snapshot(replica -> snapshots.start(replica, request), reply));
+    } else {
+      reply.accept(
+          snapshots
+              .resume(request.backup(), request.after().get())
+              .orElseGet(
+                  () ->
+                      leads(request.at())
+                          ? new BackupMessage.SnapshotLost()
+                          : elsewhere(request.at())));
+    }
+  }
+
+  /** Returns the number of storage snapshots that backups hold on this node. */
+  public int openSnapshots() {
+    return snapshots.size();
   }
 
   private ClientMessage.Reply staleReply(String key) {
@@ -232,7 +266,7 @@ public final class OperationServer {
     Id id = Id.ofKey(key);
     return groups
         .at(id)
-        .filter(group -> group.consistency.holds())
+        .filter(group -> group.consistency.holds() && !group.replica.watermark().isRestoring())
         .flatMap(
             group ->
                 group

@@ -85,7 +85,7 @@ public final class RingCollections implements ItemCollections {
 
   @Override
   public long time(Id collection) {
-    return server.settled(collection).map(RecordService::time).orElse(0L);
+    return server.settled(collection).map(here -> here.time(collection)).orElse(0L);
   }
 
   @Override

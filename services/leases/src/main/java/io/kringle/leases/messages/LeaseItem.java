@@ -16,6 +16,11 @@ public sealed interface LeaseItem extends Message {
   /** Returns the key of the item in its collection. */
   String key();
 
+  /** Returns whether a key is that of a {@link Ticket} or a {@link Silence}. */
+  static boolean isOfSession(String key) {
+    return key.startsWith(PREFIX + "t") || key.startsWith(PREFIX + "s");
+  }
+
   /**
    * A place in the line for a lease, which becomes the lease when it is granted.
    *

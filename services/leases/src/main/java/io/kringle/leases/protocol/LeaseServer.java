@@ -9,6 +9,7 @@ import io.kringle.replication.ItemCollections;
 import io.kringle.replication.collection.CollectionContext;
 import io.kringle.replication.collection.LedCollections;
 import io.kringle.ring.Arc;
+import io.kringle.ring.Bytes;
 import io.kringle.ring.Failure;
 import io.kringle.ring.Id;
 import io.kringle.ring.Message;
@@ -129,6 +130,12 @@ final class LeaseServer implements ItemCollections.Handler, ShardLeader.Observer
   @Override
   public boolean hasDeadline(Arc range) {
     return leaders.hasDeadline(range);
+  }
+
+  /** Only pools and counters are restored: the holders and waiters belong to the original ring. */
+  @Override
+  public Optional<Bytes> restoredValue(ItemCollections.Item item) {
+    return LeaseItem.isOfSession(item.key()) ? Optional.empty() : Optional.of(item.value());
   }
 
   @Override

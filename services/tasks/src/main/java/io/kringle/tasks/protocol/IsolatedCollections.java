@@ -80,6 +80,11 @@ record IsolatedCollections(ItemCollections all, ItemCollections.Kind kind)
           public boolean hasDeadline(Arc range) {
             return handler.hasDeadline(range);
           }
+
+          @Override
+          public Optional<Bytes> restoredValue(Item item) {
+            return handler.restoredValue(item);
+          }
         });
   }
 }

@@ -129,6 +129,12 @@ public final class Tasks {
       return leaders.hasDeadline(range);
     }
 
+    /** A task that ran on a node of the original ring waits again, without losing an attempt. */
+    @Override
+    public Optional<Bytes> restoredValue(ItemCollections.Item item) {
+      return PartitionLeader.isClaim(item.key()) ? Optional.empty() : Optional.of(item.value());
+    }
+
     @Override
     public void onItemsFound(Id collection) {
       node.collections().term(collection).ifPresent(term -> leaders.of(collection, term).cleanUp());

@@ -1,0 +1,69 @@
+package io.kringle.spi;
+
+import io.kringle.KringleFuture;
+import java.util.Optional;
+
+/**
+ * Reads all data of a ring in pages, and writes such pages to a ring. The commands {@code backup}
+ * and {@code restore} are built on it, and add the file format. Obtain it with {@code
+ * node.feature(BackupService.class)}. Thread-safe.
+ *
+ * <p>Every call may be repeated after a failure. A call fails with {@code INVALID} if its cursor or
+ * page is malformed, and with {@code UNAVAILABLE} if an arc has no leader for 10 s.
+ */
+public interface BackupService {
+  /** The maximum size of the content of a page. */
+  int MAX_PAGE_BYTES = 1_000 * 1024;
+
+  /**
+   * Reads the next page of a backup. The pages of one <em>section</em> come from one snapshot of an
+   * arc, which its leader keeps for a minute after each call. If the snapshot is lost, the result
+   * is the first page of a new section, which replaces the unfinished one. The finished sections
+   * cover every id exactly once.
+   *
+   * @param cursor the previous page's {@link Page#next}; empty to start a backup
+   * @return the page; fails with {@code OVERLOADED} if a leader already serves 8 backups
+   */
+  KringleFuture<Page> read(Optional<String> cursor);
+
+  /**
+   * Starts or resumes a restore: closes all arcs to clients until {@link #finish}.
+   *
+   * @return false if an earlier run has written all pages, so that only {@link #finish} remains;
+   *     fails with {@code REFUSED} if the ring has other data
+   */
+  KringleFuture<Boolean> begin(RestorePlan plan);
+
+  /**
+   * Writes a page of a finished section. Pages may be written in any order, and concurrently. The
+   * caller must have verified the backup as a whole.
+   *
+   * @return fails with {@code REFUSED} unless this restore has begun and is not finished
+   */
+  KringleFuture<Void> write(RestorePlan plan, byte[] content);
+
+  /** Opens all arcs to clients. All pages must have been written. */
+  KringleFuture<Void> finish(RestorePlan plan);
+
+  /**
+   * Writes those records of a page whose keys have a prefix, over the records of a ring in use.
+   * Access tokens are left out, unless the prefix selects nothing else.
+   *
+   * @return the number of records written
+   */
+  KringleFuture<Integer> merge(RestorePlan plan, String prefix, byte[] content);
+
+  /**
+   * A part of a section of a backup.
+   *
+   * @param from the first id of the section, as 40 hexadecimal digits
+   * @param to the first id after the section; equal to {@code from} for the whole ring
+   * @param first whether the page starts a section
+   * @param last whether the page finishes its section
+   * @param content the encoded data; must not be modified
+   * @param next the cursor of the next page; empty at the end of the backup
+   */
+  @SuppressWarnings("ArrayRecordComponent") // Justification: pages are large, and never compared.
+  record Page(
+      String from, String to, boolean first, boolean last, byte[] content, Optional<String> next) {}
+}

@@ -1,0 +1,46 @@
+package io.kringle.spi;
+
+/**
+ * Identifies one restore of a backup, and the numbers at which the restored ring continues. A
+ * repeated restore must use an equal plan.
+ *
+ * @param backup identifies the content of the backup
+ * @param versionBase is added to the versions of records; 0 to 2^59
+ * @param recoveries the number of recoveries that each restored arc counts as having had, which
+ *     determines the next fencing tokens; 0 to 2^17
+ */
+public record RestorePlan(long backup, long versionBase, int recoveries) {
+  /** A version is an epoch followed by this many bits that count writes. */
+  private static final int COUNT_BITS = 40;
+
+  private static final long MAX_VERSION_BASE = 1L << 59;
+  private static final int MAX_RECOVERIES = 1 << 17;
+
+  /** Checks the ranges. */
+  public RestorePlan {
+    if (versionBase < 0
+        || versionBase > MAX_VERSION_BASE
+        || recoveries < 0
+        || recoveries > MAX_RECOVERIES) {
+      throw new IllegalArgumentException(
+          "the versions or fencing tokens of the restored ring would be out of range");
+    }
+  }
+
+  /**
+   * Returns a plan that skips epochs of versions and of fencing tokens.
+   *
+   * @param version the highest version in the backup
+   * @param recoveries the highest number of recoveries in the backup
+   * @throws IllegalArgumentException if the result is out of range
+   */
+  public static RestorePlan skipping(int epochs, long backup, long version, int recoveries) {
+    return new RestorePlan(
+        backup, ((version >> COUNT_BITS) + epochs) << COUNT_BITS, recoveries + epochs);
+  }
+
+  /** Returns the version with which a record is restored. */
+  public long versionOf(long original) {
+    return versionBase + (original & ((1L << COUNT_BITS) - 1));
+  }
+}

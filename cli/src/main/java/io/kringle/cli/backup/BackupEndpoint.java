@@ -1,0 +1,20 @@
+package io.kringle.cli.backup;
+
+import io.kringle.spi.BackupService;
+import io.kringle.spi.RestorePlan;
+import java.util.Optional;
+
+/**
+ * The calls of {@link BackupService} in blocking form. Each call retries temporary failures, and
+ * throws a {@link io.kringle.cli.support.CommandFailure} when it gives up.
+ */
+interface BackupEndpoint {
+  BackupService.Page read(Optional<String> cursor);
+
+  boolean begin(RestorePlan plan);
+
+  /** Writes a page or, with a prefix, merges it; returns the number of merged records. */
+  int write(RestorePlan plan, Optional<String> prefix, byte[] content);
+
+  void finish(RestorePlan plan);
+}

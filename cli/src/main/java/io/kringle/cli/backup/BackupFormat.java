@@ -1,0 +1,145 @@
+package io.kringle.cli.backup;
+
+import io.kringle.spi.BackupService;
+import java.io.DataInputStream;
+import java.io.EOFException;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.util.Arrays;
+import java.util.zip.CRC32C;
+
+/**
+ * Writes and reads the frames of a backup file. After a header line, each frame has a type, a
+ * length, a payload and a CRC-32C of these three. The last frame holds the SHA-256 of all earlier
+ * bytes. docs/internals/backup.md describes the payloads.
+ */
+final class BackupFormat {
+  /** Starts a section, and discards an unfinished one; the payload is its range of ids. */
+  static final byte SECTION = 'S';
+
+  static final byte PAGE = 'P';
+
+  /** Finishes a section. */
+  static final byte FINISHED = 'F';
+
+  static final byte END = 'E';
+
+  private static final byte[] HEADER = "kringle backup 1\n".getBytes(StandardCharsets.US_ASCII);
+  private static final int HEAD_BYTES = 1 + Integer.BYTES;
+
+  private BackupFormat() {}
+
+  /** A frame whose checksum is correct. */
+  @SuppressWarnings("ArrayRecordComponent") // Justification: frames are never compared.
+  record Frame(byte type, byte[] payload) {}
+
+  private static byte[] encode(byte type, byte[] payload) {
+    ByteBuffer frame = ByteBuffer.allocate(HEAD_BYTES + payload.length + Integer.BYTES);
+    frame.put(type).putInt(payload.length).put(payload);
+    CRC32C checksum = new CRC32C();
+    checksum.update(frame.array(), 0, frame.position());
+    return frame.putInt((int) checksum.getValue()).array();
+  }
+
+  private static MessageDigest sha256() {
+    try {
+      return MessageDigest.getInstance("SHA-256");
+    } catch (NoSuchAlgorithmException e) {
+      throw new IllegalStateException("every JDK has SHA-256", e);
+    }
+  }
+
+  /** Writes frames to a stream. */
+  static final class FrameWriter {
+    private final OutputStream out;
+    private final MessageDigest digest = sha256();
+    private long size;
+
+    FrameWriter(OutputStream out) {
+      this.out = out;
+    }
+
+    void write(byte type, byte[] payload) throws IOException {
+      if (size == 0) {
+        append(HEADER);
+      }
+      append(encode(type, payload));
+    }
+
+    private void append(byte[] bytes) throws IOException {
+      out.write(bytes);
+      digest.update(bytes);
+      size += bytes.length;
+    }
+
+    /** Writes the last frame, without which no reader accepts the file. */
+    void end() throws IOException {
+      write(END, digest.digest());
+      out.flush();
+    }
+
+    long size() {
+      return size;
+    }
+  }
+
+  /** Reads frames from a stream. */
+  static final class FrameReader {
+    private final DataInputStream in;
+    private final MessageDigest digest = sha256();
+    private long size;
+
+    FrameReader(InputStream in) {
+      this.in = new DataInputStream(in);
+    }
+
+    /**
+     * Returns the next frame. An {@link #END} frame proves that the whole file is intact.
+     *
+     * @throws IllegalArgumentException if the file is truncated or altered
+     */
+    Frame next() throws IOException {
+      if (size == 0) {
+        if (!Arrays.equals(in.readNBytes(HEADER.length), HEADER)) {
+          throw new IllegalArgumentException("it does not start like a backup of this version");
+        }
+        digest.update(HEADER);
+        size = HEADER.length;
+      }
+      try {
+        return frame();
+      } catch (EOFException e) {
+        throw new IllegalArgumentException("it is truncated", e);
+      }
+    }
+
+    private Frame frame() throws IOException {
+      byte type = in.readByte();
+      int length = in.readInt();
+      require(length >= 0 && length <= BackupService.MAX_PAGE_BYTES);
+      byte[] payload = new byte[length];
+      in.readFully(payload);
+      byte[] frame = encode(type, payload);
+      require(in.readInt() == ByteBuffer.wrap(frame).getInt(HEAD_BYTES + length));
+      require(type != END || (Arrays.equals(payload, digest.digest()) && in.read() < 0));
+      digest.update(frame);
+      size += frame.length;
+      return new Frame(type, payload);
+    }
+
+    private void require(boolean isIntact) {
+      if (!isIntact) {
+        throw new IllegalArgumentException("it is altered: a checksum fails at byte " + size);
+      }
+    }
+
+    long size() {
+      return size;
+    }
+  }
+}

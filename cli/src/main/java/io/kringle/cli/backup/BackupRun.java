@@ -1,0 +1,60 @@
+package io.kringle.cli.backup;
+
+import io.kringle.cli.support.CommandFailure;
+import io.kringle.node.BackupVerifier;
+import io.kringle.ring.Arc;
+import io.kringle.ring.Id;
+import io.kringle.spi.BackupService;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.util.HexFormat;
+import java.util.Optional;
+import java.util.function.LongConsumer;
+
+/**
+ * Copies a ring to a stream, one page at a time. It applies the same checks as a restore, and
+ * writes the last frame only if all of them pass.
+ */
+final class BackupRun {
+  /** The maximum number of times that one section is started. */
+  private static final int MAX_ATTEMPTS = 10;
+
+  private BackupRun() {}
+
+  /**
+   * Writes a whole backup.
+   *
+   * @param progress receives the number of bytes written after each page, and may block
+   */
+  static BackupSummary write(BackupEndpoint ring, OutputStream out, LongConsumer progress)
+      throws IOException {
+    BackupFormat.FrameWriter file = new BackupFormat.FrameWriter(out);
+    BackupVerifier verifier = new BackupVerifier();
+    Optional<String> cursor = Optional.empty();
+    int attempts = 0;
+    do {
+      BackupService.Page page = ring.read(cursor);
+      if (page.first()) {
+        if (++attempts > MAX_ATTEMPTS) {
+          throw CommandFailure.failed(
+              "the arc at %s lost its snapshot %d times; retry when the ring is stable"
+                  .formatted(page.from(), MAX_ATTEMPTS));
+        }
+        verifier.startSection(new Arc(Id.ofHex(page.from()), Id.ofHex(page.to())));
+        file.write(BackupFormat.SECTION, HexFormat.of().parseHex(page.from() + page.to()));
+      }
+      verifier.page(page.content());
+      file.write(BackupFormat.PAGE, page.content());
+      if (page.last()) {
+        verifier.finishSection();
+        file.write(BackupFormat.FINISHED, new byte[0]);
+        attempts = 0;
+      }
+      progress.accept(file.size());
+      cursor = page.next();
+    } while (cursor.isPresent());
+    BackupVerifier.Counts counts = verifier.finish();
+    file.end();
+    return BackupSummary.of(counts, file.size());
+  }
+}

@@ -1,0 +1,94 @@
+package io.kringle.cli.backup;
+
+import io.kringle.cli.client.NodeClient;
+import io.kringle.cli.client.NodeRequest;
+import io.kringle.cli.client.NodeResponse;
+import io.kringle.cli.support.CommandFailure;
+import io.kringle.cli.support.Exit;
+import io.kringle.http.model.BackupJson;
+import io.kringle.spi.BackupService;
+import io.kringle.spi.RestorePlan;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+
+/** Calls the backup routes of a node, and retries while the node or an arc is unavailable. */
+final class HttpBackupEndpoint implements BackupEndpoint {
+  /** Longer than a node keeps the snapshots of abandoned backups. */
+  private static final Duration RETRY_TIMEOUT = Duration.ofSeconds(90);
+
+  private static final Duration PAGE_TIMEOUT = Duration.ofMinutes(1);
+
+  /** For a request that visits every arc of the ring. */
+  private static final Duration WALK_TIMEOUT = Duration.ofMinutes(10);
+
+  private final NodeClient node;
+
+  /** Until the node has responded once, a wrong address is likelier than a restart. */
+  private volatile boolean hasResponded;
+
+  HttpBackupEndpoint(NodeClient node) {
+    this.node = node;
+  }
+
+  @Override
+  public BackupService.Page read(Optional<String> cursor) {
+    return send(node.post("/v1/backup").body(cursor.orElse("")).timeout(PAGE_TIMEOUT))
+        .as(BackupJson.Page.class)
+        .toApi();
+  }
+
+  @Override
+  public boolean begin(RestorePlan plan) {
+    return send(post("begin", plan).timeout(WALK_TIMEOUT)).as(BackupJson.Begun.class).needsPages();
+  }
+
+  @Override
+  public int write(RestorePlan plan, Optional<String> prefix, byte[] content) {
+    return send(post("pages", plan).param("prefix", prefix).body(content).timeout(PAGE_TIMEOUT))
+        .as(BackupJson.Written.class)
+        .merged();
+  }
+
+  @Override
+  public void finish(RestorePlan plan) {
+    send(post("finish", plan).timeout(WALK_TIMEOUT));
+  }
+
+  private NodeRequest post(String step, RestorePlan plan) {
+    return node.post("/v1/restore/" + step)
+        .param("backup", plan.backup())
+        .param("base", plan.versionBase())
+        .param("recoveries", plan.recoveries());
+  }
+
+  private NodeResponse send(NodeRequest request) {
+    long start = System.nanoTime();
+    while (true) {
+      try {
+        NodeResponse response = request.exchange();
+        hasResponded = true;
+        if (response.status() == 504) {
+          throw new CommandFailure(Exit.UNAVAILABLE, response.problem());
+        }
+        return response.requireSuccess();
+      } catch (CommandFailure failure) {
+        if (failure.exit() != Exit.UNAVAILABLE
+            || !hasResponded
+            || System.nanoTime() - start > RETRY_TIMEOUT.toNanos()) {
+          throw failure;
+        }
+        System.err.println("  retrying: " + failure.getMessage());
+        sleep(Duration.ofSeconds(1).toNanos());
+      }
+    }
+  }
+
+  static void sleep(long nanos) {
+    try {
+      TimeUnit.NANOSECONDS.sleep(nanos);
+    } catch (InterruptedException e) {
+      throw CommandFailure.interrupted();
+    }
+  }
+}

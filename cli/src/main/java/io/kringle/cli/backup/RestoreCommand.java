@@ -1,0 +1,93 @@
+package io.kringle.cli.backup;
+
+import io.kringle.cli.client.ClientOptions;
+import io.kringle.cli.support.CommandFailure;
+import io.kringle.cli.support.Exit;
+import io.kringle.cli.support.Progress;
+import io.kringle.cli.support.ProgressInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.function.LongConsumer;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** Fills an empty ring from a backup file, or merges some of its records into a ring in use. */
+@Command(
+    name = "restore",
+    description = {
+      "Fill an empty ring of any size from a backup. Requires the role admin.",
+      "The whole file is verified before anything is written. The ring is closed to clients until"
+          + " the restore is finished; after an interruption, repeat the same command."
+    })
+final class RestoreCommand implements Callable<Integer> {
+  static final int DEFAULT_EPOCHS = 16;
+  private static final int MAX_EPOCHS = 1_024;
+
+  @Mixin private final ClientOptions node = new ClientOptions();
+  @Mixin private final RateLimit rate = new RateLimit();
+
+  @Parameters(paramLabel = "FILE", description = "The backup file.")
+  private String file = "";
+
+  @Option(
+      names = "--merge-prefix",
+      paramLabel = "PREFIX",
+      description =
+          "Write only the records whose keys have this prefix, into a ring that may have data."
+              + " They replace the current values; other keys stay.")
+  private Optional<String> prefix = Optional.empty();
+
+  @Option(
+      names = "--skip-epochs",
+      paramLabel = "N",
+      description =
+          "How far versions and fencing tokens jump ahead, 1 to 1024. Add 16 for each ring that"
+              + " was restored from this or a later backup, and then used. Default: 16.")
+  private int epochs = DEFAULT_EPOCHS;
+
+  @Override
+  public Integer call() throws IOException {
+    if (epochs < 1 || epochs > MAX_EPOCHS) {
+      throw CommandFailure.usage(
+          "--skip-epochs must be between 1 and " + MAX_EPOCHS + ", was " + epochs);
+    }
+    Path path = Path.of(file);
+    if (file.equals("-") || (Files.exists(path) && !Files.isRegularFile(path))) {
+      throw CommandFailure.usage("a restore reads its input twice, so it needs a regular file");
+    }
+    LongConsumer pacer = rate.pacer();
+    BackupEndpoint ring = new HttpBackupEndpoint(node.client());
+    VerifiedBackup backup = BackupCommand.verify(file);
+    Progress progress = Progress.of("bytes restored", backup.summary().bytes());
+    ExecutorService writers = Executors.newFixedThreadPool(RestoreRun.MAX_IN_FLIGHT);
+    try (InputStream in = ProgressInputStream.open(file)) {
+      RestoreRun run = new RestoreRun(ring, backup, epochs, writers, progress.andThen(pacer));
+      if (prefix.isPresent()) {
+        long merged = run.merge(in, prefix.get());
+        progress.finish();
+        node.print(
+            Map.of("merged", merged), String.format(Locale.ROOT, "merged %,d records", merged));
+      } else if (run.restore(in)) {
+        progress.finish();
+        node.print(backup.summary(), "restored " + backup.summary().text());
+      } else {
+        node.print(
+            new BackupSummary(0, 0, 0, 0),
+            "the ring was already restored from this backup; nothing was written");
+      }
+    } finally {
+      writers.shutdownNow();
+    }
+    return Exit.DONE;
+  }
+}

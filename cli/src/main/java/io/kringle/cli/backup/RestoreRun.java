@@ -1,0 +1,83 @@
+package io.kringle.cli.backup;
+
+import io.kringle.cli.support.CommandFailure;
+import io.kringle.spi.RestorePlan;
+import java.io.IOException;
+import java.io.InputStream;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.Executor;
+import java.util.function.LongConsumer;
+
+/** Writes a verified backup to a ring, with at most {@value #MAX_IN_FLIGHT} pages in flight. */
+final class RestoreRun {
+  static final int MAX_IN_FLIGHT = 4;
+
+  private final BackupEndpoint ring;
+  private final VerifiedBackup backup;
+  private final RestorePlan plan;
+  private final Executor writers;
+  private final LongConsumer progress;
+
+  /** Prepares a restore; {@code progress} receives the number of bytes read. */
+  RestoreRun(
+      BackupEndpoint ring,
+      VerifiedBackup backup,
+      int epochs,
+      Executor writers,
+      LongConsumer progress) {
+    this.ring = ring;
+    this.backup = backup;
+    this.plan = backup.plan(epochs);
+    this.writers = writers;
+    this.progress = progress;
+  }
+
+  /** Fills an empty ring; returns false if an earlier run has already written all pages. */
+  boolean restore(InputStream file) throws IOException {
+    boolean needsPages = ring.begin(plan);
+    if (needsPages) {
+      writePages(file, Optional.empty());
+    }
+    ring.finish(plan);
+    return needsPages;
+  }
+
+  /** Writes the records with a prefix to a ring in use, and returns their number. */
+  long merge(InputStream file, String prefix) throws IOException {
+    return writePages(file, Optional.of(prefix));
+  }
+
+  private long writePages(InputStream file, Optional<String> prefix) throws IOException {
+    Window window = new Window();
+    backup.forEachPage(
+        file,
+        page -> {
+          window.shrinkTo(MAX_IN_FLIGHT - 1);
+          window.writes.add(
+              CompletableFuture.supplyAsync(() -> ring.write(plan, prefix, page), writers));
+        },
+        progress);
+    window.shrinkTo(0);
+    return window.merged;
+  }
+
+  /** The writes in flight, oldest first. */
+  private static final class Window {
+    final Deque<CompletableFuture<Integer>> writes = new ArrayDeque<>();
+    long merged;
+
+    void shrinkTo(int size) {
+      try {
+        while (writes.size() > size) {
+          merged += writes.remove().join();
+        }
+      } catch (CompletionException failure) {
+        throw CommandFailure.unwrap(failure);
+      }
+    }
+  }
+}

@@ -1,0 +1,136 @@
+package io.kringle.cli.backup;
+
+import static io.kringle.cli.backup.SimulatedEndpoint.verify;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.kringle.Kringle;
+import io.kringle.Retention;
+import io.kringle.cli.Golden;
+import io.kringle.cli.support.CommandFailure;
+import io.kringle.node.Schemas;
+import io.kringle.replication.messages.BackupMessage.Content;
+import io.kringle.replication.messages.BackupMessage.Row;
+import io.kringle.replication.messages.BackupRows;
+import io.kringle.replication.messages.LedgerHead;
+import io.kringle.replication.messages.LedgerItems;
+import io.kringle.replication.messages.OpId;
+import io.kringle.replication.messages.StorageKeys;
+import io.kringle.replication.messages.Stored;
+import io.kringle.replication.messages.StoredState;
+import io.kringle.ring.Bytes;
+import io.kringle.ring.Codec;
+import io.kringle.ring.Id;
+import io.kringle.ring.wire.KryoCodec;
+import io.kringle.testing.SimulatedRing;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.util.Arrays;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+
+/** The bytes of backup files, and files that must be refused. */
+final class BackupFormatTest {
+  private static final Codec CODEC = new KryoCodec(Schemas.all());
+  private static final Id LEDGER = Id.ZERO.next();
+  private static final Id COLLECTION = Id.MAX;
+  private static final Row HEAD =
+      new Row(StorageKeys.ofLedger(LEDGER), new LedgerHead(9, 3, 3, 12, 2, Retention.DEFAULT));
+  private static final Row MESSAGE =
+      new Row(
+          StorageKeys.ofItem(LEDGER, 3),
+          new LedgerItems(9, 3, List.of(new OpId(1, 2)), 500, 8, List.of(Bytes.utf8("news"))));
+  private static final Row RECORD =
+      new Row(
+          "key",
+          new StoredState(
+              0,
+              0,
+              5,
+              Optional.of(Bytes.utf8("value")),
+              900,
+              61_000,
+              List.of(),
+              0,
+              Optional.of("a/b"),
+              7));
+  private static final Row CLOCK = BackupRows.clock(COLLECTION, 0);
+  private static final Row ITEM =
+      new Row(
+          StorageKeys.ofCollectionItem(COLLECTION, "item"),
+          new Stored.CollectionItem(4, Bytes.utf8("content")));
+
+  /** Returns a file of one section from zero, with correct checksums. */
+  private static byte[] file(Id to, Row... rows) throws IOException {
+    ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+    BackupFormat.FrameWriter writer = new BackupFormat.FrameWriter(bytes);
+    writer.write(BackupFormat.SECTION, HexFormat.of().parseHex(Id.ZERO.toString() + to));
+    writer.write(BackupFormat.PAGE, CODEC.encode(new Content(1_000, 2, 0, List.of(rows))));
+    writer.write(BackupFormat.FINISHED, new byte[0]);
+    writer.end();
+    return bytes.toByteArray();
+  }
+
+  private static byte[] sample() throws IOException {
+    return file(Id.ZERO, HEAD, MESSAGE, RECORD, CLOCK, ITEM);
+  }
+
+  /** Users keep such files for years: if this fails, the old bytes must still be restorable. */
+  @Test
+  void theFormatIsStable() throws IOException {
+    byte[] file = sample();
+    Golden.check("backup.txt", HexFormat.of().formatHex(file).replaceAll(".{1,64}", "$0\n"));
+    assertThat(verify(file).summary()).isEqualTo(new BackupSummary(1, 1, 1, file.length));
+    try (SimulatedRing<Kringle> ring = SimulatedRing.builder().nodes(1).start()) {
+      new SimulatedEndpoint(ring).restore(file);
+      assertThat(ring.node(0).store().get("key").await().version()).isEqualTo((16L << 40) + 5);
+      BackupSummary again = verify(new SimulatedEndpoint(ring).backup()).summary();
+      assertThat(again).isEqualTo(new BackupSummary(1, 1, 1, again.bytes()));
+    }
+  }
+
+  @Test
+  void everyTruncationAndEveryAlteredByteIsDetected() throws IOException {
+    byte[] file = sample();
+    for (int i = 0; i < file.length; i++) {
+      byte[] altered = file.clone();
+      altered[i] ^= (byte) (1 << (i % 8));
+      assertUnreadable(altered);
+      assertUnreadable(Arrays.copyOf(file, i));
+    }
+    assertUnreadable(Arrays.copyOf(file, file.length + 1));
+  }
+
+  private static void assertUnreadable(byte[] file) {
+    BackupFormat.FrameReader reader = new BackupFormat.FrameReader(new ByteArrayInputStream(file));
+    assertThatThrownBy(
+            () -> {
+              while (reader.next().type() != BackupFormat.END) {
+                assertThat(reader.size()).isPositive();
+              }
+            })
+        .isInstanceOf(IllegalArgumentException.class);
+  }
+
+  @Test
+  void correctChecksumsDoNotMakeAFileValid() throws IOException {
+    assertRefused("whole ring", file(COLLECTION, RECORD));
+    assertRefused("out of order", file(LEDGER, RECORD));
+    assertRefused("out of order", file(Id.ZERO, RECORD, RECORD));
+    assertRefused("lacks messages", file(Id.ZERO, HEAD, RECORD));
+    assertRefused("unexpected messages", file(Id.ZERO, MESSAGE));
+    assertRefused("no clock", file(Id.ZERO, ITEM));
+    assertRefused("no ring can have", file(Id.ZERO, new Row(HEAD.key(), RECORD.value())));
+    assertRefused("no ring can have", file(Id.ZERO, new Row("key", ITEM.value())));
+    assertRefused("no ring can have", file(Id.ZERO, new Row(CLOCK.key(), ITEM.value())));
+  }
+
+  private static void assertRefused(String reason, byte[] file) {
+    assertThatThrownBy(() -> verify(file))
+        .isInstanceOf(CommandFailure.class)
+        .hasMessageContaining(reason);
+  }
+}

@@ -1,0 +1,156 @@
+package io.kringle.cli.backup;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.kringle.Kringle;
+import io.kringle.KringleStore;
+import io.kringle.spi.BackupService;
+import io.kringle.testing.SimulatedRing;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Random;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Backs up a simulated ring while it changes. */
+final class BackupRunTest {
+  private static final int KEYS = 40;
+
+  /** Gives every key the same number. The values are so large that an arc has several pages. */
+  private static void writeRound(KringleStore store, int round) {
+    byte[] value = ByteBuffer.allocate(24 << 10).putInt(round).array();
+    for (int i = 0; i < KEYS; i++) {
+      store.put("key/" + i, value).await();
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(longs = {1, 2, 3})
+  void eachSectionIsOneSnapshotWhileArcsSplitMergeAndChangeLeaders(long seed) throws IOException {
+    Map<String, Integer> roundOfSection = new HashMap<>();
+    Map<String, Integer> expected = new HashMap<>();
+    byte[] file;
+    try (SimulatedRing<Kringle> ring = SimulatedRing.builder().nodes(4).seed(seed).start()) {
+      KringleStore store = ring.node(0).store();
+      AtomicInteger round = new AtomicInteger();
+      writeRound(store, 0);
+      Random random = new Random(seed);
+      SimulatedEndpoint endpoint = new SimulatedEndpoint(ring);
+      endpoint.afterRead =
+          page -> {
+            if (page.first()) {
+              roundOfSection.put(page.from(), round.get());
+            }
+            for (int i = 0; page.last() && i < KEYS; i++) {
+              if (contains(page, ring.node(0).ring().idOf("key/" + i))) {
+                assertThat(expected.put("key/" + i, roundOfSection.get(page.from()))).isNull();
+              }
+            }
+            if (round.get() < 6) {
+              disturb(ring, round.get(), random);
+              writeRound(store, round.incrementAndGet());
+            }
+          };
+      file = endpoint.backup();
+    }
+    try (SimulatedRing<Kringle> ring = SimulatedRing.builder().nodes(1).start()) {
+      new SimulatedEndpoint(ring).restore(file);
+      Map<String, Integer> actual = new HashMap<>();
+      for (String key : expected.keySet()) {
+        byte[] value = ring.node(0).store().get(key).await().value().orElseThrow();
+        actual.put(key, ByteBuffer.wrap(value).getInt());
+      }
+      assertThat(actual).hasSize(KEYS).isEqualTo(expected);
+    }
+  }
+
+  private static boolean contains(BackupService.Page page, String id) {
+    boolean isAfterStart = id.compareTo(page.from()) >= 0;
+    boolean isBeforeEnd = id.compareTo(page.to()) < 0;
+    return page.from().compareTo(page.to()) < 0
+        ? isAfterStart && isBeforeEnd
+        : isAfterStart || isBeforeEnd;
+  }
+
+  private static void disturb(SimulatedRing<Kringle> ring, int round, Random random) {
+    int victim = 1 + random.nextInt(ring.size() - 1);
+    if (round % 3 == 0) {
+      ring.add();
+    } else if (ring.isUp(victim) && round % 3 == 1) {
+      ring.crash(victim);
+      ring.run(Duration.ofSeconds(5));
+      ring.restart(victim);
+    } else if (ring.isUp(victim)) {
+      ring.leave(victim).await();
+    }
+    ring.run(Duration.ofSeconds(15));
+  }
+
+  @Test
+  void aStalledBackupLosesItsSnapshotAndStartsTheSectionAgain() throws IOException {
+    byte[] file;
+    try (SimulatedRing<Kringle> ring = SimulatedRing.builder().nodes(1).start()) {
+      Kringle node = ring.node(0);
+      writeRound(node.store(), 0);
+      Set<String> starts = new HashSet<>();
+      SimulatedEndpoint endpoint = new SimulatedEndpoint(ring);
+      endpoint.afterRead =
+          page -> {
+            if (page.first() && starts.add(page.from())) {
+              assertThat(node.metrics().await()).containsPattern("replication_backups 1");
+              for (int i = 1; i < KEYS; i++) {
+                node.store().delete("key/" + i).await();
+              }
+              ring.run(Duration.ofSeconds(61));
+              assertThat(node.metrics().await()).containsPattern("replication_backups 0");
+            }
+          };
+      file = endpoint.backup();
+    }
+    try (SimulatedRing<Kringle> ring = SimulatedRing.builder().nodes(1).start()) {
+      new SimulatedEndpoint(ring).restore(file);
+      assertThat(ring.node(0).store().forEach("", entry -> {}).await()).isEqualTo(1);
+    }
+  }
+
+  @Test
+  void aNodeServesEightBackupsAndRejectsMalformedCursors() {
+    try (SimulatedRing<Kringle> ring = SimulatedRing.builder().nodes(1).start()) {
+      BackupService service = ring.node(0).feature(BackupService.class);
+      writeRound(ring.node(0).store(), 0);
+      for (int i = 0; i < 8; i++) {
+        service.read(Optional.empty()).await();
+      }
+      assertThatThrownBy(service.read(Optional.empty())::await).hasMessageContaining("8 backups");
+      assertThatThrownBy(service.read(Optional.of("AAAA"))::await).hasMessageContaining("cursor");
+    }
+  }
+
+  @Test
+  void aBackupThatMissesAnArcFailsAndIsNotAccepted() {
+    try (SimulatedRing<Kringle> ring = SimulatedRing.builder().nodes(3).start()) {
+      ring.run(Duration.ofSeconds(10));
+      SimulatedEndpoint endpoint = new SimulatedEndpoint(ring);
+      endpoint.afterRead =
+          page -> {
+            ring.crash(1);
+            ring.crash(2);
+          };
+      ByteArrayOutputStream file = new ByteArrayOutputStream();
+      assertThatThrownBy(() -> BackupRun.write(endpoint, file, bytes -> {}))
+          .hasMessageContaining("no leader");
+      assertThatThrownBy(() -> SimulatedEndpoint.verify(file.toByteArray()))
+          .hasMessageContaining("truncated");
+    }
+  }
+}

@@ -1,0 +1,320 @@
+package io.kringle.cli.backup;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.kringle.CallOptions;
+import io.kringle.GroupOptions;
+import io.kringle.Kringle;
+import io.kringle.KringleQueue;
+import io.kringle.KringleStore;
+import io.kringle.Lease;
+import io.kringle.Retention;
+import io.kringle.SagaState;
+import io.kringle.Schedule;
+import io.kringle.StoreChange;
+import io.kringle.StoreEntry;
+import io.kringle.SubscribeOptions;
+import io.kringle.TaskOptions;
+import io.kringle.WriteCondition;
+import io.kringle.cli.support.CommandFailure;
+import io.kringle.testing.SimulatedRing;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+/** Backs up one simulated ring, and restores it into another. */
+final class RestoreTest {
+  private static final Duration SECOND = Duration.ofSeconds(1);
+  private static final Duration MINUTE = Duration.ofMinutes(1);
+  private static final Duration HOUR = Duration.ofHours(1);
+  private static final CallOptions ONCE = CallOptions.timeout(MINUTE).idempotencyKey("once");
+
+  private final List<SimulatedRing<Kringle>> rings = new ArrayList<>();
+
+  private SimulatedRing<Kringle> ring(int nodes) {
+    SimulatedRing<Kringle> ring =
+        SimulatedRing.builder()
+            .nodes(nodes)
+            .seed(rings.size() + 1)
+            .set("leases.recovery-delay", "5s")
+            .set("replication.tombstone-age", "4s")
+            .start();
+    rings.add(ring);
+    return ring;
+  }
+
+  @AfterEach
+  void checkInvariants() {
+    rings.forEach(SimulatedRing::close);
+  }
+
+  private static byte[] backup(SimulatedRing<?> ring) throws IOException {
+    return new SimulatedEndpoint(ring).backup();
+  }
+
+  @Test
+  void recordsKeepEverythingButGetVersionsThatTheOriginalNeverIssued() throws IOException {
+    SimulatedRing<Kringle> original = ring(3);
+    KringleStore before = original.node(1).store();
+    original.run(MINUTE);
+    byte[] binary = {0, -1, 10};
+    before.put("typed", binary, WriteCondition.NONE, Optional.of(HOUR), Optional.of("a/b")).await();
+    before.put("large", new byte[900 << 10]).await();
+    before.put("brief", "v", Duration.ofSeconds(20)).await();
+    before.increment("counter", 41).await();
+    before.guardedBy(7).delete("fenced").await();
+    byte[] file = backup(original);
+    long later = before.put("typed", "later").await().version();
+    long created = before.put("new", "later").await().version();
+
+    SimulatedRing<Kringle> restored = ring(2);
+    assertThat(new SimulatedEndpoint(restored).restore(file)).isTrue();
+
+    KringleStore after = restored.node(1).store();
+    StoreEntry typed = after.get("typed").await();
+    assertThat(typed.value()).contains(binary);
+    assertThat(typed.contentType()).contains("a/b");
+    assertThat(typed.timeToLive().orElseThrow()).isBetween(HOUR.minusSeconds(5), HOUR);
+    assertThat(typed.version()).isGreaterThan(later);
+    assertThat(after.put("new", "other").await().version()).isGreaterThan(created);
+    assertThat(after.get("large").await().value().orElseThrow()).hasSize(900 << 10);
+    assertThat(after.increment("counter", 1).await()).isEqualTo(42);
+    assertThat(after.get("fenced").await().fence()).hasValue(7);
+    assertThat(after.get("brief").await().isPresent()).isTrue();
+    restored.run(Duration.ofSeconds(20));
+    assertThat(after.get("brief").await().isPresent()).isFalse();
+
+    SimulatedRing<Kringle> third = ring(1);
+    new SimulatedEndpoint(third).restore(backup(restored));
+    assertThat(third.node(0).store().put("never", "v").await().version())
+        .isGreaterThan(after.put("typed", "again").await().version());
+  }
+
+  @Test
+  void topicsKeepNumbersRetentionAndPositions() throws IOException {
+    SimulatedRing<Kringle> original = ring(2);
+    Kringle before = original.node(0);
+    before.topics().setRetention("news", new Retention(4, 1 << 20, HOUR)).await();
+    SubscribeOptions durable = SubscribeOptions.DEFAULT.durable("reader");
+    var subscription = before.topics().subscribe("news", message -> {}, durable).await();
+    var membership = before.topics().join("news", "group", m -> {}, GroupOptions.DEFAULT).await();
+    for (int i = 1; i <= 4; i++) {
+      before.topics().publish("news", "old").await();
+    }
+    original.run(Duration.ofSeconds(5));
+    subscription.close();
+    membership.close();
+    original.run(Duration.ofSeconds(5));
+    before.topics().publishOnce("news", "fifth", "new".getBytes(UTF_8)).await();
+
+    SimulatedRing<Kringle> restored = ring(4);
+    new SimulatedEndpoint(restored).restore(backup(original));
+
+    Kringle after = restored.node(2);
+    assertThat(after.topics().publishOnce("news", "fifth", new byte[0]).await().sequence())
+        .isEqualTo(5);
+    assertThat(after.topics().publish("news", "newer").await().sequence()).isEqualTo(6);
+    List<Long> resumed = new CopyOnWriteArrayList<>();
+    List<Long> shared = new CopyOnWriteArrayList<>();
+    List<Long> retained = new CopyOnWriteArrayList<>();
+    SubscribeOptions all = SubscribeOptions.DEFAULT.from(new SubscribeOptions.Start.After(0));
+    after.topics().subscribe("news", m -> resumed.add(m.sequence()), durable).await();
+    after
+        .topics()
+        .join("news", "group", m -> shared.add(m.sequence()), GroupOptions.DEFAULT)
+        .await();
+    after.topics().subscribe("news", m -> retained.add(m.sequence()), all).await();
+    restored.run(Duration.ofSeconds(10));
+    assertThat(resumed).containsExactly(5L, 6L);
+    assertThat(shared).containsExactlyInAnyOrder(5L, 6L);
+    assertThat(retained).containsExactly(3L, 4L, 5L, 6L);
+  }
+
+  @Test
+  void workersStartAfterTheRestoreAndDelaysKeepTheirRemainingTime() throws IOException {
+    SimulatedRing<Kringle> original = ring(2);
+    KringleQueue<String> before = original.node(0).tasks().queue("jobs", String.class);
+    before.enqueue("running", TaskOptions.DEFAULT.maxAttempts(1)).await();
+    before.workAsync((task, context) -> new CompletableFuture<>(), 1);
+    before.enqueue("delayed", TaskOptions.in(Duration.ofSeconds(40))).await();
+    before.schedules().put("tick", Schedule.every(Duration.ofSeconds(50)), "scheduled").await();
+    original.run(Duration.ofSeconds(10));
+    byte[] file = backup(original);
+
+    SimulatedRing<Kringle> restored = ring(3);
+    List<String> done = new CopyOnWriteArrayList<>();
+    restored.node(1).tasks().queue("jobs", String.class).work(done::add);
+    restored.run(MINUTE);
+    SimulatedEndpoint endpoint = new SimulatedEndpoint(restored);
+    endpoint.afterWrite =
+        () -> {
+          restored.run(SECOND);
+          assertThat(done).isEmpty();
+        };
+    endpoint.restore(file);
+
+    restored.run(Duration.ofSeconds(24));
+    assertThat(done).containsExactly("running");
+    restored.run(Duration.ofSeconds(8));
+    assertThat(done).containsExactly("running", "delayed");
+    restored.run(Duration.ofSeconds(10));
+    assertThat(done).containsExactly("running", "delayed", "scheduled");
+  }
+
+  @Test
+  void sagasContinueAndResponsesAreRememberedForTheirRemainingTime() throws IOException {
+    SimulatedRing<Kringle> original = ring(1);
+    Kringle before = original.node(0);
+    original.run(MINUTE.multipliedBy(2));
+    before
+        .sagas()
+        .define("trip", String.class)
+        .step("first", (input, saga) -> {})
+        .step("second", (input, saga) -> before.clock().sleep(HOUR))
+        .maxAttempts(1)
+        .register();
+    before.sagas().saga("trip", String.class).start("id", "Rome").await();
+    var service = before.services().service("pay", String.class, String.class).deduplicated(MINUTE);
+    service.handle(request -> "original");
+    service.call("key", "request", ONCE).await();
+    original.run(Duration.ofSeconds(5));
+
+    SimulatedRing<Kringle> restored = ring(1);
+    new SimulatedEndpoint(restored).restore(backup(original));
+
+    Kringle after = restored.node(0);
+    List<String> steps = new CopyOnWriteArrayList<>();
+    after
+        .sagas()
+        .define("trip", String.class)
+        .step("first", (input, saga) -> steps.add("first"))
+        .step("second", (input, saga) -> steps.add("second " + input))
+        .register();
+    assertThat(after.sagas().saga("trip", String.class).outcome("id", MINUTE).await().state())
+        .isEqualTo(SagaState.COMPLETED);
+    assertThat(steps).containsExactly("second Rome");
+    var again = after.services().service("pay", String.class, String.class).deduplicated(MINUTE);
+    again.handle(request -> "restored");
+    assertThat(again.call("key", "request", ONCE).await()).isEqualTo("original");
+    restored.run(MINUTE);
+    assertThat(again.call("key", "request", ONCE).await()).isEqualTo("restored");
+  }
+
+  @Test
+  void leasesAreFreeAndTheirTokensExceedAllThatTheOriginalIssued() throws IOException {
+    SimulatedRing<Kringle> original = ring(1);
+    Kringle before = original.node(0);
+    before.leases().acquire("held", HOUR, SECOND).await();
+    before.leases().pool("gpus").add("gpu-0").await();
+    before.leases().pool("gpus").acquire(HOUR, SECOND).await();
+    byte[] file = backup(original);
+    long later = before.leases().acquire("unused", HOUR, SECOND).await().token();
+
+    SimulatedRing<Kringle> restored = ring(2);
+    new SimulatedEndpoint(restored).restore(file);
+
+    Kringle after = restored.node(1);
+    assertThat(after.leases().status("held").await()).isEmpty();
+    for (String name : List.of("held", "unused")) {
+      assertThat(after.leases().acquire(name, HOUR, MINUTE).await().token())
+          .isGreaterThan(later + (15L << 42));
+    }
+    Lease gpu = after.leases().pool("gpus").acquire(HOUR, MINUTE).await();
+    assertThat(gpu.resource()).isEqualTo("gpu-0");
+  }
+
+  private byte[] manyRecords(int count) throws IOException {
+    SimulatedRing<Kringle> original = ring(3);
+    for (int i = 0; i < count; i++) {
+      original.node(0).store().put("key/" + i, new byte[8 << 10]).await();
+      original.node(0).topics().publish("topic", new byte[4 << 10]).await();
+    }
+    return backup(original);
+  }
+
+  @Test
+  void anInterruptedRestoreKeepsTheRingClosedUntilItIsRepeated() throws IOException {
+    byte[] file = manyRecords(60);
+    byte[] other = backup(ring(1));
+    SimulatedRing<Kringle> restored = ring(3);
+    SimulatedEndpoint endpoint = new SimulatedEndpoint(restored);
+    AtomicInteger pages = new AtomicInteger();
+    endpoint.afterWrite =
+        () -> {
+          if (pages.incrementAndGet() == 2) {
+            throw CommandFailure.failed("interrupted");
+          }
+        };
+    assertThatThrownBy(() -> endpoint.restore(file)).hasMessage("interrupted");
+
+    restored.crash(1);
+    restored.restart(1);
+    int added = restored.add();
+    restored.run(Duration.ofSeconds(20));
+    Kringle node = restored.node(added);
+    assertThatThrownBy(node.store().get("key/1")::await).hasMessageContaining("being restored");
+    assertThatThrownBy(node.store().put("k", "v")::await).hasMessageContaining("being restored");
+    assertThat(node.health().await().warnings()).anyMatch(line -> line.contains("restore"));
+    assertThatThrownBy(() -> endpoint.restore(other)).hasMessageContaining("is unfinished");
+    assertThatThrownBy(endpoint::backup).hasMessageContaining("being restored");
+
+    endpoint.afterWrite =
+        () -> {
+          if (pages.incrementAndGet() % 4 == 0) {
+            restored.add();
+          }
+          restored.run(Duration.ofMillis(100));
+        };
+    restored.lose(0.02);
+    assertThat(endpoint.restore(file)).isTrue();
+    restored.lose(0);
+    assertThat(node.store().forEach("key/", entry -> {}).await()).isEqualTo(60);
+    assertThat(SimulatedEndpoint.verify(endpoint.backup()).summary().messages()).isEqualTo(60);
+
+    node.store().put("key/1", "newer").await();
+    assertThat(endpoint.restore(file)).isFalse();
+    assertThat(node.store().get("key/1").await().text()).contains("newer");
+  }
+
+  @Test
+  void aRingWithDataIsRefusedUnlessAPrefixIsMerged() throws IOException {
+    SimulatedRing<Kringle> ring = ring(3);
+    KringleStore store = ring.node(1).store();
+    for (String key : List.of("a/1", "a/2", "b/1", ".kringle/tokens/revoked")) {
+      store.put(key, "old").await();
+    }
+    SimulatedEndpoint endpoint = new SimulatedEndpoint(ring);
+    byte[] file = endpoint.backup();
+    store.delete("a/1").await();
+    store.delete(".kringle/tokens/revoked").await();
+    for (String key : List.of("a/2", "a/3", "b/1")) {
+      store.put(key, "new").await();
+    }
+
+    assertThatThrownBy(() -> endpoint.restore(file)).hasMessageContaining("is not empty");
+
+    List<StoreChange> changes = new CopyOnWriteArrayList<>();
+    long version = store.get("a/2").await().version();
+    store.watchPrefix("a/", changes::add).await();
+    ring.run(SECOND);
+    changes.clear();
+    assertThat(endpoint.merge(file, "a/")).isEqualTo(2);
+    ring.run(SECOND);
+    assertThat(changes).hasSize(2);
+    assertThat(List.of("a/1", "a/2", "a/3", "b/1"))
+        .map(key -> store.get(key).await().text().orElseThrow())
+        .containsExactly("old", "old", "new", "new");
+    assertThat(store.putIfVersion("a/2", "stale", version).await().written()).isFalse();
+    assertThat(endpoint.merge(file, "")).isEqualTo(3);
+    assertThat(store.get(".kringle/tokens/revoked").await().isPresent()).isFalse();
+  }
+}

@@ -1,0 +1,90 @@
+package io.kringle.cli.backup;
+
+import io.kringle.KringleException;
+import io.kringle.KringleFuture;
+import io.kringle.cli.support.CommandFailure;
+import io.kringle.spi.BackupService;
+import io.kringle.spi.RestorePlan;
+import io.kringle.testing.SimulatedRing;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.function.Function;
+
+/** Runs the code of the commands against the first node of a simulated ring. */
+final class SimulatedEndpoint implements BackupEndpoint {
+  private final SimulatedRing<?> ring;
+
+  /** Called with each page that was read, to inject faults. */
+  Consumer<BackupService.Page> afterRead = page -> {};
+
+  Runnable afterWrite = () -> {};
+
+  SimulatedEndpoint(SimulatedRing<?> ring) {
+    this.ring = ring;
+  }
+
+  static VerifiedBackup verify(byte[] file) throws IOException {
+    return VerifiedBackup.read(new ByteArrayInputStream(file), bytes -> {});
+  }
+
+  byte[] backup() throws IOException {
+    ByteArrayOutputStream file = new ByteArrayOutputStream();
+    BackupRun.write(this, file, bytes -> {});
+    return file.toByteArray();
+  }
+
+  boolean restore(byte[] file) throws IOException {
+    return run(file).restore(new ByteArrayInputStream(file));
+  }
+
+  long merge(byte[] file, String prefix) throws IOException {
+    return run(file).merge(new ByteArrayInputStream(file), prefix);
+  }
+
+  private RestoreRun run(byte[] file) throws IOException {
+    return new RestoreRun(
+        this, verify(file), RestoreCommand.DEFAULT_EPOCHS, Runnable::run, bytes -> {});
+  }
+
+  @Override
+  public BackupService.Page read(Optional<String> cursor) {
+    BackupService.Page page = call(service -> service.read(cursor));
+    afterRead.accept(page);
+    return page;
+  }
+
+  @Override
+  public boolean begin(RestorePlan plan) {
+    return call(service -> service.begin(plan));
+  }
+
+  @Override
+  public int write(RestorePlan plan, Optional<String> prefix, byte[] content) {
+    if (prefix.isPresent()) {
+      return call(service -> service.merge(plan, prefix.get(), content));
+    }
+    call(service -> service.write(plan, content));
+    afterWrite.run();
+    return 0;
+  }
+
+  @Override
+  public void finish(RestorePlan plan) {
+    call(service -> service.finish(plan));
+  }
+
+  private <T> T call(Function<BackupService, KringleFuture<T>> call) {
+    for (int attempt = 1; ; attempt++) {
+      try {
+        return call.apply(ring.node(0).feature(BackupService.class)).await();
+      } catch (KringleException failure) {
+        if (failure.kind() != KringleException.Kind.UNAVAILABLE || attempt == 9) {
+          throw CommandFailure.failed(failure.getMessage());
+        }
+      }
+    }
+  }
+}

@@ -1,0 +1,125 @@
+package io.kringle.http.admin;
+
+import static io.kringle.auth.Role.ADMIN;
+import static io.kringle.http.model.Parameter.integer;
+import static io.kringle.http.model.Parameter.text;
+import static io.kringle.http.route.ProblemException.badRequest;
+import static io.kringle.http.route.ProblemException.conflicting;
+import static io.kringle.http.route.ProblemException.validated;
+import static io.kringle.http.route.Responses.noContent;
+import static io.kringle.http.route.Responses.ok;
+import static io.kringle.http.route.RouteBuilder.post;
+
+import io.kringle.http.model.BackupJson;
+import io.kringle.http.model.Parameter;
+import io.kringle.http.route.Body;
+import io.kringle.http.route.Request;
+import io.kringle.http.route.Route;
+import io.kringle.http.route.RouteProvider;
+import io.kringle.http.server.Response;
+import io.kringle.spi.BackupService;
+import io.kringle.spi.RestorePlan;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+import java.util.stream.Stream;
+
+/** The routes for backup and restore. Even reading is a POST, so that the audit log records it. */
+public final class BackupRoutes implements RouteProvider {
+  private static final int MAX_CURSOR_BYTES = 64 * 1024;
+
+  private static final List<Parameter> PLAN =
+      List.of(
+          integer("backup").required(),
+          integer("base").required(),
+          integer("recoveries").required());
+
+  @Override
+  public String tag() {
+    return "backup";
+  }
+
+  @Override
+  public List<Route> routes() {
+    return List.of(
+        post(
+                "readBackupPage",
+                "/v1/backup",
+                ADMIN,
+                "returns the next page of a [backup](backup.md#over-http)")
+            .longRunning()
+            .statuses(200, 413, 415)
+            .accepts(Body.TEXT)
+            .returns(BackupJson.Page.class)
+            .to(BackupRoutes::read),
+        post(
+                "beginRestore",
+                "/v1/restore/begin",
+                ADMIN,
+                "closes an empty ring to clients, for a restore")
+            .parameters(PLAN)
+            .longRunning()
+            .statuses(200, 409)
+            .returns(BackupJson.Begun.class)
+            .to(BackupRoutes::begin),
+        post("restorePage", "/v1/restore/pages", ADMIN, "writes a page of a backup")
+            .parameters(Stream.concat(PLAN.stream(), Stream.of(text("prefix"))).toList())
+            .longRunning()
+            .statuses(200, 409, 413, 415)
+            .accepts(Body.BYTES)
+            .returns(BackupJson.Written.class)
+            .to(BackupRoutes::write),
+        post("finishRestore", "/v1/restore/finish", ADMIN, "opens a restored ring to clients")
+            .parameters(PLAN)
+            .longRunning()
+            .statuses(204, 409)
+            .to(request -> noContent(conflicting(service(request).finish(plan(request))))));
+  }
+
+  private static CompletionStage<Response> begin(Request request) {
+    return ok(conflicting(service(request).begin(plan(request))).thenApply(BackupJson.Begun::new));
+  }
+
+  private static BackupService service(Request request) {
+    return request.node().feature(BackupService.class);
+  }
+
+  private static CompletionStage<Response> read(Request request) {
+    return request.read(
+        MAX_CURSOR_BYTES,
+        body -> {
+          Optional<String> cursor =
+              Optional.of(new String(body, StandardCharsets.UTF_8)).filter(text -> !text.isEmpty());
+          return ok(request.after(service(request).read(cursor)).thenApply(BackupJson.Page::of));
+        });
+  }
+
+  private static CompletionStage<Response> write(Request request) {
+    RestorePlan plan = plan(request);
+    Optional<String> prefix = request.query().text("prefix");
+    return request.read(
+        BackupService.MAX_PAGE_BYTES,
+        page ->
+            ok(
+                conflicting(
+                    prefix.isPresent()
+                        ? service(request)
+                            .merge(plan, prefix.get(), page)
+                            .thenApply(BackupJson.Written::new)
+                        : service(request)
+                            .write(plan, page)
+                            .thenApply(done -> new BackupJson.Written(0)))));
+  }
+
+  private static RestorePlan plan(Request request) {
+    long backup = number(request, "backup");
+    long base = number(request, "base");
+    int recoveries = (int) Math.min(Integer.MAX_VALUE, number(request, "recoveries"));
+    return validated(() -> new RestorePlan(backup, base, recoveries));
+  }
+
+  private static long number(Request request, String name) {
+    return request.query().number(name).orElseThrow(() -> badRequest(name + " is required"));
+  }
+}

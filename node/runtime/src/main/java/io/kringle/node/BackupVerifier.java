@@ -1,0 +1,163 @@
+package io.kringle.node;
+
+import io.kringle.replication.messages.BackupMessage.Content;
+import io.kringle.replication.messages.BackupMessage.Row;
+import io.kringle.replication.messages.BackupRows;
+import io.kringle.replication.messages.LedgerHead;
+import io.kringle.replication.messages.LedgerItems;
+import io.kringle.replication.messages.StorageKeys;
+import io.kringle.replication.messages.Stored;
+import io.kringle.replication.messages.StoredState;
+import io.kringle.ring.Arc;
+import io.kringle.ring.Bytes;
+import io.kringle.ring.Codec;
+import io.kringle.ring.Id;
+import io.kringle.ring.Result;
+import io.kringle.ring.wire.KryoCodec;
+import io.kringle.spi.RestorePlan;
+import java.util.Arrays;
+import java.util.Optional;
+
+/**
+ * Checks the pages of a backup without a node, in constant memory: each row is valid and in order,
+ * each ledger has all its items, and the finished sections cover every id exactly once.
+ *
+ * <p>The methods throw an {@link IllegalArgumentException} at the first fault. Not thread-safe.
+ */
+public final class BackupVerifier {
+  private final Codec codec = new KryoCodec(Schemas.all());
+
+  /** The ids of all finished sections. */
+  private Optional<Arc> covered = Optional.empty();
+
+  private Optional<Section> section = Optional.empty();
+  private Counts counts = new Counts(0, 0, 0);
+  private long version;
+  private int recoveries;
+
+  /**
+   * The amount of data in a backup.
+   *
+   * @param records the keys with a value, including access tokens
+   * @param messages the items of ledgers: retained messages and subscription positions
+   * @param items the items of collections, such as tasks and sagas
+   */
+  public record Counts(long records, long messages, long items) {}
+
+  private static final class Section {
+    final Arc range;
+    Id lastId;
+    String lastKey = "";
+
+    /** The items that the latest ledger still lacks. */
+    long nextItem = 1;
+
+    long lastItem;
+    long records;
+    long messages;
+    long items;
+
+    Section(Arc range) {
+      this.range = range;
+      this.lastId = range.from();
+    }
+  }
+
+  /** Starts a section, which replaces an unfinished one. */
+  public void startSection(Arc range) {
+    require(
+        covered.isEmpty()
+            || (!covered.get().isCircle()
+                && range.from().equals(covered.get().to())
+                && new Arc(range.from(), covered.get().from()).covers(range)),
+        "its sections overlap or leave a gap");
+    section = Optional.of(new Section(range));
+  }
+
+  /** Checks the next page of the current section. */
+  public void page(byte[] encoded) {
+    Section current = current();
+    Result<Content> decoded = BackupRows.decode(codec, Bytes.of(encoded));
+    if (decoded instanceof Result.Failed<Content> failed) {
+      throw new IllegalArgumentException(failed.failure().message());
+    }
+    Content content = ((Result.Ok<Content>) decoded).value();
+    version = Math.max(version, content.version());
+    recoveries = Math.max(recoveries, content.recoveries());
+    content.rows().forEach(row -> check(current, row));
+  }
+
+  private void check(Section in, Row row) {
+    Id id = row.id();
+    Id from = in.range.from();
+    int order = id.minus(from).compareTo(in.lastId.minus(from));
+    require(
+        in.range.contains(id) && (order > 0 || (order == 0 && isAfter(row.key(), in.lastKey))),
+        "its rows are out of order");
+    if (row.value() instanceof LedgerItems items) {
+      require(
+          order == 0 && items.first() == in.nextItem && items.last() <= in.lastItem,
+          "a topic has unexpected messages");
+      in.nextItem = items.last() + 1;
+      in.messages += items.payloads().size();
+    } else {
+      requireCompleteLedger(in);
+    }
+    if (row.value() instanceof LedgerHead head) {
+      in.nextItem = head.first();
+      in.lastItem = head.last();
+    } else if (row.value() instanceof StoredState state) {
+      version = Math.max(version, state.version());
+      in.records += state.value().isPresent() ? 1 : 0;
+    } else if (row.value() instanceof Stored.CollectionItem && !BackupRows.isClock(row.key())) {
+      require(
+          in.lastKey.startsWith(StorageKeys.ofCollectionItem(id, BackupRows.CLOCK_KEY)),
+          "a collection has no clock");
+      in.items++;
+    }
+    in.lastId = id;
+    in.lastKey = row.key();
+  }
+
+  private static boolean isAfter(String key, String other) {
+    return Arrays.compareUnsigned(Bytes.utf8(key).array(), Bytes.utf8(other).array()) > 0;
+  }
+
+  private static void requireCompleteLedger(Section in) {
+    require(in.nextItem > in.lastItem, "a topic lacks messages");
+  }
+
+  /** Finishes the current section. */
+  public void finishSection() {
+    Section done = current();
+    requireCompleteLedger(done);
+    covered = Optional.of(new Arc(covered.orElse(done.range).from(), done.range.to()));
+    counts =
+        new Counts(
+            counts.records() + done.records,
+            counts.messages() + done.messages,
+            counts.items() + done.items);
+    section = Optional.empty();
+  }
+
+  private Section current() {
+    return section.orElseThrow(() -> new IllegalArgumentException("data lies outside a section"));
+  }
+
+  /** Checks that nothing is missing, and returns the amount of data. */
+  public Counts finish() {
+    require(covered.filter(Arc::isCircle).isPresent(), "it does not cover the whole ring");
+    return counts;
+  }
+
+  /** Returns the plan for a restore that skips this many epochs beyond the backup. */
+  public RestorePlan plan(long backup, int epochs) {
+    return RestorePlan.skipping(epochs, backup, version, recoveries);
+  }
+
+  private static void require(boolean condition, String fault) {
+    if (!condition) {
+      throw new IllegalArgumentException(fault);
+    }
+  }
+}

@@ -1,0 +1,33 @@
+package io.kringle.replication;
+
+import io.kringle.ring.Bytes;
+import io.kringle.ring.Result;
+import io.kringle.spi.BackupService;
+import io.kringle.spi.RestorePlan;
+import java.util.Optional;
+import java.util.function.Consumer;
+
+/**
+ * Backs up and restores all records, ledgers and item collections of a ring. {@link BackupService}
+ * specifies the methods, and docs/internals/backup.md the design.
+ *
+ * <p>Call it within a step of the node. Each callback runs exactly once, in a later step.
+ */
+public interface Backups {
+  /** Reads the next page of a backup. */
+  void read(Optional<String> cursor, Consumer<Result<BackupService.Page>> done);
+
+  /** Closes all arcs for a restore, and reports whether pages remain to be written. */
+  void begin(RestorePlan plan, Consumer<Result<Boolean>> done);
+
+  /**
+   * Writes a page, and reports the number of its rows that were selected.
+   *
+   * @param prefix selects the records to merge into a ring in use; empty for a full restore
+   */
+  void write(
+      RestorePlan plan, Optional<String> prefix, Bytes content, Consumer<Result<Integer>> done);
+
+  /** Opens all arcs after a restore. */
+  void finish(RestorePlan plan, Consumer<Result<Boolean>> done);
+}

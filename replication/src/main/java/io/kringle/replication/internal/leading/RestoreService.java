@@ -1,0 +1,250 @@
+package io.kringle.replication.internal.leading;
+
+import io.kringle.Names;
+import io.kringle.replication.ArcStorage;
+import io.kringle.replication.ItemCollections;
+import io.kringle.replication.Records;
+import io.kringle.replication.internal.consensus.Leadership;
+import io.kringle.replication.internal.consensus.Replica;
+import io.kringle.replication.messages.BackupMessage;
+import io.kringle.replication.messages.BackupMessage.Row;
+import io.kringle.replication.messages.BackupRows;
+import io.kringle.replication.messages.ClientMessage;
+import io.kringle.replication.messages.Entry;
+import io.kringle.replication.messages.LedgerItems;
+import io.kringle.replication.messages.RecordChecksum;
+import io.kringle.replication.messages.RestoreMark;
+import io.kringle.replication.messages.RestoreMark.Step;
+import io.kringle.replication.messages.StorageKeys;
+import io.kringle.replication.messages.Stored;
+import io.kringle.replication.messages.StoredState;
+import io.kringle.ring.Arc;
+import io.kringle.ring.Bytes;
+import io.kringle.ring.Failure;
+import io.kringle.spi.RestorePlan;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+
+/**
+ * Restores a backup into an arc at its Raft leader: closes the arc to clients, writes rows, and
+ * opens the arc again. It converts the times and versions of the rows, so that log entries hold
+ * only results.
+ */
+public final class RestoreService {
+  /** The maximum number of requests whose entries are not applied yet. */
+  private static final int MAX_PENDING = 8;
+
+  /** An arc with more access tokens and tombstones than this does not count as empty. */
+  private static final int EMPTINESS_CHECK_BYTES = 1024 * 1024;
+
+  private static final String WAY_OUT =
+      "; restore into a new ring, or select the records to merge by a prefix";
+
+  private final Replica replica;
+  private final Leadership leadership;
+  private final Proposals proposals;
+  private int pending;
+
+  /** The index of the latest entry by which this leader closes the arc. */
+  private long closesAt;
+
+  RestoreService(Replica replica, Leadership leadership, Proposals proposals) {
+    this.replica = replica;
+    this.leadership = leadership;
+    this.proposals = proposals;
+  }
+
+  /** Whether the arc is closed to clients, or an entry that closes it is pending. */
+  boolean isClosed() {
+    return replica.watermark().isRestoring() || closesAt > replica.applied();
+  }
+
+  /** Takes one step of a restore, and replies once that is committed. */
+  public void step(BackupMessage.TakeStep request, Consumer<ClientMessage.Reply> done) {
+    if (!isReady(done)) {
+      return;
+    }
+    Step step = request.step();
+    Optional<String> obstacle = obstacle(request.plan(), step);
+    if (obstacle.isPresent()) {
+      done.accept(new BackupMessage.Declined(Failure.Kind.REFUSED, obstacle.get()));
+      return;
+    }
+    Entry.MarkRestore entry = new Entry.MarkRestore(replica.term(), request.plan(), step);
+    if (!replica.watermark().after(entry).equals(replica.watermark())) {
+      if (replica.applied() < replica.log.last()) {
+        // A pending entry may add data, or change the mark.
+        done.accept(new ClientMessage.Busy());
+        return;
+      }
+      replica.append(entry);
+      closesAt = step == Step.CLOSE ? replica.log.last() : closesAt;
+    }
+    replyWhenApplied(
+        () ->
+            new BackupMessage.StepTaken(
+                replica.range(), hasMark(new RestoreMark(request.plan(), true))),
+        done);
+  }
+
+  private boolean hasMark(RestoreMark mark) {
+    return replica.watermark().restore().filter(mark::equals).isPresent();
+  }
+
+  private Optional<String> obstacle(RestorePlan plan, Step step) {
+    Optional<RestoreMark> mark = replica.watermark().restore();
+    if (step == Step.CANCEL || mark.filter(each -> each.plan().equals(plan)).isPresent()) {
+      return Optional.empty();
+    }
+    if (mark.isPresent()) {
+      return Optional.of(
+          mark.get().isFinished()
+              ? "the ring is not empty: it was restored from another backup" + WAY_OUT
+              : "a restore of another backup, or with other options, is unfinished; repeat that"
+                  + " one, or restore into a new ring");
+    }
+    return step == Step.FINISH
+        ? Optional.of("the restore has not begun")
+        : data().map(found -> "the ring is not empty: it has " + found + WAY_OUT);
+  }
+
+  /** Describes some data of the arc. Access tokens do not count, as the operator may need one. */
+  private Optional<String> data() {
+    ArcStorage storage = replica.node.storage;
+    List<ArcStorage.StoredRecord> chunk =
+        storage.scan(replica.range(), Optional.empty(), EMPTINESS_CHECK_BYTES);
+    for (ArcStorage.StoredRecord each : chunk) {
+      if (!(RecordChecksum.open(replica.node.codec, each.record()).orElse(null)
+          instanceof StoredState state)) {
+        return Optional.of("topics, queues, leases or other state");
+      }
+      if (state.value().isPresent() && !each.key().startsWith(Names.INTERNAL)) {
+        return Optional.of("the key " + Names.abbreviate(each.key()));
+      }
+    }
+    boolean hasMore =
+        !chunk.isEmpty()
+            && !storage
+                .scan(replica.range(), Optional.of(ArcStorage.StoredRecord.lastKey(chunk)), 1)
+                .isEmpty();
+    return hasMore ? Optional.of("many recently deleted keys") : Optional.empty();
+  }
+
+  /** Writes the leading rows that lie in this arc, and replies once they are committed. */
+  public void write(BackupMessage.WriteRows request, Consumer<ClientMessage.Reply> done) {
+    if (!isReady(done)) {
+      return;
+    }
+    List<Row> rows =
+        request.rows().stream()
+            .limit(BackupMessage.WriteRows.MAX_ROWS)
+            .takeWhile(row -> replica.range().contains(row.id()))
+            .toList();
+    Optional<ClientMessage.Reply> refusal = refusal(request, rows);
+    if (refusal.isPresent()) {
+      done.accept(refusal.get());
+      return;
+    }
+    long now = replica.clock.now();
+    for (Row row : rows) {
+      converted(row, request.plan(), request.time(), now)
+          .ifPresent(
+              value ->
+                  replica.append(
+                      new Entry.RestoreRow(
+                          replica.term(),
+                          row.key(),
+                          RecordChecksum.close(replica.node.codec, value),
+                          now)));
+    }
+    replyWhenApplied(() -> new BackupMessage.RowsWritten(rows.size()), done);
+  }
+
+  private Optional<ClientMessage.Reply> refusal(BackupMessage.WriteRows request, List<Row> rows) {
+    if (rows.isEmpty()
+        || !rows.stream().allMatch(BackupRows::isValid)
+        || (request.isMerge()
+            && !rows.stream().allMatch(row -> row.value() instanceof StoredState))) {
+      return declined(Failure.Kind.INVALID, "the rows of the backup are invalid");
+    }
+    if (request.isMerge() && isClosed()) {
+      return declined(Failure.Kind.REFUSED, "a restore is unfinished; repeat that restore first");
+    }
+    if (!request.isMerge() && !hasMark(new RestoreMark(request.plan(), false))) {
+      return declined(Failure.Kind.REFUSED, "the restore has not begun, or is already finished");
+    }
+    return proposals
+        .refusal(new Entry.RestoreRow(replica.term(), "", Bytes.EMPTY, 0))
+        .flatMap(
+            reply ->
+                reply instanceof ClientMessage.OutOfSpace full
+                    ? declined(Failure.Kind.UNAVAILABLE, full.message())
+                    : Optional.of(reply));
+  }
+
+  private static Optional<ClientMessage.Reply> declined(Failure.Kind kind, String reason) {
+    return Optional.of(new BackupMessage.Declined(kind, reason));
+  }
+
+  /** Moves a row from the time {@code then} of its old arc to the time {@code now} of this one. */
+  private Optional<Stored> converted(Row row, RestorePlan plan, long then, long now) {
+    if (row.value() instanceof StoredState state) {
+      long left = Math.max(1, Math.min(state.expires() - then, Records.MAX_TTL.toMillis()));
+      return Optional.of(
+          state.detached(
+              plan.versionOf(state.version()), now, state.expires() == 0 ? 0 : now + left));
+    }
+    if (row.value() instanceof LedgerItems items) {
+      return Optional.of(items.at(0, items.time() - then + now));
+    }
+    if (!(row.value() instanceof Stored.CollectionItem item)) {
+      return Optional.of(row.value());
+    }
+    if (BackupRows.isClock(row.key())) {
+      return Optional.of(
+          BackupRows.clock(row.id(), BackupRows.offset(item.value()) + then - now).value());
+    }
+    ItemCollections.Item original =
+        new ItemCollections.Item(
+            StorageKeys.keyOnCollection(row.key()).orElseThrow(), item.value());
+    return replica
+        .node
+        .collectionHandlers
+        .of(row.id())
+        .map(handler -> handler.restoredValue(original))
+        .orElse(Optional.of(item.value()))
+        .map(value -> new Stored.CollectionItem(0, value));
+  }
+
+  /** Returns whether entries may be appended now; otherwise tells the caller to retry. */
+  private boolean isReady(Consumer<ClientMessage.Reply> done) {
+    if (!leadership.mayPropose()) {
+      done.accept(ClientMessage.NotLeader.UNKNOWN);
+      return false;
+    }
+    if (pending >= MAX_PENDING) {
+      done.accept(new ClientMessage.Busy());
+      return false;
+    }
+    return true;
+  }
+
+  /** After a split, the entries have had no effect on the other half, so the caller must retry. */
+  private void replyWhenApplied(
+      Supplier<ClientMessage.Reply> reply, Consumer<ClientMessage.Reply> done) {
+    Arc range = replica.range();
+    pending++;
+    leadership
+        .reads()
+        .add(
+            to -> to.accept(replica.range().equals(range) ? reply.get() : new ClientMessage.Busy()),
+            replica.log.last(),
+            result -> {
+              pending--;
+              done.accept(result);
+            });
+    replica.touch();
+  }
+}

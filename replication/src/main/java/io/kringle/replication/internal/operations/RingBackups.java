@@ -1,0 +1,219 @@
+package io.kringle.replication.internal.operations;
+
+import io.kringle.Names;
+import io.kringle.replication.Backups;
+import io.kringle.replication.internal.ReplicationContext;
+import io.kringle.replication.messages.BackupMessage;
+import io.kringle.replication.messages.BackupMessage.PageReply;
+import io.kringle.replication.messages.BackupMessage.ReadPage;
+import io.kringle.replication.messages.BackupMessage.Row;
+import io.kringle.replication.messages.BackupMessage.WriteRows;
+import io.kringle.replication.messages.BackupRows;
+import io.kringle.replication.messages.ClientMessage;
+import io.kringle.replication.messages.RestoreMark.Step;
+import io.kringle.replication.messages.StoredState;
+import io.kringle.ring.Bytes;
+import io.kringle.ring.Failure;
+import io.kringle.ring.Id;
+import io.kringle.ring.MalformedMessageException;
+import io.kringle.ring.Result;
+import io.kringle.spi.BackupService;
+import io.kringle.spi.RestorePlan;
+import java.time.Duration;
+import java.util.Base64;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+
+/** Sends the requests of backups and restores to the leaders of the arcs. It keeps no state. */
+public final class RingBackups implements Backups {
+  private static final Duration TIMEOUT = Duration.ofSeconds(10);
+
+  private final ReplicationContext node;
+  private final OperationClient client;
+
+  public RingBackups(ReplicationContext node, OperationClient client) {
+    this.node = node;
+    this.client = client;
+  }
+
+  @Override
+  public void read(Optional<String> cursor, Consumer<Result<BackupService.Page>> done) {
+    Optional<ReadPage> request =
+        cursor.isPresent()
+            ? parse(cursor.get())
+            : Optional.of(
+                new ReadPage(
+                    node.world.random().nextLong(), Id.ZERO, Optional.empty(), Optional.empty()));
+    request.ifPresentOrElse(
+        valid -> fetch(valid, done),
+        () -> client.later(done, Result.failed(Failure.Kind.INVALID, "not a cursor of a backup")));
+  }
+
+  private Optional<ReadPage> parse(String cursor) {
+    try {
+      return node.codec.decode(Base64.getUrlDecoder().decode(cursor)) instanceof ReadPage request
+          ? Optional.of(request)
+          : Optional.empty();
+    } catch (IllegalArgumentException | MalformedMessageException malformed) {
+      return Optional.empty();
+    }
+  }
+
+  private void fetch(ReadPage request, Consumer<Result<BackupService.Page>> done) {
+    ask(
+        request.at(),
+        request,
+        ClientMessage.Reply.class,
+        done,
+        reply -> {
+          if (reply instanceof PageReply page) {
+            done.accept(Result.ok(page(request, page)));
+          } else if (request.after().isPresent()) {
+            fetch(
+                new ReadPage(request.backup(), request.at(), request.end(), Optional.empty()),
+                done);
+          } else {
+            done.accept(
+                Result.failed(Failure.Kind.UNAVAILABLE, "a damaged record is being repaired"));
+          }
+        });
+  }
+
+  private BackupService.Page page(ReadPage request, PageReply reply) {
+    Id end = request.end().orElse(reply.range().from());
+    Id to = reply.range().to();
+    boolean isLast = reply.next().isEmpty();
+    ReadPage next =
+        isLast
+            ? new ReadPage(request.backup(), to, Optional.of(end), Optional.empty())
+            : new ReadPage(request.backup(), request.at(), request.end(), reply.next());
+    return new BackupService.Page(
+        reply.range().from().toString(),
+        to.toString(),
+        request.after().isEmpty(),
+        isLast,
+        node.codec.encode(reply.content()),
+        isLast && to.equals(end)
+            ? Optional.empty()
+            : Optional.of(Base64.getUrlEncoder().encodeToString(node.codec.encode(next))));
+  }
+
+  @Override
+  public void begin(RestorePlan plan, Consumer<Result<Boolean>> done) {
+    walk(
+        plan,
+        Step.CHECK,
+        checked ->
+            checked.proceed(
+                done,
+                isAnyFinished -> {
+                  if (isAnyFinished) {
+                    done.accept(Result.ok(false));
+                  } else {
+                    close(plan, done);
+                  }
+                }));
+  }
+
+  /** A refusal proves that some arc was never closed, so no page can have been written. */
+  private void close(RestorePlan plan, Consumer<Result<Boolean>> done) {
+    walk(
+        plan,
+        Step.CLOSE,
+        closed -> {
+          if (closed.fold(ok -> false, failure -> failure.kind() == Failure.Kind.REFUSED)) {
+            walk(plan, Step.CANCEL, cancelled -> done.accept(cancelled.then(ok -> closed)));
+          } else {
+            done.accept(closed.map(isAnyFinished -> !isAnyFinished));
+          }
+        });
+  }
+
+  @Override
+  public void finish(RestorePlan plan, Consumer<Result<Boolean>> done) {
+    walk(plan, Step.FINISH, done);
+  }
+
+  /** Applies a step to every arc, and reports whether the restore is finished at any of them. */
+  private void walk(RestorePlan plan, Step step, Consumer<Result<Boolean>> done) {
+    walk(new BackupMessage.TakeStep(Id.ZERO, plan, step), false, done);
+  }
+
+  private void walk(
+      BackupMessage.TakeStep request, boolean wasAnyFinished, Consumer<Result<Boolean>> done) {
+    ask(
+        request.at(),
+        request,
+        BackupMessage.StepTaken.class,
+        done,
+        taken -> {
+          Id next = BackupSnapshots.remainder(taken.range(), request.at(), Id.ZERO).to();
+          boolean isAnyFinished = wasAnyFinished || taken.isFinished();
+          if (next.equals(Id.ZERO)) {
+            done.accept(Result.ok(isAnyFinished));
+          } else {
+            walk(
+                new BackupMessage.TakeStep(next, request.plan(), request.step()),
+                isAnyFinished,
+                done);
+          }
+        });
+  }
+
+  @Override
+  public void write(
+      RestorePlan plan, Optional<String> prefix, Bytes page, Consumer<Result<Integer>> done) {
+    BackupRows.decode(node.codec, page)
+        .<Integer>proceed(
+            invalid -> client.later(done, invalid),
+            content -> {
+              List<Row> rows =
+                  content.rows().stream()
+                      .filter(row -> prefix.isEmpty() || isMerged(row, prefix.get()))
+                      .toList();
+              send(new WriteRows(Id.ZERO, plan, prefix.isPresent(), content.time(), rows), 0, done);
+            });
+  }
+
+  /** A short prefix must not bring revoked access tokens back. */
+  private static boolean isMerged(Row row, String prefix) {
+    return row.value() instanceof StoredState state
+        && state.value().isPresent()
+        && row.key().startsWith(prefix)
+        && row.key().startsWith(Names.INTERNAL) == prefix.startsWith(Names.INTERNAL);
+  }
+
+  private void send(WriteRows all, int written, Consumer<Result<Integer>> done) {
+    int total = all.rows().size();
+    if (written >= total) {
+      client.later(done, Result.ok(total));
+      return;
+    }
+    List<Row> rows = all.rows().subList(written, Math.min(total, written + WriteRows.MAX_ROWS));
+    Id at = rows.get(0).id();
+    ask(
+        at,
+        new WriteRows(at, all.plan(), all.isMerge(), all.time(), rows),
+        BackupMessage.RowsWritten.class,
+        done,
+        reply -> send(all, written + Math.max(0, Math.min(reply.count(), rows.size())), done));
+  }
+
+  /** Passes the leader's reply to {@code next}, or a failure to {@code done}. */
+  private <R extends ClientMessage.Reply, T> void ask(
+      Id at, BackupMessage request, Class<R> type, Consumer<Result<T>> done, Consumer<R> next) {
+    client.execute(
+        at,
+        request,
+        TIMEOUT,
+        result ->
+            result
+                .<R>then(
+                    reply ->
+                        reply instanceof BackupMessage.Declined declined
+                            ? Result.failed(declined.kind(), declined.reason())
+                            : OperationClient.as(type, same -> same, reply))
+                .proceed(done, next));
+  }
+}

@@ -1,0 +1,85 @@
+package io.kringle.replication.messages;
+
+import io.kringle.ring.Arc;
+import io.kringle.ring.Failure;
+import io.kringle.ring.Id;
+import io.kringle.ring.Message;
+import io.kringle.routing.SentOnce;
+import io.kringle.spi.RestorePlan;
+import java.util.List;
+import java.util.Optional;
+
+/** A request to an arc's leader during a backup or restore, or its reply. All are idempotent. */
+public sealed interface BackupMessage extends ClientMessage {
+
+  /** A stored value under its storage key. */
+  record Row(String key, Stored value) {
+    public Id id() {
+      return StorageKeys.of(key).id();
+    }
+  }
+
+  /**
+   * The content of a page. Backup files store it in its wire encoding.
+   *
+   * @param time the arc's time at the snapshot
+   * @param version the highest version that the arc has purged or skipped
+   * @param recoveries the number of recoveries of the arc, including those that restores added
+   * @param rows in storage order
+   */
+  record Content(long time, long version, int recoveries, List<Row> rows) implements Message {
+    public Content {
+      rows = List.copyOf(rows);
+    }
+  }
+
+  /**
+   * Requests a page. Its encoding is also the cursor that clients hold.
+   *
+   * @param backup drawn at the start; a node keeps one snapshot per backup
+   * @param at the first id of the section; for the first section, any id of its arc
+   * @param end the id at which the backup ends; empty in the first section
+   * @param after the last row that was read; empty to take a new snapshot
+   */
+  record ReadPage(long backup, Id at, Optional<Id> end, Optional<Bookmark> after)
+      implements BackupMessage, SentOnce {}
+
+  /** A storage key in a snapshot, whose number the leader has drawn. */
+  record Bookmark(long snapshot, String key) {}
+
+  /** A page of the section {@code range}; {@code next} is empty on its last page. */
+  record PageReply(Arc range, Content content, Optional<Bookmark> next)
+      implements BackupMessage, Reply {}
+
+  /** The leader does not have the snapshot, so the section must start again. */
+  record SnapshotLost() implements BackupMessage, Reply {}
+
+  /** Applies a step to the arc of an id. */
+  record TakeStep(Id at, RestorePlan plan, RestoreMark.Step step)
+      implements BackupMessage, SentOnce {}
+
+  /** The step is committed for {@code range}; {@code isFinished} describes the restore there. */
+  record StepTaken(Arc range, boolean isFinished) implements BackupMessage, Reply {}
+
+  /**
+   * Writes the leading rows that lie in the arc of {@code at}.
+   *
+   * @param time the time of the arc from which the rows were read
+   * @param isMerge whether the rows are records for an arc that is open to clients
+   */
+  record WriteRows(Id at, RestorePlan plan, boolean isMerge, long time, List<Row> rows)
+      implements BackupMessage, SentOnce {
+    /** The maximum number of rows, each of which becomes a log entry. */
+    public static final int MAX_ROWS = 512;
+
+    public WriteRows {
+      rows = List.copyOf(rows);
+    }
+  }
+
+  /** This many leading rows are committed. */
+  record RowsWritten(int count) implements BackupMessage, Reply {}
+
+  /** Rejects a request without effect. */
+  record Declined(Failure.Kind kind, String reason) implements BackupMessage, Reply {}
+}

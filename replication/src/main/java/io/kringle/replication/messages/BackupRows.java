@@ -1,0 +1,115 @@
+package io.kringle.replication.messages;
+
+import io.kringle.Names;
+import io.kringle.replication.ReplicationConfig;
+import io.kringle.replication.messages.BackupMessage.Content;
+import io.kringle.replication.messages.BackupMessage.Row;
+import io.kringle.ring.Bytes;
+import io.kringle.ring.Codec;
+import io.kringle.ring.Failure;
+import io.kringle.ring.Id;
+import io.kringle.ring.MalformedMessageException;
+import io.kringle.ring.Ranges;
+import io.kringle.ring.Result;
+import io.kringle.spi.BackupService;
+import java.nio.ByteBuffer;
+import java.util.Optional;
+
+/** Validates the rows of a backup, which come from a file that anyone may have written. */
+public final class BackupRows {
+  /**
+   * The key of the hidden item that holds the offset of a restored collection's clock from its
+   * arc's clock. It sorts first, and no handler's item has it.
+   */
+  public static final String CLOCK_KEY = "";
+
+  /** The size that a leader allows for each further item of a batch, beyond its payload. */
+  private static final int ITEM_ENVELOPE = 32;
+
+  private BackupRows() {}
+
+  /** Returns the row that sets a collection's clock this many milliseconds ahead of its arc. */
+  public static Row clock(Id collection, long offset) {
+    return new Row(
+        StorageKeys.ofCollectionItem(collection, CLOCK_KEY),
+        new Stored.CollectionItem(
+            0, Bytes.of(ByteBuffer.allocate(Long.BYTES).putLong(offset).array())));
+  }
+
+  /** Returns whether a storage key is that of a collection's clock. */
+  public static boolean isClock(String key) {
+    return StorageKeys.keyOnCollection(key).filter(CLOCK_KEY::equals).isPresent();
+  }
+
+  /** Returns the offset in the value of a clock item. */
+  public static long offset(Bytes clock) {
+    return clock.size() == Long.BYTES ? ByteBuffer.wrap(clock.array()).getLong() : 0;
+  }
+
+  /** Decodes and validates the content of a page; fails with {@code INVALID}. */
+  public static Result<Content> decode(Codec codec, Bytes encoded) {
+    try {
+      if (encoded.size() > BackupService.MAX_PAGE_BYTES
+          || !(codec.decode(encoded.array()) instanceof Content content)) {
+        return invalid("is too large, or was written by a later version of Kringle");
+      }
+      if (!isNumber(content.time())
+          || !isNumber(content.version())
+          || content.recoveries() < 0
+          || !content.rows().stream().allMatch(BackupRows::isValid)) {
+        return invalid("contains data that no ring can have stored");
+      }
+      return Result.ok(content);
+    } catch (MalformedMessageException malformed) {
+      return invalid("cannot be decoded: " + malformed.getMessage());
+    }
+  }
+
+  private static Result<Content> invalid(String reason) {
+    return Result.failed(Failure.Kind.INVALID, "a page of the backup " + reason);
+  }
+
+  /** Returns whether a row's key fits its type, and its numbers and sizes are within range. */
+  public static boolean isValid(Row row) {
+    String key = row.key();
+    if (row.value() instanceof StoredState state) {
+      return Names.isName(key)
+          && fits(FieldRanges.bytes(key) + state.value().map(Bytes::size).orElse(0))
+          && state.done().isEmpty()
+          && state.version() >= 0
+          && state.expires() >= 0
+          && state.fence() >= 0;
+    }
+    if (row.value() instanceof LedgerHead head) {
+      return key.equals(StorageKeys.ofLedger(row.id()))
+          && isNumber(head.last())
+          && head.first() >= 1
+          && head.first() <= head.last() + 1
+          && isNumber(head.total());
+    }
+    if (row.value() instanceof LedgerItems items) {
+      return key.equals(StorageKeys.ofItem(row.id(), items.first()))
+          && isNumber(items.first())
+          && isNumber(items.begin())
+          && isNumber(Math.abs(items.time()))
+          && fits(items.bytes() + ITEM_ENVELOPE * (items.ops().size() - 1L));
+    }
+    Bytes value = ((Stored.CollectionItem) row.value()).value();
+    Optional<String> own =
+        key.startsWith(StorageKeys.ofCollectionItem(row.id(), ""))
+            ? StorageKeys.keyOnCollection(key)
+            : Optional.empty();
+    return own.isPresent()
+        && (own.get().equals(CLOCK_KEY)
+            ? value.size() == Long.BYTES && isNumber(Math.abs(offset(value)))
+            : fits(FieldRanges.bytes(own.get()) + value.size()));
+  }
+
+  private static boolean isNumber(long number) {
+    return number >= 0 && number <= Ranges.MAX_NUMBER;
+  }
+
+  private static boolean fits(long bytes) {
+    return bytes <= ReplicationConfig.MAX_RECORD_BYTES;
+  }
+}

@@ -1,0 +1,21 @@
+package io.kringle.replication.messages;
+
+import io.kringle.spi.RestorePlan;
+
+/**
+ * States that an arc is being restored from a backup, or has been. An arc is closed to clients
+ * until its restore is finished.
+ */
+public record RestoreMark(RestorePlan plan, boolean isFinished) {
+  /** A step of a restore, which is applied to one arc after another. */
+  public enum Step {
+    /** Verifies that the arc is empty or belongs to this restore, and changes nothing. */
+    CHECK,
+    /** Verifies the same, and closes the arc to clients. */
+    CLOSE,
+    /** Opens the arc again, because another one could not be closed. */
+    CANCEL,
+    /** Opens the arc after all rows are written. */
+    FINISH
+  }
+}
