@@ -58,8 +58,8 @@ public interface KringleMembers {
    *
    * <p>A state that lasts less than this delay may be missed, and a slow listener receives only the
    * latest state of each member. While a node has listeners, it sends at most two requests per
-   * second in a stable ring of any size. Without listeners, it sends none. In a ring of more than
-   * {@link #MAX_MEMBERS} nodes, listeners know only that many members.
+   * second in a stable ring of any size. Without listeners, it only asks each new neighbour for its
+   * name. In a ring of more than {@link #MAX_MEMBERS} nodes, listeners know only that many members.
    *
    * @param listener a {@linkplain Kringle handler}: it may block, and its calls are sequential
    * @return a registration that removes the listener when closed

@@ -8,6 +8,7 @@ import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.ConsoleAppender;
 import ch.qos.logback.core.spi.ContextAwareBase;
 import ch.qos.logback.core.status.NopStatusListener;
+import io.kringle.cli.node.NodeLogging;
 import org.slf4j.Logger;
 
 /**
@@ -62,6 +63,7 @@ public final class CommandLogging extends ContextAwareBase implements Configurat
     encoder.start();
     ConsoleAppender<ILoggingEvent> appender = new ConsoleAppender<>();
     appender.setContext(context);
+    appender.setName(NodeLogging.APPENDER);
     appender.setTarget("System.err");
     appender.setEncoder(encoder);
     appender.start();

@@ -158,7 +158,7 @@ class LeaseRunTest {
         Kringle second = joining(first);
         Kringle third = joining(first)) {
       Await.await().until(() -> isReplicatedThreeTimes(first));
-      Process process = run(third, "moved --ttl 10s --fallback " + endpoint(second), STUBBORN);
+      Process process = run(third, "moved --ttl 10s --node " + endpoint(second), STUBBORN);
       String pids = awaitPids();
       Await.join(third.stop());
       Duration outlived = age(first).plusSeconds(11);

@@ -64,6 +64,7 @@ class MainTest {
             "expiry",
             "fence",
             "locate",
+            "status",
             "ring",
             "arc",
             "scan",

@@ -238,4 +238,19 @@ public record ReplicationConfig(
         new Log(entries, bytes),
         transfer);
   }
+
+  /** Returns a copy with other limits on snapshot transfers. */
+  public ReplicationConfig withTransfer(Transfer limits) {
+    return new ReplicationConfig(
+        replicas,
+        stop,
+        replaceAfter,
+        quorumTimeout,
+        readLease,
+        tombstoneAge,
+        auditEvery,
+        mergeAfter,
+        log,
+        limits);
+  }
 }

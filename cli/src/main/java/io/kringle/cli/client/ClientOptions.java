@@ -10,10 +10,12 @@ import io.kringle.http.model.HttpJson;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import javax.net.ssl.SSLContext;
 import picocli.CommandLine.Option;
 
@@ -26,10 +28,11 @@ public final class ClientOptions {
       names = "--node",
       paramLabel = "URL",
       description =
-          "HTTP address of the node, as host:port or an http(s) URL. Default: $$KRINGLE_NODE, or "
+          "HTTP address of the node, as host:port or an http(s) URL. Of several, separated by"
+              + " commas, the first that accepts a connection is used. Default: $$KRINGLE_NODE, or "
               + DEFAULT_URL
               + ".")
-  private Optional<String> url = Optional.empty();
+  private List<String> urls = new ArrayList<>();
 
   @Option(
       names = "--token",
@@ -54,19 +57,28 @@ public final class ClientOptions {
   @Option(names = "--json", description = "Print JSON.")
   private boolean json;
 
-  /** Creates a client for the selected node. No connection is opened yet. */
+  /** Creates a client for the selected nodes. No connection is opened yet. */
   public NodeClient client() {
-    Optional<String> variable =
-        Optional.ofNullable(System.getenv("KRINGLE_NODE")).filter(text -> !text.isEmpty());
-    return client(url.or(() -> variable).orElse(DEFAULT_URL));
+    String given =
+        urls.isEmpty() ? System.getenv().getOrDefault("KRINGLE_NODE", "") : String.join(",", urls);
+    List<URI> nodes =
+        Stream.of((given.isEmpty() && urls.isEmpty() ? DEFAULT_URL : given).split(",", -1))
+            .map(text -> parse(text.strip()))
+            .toList();
+    boolean usesTls = nodes.stream().anyMatch(node -> node.getScheme().equals("https"));
+    SSLContext tls = usesTls ? TrustedIssuers.context(issuers) : new NoTlsContext();
+    return new NodeClient(nodes, tls, TokenResolver.find(token, tokenFile));
   }
 
-  /** Creates a client for another node, with the same credentials. */
-  public NodeClient client(String node) {
-    URI address = parse(node);
-    SSLContext tls =
-        address.getScheme().equals("https") ? TrustedIssuers.context(issuers) : new NoTlsContext();
-    return new NodeClient(address, tls, TokenResolver.find(token, tokenFile));
+  /** Creates a client for a command that acts on the node itself, and so must not fail over. */
+  public NodeClient singleClient() {
+    NodeClient client = client();
+    if (client.size() > 1) {
+      throw CommandFailure.usage(
+          "this command acts on one particular node, but several are given: name it with --node"
+              + " URL");
+    }
+    return client;
   }
 
   private static URI parse(String text) {

@@ -37,7 +37,7 @@ public final class NodeRequest {
   private static final Duration IDLE_TIMEOUT = Duration.ofMinutes(1);
 
   private final HttpClient http;
-  private final URI base;
+  private final NodeAddresses addresses;
   private final String method;
   private final String path;
   private final StringJoiner query = new StringJoiner("&", "?", "").setEmptyValue("");
@@ -45,9 +45,13 @@ public final class NodeRequest {
   private HttpRequest.BodyPublisher body = BodyPublishers.noBody();
   private Optional<Duration> timeout = Optional.of(TIMEOUT);
 
-  NodeRequest(HttpClient http, URI base, String method, String path) {
+  /** The node of the latest attempt. */
+  private volatile URI base;
+
+  NodeRequest(HttpClient http, NodeAddresses addresses, String method, String path) {
     this.http = http;
-    this.base = base;
+    this.addresses = addresses;
+    this.base = addresses.selected();
     this.method = method;
     this.path = path;
   }
@@ -136,18 +140,29 @@ public final class NodeRequest {
 
   /** Sends the request and returns the response, whatever its status. */
   public NodeResponse exchange() {
-    try {
-      return NodeResponse.of(http.send(build(), BodyHandlers.ofByteArray()));
-    } catch (IOException e) {
-      throw unreachable(e);
-    } catch (InterruptedException e) {
-      throw CommandFailure.interrupted();
-    }
+    return responseOf(exchangeAsync());
   }
 
   /** Like {@link #exchange}, but does not block. */
   public CompletableFuture<NodeResponse> exchangeAsync() {
-    return http.sendAsync(build(), BodyHandlers.ofByteArray()).thenApply(NodeResponse::of);
+    return sendAsync(BodyHandlers.ofByteArray()).thenApply(NodeResponse::of);
+  }
+
+  private <T> CompletableFuture<HttpResponse<T>> sendAsync(HttpResponse.BodyHandler<T> handler) {
+    return sendAsync(handler, addresses.selected(), addresses.all().size());
+  }
+
+  private <T> CompletableFuture<HttpResponse<T>> sendAsync(
+      HttpResponse.BodyHandler<T> handler, URI node, int attempts) {
+    base = node;
+    CompletableFuture<HttpResponse<T>> response = http.sendAsync(build(), handler);
+    return attempts == 1
+        ? response
+        : response.exceptionallyCompose(
+            failure ->
+                NodeAddresses.isUnsent(failure)
+                    ? sendAsync(handler, addresses.skip(node), attempts - 1)
+                    : CompletableFuture.failedFuture(failure));
   }
 
   /** Waits for the result of {@link #exchangeAsync}, and fails like {@link #exchange}. */
@@ -173,10 +188,10 @@ public final class NodeRequest {
 
   EventStreamReader stream(Duration openTimeout) {
     // In newer JDKs, the timeout of a request would cover the whole stream.
-    var pending = http.sendAsync(noTimeout().build(), BodyHandlers.ofInputStream());
+    var pending = noTimeout().sendAsync(BodyHandlers.ofInputStream());
     try {
       HttpResponse<InputStream> response =
-          pending.get(openTimeout.toMillis(), TimeUnit.MILLISECONDS);
+          pending.get(openTimeout.toMillis() * addresses.all().size(), TimeUnit.MILLISECONDS);
       if (response.statusCode() != 200) {
         throw rejected(response);
       }
@@ -208,6 +223,10 @@ public final class NodeRequest {
   }
 
   private CommandFailure unreachable(Throwable cause) {
+    if (addresses.all().size() > 1 && NodeAddresses.isUnsent(cause)) {
+      return new CommandFailure(
+          Exit.UNAVAILABLE, "none of the nodes " + addresses.all() + " can be reached");
+    }
     return new CommandFailure(
         Exit.UNAVAILABLE,
         "the node at " + base + " " + describe(cause) + "; select another node with --node URL");

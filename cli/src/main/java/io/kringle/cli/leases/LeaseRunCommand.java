@@ -3,12 +3,12 @@ package io.kringle.cli.leases;
 import io.kringle.KringleLeases;
 import io.kringle.cli.client.ClientOptions;
 import io.kringle.cli.client.NodeClient;
+import io.kringle.cli.support.CommandFailure;
 import io.kringle.cli.worker.Executables;
 import io.kringle.http.model.LeaseJson;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
@@ -64,13 +64,6 @@ final class LeaseRunCommand implements Callable<Integer> {
   private Optional<String> holder = Optional.empty();
 
   @Option(
-      names = "--fallback",
-      paramLabel = "URL",
-      split = ",",
-      description = "Other nodes to use if --node does not respond.")
-  private List<String> fallbacks = new ArrayList<>();
-
-  @Option(
       names = "--grace",
       paramLabel = "TIME",
       description = "Maximum time between SIGTERM and SIGKILL. Default: 20s.")
@@ -79,9 +72,8 @@ final class LeaseRunCommand implements Callable<Integer> {
   @Override
   public Integer call() throws IOException, InterruptedException {
     Executables.require(command.get(0));
-    List<NodeClient> clients = new ArrayList<>(List.of(node.client()));
-    fallbacks.forEach(url -> clients.add(node.client(url)));
-    NodeRotation nodes = NodeRotation.connect(clients);
+    NodeClient nodes = node.client();
+    selectResponsive(nodes);
     String self = holder.orElseGet(() -> ManagementFactory.getRuntimeMXBean().getName());
     String path = isPool ? PoolCommand.PATH : LeaseCommand.PATH;
     LeaseJson.Granted grant =
@@ -89,6 +81,21 @@ final class LeaseRunCommand implements Callable<Integer> {
                 nodes, client -> client.post(path, name).param("ttl", ttl).param("holder", self))
             .acquire(capped(wait));
     return new LeasedCommand(command, capped(grace)).run(nodes, grant, ttl);
+  }
+
+  /** Selects the first node that responds; throws a {@link CommandFailure} if none does. */
+  private static void selectResponsive(NodeClient nodes) {
+    for (int left = nodes.size() - 1; ; left--) {
+      try {
+        nodes.pinned().get("/livez").exchange();
+        return;
+      } catch (CommandFailure unreachable) {
+        if (left == 0) {
+          throw unreachable;
+        }
+        nodes.advance();
+      }
+    }
   }
 
   /** Keeps a time within the range of {@link System#nanoTime}. */

@@ -20,11 +20,11 @@ final class LeaseWaiter {
 
   private static final Duration RETRY_DELAY = Duration.ofMillis(500);
 
-  private final NodeRotation nodes;
+  private final NodeClient nodes;
   private final Function<NodeClient, NodeRequest> request;
 
   /** Creates a waiter; {@code request} builds the request, except for its wait. */
-  LeaseWaiter(NodeRotation nodes, Function<NodeClient, NodeRequest> request) {
+  LeaseWaiter(NodeClient nodes, Function<NodeClient, NodeRequest> request) {
     this.nodes = nodes;
     this.request = request;
   }
@@ -61,11 +61,11 @@ final class LeaseWaiter {
 
   /** Returns empty if the lease does not become free in time. */
   private Optional<LeaseJson.Granted> attempt(Duration wait) throws InterruptedException {
-    NodeRequest acquire = request.apply(nodes.current()).param("wait", wait).waitLonger(wait);
+    NodeRequest acquire = request.apply(nodes.pinned()).param("wait", wait).waitLonger(wait);
     CompletableFuture<NodeResponse> pending = acquire.exchangeAsync();
     try {
       while (!Deadlines.await(pending, System.nanoTime() + PROBE_INTERVAL.toNanos())) {
-        nodes.probe();
+        nodes.pinned().get("/livez").exchange();
       }
     } finally {
       // Closes the connection of an unanswered request, which withdraws it.

@@ -1,5 +1,6 @@
 package io.kringle.cli.leases;
 
+import io.kringle.cli.client.NodeClient;
 import io.kringle.cli.support.Exit;
 import io.kringle.cli.worker.CommandEnvironment;
 import io.kringle.http.model.LeaseJson;
@@ -30,7 +31,7 @@ final class LeasedCommand {
   }
 
   /** Runs the program, releases the lease, and returns the exit code for this process. */
-  int run(NodeRotation nodes, LeaseJson.Granted grant, Duration ttl)
+  int run(NodeClient nodes, LeaseJson.Granted grant, Duration ttl)
       throws IOException, InterruptedException {
     Runtime.getRuntime().addShutdownHook(new Thread(this::onShutdown, "kringle-finish"));
     try (LeaseWatchdog watchdog = LeaseWatchdog.start(marker)) {

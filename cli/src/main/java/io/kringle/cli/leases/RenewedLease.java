@@ -1,5 +1,6 @@
 package io.kringle.cli.leases;
 
+import io.kringle.cli.client.NodeClient;
 import io.kringle.cli.client.NodeRequest;
 import io.kringle.cli.client.NodeResponse;
 import io.kringle.http.model.LeaseJson;
@@ -24,7 +25,7 @@ final class RenewedLease {
   private static final Duration RETRY_DELAY = Duration.ofMillis(100);
   private static final Duration RELEASE_TIMEOUT = Duration.ofSeconds(5);
 
-  private final NodeRotation nodes;
+  private final NodeClient nodes;
   private final LeaseJson.Granted grant;
   private final long ttlNanos;
   private final LongConsumer onRenewal;
@@ -38,7 +39,7 @@ final class RenewedLease {
   private volatile String lastFailure = "no node responded";
 
   /** Creates the lease; {@code onRenewal} receives each new {@link #killAt} before it applies. */
-  RenewedLease(NodeRotation nodes, LeaseJson.Granted grant, Duration ttl, LongConsumer onRenewal) {
+  RenewedLease(NodeClient nodes, LeaseJson.Granted grant, Duration ttl, LongConsumer onRenewal) {
     this.nodes = nodes;
     this.grant = grant;
     this.ttlNanos = ttl.toNanos();
@@ -98,7 +99,7 @@ final class RenewedLease {
 
   private CompletableFuture<Boolean> renew(long sentAt) {
     NodeRequest request =
-        nodes.current().post(LeaseCommand.GRANT_PATH + "/renew", grant.name(), fence());
+        nodes.pinned().post(LeaseCommand.GRANT_PATH + "/renew", grant.name(), fence());
     return request
         .exchangeAsync()
         .thenApply(response -> onResponse(response, sentAt))
@@ -136,7 +137,7 @@ final class RenewedLease {
     for (int left = nodes.size(); left > 0; left--) {
       CompletableFuture<Boolean> released =
           nodes
-              .current()
+              .pinned()
               .delete(LeaseCommand.GRANT_PATH, grant.name(), fence())
               .exchangeAsync()
               .handle(

@@ -47,7 +47,7 @@ final class ArcRecoverCommand implements Callable<Integer> {
   public Integer call() {
     ArgumentChecks.matches("[0-9A-Fa-f]{1,16}", "ARC", "a hexadecimal number from 'arc list'", arc);
     RingJson.Recovery recovery =
-        node.client()
+        node.singleClient()
             .post("/v1/arcs/{arc}/recover", arc)
             .json(new RingJson.RecoveryRequest(acceptDataLoss, acceptIncomplete))
             .read(RingJson.Recovery.class);

@@ -52,7 +52,7 @@ final class LeaveCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws InterruptedException {
-    NodeClient client = node.client();
+    NodeClient client = node.singleClient();
     if (cancel) {
       node.print(
           client.delete(PATH),

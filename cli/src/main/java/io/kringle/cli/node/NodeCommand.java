@@ -115,6 +115,7 @@ final class NodeCommand implements Callable<Integer> {
       settings.lines().forEach(System.out::println);
       return Exit.DONE;
     }
+    NodeLogging.apply(settings.config().log());
     return NodeProcess.run(settings.config());
   }
 

@@ -9,6 +9,7 @@ public final class NodeCommands {
       List.of(
           NodeCommand.class,
           LeaveCommand.class,
+          StatusCommand.class,
           RingCommand.class,
           LocateCommand.class,
           ArcCommand.class);

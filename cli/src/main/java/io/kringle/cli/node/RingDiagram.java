@@ -88,6 +88,11 @@ public final class RingDiagram {
     return LineWrapper.lines(" ".repeat(INDENT), INDENT, "  ", parts);
   }
 
+  /** Returns the fraction of all ids that a node owns. */
+  static double share(RingJson.Node node) {
+    return fraction(node(node).arc());
+  }
+
   private static double fraction(Arc arc) {
     return arc.isCircle() ? 1 : turn(arc.to().minus(arc.from()));
   }

@@ -1,21 +1,25 @@
 package io.kringle.cli.topics;
 
-import io.kringle.DurationText;
 import io.kringle.Retention;
+import io.kringle.TopicPage;
+import io.kringle.TopicStatus;
 import io.kringle.cli.client.ClientOptions;
+import io.kringle.cli.client.NodeClient;
 import io.kringle.cli.client.NodeRequest;
 import io.kringle.cli.support.ArgumentChecks;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** Manages the retention, durable subscriptions and dead letters of a topic. */
+/** Lists, describes, configures and deletes topics. */
 @Command(
     name = "topic",
-    description = "Manage the retention, durable subscriptions and dead letters of a topic.",
+    description = "List, describe and delete topics; manage retention and dead letters.",
     subcommands = {TopicCommand.Retain.class, DeadLettersCommand.class})
 final class TopicCommand {
   @Command(
@@ -54,9 +58,7 @@ final class TopicCommand {
       node.print(
           request.param("items", items).param("bytes", bytes).param("age", age),
           Retention.class,
-          limits ->
-              "retention: %d messages, %d bytes, %s"
-                  .formatted(limits.items(), limits.bytes(), DurationText.of(limits.age())));
+          TopicFormatter::retention);
     }
   }
 
@@ -69,5 +71,53 @@ final class TopicCommand {
       @Parameters(paramLabel = "TOPIC", description = "The topic.") String topic,
       @Parameters(paramLabel = "NAME", description = "The subscription.") String name) {
     node.client().delete("/v1/topics/{topic}/durable/{subscription name}", topic, name).send();
+  }
+
+  @Command(description = "List the topics, with their sizes and the lag of their consumers.")
+  void list(
+      @Mixin ClientOptions node,
+      @Option(
+              names = "--prefix",
+              paramLabel = "TEXT",
+              description = "List only the topics whose names begin with this text.")
+          Optional<String> prefix) {
+    NodeClient client = node.client();
+    List<TopicStatus> topics = new ArrayList<>();
+    Optional<String> after = Optional.empty();
+    do {
+      TopicPage page =
+          client
+              .get("/v1/topics")
+              .param("prefix", prefix)
+              .param("after", after)
+              .read(TopicPage.class);
+      topics.addAll(page.topics());
+      after = page.next();
+    } while (after.isPresent());
+    node.print(new TopicPage(topics, Optional.empty()), TopicFormatter.list(topics));
+  }
+
+  @Command(
+      description =
+          "Show a topic's messages, retention and consumers; exit 3 if it does not exist.")
+  void describe(
+      @Mixin ClientOptions node,
+      @Parameters(paramLabel = "TOPIC", description = "The topic.") String topic) {
+    node.print(
+        node.client().get("/v1/topics/{topic}/status", topic),
+        TopicStatus.class,
+        TopicFormatter::describe);
+  }
+
+  @Command(
+      description = {
+        "Delete a topic's messages and offsets; exit 3 if it does not exist.",
+        "Durable subscribers are disconnected. Other subscribers, and groups with members, stay. If"
+            + " the name is used again, its sequence numbers continue."
+      })
+  void delete(
+      @Mixin ClientOptions node,
+      @Parameters(paramLabel = "TOPIC", description = "The topic.") String topic) {
+    node.client().delete("/v1/topics/{topic}", topic).noTimeout().send();
   }
 }

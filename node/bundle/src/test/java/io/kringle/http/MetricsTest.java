@@ -136,7 +136,7 @@ final class MetricsTest extends GatewayTest {
                 : plain);
       }
     }
-    // This node has no directory, certificate or consumer group. MonitoringFilesTest has them.
+    // This node has no directory, certificate or consumer group. OperatingANodeTest has them.
     present.addAll(
         List.of(
             "kringle_storage_syncs",

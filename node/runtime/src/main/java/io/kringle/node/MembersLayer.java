@@ -12,8 +12,11 @@ import io.kringle.node.spi.ProtocolStack;
 import io.kringle.ring.BoundedMap;
 import io.kringle.ring.Id;
 import io.kringle.ring.LeafSet;
+import io.kringle.ring.Message;
 import io.kringle.ring.Peer;
+import io.kringle.ring.Result;
 import io.kringle.ring.RingListener;
+import io.kringle.routing.AskOptions;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -22,9 +25,13 @@ import java.util.function.Supplier;
 
 /**
  * Exchanges node descriptions, such as names and tags, with other nodes, and caches theirs. It
- * sends nothing of its own accord; {@link RingWalk} and {@link MemberMonitor} do, on demand.
+ * sends at most one query of its own accord for each new leaf; {@link RingWalk} and {@link
+ * MemberMonitor} send the others, on demand.
  */
 final class MembersLayer implements Layer, RingListener {
+
+  /** Lets a new leaf finish joining before it is asked for its name. */
+  private static final Duration NAME_QUERY_DELAY = Duration.ofSeconds(1);
 
   private final LayerContext context;
 
@@ -35,6 +42,7 @@ final class MembersLayer implements Layer, RingListener {
   private final BoundedMap<Id, RingMember> lastSeen = new BoundedMap<>(KringleMembers.MAX_MEMBERS);
 
   private State state = State.JOINING;
+  private boolean isLearningNames;
   private Supplier<HostStatus> host = () -> HostStatus.NONE;
   private Consumer<State> stateListener = changed -> {};
   private Optional<MemberMonitor> monitor = Optional.empty();
@@ -84,6 +92,28 @@ final class MembersLayer implements Layer, RingListener {
         .start(describe(stack), timeout);
   }
 
+  /** Asks each new leaf for its name from now on, so that it can be named once it is dead. */
+  void learnNames() {
+    isLearningNames = true;
+  }
+
+  private void queryName(Peer leaf) {
+    if (context.ring().leafSet().contains(leaf.id())) {
+      context
+          .routing()
+          .ask(
+              leaf,
+              new NodeMessage.MemberQuery(),
+              AskOptions.within(Duration.ofSeconds(5)),
+              result -> {
+                if (result instanceof Result.Ok<Message> ok
+                    && ok.value() instanceof NodeMessage.MemberReply reply) {
+                  lastSeen.putNewest(leaf.id(), reply.profile().toMember(leaf));
+                }
+              });
+    }
+  }
+
   /** Sets the listener for this node's state, and calls it with the current state. */
   void onStateChange(Consumer<State> listener) {
     stateListener = listener;
@@ -122,12 +152,18 @@ final class MembersLayer implements Layer, RingListener {
   @Override
   public void joined() {
     enter(State.UP);
+    if (isLearningNames) {
+      context.ring().leafSet().peers().forEach(this::queryName);
+    }
   }
 
   @Override
   public void arrived(Peer peer) {
     farewells.keySet().removeIf(each -> each.id().equals(peer.id()));
     monitor.ifPresent(running -> running.arrived(peer));
+    if (isLearningNames) {
+      context.world().after(NAME_QUERY_DELAY, () -> queryName(peer));
+    }
   }
 
   @Override

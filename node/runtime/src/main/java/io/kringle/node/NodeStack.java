@@ -382,9 +382,13 @@ public final class NodeStack implements ProtocolStack {
     return replication.durableSequenceOf(other);
   }
 
-  /** Sets the source of the process's part in the node's description and metrics. */
+  /**
+   * Sets the source of the process's part in the node's description and metrics, and makes the node
+   * learn its neighbours' names for its operator.
+   */
   public void setHost(Supplier<HostStatus> source) {
     members().setHost(source);
+    members().learnNames();
   }
 
   /** Adds a source of metrics, which {@link #metrics} includes. */

@@ -10,16 +10,7 @@ final class LimitedTransfer {
 
   /** The same configuration with other limits on what is sent to fill a member. */
   static ReplicationConfig of(ReplicationConfig config, int bytesPerSecond, int chunkBytes) {
-    return new ReplicationConfig(
-        config.replicas(),
-        config.stop(),
-        config.replaceAfter(),
-        config.quorumTimeout(),
-        config.readLease(),
-        config.tombstoneAge(),
-        config.auditEvery(),
-        config.mergeAfter(),
-        config.log(),
+    return config.withTransfer(
         new ReplicationConfig.Transfer(bytesPerSecond, chunkBytes, CONCURRENCY));
   }
 }

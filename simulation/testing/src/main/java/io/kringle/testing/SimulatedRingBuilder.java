@@ -35,6 +35,8 @@ public final class SimulatedRingBuilder<S> {
     Map<String, Object> settings = new LinkedHashMap<>();
     settings.put("capacity.cpu", "2");
     settings.put("capacity.memory", "1GB");
+    // Slow transfers overlap with more faults.
+    settings.put("replication.transfer.bytes-per-second", "4MiB");
     return new SimulatedRingBuilder<>(settings, kringle -> kringle);
   }
 

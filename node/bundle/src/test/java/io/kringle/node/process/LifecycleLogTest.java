@@ -20,7 +20,7 @@ import org.slf4j.LoggerFactory;
 
 /** The lines and levels that reach SLF4J. */
 final class LifecycleLogTest {
-  private final Logger logger = (Logger) LoggerFactory.getLogger(EventLog.LOGGER);
+  private final Logger logger = (Logger) LoggerFactory.getLogger(EventLine.LOGGER);
   private final List<String> lines = new CopyOnWriteArrayList<>();
   private final AppenderBase<ILoggingEvent> appender =
       new AppenderBase<>() {

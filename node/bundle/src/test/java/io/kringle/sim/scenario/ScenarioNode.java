@@ -3,6 +3,7 @@ package io.kringle.sim.scenario;
 import io.kringle.node.NodeStack;
 import io.kringle.node.config.StackConfig;
 import io.kringle.replication.ArcStorage;
+import io.kringle.replication.ReplicationConfig;
 import io.kringle.ring.Codec;
 import io.kringle.ring.Endpoint;
 import io.kringle.ring.Id;
@@ -27,7 +28,10 @@ final class ScenarioNode {
   /** Arcs are merged before a quiet ring is taken for settled. */
   private static final StackConfig SETTINGS =
       StackConfig.DEFAULT.withReplication(
-          StackConfig.DEFAULT.replication().withMergeAfter(Duration.ofSeconds(10)));
+          StackConfig.DEFAULT
+              .replication()
+              .withMergeAfter(Duration.ofSeconds(10))
+              .withTransfer(new ReplicationConfig.Transfer(4 << 20, 64 << 10, 16)));
 
   private static final int PORT = 7400;
   private static final Duration LEAVING = Duration.ofMinutes(10);

@@ -59,6 +59,7 @@ public record NodeConfig(
     HandlerLimits handlers,
     Capacity.Settings capacity,
     Security security,
+    Logging log,
     Storage storage,
     GatewaySettings gateway,
     List<Record> frontends,
@@ -156,6 +157,23 @@ public record NodeConfig(
     }
   }
 
+  /**
+   * The settings below {@code kringle.log}, which only the command {@code kringle node} applies.
+   */
+  public record Logging(String level, String format) {
+    /** Accepts both values in any case, and converts them to lower case. */
+    public Logging {
+      level = level.toLowerCase(Locale.ROOT);
+      format = format.toLowerCase(Locale.ROOT);
+      require(
+          level.matches("error|warn|info|debug"),
+          "log.level",
+          "must be error, warn, info or debug",
+          level);
+      require(format.matches("text|json"), "log.format", "must be text or json", format);
+    }
+  }
+
   /** The settings of the storage engine, below {@code kringle.store}. */
   public record Storage(
       long reserveBytes,
@@ -235,6 +253,7 @@ public record NodeConfig(
         reader.read("handlers.", HandlerLimits.class),
         reader.read("capacity.", Capacity.Settings.class),
         security(config),
+        new Logging(config.getString("log.level"), config.getString("log.format")),
         reader.read("store.", Storage.class),
         reader.read("http-gateway.", GatewaySettings.class),
         frontends(reader),

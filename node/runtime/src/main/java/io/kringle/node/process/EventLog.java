@@ -22,9 +22,6 @@ import org.slf4j.LoggerFactory;
  * order. Used in steps of the node only.
  */
 final class EventLog {
-  /** The logger of the events, so that an application can treat them separately. */
-  static final String LOGGER = "io.kringle.events";
-
   /** The events that report a fault; all others are logged at INFO. */
   private static final Set<String> WARNINGS =
       Set.of(
@@ -39,7 +36,7 @@ final class EventLog {
           "memory-full",
           "connection-refused");
 
-  private static final Logger LOG = LoggerFactory.getLogger(LOGGER);
+  private static final Logger LOG = LoggerFactory.getLogger(EventLine.LOGGER);
 
   /** Logs the lines of a real node, each of which starts with the name of its event. */
   static final Consumer<String> TO_SLF4J =

@@ -32,10 +32,15 @@ public record StackSettings(StackConfig stack, Duration longestRest) {
   /** The time to keep a stopped member, as a multiple of the time to keep a dead one. */
   private static final int MEMBERSHIP_RETENTION_FACTOR = 6;
 
+  /** Slower than the default, so that transfers overlap with more faults. */
+  private static final ReplicationConfig.Transfer TRANSFER =
+      new ReplicationConfig.Transfer(4 << 20, 64 << 10, 16);
+
   public static StackSettings draw(SeededRandom random) {
     ReplicationConfig replication =
         ReplicationConfig.DEFAULT
             .withLog(random.pick(LOG_ENTRIES), ReplicationConfig.DEFAULT.log().bytes())
+            .withTransfer(TRANSFER)
             .withTombstoneAge(random.pick(TOMBSTONE_AGES))
             .withAuditEvery(random.pick(AUDIT_INTERVAL))
             .withReplaceAfter(random.pick(TIMEOUT))

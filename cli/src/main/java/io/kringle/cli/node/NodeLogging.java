@@ -1,0 +1,32 @@
+package io.kringle.cli.node;
+
+import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.LoggerContext;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.OutputStreamAppender;
+import io.kringle.node.config.NodeConfig;
+import org.slf4j.LoggerFactory;
+
+/** Applies the settings below {@code kringle.log} to the log of {@code kringle node}. */
+public final class NodeLogging {
+  /** The name of the command's own appender. A user's Logback file lacks it, and is left alone. */
+  public static final String APPENDER = "kringle-command";
+
+  private NodeLogging() {}
+
+  static void apply(NodeConfig.Logging settings) {
+    if (!(LoggerFactory.getILoggerFactory() instanceof LoggerContext context)) {
+      return;
+    }
+    Logger root = context.getLogger(Logger.ROOT_LOGGER_NAME);
+    if (root.getAppender(APPENDER) instanceof OutputStreamAppender<ILoggingEvent> appender) {
+      Level level = Level.toLevel(settings.level());
+      context.getLogger("io.kringle").setLevel(level);
+      root.setLevel(level.isGreaterOrEqual(Level.WARN) ? level : Level.WARN);
+      if (settings.format().equals("json")) {
+        appender.setEncoder(new JsonLogEncoder());
+      }
+    }
+  }
+}

@@ -1,0 +1,51 @@
+package io.kringle.cli.node;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.kringle.Kringle;
+import io.kringle.cli.support.Exit;
+import io.kringle.http.model.RingJson;
+import io.kringle.testing.SimulatedRing;
+import java.time.Duration;
+import org.junit.jupiter.api.Test;
+
+/** The diagnosis and the exit code follow the failures of a ring. */
+class RingStatusTest {
+  private static RingStatus statusAfterAWhile(SimulatedRing<Kringle> ring) {
+    ring.run(Duration.ofSeconds(20));
+    return RingStatus.of(
+        RingJson.Ring.of(ring.get(ring.node(0).members().list(), Duration.ofMinutes(1))));
+  }
+
+  @Test
+  void aRingIsOkThenDegradedThenUnavailable() {
+    try (SimulatedRing<Kringle> ring = SimulatedRing.builder().nodes(3).start()) {
+      RingStatus whole = statusAfterAWhile(ring);
+      assertThat(whole.problems()).isEmpty();
+      assertThat(whole.exitCode()).isEqualTo(Exit.DONE);
+      assertThat(whole.nodes().stream().mapToDouble(row -> row.share().orElseThrow()).sum())
+          .isBetween(0.999, 1.001);
+
+      ring.crash(1);
+      RingStatus degraded = statusAfterAWhile(ring);
+      assertThat(degraded.exitCode()).isEqualTo(Exit.FAILED);
+      assertThat(StatusCommand.format(degraded))
+          .containsPattern("unreachable +- +- +- +-")
+          .contains("arcs are degraded", "degraded: 3 nodes");
+
+      ring.crash(2);
+      RingStatus unavailable = statusAfterAWhile(ring);
+      assertThat(unavailable.exitCode()).isEqualTo(Exit.UNAVAILABLE);
+      assertThat(unavailable.problems()).anyMatch(line -> line.contains("no established leader"));
+    }
+  }
+
+  @Test
+  void theProblemOfAnotherNodeIsShownWithItsName() {
+    try (SimulatedRing<Kringle> ring = SimulatedRing.builder().nodes(2).start()) {
+      ring.fullDisk(1, true);
+      assertThat(statusAfterAWhile(ring).problems())
+          .anyMatch(line -> line.startsWith(ring.node(1).members().self().name() + ": "));
+    }
+  }
+}
