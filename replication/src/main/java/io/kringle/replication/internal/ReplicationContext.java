@@ -23,6 +23,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.TreeMap;
 
 /** Holds the services and state that all replicas of one node share. */
@@ -58,6 +59,7 @@ public final class ReplicationContext {
   /** When each dead leaf was first seen dead; it stays a member for a while. */
   public final Map<Id, Long> deadSince = new TreeMap<>();
 
+  private OptionalLong lastLowSpaceAt = OptionalLong.empty();
   private StorageSpace space = StorageSpace.Disk.of(SpaceLevel.OK);
 
   private PromiseGate promises = this::transmit;
@@ -138,6 +140,19 @@ public final class ReplicationContext {
 
   public void setSpace(StorageSpace measured) {
     space = measured;
+    if (measured.isLow()) {
+      noteLowSpace();
+    }
+  }
+
+  /** Notes that this node, or a member of an arc that it leads, is low on space. */
+  public void noteLowSpace() {
+    lastLowSpaceAt = OptionalLong.of(world.now());
+  }
+
+  /** The node remembers this, not a leader, because a change of free space moves leadership. */
+  public boolean wasSpaceLowWithin(Duration time) {
+    return lastLowSpaceAt.isPresent() && world.now() - lastLowSpaceAt.getAsLong() < time.toNanos();
   }
 
   public SpaceLevel spaceLevel() {

@@ -59,8 +59,6 @@ final class RecordSweeper {
   /** When the last round ended; empty during a round. */
   private OptionalLong idleSince = OptionalLong.empty();
 
-  private OptionalLong lastLowAt = OptionalLong.empty();
-
   RecordSweeper(
       Replica replica,
       Leadership leadership,
@@ -99,8 +97,8 @@ final class RecordSweeper {
 
   /** Starts the next round early if space is low. Called twice a second. */
   void expedite() {
-    if (node.space().isLow() || !leadership.members().allHaveSpace()) {
-      lastLowAt = OptionalLong.of(node.world.now());
+    if (!leadership.members().allHaveSpace()) {
+      node.noteLowSpace();
     }
     if (idleSince.isPresent()
         && node.world.now() - idleSince.getAsLong() >= LOW_SPACE_DELAY.toNanos()
@@ -111,8 +109,7 @@ final class RecordSweeper {
   }
 
   private boolean isSpaceLow() {
-    return lastLowAt.isPresent()
-        && node.world.now() - lastLowAt.getAsLong() < LOW_SPACE_LINGER.toNanos();
+    return node.wasSpaceLowWithin(LOW_SPACE_LINGER);
   }
 
   private void step() {
