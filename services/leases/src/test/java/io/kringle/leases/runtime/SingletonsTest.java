@@ -161,12 +161,12 @@ class SingletonsTest extends LeaseRing {
     start(3);
     offer(1, 1);
     offer(2, 1);
-    onClose = () -> ring.node(0).store().put("checkpoint", "saved").await();
+    onClose = () -> ring.node(0).leases().pool("checkpoints").add("saved").await();
     var unused = ring.stop(1);
     run(2);
 
     assertThat(nodes()).containsExactly(2);
-    assertThat(get(ring.node(0).store().get("checkpoint")).text()).contains("saved");
+    assertThat(get(ring.node(0).leases().pool("checkpoints").status("", 1)).size()).isEqualTo(1);
     onClose = () -> {};
   }
 
