@@ -56,6 +56,7 @@ final class DemoShop implements AutoCloseable {
       ovens.add(oven).await();
     }
     node.leases().tryAcquire("bookkeeper", LEASE_TTL).await();
+    node.singletons().run("night-baker", 1, slot -> () -> {});
     node.topics().join("orders", "kitchen", message -> {}, GroupOptions.DEFAULT).await();
     var unused =
         clock.scheduleWithFixedDelay(this::tick, 0, TICK.toMillis(), TimeUnit.MILLISECONDS);

@@ -1,8 +1,9 @@
 // The console's page for topics: the list, the lag of groups, a live tail, and publishing.
 
 import {
-  Badge, Card, Choice, Empty, Field, Form, Heading, Lookup, Notice,
-  can, canUseNames, events, format, go, html, link, path, perform, request, useEffect, useRef, useState,
+  Action, Badge, Card, Choice, Empty, Field, Figures, Form, Heading, Loaded, Lookup, Notice, Pager, Table,
+  can, canUseNames, events, format, get, go, html, link, path, perform, request, session,
+  useEffect, useLoad, usePaging, useRef, useState,
 } from '../kit.js';
 
 const MAX_MESSAGES = 200;
@@ -104,26 +105,105 @@ function Publish({ topic }) {
     <//>`;
 }
 
+const retained = (status) => status.lastSequence - status.firstSequence + 1;
+
+const consumers = ({ groups, durables }) => [
+  ...groups.map((group) => ({ ...group, kind: 'group' })),
+  ...durables.map((durable) => ({ ...durable, kind: 'durable' })),
+];
+
+function Consumers({ status }) {
+  const columns = [
+    { title: 'Name', cell: ({ name, kind }) => html`<strong>${name}</strong> <small class="muted">${kind}</small>` },
+    { title: 'Members', kind: 'number', cell: ({ members }) => (members === 0 ? html`<${Badge} tone="warn">none<//>` : members ?? '–') },
+    { title: 'Offset', kind: 'number optional', cell: ({ offset }) => format.count(offset) },
+    { title: 'Lag', kind: 'number', cell: ({ lag }) => format.count(lag) },
+  ];
+  return html`
+    <${Card} title="Consumers" actions=${status.partial && html`<span class="muted">Only the first 100</span>`}>
+      <${Table} columns=${columns} rows=${consumers(status)} id=${({ kind, name }) => `${kind} ${name}`}>
+        <${Empty} title="No consumers">Groups and durable subscriptions appear here, with their lag.<//>
+      <//>
+    <//>`;
+}
+
+/** A topic that does not exist yet can still be followed and published to. */
+async function describe(topic) {
+  try {
+    return await get(path`/v1/topics/${topic}/status`);
+  } catch (error) {
+    if (error.status !== 404) throw error;
+    return { firstSequence: 1, lastSequence: 0, bytes: 0, subscribers: 0, groups: [], durables: [] };
+  }
+}
+
 function Topic({ topic, from = 'now' }) {
   // The source of a dead-letter topic decides who may use it.
   const scope = { name: topic.replace(/^(dead-letters\/[^/]*\/)+/, '') };
+  const mayRead = can('read', scope);
+  const loaded = useLoad(async () => mayRead && describe(topic), [topic], 3000);
+  async function remove() {
+    await request('DELETE', path`/v1/topics/${topic}`);
+    go('topics');
+  }
   return html`
-    <${Heading} title=${topic} parent=${{ title: 'Topics', href: link('topics') }} />
+    <${Heading} title=${topic} parent=${{ title: 'Topics', href: link('topics') }}>
+      ${can('admin', scope) && html`
+        <${Action} label="Delete topic" run=${remove} done="The topic is deleted."
+          ask=${{ title: `Delete ${topic}?`, text: 'Its retained messages and the offsets of its consumers will be lost.' }} />`}
+    <//>
+    ${!mayRead && html`<${Notice}>This token may not read the messages of this topic.<//>`}
+    <${Loaded} from=${loaded}>${(status) => status && html`
+      <${Figures} items=${[
+        ['Retained', format.count(retained(status))],
+        ['Size', format.bytes(status.bytes)],
+        ['Last message', format.count(status.lastSequence)],
+        ['Subscribers', format.count(status.subscribers)],
+      ]} />`}<//>
     <div class="split">
-      ${can('read', scope) && html`<${Tail} key=${from} topic=${topic} from=${from} onFrom=${(next) => go('topics', { topic, from: next })} />`}
+      ${mayRead && html`<${Tail} key=${from} topic=${topic} from=${from} onFrom=${(next) => go('topics', { topic, from: next })} />`}
       <div class="stack">
         ${can('publish', scope) && html`<${Publish} topic=${topic} />`}
+        ${loaded.data && html`<${Consumers} status=${loaded.data} />`}
       </div>
     </div>`;
 }
 
-function TopicsPage({ parameters: { topic, from } }) {
+function TopicList({ prefix }) {
+  const paging = usePaging([prefix]);
+  const loaded = useLoad(() => get('/v1/topics', { prefix, after: paging.after }), [prefix, paging.after], 5000);
+  function greatestLag(status) {
+    const [slowest] = consumers(status).sort((one, other) => other.lag - one.lag);
+    return slowest ? html`${slowest.lag > 0 && html`<small class="muted">${slowest.name}</small> `}${format.count(slowest.lag)}` : '–';
+  }
+  const columns = [
+    { title: 'Topic', cell: ({ topic }) => html`<a href=${link('topics', { topic })}>${topic}</a>` },
+    { title: 'Retained', kind: 'number', cell: (status) => format.count(retained(status)) },
+    { title: 'Size', kind: 'number optional', cell: (status) => format.bytes(status.bytes) },
+    { title: 'Subscribers', kind: 'number optional', cell: (status) => format.count(status.subscribers) },
+    { title: 'Groups', kind: 'number optional', cell: (status) => status.groups.length },
+    { title: 'Greatest lag', kind: 'number', cell: greatestLag },
+  ];
+  const filter = html`
+    <${Lookup} key=${prefix} label="Name prefix" button="Filter" initial=${prefix} onSubmit=${(next) => go('topics', { prefix: next })} />`;
+  return html`
+    <${Card} title="All topics" actions=${filter}>
+      <${Loaded} from=${loaded}>${({ topics, next }) => html`
+        <${Table} columns=${columns} rows=${topics} id=${({ topic }) => topic}>
+          <${Empty} title="No topics">A topic appears here with its first message.<//>
+        <//>
+        <${Pager} paging=${paging} next=${next} />`}<//>
+    <//>`;
+}
+
+function TopicsPage({ parameters: { topic, from, prefix = session.get().caller.topics[0] } }) {
   if (topic) return html`<${Topic} key=${topic} topic=${topic} from=${from} />`;
   return html`
     <${Heading} title="Topics" about="Ordered messages for subscribers and consumer groups.">
       <${Lookup} label="Topic name" button="Open" required onSubmit=${(name) => go('topics', { topic: name })} />
     <//>
-    <${Card}><${Empty} title="Open a topic by its name" /><//>`;
+    ${can('monitor') ? html`<${TopicList} prefix=${prefix} />` : html`
+      <${Card}><${Empty} title="Open a topic by its name">Listing the topics needs the role monitor.<//><//>`}`;
 }
 
 export default {

@@ -11,6 +11,7 @@ import com.microsoft.playwright.Playwright;
 import com.microsoft.playwright.assertions.LocatorAssertions;
 import com.microsoft.playwright.assertions.PlaywrightAssertions;
 import com.microsoft.playwright.options.AriaRole;
+import io.kringle.GroupOptions;
 import io.kringle.Kringle;
 import io.kringle.KringleQueue;
 import io.kringle.NonRetryableException;
@@ -210,6 +211,10 @@ final class ConsoleBrowserTest {
     page.getByRole(AriaRole.TEXTBOX, new Page.GetByRoleOptions().setName("Message")).fill(MARKUP);
     button("Publish").click();
     assertShownAsText(".log pre");
+    node.topics().join("news", MARKUP, message -> {}, GroupOptions.DEFAULT).await();
+    assertShownAsText("[aria-label=Consumers] tbody");
+    page.navigate(address("topics"));
+    assertThat(page.locator("td a")).hasText("news");
 
     KringleQueue<String> queue = node.tasks().queue("mail", String.class);
     AtomicBoolean hasFailed = new AtomicBoolean();

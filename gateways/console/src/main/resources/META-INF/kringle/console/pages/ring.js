@@ -7,7 +7,7 @@ import { RingDiagram, share } from '../ring-diagram.js';
 import { Traffic } from '../charts.js';
 
 const HUES = 8;
-const MAX_REASONS = 8;
+const FIRST_REASONS = 4;
 const TYPING_PAUSE_MILLIS = 150;
 const STATE_TONES = { up: 'ok', joining: 'info', leaving: 'warn', stopped: 'warn', unreachable: 'bad' };
 
@@ -37,7 +37,7 @@ function model({ nodes: present, absent, arcs, partial }) {
 }
 
 /** Lists what is wrong as [tone, subject, reason], worst first. */
-function reasons({ nodes, arcs, partial }, health = {}) {
+function reasons({ nodes, arcs, partial }) {
   const ofArc = (arc) => [
     arc.health === 'unavailable' ? 'bad' : 'warn',
     `Arc ${format.shortId(arc.from)} is ${arc.health}`,
@@ -47,38 +47,45 @@ function reasons({ nodes, arcs, partial }, health = {}) {
     ...nodes.filter((node) => node.isAbsent).map((node) => ['warn', `${node.name} is ${node.state}`, node.endpoint]),
     ...(partial ? [['warn', 'The list of nodes may be incomplete', 'some nodes did not respond in time']] : []),
     ...arcs.filter((arc) => arc.health !== 'ok').map(ofArc),
-    ...(health.problems ?? []).map((text) => [health.ready ? 'warn' : 'bad', 'This node', text]),
-    ...(health.warnings ?? []).map((text) => ['info', 'This node', text]),
+    ...nodes.flatMap((node) => (node.problems ?? []).map((text) => ['warn', node.name, text])),
+    ...nodes.flatMap((node) => (node.warnings ?? []).map((text) => ['info', node.name, text])),
   ].sort((one, other) => (other[0] === 'bad') - (one[0] === 'bad'));
 }
 
 const NodeName = ({ node }) => html`<span class="node-name"><i class="dot ${node.hue}" />${node.name}</span>`;
 
 function Health({ ring }) {
-  const health = useLoad(() => get('/healthz'), []);
-  const all = reasons(ring, health.data);
+  const [isExpanded, setExpanded] = useState(false);
+  const all = reasons(ring);
+  const shown = isExpanded ? all : all.slice(0, FIRST_REASONS);
   const has = (tone) => all.some(([each]) => each === tone);
   const [tone, verdict] = has('bad') ? ['bad', 'Unavailable'] : has('warn') ? ['warn', 'Degraded'] : ['ok', 'Healthy'];
   return html`
     <${Card} title="Health" actions=${html`<${Badge} tone=${tone}>${verdict}<//>`}>
       <ul class="reasons">
         ${tone === 'ok' && html`<li class="ok">Every node responds, and every arc has a leader and its replicas.</li>`}
-        ${all.slice(0, MAX_REASONS).map(([each, subject, text]) => html`
+        ${shown.map(([each, subject, text]) => html`
           <li class=${each}><span><strong>${subject}</strong>${text && `: ${text}`}</span></li>`)}
-        ${all.length > MAX_REASONS && html`<li>and ${all.length - MAX_REASONS} more</li>`}
+        ${all.length > FIRST_REASONS && html`
+          <li><button class="plain" onClick=${() => setExpanded(!isExpanded)}>${isExpanded ? 'Show fewer' : `Show all ${all.length}`}</button></li>`}
       </ul>
     <//>`;
 }
 
 function Nodes({ ring }) {
   const reported = (cell) => (node) => (node.isAbsent ? '–' : cell(node));
+  const size = (title, field) => ring.nodes.some((node) => field in node) && {
+    title, kind: 'number optional', cell: (node) => (field in node ? format.bytes(node[field]) : '–'),
+  };
   const columns = [
-    { title: 'Node', cell: (node) => html`<${NodeName} node=${node} />${node.isLocal && html` <small class="muted">this node</small>`}` },
+    { title: 'Node', cell: (node) => html`
+      <${NodeName} node=${node} />${node.isLocal && html` <small class="muted">this node</small>`}
+      <code class="address" title="Version ${node.version}">${node.endpoint}</code>` },
     { title: 'State', cell: (node) => html`<${Badge} tone=${STATE_TONES[node.state]}>${node.state}<//>` },
-    { title: 'Address', kind: 'optional', cell: (node) => html`<code title="Version ${node.version}">${node.endpoint}</code>` },
     { title: 'Share', kind: 'number', cell: reported((node) => `${(100 * share(node.arc)).toFixed(1)}%`) },
-    { title: 'Leads', kind: 'number optional', cell: reported((node) => ring.arcs.filter(({ leader }) => leader === node.id).length) },
     { title: 'Records', kind: 'number', cell: reported((node) => format.count(node.arcs.reduce((sum, arc) => sum + arc.records, 0))) },
+    size('Data', 'storedBytes'),
+    size('Free disk', 'freeDiskBytes'),
   ];
   return html`<${Card} title="Nodes"><${Table} columns=${columns} rows=${ring.nodes} id=${(node) => node.id} /><//>`;
 }

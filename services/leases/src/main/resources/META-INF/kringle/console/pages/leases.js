@@ -1,8 +1,8 @@
-// The console's page for leases and pools: who holds what, and who waits.
+// The console's page for leases, pools and singletons: who holds what, and who waits.
 
 import {
   Action, Badge, Card, Empty, Figures, Heading, Loaded, Lookup, Pager, Table,
-  can, canUseNames, format, get, go, html, link, path, request, useLoad, usePaging,
+  can, canUseNames, format, get, go, html, link, path, request, session, useLoad, usePaging,
 } from '../kit.js';
 
 const PAGE_SIZE = 50;
@@ -58,11 +58,18 @@ function Pool({ pool }) {
 function Overview({ prefix }) {
   const leases = usePages(() => '/v1/leases', { prefix }, [prefix]);
   const pools = usePages(() => '/v1/pools', { prefix }, [prefix]);
+  const singletons = usePages(() => '/v1/singletons', { prefix }, [prefix]);
   const columns = [
     { title: 'Lease', cell: (lease) => html`<strong>${lease.name}</strong>` },
     ...holderColumns((lease) => lease),
     { title: 'Waiters', kind: 'number', cell: (lease) => lease.waiters },
     { kind: 'buttons', cell: (lease) => html`<${Revoke} lease=${lease} />` },
+  ];
+  const slotColumns = [
+    { title: 'Singleton', cell: (slot) => html`<strong>${slot.singleton}</strong> <small class="muted">slot ${slot.index}</small>` },
+    { title: 'State', cell: ({ lease }) => html`<${Badge} tone=${lease ? 'ok' : 'warn'}>${lease ? 'running' : 'empty'}<//>` },
+    ...holderColumns((slot) => slot.lease),
+    { title: 'Candidates', kind: 'number optional', cell: (slot) => slot.candidates },
   ];
   const poolColumns = [{ title: 'Pool', cell: (pool) => html`<a href=${link('leases', { pool })}>${pool}</a>` }];
   return html`
@@ -72,6 +79,10 @@ function Overview({ prefix }) {
     <${Card} title="Held leases">
       ${leases.table('leases', columns, (lease) => lease.name, html`
         <${Empty} title="No leases">A lease is listed while it has a holder.<//>`)}
+    <//>
+    <${Card} title="Singletons">
+      ${singletons.table('slots', slotColumns, (slot) => `${slot.index} ${slot.singleton}`, html`
+        <${Empty} title="No singletons">A singleton is a job that runs on a fixed number of nodes.<//>`)}
     <//>
     <${Card} title="Pools">
       ${pools.table('pools', poolColumns, (pool) => pool, html`
@@ -85,5 +96,6 @@ export default {
   order: 40,
   icon: 'M5 11h14v10H5zM8 11V7a4 4 0 0 1 8 0v4M12 15v2',
   allowed: () => canUseNames('monitor'),
-  view: ({ parameters: { pool, prefix } }) => (pool ? html`<${Pool} pool=${pool} />` : html`<${Overview} prefix=${prefix} />`),
+  view: ({ parameters: { pool, prefix = session.get().caller.topics[0] } }) =>
+    (pool ? html`<${Pool} pool=${pool} />` : html`<${Overview} prefix=${prefix} />`),
 };
