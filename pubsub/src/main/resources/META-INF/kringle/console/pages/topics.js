@@ -177,7 +177,7 @@ function TopicList({ prefix }) {
     return slowest ? html`${slowest.lag > 0 && html`<small class="muted">${slowest.name}</small> `}${format.count(slowest.lag)}` : '–';
   }
   const columns = [
-    { title: 'Topic', cell: ({ topic }) => html`<a href=${link('topics', { topic })}>${topic}</a>` },
+    { title: 'Topic', cell: ({ name }) => html`<a href=${link('topics', { topic: name })}>${name}</a>` },
     { title: 'Retained', kind: 'number', cell: (status) => format.count(retained(status)) },
     { title: 'Size', kind: 'number optional', cell: (status) => format.bytes(status.bytes) },
     { title: 'Subscribers', kind: 'number optional', cell: (status) => format.count(status.subscribers) },
@@ -189,7 +189,7 @@ function TopicList({ prefix }) {
   return html`
     <${Card} title="All topics" actions=${filter}>
       <${Loaded} from=${loaded}>${({ topics, next }) => html`
-        <${Table} columns=${columns} rows=${topics} id=${({ topic }) => topic}>
+        <${Table} columns=${columns} rows=${topics} id=${({ name }) => name}>
           <${Empty} title="No topics">A topic appears here with its first message.<//>
         <//>
         <${Pager} paging=${paging} next=${next} />`}<//>

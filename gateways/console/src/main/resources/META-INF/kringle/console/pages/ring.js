@@ -7,7 +7,7 @@ import { RingDiagram, share } from '../ring-diagram.js';
 import { Traffic } from '../charts.js';
 
 const HUES = 8;
-const FIRST_REASONS = 4;
+const FIRST_PROBLEMS = 4;
 const TYPING_PAUSE_MILLIS = 150;
 const STATE_TONES = { up: 'ok', joining: 'info', leaving: 'warn', stopped: 'warn', unreachable: 'bad' };
 
@@ -36,38 +36,50 @@ function model({ nodes: present, absent, arcs, partial }) {
   return { nodes, arcs, partial, transfers, node };
 }
 
-/** Lists what is wrong as [tone, subject, reason], worst first. */
-function reasons({ nodes, arcs, partial }) {
-  const ofArc = (arc) => [
-    arc.health === 'unavailable' ? 'bad' : 'warn',
-    `Arc ${format.shortId(arc.from)} is ${arc.health}`,
-    arc.problems.join('; '),
-  ];
+/** Lists the problems or warnings of the nodes as [subject, text]. Many nodes may report the same text. */
+function reports(nodes, field) {
+  const reporters = new Map();
+  for (const node of nodes) {
+    for (const text of node[field] ?? []) reporters.set(text, [...(reporters.get(text) ?? []), node.name]);
+  }
+  return [...reporters].map(([text, names]) => [names.length === 1 ? names[0] : `${names.length} nodes`, text]);
+}
+
+/** Lists what is wrong as [tone, subject, text], with likely causes before their effects. */
+function problems({ nodes, arcs, partial }) {
+  const ofArcs = (health, tone) => arcs.filter((arc) => arc.health === health)
+    .map((arc) => [tone, `Arc ${format.shortId(arc.from)} is ${health}`, arc.problems.join('; ')]);
   return [
     ...nodes.filter((node) => node.isAbsent).map((node) => ['warn', `${node.name} is ${node.state}`, node.endpoint]),
     ...(partial ? [['warn', 'The list of nodes may be incomplete', 'some nodes did not respond in time']] : []),
-    ...arcs.filter((arc) => arc.health !== 'ok').map(ofArc),
-    ...nodes.flatMap((node) => (node.problems ?? []).map((text) => ['warn', node.name, text])),
-    ...nodes.flatMap((node) => (node.warnings ?? []).map((text) => ['info', node.name, text])),
-  ].sort((one, other) => (other[0] === 'bad') - (one[0] === 'bad'));
+    ...ofArcs('unavailable', 'bad'),
+    ...ofArcs('degraded', 'warn'),
+    ...reports(nodes, 'problems').map((report) => ['warn', ...report]),
+  ];
 }
 
 const NodeName = ({ node }) => html`<span class="node-name"><i class="dot ${node.hue}" />${node.name}</span>`;
 
 function Health({ ring }) {
   const [isExpanded, setExpanded] = useState(false);
-  const all = reasons(ring);
-  const shown = isExpanded ? all : all.slice(0, FIRST_REASONS);
+  const wrong = problems(ring);
+  const warnings = reports(ring.nodes, 'warnings').map((report) => ['info', ...report]);
+  const all = [...wrong, ...warnings];
+  const first = wrong.slice(0, FIRST_PROBLEMS);
+  const more = wrong.length ? `all ${all.length}` : format.plural(warnings.length, 'warning');
+  const names = new Map(ring.nodes.map((node) => [format.shortId(node.id), node.name]));
+  const withNames = (text) => text.replace(/\b[0-9a-f]{8}\b/g, (id) => names.get(id) ?? id);
   const has = (tone) => all.some(([each]) => each === tone);
   const [tone, verdict] = has('bad') ? ['bad', 'Unavailable'] : has('warn') ? ['warn', 'Degraded'] : ['ok', 'Healthy'];
   return html`
-    <${Card} title="Health" actions=${html`<${Badge} tone=${tone}>${verdict}<//>`}>
+    <${Card} title="Health" actions=${html`
+      ${all.length > first.length && html`
+        <button class="plain" onClick=${() => setExpanded(!isExpanded)}>Show ${isExpanded ? 'less' : more}</button>`}
+      <${Badge} tone=${tone}>${verdict}<//>`}>
       <ul class="reasons">
-        ${tone === 'ok' && html`<li class="ok">Every node responds, and every arc has a leader and its replicas.</li>`}
-        ${shown.map(([each, subject, text]) => html`
-          <li class=${each}><span><strong>${subject}</strong>${text && `: ${text}`}</span></li>`)}
-        ${all.length > FIRST_REASONS && html`
-          <li><button class="plain" onClick=${() => setExpanded(!isExpanded)}>${isExpanded ? 'Show fewer' : `Show all ${all.length}`}</button></li>`}
+        ${tone === 'ok' && html`<li class="ok">Every arc has a leader and all of its replicas.</li>`}
+        ${(isExpanded ? all : first).map(([each, subject, text]) => html`
+          <li class=${each}><span><strong>${subject}</strong>${text && `: ${withNames(text)}`}</span></li>`)}
       </ul>
     <//>`;
 }
