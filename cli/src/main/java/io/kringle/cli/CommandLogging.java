@@ -23,7 +23,7 @@ public final class CommandLogging extends ContextAwareBase implements Configurat
   private enum Kind {
     NONE,
     NODE,
-    SIMULATION
+    ERRORS_ONLY
   }
 
   /** Static, because Logback creates its own instance. */
@@ -33,9 +33,9 @@ public final class CommandLogging extends ContextAwareBase implements Configurat
   public CommandLogging() {}
 
   /** Selects the configuration. Must be called before the first logger is created. */
-  static void choose(boolean isSimulation) {
+  static void choose(boolean isQuiet) {
     if (System.getProperty(FILE) == null) {
-      chosen = isSimulation ? Kind.SIMULATION : Kind.NODE;
+      chosen = isQuiet ? Kind.ERRORS_ONLY : Kind.NODE;
     }
   }
 
@@ -45,8 +45,8 @@ public final class CommandLogging extends ContextAwareBase implements Configurat
       return ExecutionStatus.INVOKE_NEXT_IF_ANY;
     }
     context.getStatusManager().add(new NopStatusListener());
-    if (chosen == Kind.SIMULATION) {
-      // Injected faults would cause thousands of warnings.
+    if (chosen == Kind.ERRORS_ONLY) {
+      // Injected faults would cause thousands of warnings, and events would bury the demo's output.
       log(context, "%-5level %logger{0} - %msg%n%ex", Level.ERROR);
     } else {
       log(context, "%d{yyyy-MM-dd'T'HH:mm:ss.SSSXXX} %-5level %logger{0} - %msg%n%ex", Level.WARN);

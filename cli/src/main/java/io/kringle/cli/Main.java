@@ -33,7 +33,7 @@ public final class Main {
   private Main() {}
 
   public static void main(String... arguments) {
-    CommandLogging.choose(arguments.length > 0 && arguments[0].equals("sim"));
+    CommandLogging.choose(arguments.length > 0 && arguments[0].matches("sim|demo"));
     StandardOutput.install();
     Thread.setDefaultUncaughtExceptionHandler((thread, failure) -> die(failure));
     int exit = run(arguments);

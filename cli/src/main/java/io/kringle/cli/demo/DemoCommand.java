@@ -1,7 +1,5 @@
 package io.kringle.cli.demo;
 
-import ch.qos.logback.classic.Level;
-import ch.qos.logback.classic.Logger;
 import io.kringle.Kringle;
 import io.kringle.KringleException;
 import io.kringle.cli.support.CommandFailure;
@@ -10,7 +8,6 @@ import java.io.IOException;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletionException;
-import org.slf4j.LoggerFactory;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
@@ -58,8 +55,6 @@ public final class DemoCommand implements Callable<Integer> {
   }
 
   private static void keepRunning(DemoRing ring) {
-    // The events of the embedded node would scroll the URL out of view.
-    ((Logger) LoggerFactory.getLogger(Logger.ROOT_LOGGER_NAME)).setLevel(Level.ERROR);
     Kringle node = ring.embed("shop");
     try (DemoShop shop = new DemoShop(node)) {
       shop.open();

@@ -7,7 +7,7 @@ const NODE_RADIUS = 178;
 const LABEL_RADIUS = 198;
 const INNER_RADIUS = 132;
 const MAX_LABELS = 24;
-const MAX_LABEL_LENGTH = 11;
+const MAX_LABEL_LENGTH = 10;
 const LABEL_HEIGHT = 19;
 
 const position = (id) => parseInt(id.slice(0, 10), 16) / 16 ** 10;
@@ -42,7 +42,8 @@ function labels(nodes) {
   return placed;
 }
 
-const clipped = (text) => (text.length > MAX_LABEL_LENGTH ? `${text.slice(0, MAX_LABEL_LENGTH - 1)}…` : text);
+/** The names of nodes tend to differ at their ends. */
+const clipped = (text) => (text.length > MAX_LABEL_LENGTH ? `${text.slice(0, 4)}…${text.slice(-4)}` : text);
 
 /** `ring` is the model of pages/ring.js, and `located` the response of /v1/locate, if the user typed a key. */
 export function RingDiagram({ ring, located }) {

@@ -2,7 +2,7 @@
 
 import {
   Action, ApiError, Card, Details, Empty, Facts, Field, Form, Heading, Loaded, Lookup, Notice, Pager, Payload, Table,
-  can, format, get, go, html, link, path, perform, request, session, useLoad, usePaging, useState,
+  can, format, get, go, html, link, path, perform, request, session, useEffect, useLoad, usePaging, useState,
 } from '../kit.js';
 
 const PAGE_SIZE = 50;
@@ -40,6 +40,7 @@ function Editor({ record, onSaved, onCancel }) {
   const [ttl, setTtl] = useState('');
   const [isStale, setStale] = useState(false);
   const keepsExpiry = record.ttlMillis !== undefined;
+  useEffect(() => document.querySelector('.details :is(input, textarea)').focus(), []);
   async function save() {
     // A put replaces the expiry, so the remaining time is written again.
     const remaining = !ttl && keepsExpiry ? await timeToLive(key) : undefined;
