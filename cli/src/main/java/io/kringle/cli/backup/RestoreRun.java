@@ -39,10 +39,17 @@ final class RestoreRun {
   /** Fills an empty ring; returns false if an earlier run has already written all pages. */
   boolean restore(InputStream file) throws IOException {
     boolean needsPages = ring.begin(plan);
-    if (needsPages) {
-      writePages(file, Optional.empty());
+    try {
+      if (needsPages) {
+        writePages(file, Optional.empty());
+      }
+      ring.finish(plan);
+    } catch (CommandFailure failure) {
+      throw new CommandFailure(
+          failure.exit(),
+          "the restore is unfinished, and the ring stays closed until you repeat the command: "
+              + failure.getMessage());
     }
-    ring.finish(plan);
     return needsPages;
   }
 

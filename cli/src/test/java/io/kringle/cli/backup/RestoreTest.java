@@ -19,6 +19,8 @@ import io.kringle.SubscribeOptions;
 import io.kringle.TaskOptions;
 import io.kringle.WriteCondition;
 import io.kringle.cli.support.CommandFailure;
+import io.kringle.spi.BackupService;
+import io.kringle.spi.RestorePlan;
 import io.kringle.testing.SimulatedRing;
 import java.io.IOException;
 import java.time.Duration;
@@ -28,6 +30,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -254,7 +257,7 @@ final class RestoreTest {
             throw CommandFailure.failed("interrupted");
           }
         };
-    assertThatThrownBy(() -> endpoint.restore(file)).hasMessage("interrupted");
+    assertThatThrownBy(() -> endpoint.restore(file)).hasMessageContaining("stays closed");
 
     restored.crash(1);
     restored.restart(1);
@@ -283,6 +286,30 @@ final class RestoreTest {
     node.store().put("key/1", "newer").await();
     assertThat(endpoint.restore(file)).isFalse();
     assertThat(node.store().get("key/1").await().text()).contains("newer");
+  }
+
+  @Test
+  void aWriteThatRacesWithTheStartOfARestoreLeavesTheRingOpen() {
+    SimulatedRing<Kringle> ring = ring(6);
+    ring.run(Duration.ofSeconds(20));
+
+    KringleStore store = ring.node(0).store();
+    var begun = ring.node(0).feature(BackupService.class).begin(new RestorePlan(1, 0, 1));
+    while (!isAnyArcClosed(ring) && !begun.toCompletableFuture().isDone()) {
+      ring.run(Duration.ofMillis(1));
+    }
+    var writes = IntStream.range(0, 30).mapToObj(i -> store.put("key/" + i, "v")).toList();
+
+    assertThatThrownBy(begun::await).hasMessageContaining("is not empty");
+    assertThat(writes).allMatch(write -> write.await().written());
+    ring.run(SECOND);
+    assertThat(isAnyArcClosed(ring)).isFalse();
+  }
+
+  private static boolean isAnyArcClosed(SimulatedRing<Kringle> ring) {
+    return IntStream.range(0, ring.size())
+        .mapToObj(node -> ring.node(node).health().await().warnings())
+        .anyMatch(warnings -> warnings.toString().contains("restore"));
   }
 
   @Test
