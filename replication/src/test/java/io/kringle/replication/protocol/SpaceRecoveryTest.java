@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kringle.WriteCondition;
 import io.kringle.replication.ArcStorage;
+import io.kringle.replication.ReplicationConfig;
 import io.kringle.replication.SpaceLevel;
 import io.kringle.replication.Write;
 import io.kringle.replication.WriteOutcome;
@@ -20,7 +21,12 @@ final class SpaceRecoveryTest {
   private static final int LIMIT = 200 << 10;
   private static final Duration RECOVERY = Duration.ofSeconds(30);
 
-  private final Cluster cluster = new Cluster(2);
+  /** The rate is fixed, because what remains after a recovery depends on how the ring grew. */
+  private final Cluster cluster =
+      new Cluster(
+          2,
+          ReplicationConfig.DEFAULT.withTransfer(
+              new ReplicationConfig.Transfer(4 << 20, 64 << 10, 16)));
 
   @BeforeEach
   void grow() {
