@@ -31,9 +31,15 @@ import picocli.CommandLine;
 /** Checks that the commands in README.md and in the guides work as documented. */
 class ReadmeTest {
   private static final Path ROOT = root();
+  private static final String GETTING_STARTED = "docs/getting-started.md";
+  private static final String OPERATIONS = "docs/operations.md";
 
   /** A word as a shell reads it: quoted, or without blanks. */
   private static final Pattern WORD = Pattern.compile("'([^']*)'|(\\S+)");
+
+  /** A command at the start of a line, of inline code or of a shell substitution. */
+  private static final Pattern COMMAND =
+      Pattern.compile("(?m)(?<=^| {3}|`|\\$\\(|-- )kringle [a-z][^`)>\n]*");
 
   private static final Pattern METHOD = Pattern.compile("`(\\w+)\\(");
 
@@ -58,9 +64,9 @@ class ReadmeTest {
     return folder;
   }
 
-  /** The lines of the code blocks below a heading. */
+  /** The lines of the code blocks below a heading of the first guide. */
   private static List<String> code(String heading) throws IOException {
-    return code("README.md", heading);
+    return code(GETTING_STARTED, heading);
   }
 
   private static List<String> code(String document, String heading) throws IOException {
@@ -157,7 +163,7 @@ class ReadmeTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"README.md", "docs/reference.md"})
+  @ValueSource(strings = {GETTING_STARTED, "docs/reference.md"})
   void everyCommandIsInTheDocuments(String document) throws IOException {
     String text = Files.readString(ROOT.resolve(document));
     PrintWriter ignored = new PrintWriter(new StringWriter());
@@ -172,12 +178,26 @@ class ReadmeTest {
     commands.forEach(command -> assertThat(parsed(words(command))).isEqualTo("node"));
   }
 
-  /** What it does is shown by {@code RecoveryOfProcessesTest}. */
   @Test
-  void anArcIsRecoveredByOptionsThatExist() throws IOException {
-    List<String> commands = code("docs/store.md", "Recovering from a lost majority");
-    assertThat(commands).hasSize(2);
-    commands.forEach(command -> assertThat(parsed(words(command))).isEqualTo("arc"));
+  void theReadmeHasAtMost150Lines() throws IOException {
+    assertThat(Files.readAllLines(ROOT.resolve("README.md"))).hasSizeLessThanOrEqualTo(150);
+  }
+
+  /** Continuous integration runs both commands, with further options for Maven. */
+  @Test
+  void theQuickStartIsRunByContinuousIntegration() throws IOException {
+    String script = Files.readString(ROOT.resolve(".ci/run")).replace(" -B -ntp", "");
+    assertThat(code("README.md", "Quick start"))
+        .hasSize(2)
+        .allSatisfy(command -> assertThat(script).contains("\n" + command));
+  }
+
+  /** {@code docs/internals/testing.md} names the tests that run these procedures. */
+  @Test
+  void theProceduresUseCommandsAndOptionsThatExist() throws IOException {
+    Matcher commands = COMMAND.matcher(Files.readString(ROOT.resolve(OPERATIONS)));
+    assertThat(commands.results().map(command -> parsed(words(command.group()))))
+        .contains("status", "node-key", "ring-key", "leave", "arc", "backup", "restore");
   }
 
   /** The command that these words name. */

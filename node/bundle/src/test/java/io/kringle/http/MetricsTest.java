@@ -20,7 +20,9 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 
-/** What {@code promtool check metrics} looks at, and that docs/operating.md lists what there is. */
+/**
+ * What {@code promtool check metrics} looks at, and that docs/monitoring.md lists what there is.
+ */
 final class MetricsTest extends GatewayTest {
   private static final Pattern ROW = Pattern.compile("\\| `(kringle\\.[a-z.]+)` \\| .+ \\|");
 
@@ -116,7 +118,7 @@ final class MetricsTest extends GatewayTest {
   @Test
   void theDocumentListsWhatThereIs() throws IOException {
     Set<String> documented = new TreeSet<>();
-    for (String line : Files.readAllLines(root().resolve("docs/operating.md"))) {
+    for (String line : Files.readAllLines(root().resolve("docs/monitoring.md"))) {
       Matcher row = ROW.matcher(line);
       if (row.matches()) {
         documented.add(row.group(1).replace('.', '_'));
