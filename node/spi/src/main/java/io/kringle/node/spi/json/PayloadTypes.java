@@ -23,11 +23,18 @@ public record PayloadTypes(Optional<KringleCodec> codec) {
     return create(token.type());
   }
 
-  /** Serializes a value that has no declared type. */
+  /**
+   * Serializes a value that has no declared type. A record of a sealed interface gets its type id,
+   * so that it can be read as either.
+   */
   public byte[] write(Object value) {
     // For the value's own class, Jackson would also look for a deserializer, which may not exist.
     boolean isUntyped = isJson() && !(value instanceof byte[]);
-    return create(isUntyped ? Object.class : value.getClass()).write(value);
+    Class<?> type =
+        isUntyped
+            ? SealedTypes.interfaceOf(value.getClass()).orElse(Object.class)
+            : value.getClass();
+    return create(type).write(value);
   }
 
   private boolean isJson() {

@@ -9,6 +9,7 @@ import com.fasterxml.jackson.databind.introspect.JacksonAnnotationIntrospector;
 import com.fasterxml.jackson.databind.jsontype.NamedType;
 import java.lang.reflect.AnnotatedElement;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -47,6 +48,14 @@ final class SealedTypes extends JacksonAnnotationIntrospector {
     return declared == null && annotated instanceof AnnotatedClass && isSealed(annotated)
         ? leaves(annotated.getRawType()).map(NamedType::new).toList()
         : declared;
+  }
+
+  /** Returns the outermost sealed interface of records that a type implements. */
+  static Optional<Class<?>> interfaceOf(Class<?> type) {
+    return Stream.of(type.getInterfaces())
+        .filter(parent -> parent.isSealed() && leaves(parent).allMatch(Class::isRecord))
+        .findFirst()
+        .map(parent -> interfaceOf(parent).orElse(parent));
   }
 
   private static boolean isSealed(Annotated annotated) {

@@ -77,6 +77,17 @@ final class SealedTypesTest {
   }
 
   @Test
+  void aResultWithoutADeclaredTypeIsReadAsTheInterfaceOrAsTheRecord() {
+    PayloadTypes types = PayloadTypes.DEFAULT;
+    assertThat(PAYMENTS.read(types.write(new Card("1")))).isEqualTo(new Card("1"));
+    assertThat(types.of(Card.class).read(types.write(new Card("1")))).isEqualTo(new Card("1"));
+    assertThat(PAYMENTS.read(types.write(new Gift()))).isEqualTo(new Gift());
+    assertThat(types.of(Free.class).read(types.write(new Gift()))).isEqualTo(new Gift());
+    assertThat(types.of(Shape.class).read(types.write(new Dot(1)))).isEqualTo(new Dot(1));
+    assertThat(types.write(new Nickname("a"))).isEqualTo(json("'a'"));
+  }
+
+  @Test
   void recordsWithOneSimpleNameStayApart() {
     roundTrip(PayloadTypes.DEFAULT.of(Event.class), new Users.Created("1"));
     roundTrip(PayloadTypes.DEFAULT.of(Event.class), new Shops.Created("1"));
