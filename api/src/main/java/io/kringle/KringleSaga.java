@@ -30,9 +30,9 @@ public interface KringleSaga<T> {
    * @param id 1 to {@value KringleSagas#MAX_NAME_BYTES} bytes of UTF-8
    * @param input at most {@link KringleSagas#MAX_INPUT_BYTES} when serialized
    * @return true if this call started the saga, once a majority of the replicas has stored it;
-   *     false if it existed. Fails with {@code REFUSED} if the existing saga's input has different
-   *     bytes, with {@code INVALID} if this node's definition cannot read the input, and with
-   *     {@code OVERLOADED} at {@code kringle.sagas.max-unfinished}
+   *     false if it existed. Fails with {@code REFUSED} if the existing saga's input is neither the
+   *     same bytes nor an equal object, with {@code INVALID} if this node's definition cannot read
+   *     the input, and with {@code OVERLOADED} at {@code kringle.sagas.max-unfinished}
    */
   KringleFuture<Boolean> start(String id, T input);
 
@@ -50,7 +50,7 @@ public interface KringleSaga<T> {
   KringleFuture<SagaStatus> outcome(String id, Duration timeout);
 
   /**
-   * Lists one page of sagas by id, without their inputs, results and reasons for waiting.
+   * Lists one page of sagas by id, without their inputs and results.
    *
    * @param after the id of the last saga of the previous page; empty for the first page
    * @param limit the page size, 1 to {@value #MAX_PAGE_SIZE}

@@ -24,11 +24,13 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.BiConsumer;
+import java.util.function.Function;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -187,6 +189,20 @@ class SimulatedSagasTest {
     assertThat(get(ring.node(0).health()).toString()).doesNotContain("stuck");
   }
 
+  record Party(Set<String> names) {}
+
+  @Test
+  void aRepeatedStartMayHaveItsSetsInAnotherOrder() {
+    start(1);
+    KringleSaga<Party> parties = ring.node(0).sagas().saga("party", Party.class);
+    Function<List<String>, KringleFuture<Boolean>> start =
+        names -> parties.start("1", new Party(new LinkedHashSet<>(names)));
+
+    assertThat(get(start.apply(List.of("ada", "bob")))).isTrue();
+    assertThat(get(start.apply(List.of("bob", "ada")))).isFalse();
+    assertFails(start.apply(List.of("aba", "bod")), Kind.REFUSED, "different input");
+  }
+
   @Test
   void aSagaKeepsItsStepsAndWaitsForOneThatNoNodeDefines() {
     start(1);
@@ -194,6 +210,9 @@ class SimulatedSagasTest {
     assertFails(trips().outcome("ada", MINUTE), Kind.TIMEOUT, "no outcome after 1m");
     assertThat(get(trips().find("ada")).orElseThrow().reason())
         .isEqualTo("waiting for a node that defines saga 'trip'");
+    assertThat(get(trips().list(Set.of(SagaState.RUNNING), "", 9)))
+        .extracting(SagaStatus::reason)
+        .containsExactly("waiting for a node that defines saga 'trip'");
 
     Registration old =
         define(0)

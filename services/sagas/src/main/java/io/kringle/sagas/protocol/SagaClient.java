@@ -23,7 +23,9 @@ import io.kringle.tasks.messages.TaskMessage;
 import io.kringle.tasks.protocol.Tasks;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
 
@@ -150,9 +152,25 @@ public final class SagaClient {
         name,
         request,
         SagaPage.class,
-        result ->
-            done.accept(
-                result.map(page -> page.sagas().stream().map(SagaClient::status).toList())));
+        result -> result.proceed(done, page -> explainAll(page.sagas(), done)));
+  }
+
+  private void explainAll(List<SagaView> page, Consumer<Result<List<SagaStatus>>> done) {
+    if (page.isEmpty()) {
+      done.accept(Result.ok(List.of()));
+    }
+    Map<Integer, SagaStatus> explained = new TreeMap<>();
+    for (int i = 0; i < page.size(); i++) {
+      int index = i;
+      explain(
+          page.get(index),
+          reason -> {
+            explained.put(index, status(page.get(index), reason));
+            if (explained.size() == page.size()) {
+              done.accept(Result.ok(List.copyOf(explained.values())));
+            }
+          });
+    }
   }
 
   /** Retries or skips. The ticket keeps a delayed duplicate from skipping a second compensation. */

@@ -114,7 +114,7 @@ final class SagaLeader implements LedCollections.Led {
     } else if (request instanceof SagaMessage.ListSagas list) {
       return new SagaPage(
           table.list(list).stream()
-              .map(saga -> new SagaView(saga, age(saga), "", Optional.empty(), List.of()))
+              .map(saga -> new SagaView(saga, age(saga), task(saga), Optional.empty(), List.of()))
               .toList());
     }
     return new SagaRejected(Failure.Kind.INVALID, "not a request for the sagas of this name");
@@ -266,9 +266,13 @@ final class SagaLeader implements LedCollections.Led {
     return new SagaView(
         saga,
         age(saga),
-        Optional.ofNullable(supervisors.get(id)).map(TaskSupervisor::task).orElse(""),
+        task(saga),
         table.input(id),
         saga.plan().stream().map(step -> table.result(id, step.name())).toList());
+  }
+
+  private String task(SagaRecord saga) {
+    return Optional.ofNullable(supervisors.get(saga.id())).map(TaskSupervisor::task).orElse("");
   }
 
   /** A merge of arcs may set the clock back. */

@@ -7,7 +7,9 @@ import io.kringle.KringleSagas;
 import io.kringle.SagaState;
 import io.kringle.SagaStatus;
 import io.kringle.TaskOptions;
+import io.kringle.node.spi.ApiFailures;
 import io.kringle.node.spi.CallQueue;
+import io.kringle.node.spi.json.MalformedEntityException;
 import io.kringle.node.spi.json.PayloadType;
 import io.kringle.ring.Bytes;
 import io.kringle.ring.Result;
@@ -17,10 +19,13 @@ import io.kringle.sagas.messages.SagaMessage;
 import io.kringle.sagas.protocol.SagaClient;
 import io.kringle.sagas.protocol.Sagas;
 import java.time.Duration;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -52,8 +57,50 @@ record LiveSaga<T>(
           Optional<LiveDefinition.Registered> local = definition.get();
           local.ifPresent(defined -> LiveAction.read("the input", defined.input(), bytes));
           List<PlannedStep> plan = local.map(LiveDefinition.Registered::plan).orElse(List.of());
-          return ask(id, (client, done) -> client.start(name, id, bytes, plan, done));
+          PayloadType<?> reader =
+              local.<PayloadType<?>>map(LiveDefinition.Registered::input).orElse(type);
+          return this.<Boolean>ask(id, (client, done) -> client.start(name, id, bytes, plan, done))
+              .exceptionallyCompose(failure -> unlessRepeated(failure, id, reader, bytes));
         });
+  }
+
+  /**
+   * Accepts a refused start whose input equals the stored one. The leader compares bytes, but the
+   * order of a map or set differs between processes.
+   */
+  private CompletionStage<Boolean> unlessRepeated(
+      Throwable failure, String id, PayloadType<?> reader, Bytes input) {
+    CompletionStage<Boolean> failed = CompletableFuture.failedFuture(failure);
+    if (ApiFailures.of(failure).kind() != KringleException.Kind.REFUSED) {
+      return failed;
+    }
+    return find(id)
+        .thenCompose(
+            found ->
+                found
+                        .flatMap(SagaStatus::input)
+                        .filter(stored -> areEqual(reader, stored, input.array()))
+                        .isPresent()
+                    ? CompletableFuture.completedFuture(false)
+                    : failed);
+  }
+
+  /** Also requires the same bytes in some order, because {@code equals} may ignore fields. */
+  private static <V> boolean areEqual(PayloadType<V> reader, byte[] one, byte[] other) {
+    try {
+      V first = reader.read(one);
+      V second = reader.read(other);
+      return first.equals(second)
+          && Arrays.equals(sorted(reader.write(first)), sorted(reader.write(second)));
+    } catch (MalformedEntityException unreadable) {
+      return false;
+    }
+  }
+
+  private static byte[] sorted(byte[] bytes) {
+    byte[] copy = bytes.clone();
+    Arrays.sort(copy);
+    return copy;
   }
 
   @Override

@@ -15,6 +15,9 @@ import java.util.function.Consumer;
 /**
  * Stores queue partitions in item collections of another kind, where the application's queue API,
  * its listings and its HTTP routes cannot reach them.
+ *
+ * <p>Their tasks continue work that was already accepted, so they are not rejected as new data when
+ * space is low. The feature that owns the queues must bound their number.
  */
 record IsolatedCollections(ItemCollections all, ItemCollections.Kind kind)
     implements ItemCollections {
@@ -53,7 +56,9 @@ record IsolatedCollections(ItemCollections all, ItemCollections.Kind kind)
   @Override
   public Optional<Failure> change(
       Id collection, ItemCollections.Change change, Consumer<Boolean> done) {
-    return all.change(kind.collection(collection), change, done);
+    ItemCollections.Change bookkeeping =
+        new ItemCollections.Change(change.puts(), change.removed(), false);
+    return all.change(kind.collection(collection), bookkeeping, done);
   }
 
   @Override
