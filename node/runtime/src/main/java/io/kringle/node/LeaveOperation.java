@@ -1,6 +1,5 @@
 package io.kringle.node;
 
-import io.kringle.KringleClock;
 import io.kringle.KringleException;
 import io.kringle.KringleFuture;
 import io.kringle.LeaveProgress;
@@ -15,7 +14,9 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 
 /**
  * Removes a node from its ring permanently, and reports the progress. Thread-safe.
@@ -29,8 +30,10 @@ final class LeaveOperation {
   private static final Duration LINGER = Duration.ofSeconds(1);
 
   private final CallQueue calls;
-  private final KringleClock clock;
+  private final Platform platform;
+  private final Supplier<CompletionStage<Void>> finishWork;
   private final Runnable end;
+  private volatile boolean isHandedOver;
   private volatile Attempt attempt = Attempt.NONE;
 
   private record Attempt(
@@ -47,10 +50,20 @@ final class LeaveOperation {
     }
   }
 
-  /** Creates the operation; {@code end} stops the node after it has left. */
-  LeaveOperation(CallQueue calls, KringleClock clock, Runnable end) {
+  /**
+   * Creates the operation.
+   *
+   * @param finishWork stops the application's work; never fails
+   * @param end stops the node after it has left
+   */
+  LeaveOperation(
+      CallQueue calls,
+      Platform platform,
+      Supplier<CompletionStage<Void>> finishWork,
+      Runnable end) {
     this.calls = calls;
-    this.clock = clock;
+    this.platform = platform;
+    this.finishWork = finishWork;
     this.end = end;
   }
 
@@ -85,18 +98,32 @@ final class LeaveOperation {
     }
     int arcs = stack.records().arcs().size();
     attempt = new Attempt(LeaveProgress.State.DRAINING, arcs, obstacles, "", drained);
-    stack.leave(forced, within, this::ended);
+    stack.leave(forced, within, depart -> handedOver(stack, depart), this::ended);
     done.accept(Result.ok(progress(stack)));
+  }
+
+  /**
+   * Finishes the work while the node can still reach the ring, to report results and release
+   * leases. It starts on a handler thread, because it may run the application's code.
+   */
+  private void handedOver(ProtocolStack stack, Runnable depart) {
+    isHandedOver = true;
+    Runnable finished = () -> calls.enter(stack, () -> stack.stopLayers(depart));
+    var unused = platform.clock().after(Duration.ZERO, () -> finishWork.get().thenRun(finished));
   }
 
   private void ended(Result<Integer> result) {
     if (result instanceof Result.Failed<Integer> failed) {
       stays(ApiFailures.of(failed.failure()));
     } else {
-      attempt = attempt.now(LeaveProgress.State.LEFT, "");
-      attempt.drained().complete(null);
-      var unused = clock.after(LINGER, end);
+      left();
     }
+  }
+
+  private void left() {
+    attempt = attempt.now(LeaveProgress.State.LEFT, "");
+    attempt.drained().complete(null);
+    var unused = platform.loopClock().after(LINGER, end);
   }
 
   private void stays(KringleException why) {
@@ -109,6 +136,16 @@ final class LeaveOperation {
     if (attempt.state() == LeaveProgress.State.DRAINING) {
       stays(new KringleException(KringleException.Kind.CLOSED, reason));
     }
+  }
+
+  /** Ends the attempt after a restart. A node that has begun to stop its work cannot stay. */
+  void restarted() {
+    if (isHandedOver && attempt.state() == LeaveProgress.State.DRAINING) {
+      left();
+    }
+    interrupted(
+        "the node restarted while it was leaving the ring, so the leave was abandoned and the"
+            + " node stays");
   }
 
   KringleFuture<LeaveProgress> progress() {

@@ -100,7 +100,7 @@ public final class LiveNode implements Kringle {
             payloadTypes);
     features = Features.all().stream().map(feature -> feature.runtime(context)).toList();
     features.forEach(feature -> apis.putAll(feature.apis()));
-    leaving = new LeaveOperation(calls, platform.clock(), this::endLeft);
+    leaving = new LeaveOperation(calls, platform, this::finishWorkToLeave, this::endLeft);
     supervisor =
         platform.supervisor(
             calls,
@@ -108,9 +108,7 @@ public final class LiveNode implements Kringle {
               node.tell(
                   stack -> {
                     features.forEach(feature -> feature.attach(stack));
-                    leaving.interrupted(
-                        "the node restarted while it was leaving the ring, so the leave was"
-                            + " abandoned and the node stays");
+                    leaving.restarted();
                   });
               runSetup();
               startFrontends();
@@ -347,8 +345,14 @@ public final class LiveNode implements Kringle {
     return leaving.cancel();
   }
 
+  /** Keeps the front ends, through which a client follows the progress. */
+  private CompletionStage<Void> finishWorkToLeave() {
+    return runIgnoringFailure("waiting for handlers", this::quiesce)
+        .thenCompose(quiet -> runIgnoringFailure("closing the features", this::closeFeatures));
+  }
+
   private void endLeft() {
-    finishWork().thenRun(supervisor::endLeft);
+    stopFrontends().thenRun(supervisor::endLeft);
   }
 
   @Override

@@ -177,7 +177,12 @@ public final class NodeStack implements ProtocolStack {
 
   @Override
   public void stop(Runnable done) {
-    stopLayers(0, () -> replication.prepareRestart(() -> ring.leave(done)));
+    stopLayers(() -> replication.prepareRestart(() -> ring.leave(done)));
+  }
+
+  @Override
+  public void stopLayers(Runnable done) {
+    stopLayers(0, done);
   }
 
   private void stopLayers(int first, Runnable done) {
@@ -212,7 +217,11 @@ public final class NodeStack implements ProtocolStack {
   }
 
   @Override
-  public void leave(boolean forced, Duration within, Consumer<Result<Integer>> done) {
+  public void leave(
+      boolean forced,
+      Duration within,
+      Consumer<Runnable> handedOver,
+      Consumer<Result<Integer>> done) {
     members().enter(RingMember.State.LEAVING);
     replication.leave(
         forced,
@@ -220,7 +229,7 @@ public final class NodeStack implements ProtocolStack {
         result -> {
           members().enter(result.isOk() ? RingMember.State.LEFT : RingMember.State.UP);
           if (result.isOk()) {
-            ring.leavePermanently(() -> done.accept(result));
+            handedOver.accept(() -> ring.leavePermanently(() -> done.accept(result)));
           } else {
             done.accept(result);
           }

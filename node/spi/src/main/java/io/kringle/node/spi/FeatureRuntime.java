@@ -26,6 +26,6 @@ public interface FeatureRuntime {
     return CompletableFuture.completedFuture(null);
   }
 
-  /** Releases the remaining state. Called after {@link #drain} and after HTTP has stopped. */
+  /** Releases the remaining state. Called after {@link #drain}, while the node is in the ring. */
   default void close() {}
 }

@@ -63,7 +63,24 @@ public interface ProtocolStack extends Inbound {
    * @param done receives the number of replicas that no other node could take over, or the reason
    *     why this node stays
    */
-  void leave(boolean forced, Duration within, Consumer<Result<Integer>> done);
+  default void leave(boolean forced, Duration within, Consumer<Result<Integer>> done) {
+    leave(forced, within, Runnable::run, done);
+  }
+
+  /**
+   * Leaves the ring permanently, with a last chance to use it.
+   *
+   * @param handedOver called when the records are handed over and leaving can no longer fail. The
+   *     node stays in the ring until the argument is run, in a step of the node
+   */
+  void leave(
+      boolean forced,
+      Duration within,
+      Consumer<Runnable> handedOver,
+      Consumer<Result<Integer>> done);
+
+  /** Lets each layer {@linkplain Layer#stop finish its work}, as {@link #stop} does first. */
+  void stopLayers(Runnable done);
 
   /** Cancels {@link #leave}. */
   void stay();

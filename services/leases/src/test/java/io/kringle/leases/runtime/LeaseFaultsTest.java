@@ -3,6 +3,7 @@ package io.kringle.leases.runtime;
 import static io.kringle.KringleException.Kind.UNAVAILABLE;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.kringle.Kringle;
 import io.kringle.KringlePool;
 import io.kringle.Lease;
 import io.kringle.RecoveryConsent;
@@ -116,6 +117,35 @@ class LeaseFaultsTest extends LeaseRing {
 
     assertThat(leases).allMatch(lease -> lease.join().isValid());
     assertThat(get(at(1).list("", "", 100))).hasSize(40);
+  }
+
+  @Test
+  void aNodeThatLeavesLetsItsHandlersFinishAndThenReleasesAtOnce() {
+    start(4);
+    Lease holder = get(at(0).acquire("a", Duration.ofHours(1), LIMIT));
+    Lease brief = acquire(0, "b");
+    CompletableFuture<Lease> waiter = enqueue(1, "a");
+    List<String> events = new ArrayList<>();
+    holder.onLost(() -> events.add("lost, passed on: " + waiter.isDone()));
+    Kringle leaver = ring.node(0);
+    leaver
+        .clock()
+        .after(
+            Duration.ZERO,
+            () -> {
+              leaver.clock().sleep(Duration.ofSeconds(12));
+              events.add("finished, valid: " + brief.isValid());
+            });
+
+    CompletableFuture<Void> left = ring.leave(0).toCompletableFuture();
+    for (int i = 0; i < 60 && !left.isDone(); i++) {
+      get(ring.node(1).store().put("key " + i, "the ring works meanwhile"));
+      run(0.5);
+    }
+
+    get(left);
+    assertThat(get(waiter).isValid()).isTrue();
+    assertThat(events).containsExactly("finished, valid: true", "lost, passed on: false");
   }
 
   @Test
