@@ -6,6 +6,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.kringle.Kringle;
 import io.kringle.KringleQueue;
+import io.kringle.KringleSaga;
+import io.kringle.NonRetryableException;
+import io.kringle.SagaState;
 import io.kringle.TaskState;
 import io.kringle.replication.ArcStorage;
 import io.kringle.replication.StorageSpace;
@@ -13,8 +16,10 @@ import io.kringle.ring.Bytes;
 import io.kringle.ring.Id;
 import io.kringle.storage.MemoryStorage;
 import io.kringle.testkit.Await;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -82,5 +87,38 @@ final class MemoryShareTest {
     neighbour.close();
     join(node.store().put("k", "after"));
     assertThat(warns()).isFalse();
+  }
+
+  @Test
+  void startedSagasAreCompensatedAndSingletonsStartAtTheLimit() {
+    KringleSaga<String> trips = node.sagas().saga("trip", String.class);
+    trips.start("before", "x").await();
+    fillTo(1.01);
+    Await.await().until(() -> !node.health().await().problems().isEmpty());
+    assertThatThrownBy(() -> trips.start("after", "x").await())
+        .hasMessageContaining("memory-share");
+
+    AtomicBoolean isRunning = new AtomicBoolean();
+    node.singletons()
+        .run(
+            "job",
+            1,
+            slot -> {
+              isRunning.set(true);
+              return () -> {};
+            });
+    node.sagas()
+        .define("trip", String.class)
+        .step(
+            "flight",
+            (input, saga) -> {
+              throw new NonRetryableException("sold out");
+            })
+        .compensate((input, saga) -> {})
+        .register();
+
+    assertThat(trips.outcome("before", Duration.ofMinutes(1)).await().state())
+        .isEqualTo(SagaState.COMPENSATED);
+    Await.await().until(isRunning::get);
   }
 }

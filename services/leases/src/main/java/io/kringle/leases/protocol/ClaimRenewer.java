@@ -1,5 +1,6 @@
 package io.kringle.leases.protocol;
 
+import io.kringle.KringleLeases;
 import io.kringle.leases.messages.LeaseMessage;
 import io.kringle.leases.messages.LeaseMessage.ShardRenewal;
 import io.kringle.leases.messages.LeaseMessage.ShardTickets;
@@ -38,6 +39,9 @@ final class ClaimRenewer {
   /** The last known arc of each shard. A shard without one is renewed separately. */
   private final Map<Integer, Long> arcs = new HashMap<>();
 
+  /** The tickets by shard, kept between rounds while no claim changes. */
+  private Optional<Map<Integer, Tickets>> unchanged = Optional.empty();
+
   private Timer timer = Timer.NONE;
   private Optional<Long> nextRound = Optional.empty();
   private long requests;
@@ -55,6 +59,35 @@ final class ClaimRenewer {
   /** A claim's ticket when a request was sent. A waiter may have another ticket by the response. */
   private record Sent(LeaseClaim claim, long token) {}
 
+  /** The tickets of one shard, and what a round needs of them without visiting each. */
+  private static final class Tickets {
+
+    private final List<Sent> all;
+    private final ShardTickets message;
+    private final Duration shortestTtl;
+
+    /** No held lease among them runs out before this time. */
+    private long validUntil;
+
+    Tickets(int shard, List<Sent> all) {
+      this.all = all;
+      List<Long> held = new ArrayList<>();
+      List<Long> waiting = new ArrayList<>();
+      Duration ttl = KringleLeases.MAX_TTL;
+      validUntil = all.get(0).claim().validUntil;
+      for (Sent each : all) {
+        LeaseClaim claim = each.claim();
+        if (claim.state != LeaseClaim.State.ENDED) {
+          (claim.isGranted() ? held : waiting).add(each.token());
+        }
+        ttl = claim.request.ttl().compareTo(ttl) < 0 ? claim.request.ttl() : ttl;
+        validUntil = claim.validUntil - validUntil < 0 ? claim.validUntil : validUntil;
+      }
+      message = new ShardTickets(shard, held, waiting);
+      shortestTtl = ttl;
+    }
+  }
+
   /** Creates a renewer for a live view of the node's claims. */
   ClaimRenewer(World world, LeaseShards shards, Collection<LeaseClaim> claims, Outcomes outcomes) {
     this.world = world;
@@ -67,12 +100,22 @@ final class ClaimRenewer {
     arcs.put(shard, arc);
   }
 
-  /** Makes sure that the next round is early enough for a claim. */
+  /** Must be called when a claim gets or loses a ticket or a grant. */
+  void changed() {
+    unchanged = Optional.empty();
+  }
+
+  /** Makes sure that the next round includes a claim, and is early enough for it. */
   void schedule(LeaseClaim claim) {
+    changed();
+    schedule(claim.request.ttl());
+  }
+
+  private void schedule(Duration ttl) {
     long interval =
         Math.max(
             MIN_INTERVAL.toNanos(),
-            Math.min(MAX_INTERVAL.toNanos(), claim.request.ttl().toNanos() / RENEWALS_PER_TTL));
+            Math.min(MAX_INTERVAL.toNanos(), ttl.toNanos() / RENEWALS_PER_TTL));
     long due = world.now() + interval;
     if (nextRound.isEmpty() || nextRound.get() - due > 0) {
       timer.cancel();
@@ -84,20 +127,14 @@ final class ClaimRenewer {
   private void round() {
     nextRound = Optional.empty();
     long now = world.clock();
-    Map<Integer, List<Sent>> byShard = new TreeMap<>();
-    for (LeaseClaim claim : List.copyOf(claims)) {
-      if (claim.hasLapsed(now)) {
-        outcomes.lost(claim);
-      } else if (claim.token != 0) {
-        byShard
-            .computeIfAbsent(claim.shard, none -> new ArrayList<>())
-            .add(new Sent(claim, claim.token));
-        schedule(claim);
-      }
-    }
-    Map<Long, Map<Integer, List<Sent>>> byArc = new LinkedHashMap<>();
+    Map<Integer, Tickets> byShard =
+        unchanged
+            .filter(last -> last.values().stream().allMatch(each -> each.validUntil - now > 0))
+            .orElseGet(() -> collect(now));
+    Map<Long, Map<Integer, Tickets>> byArc = new LinkedHashMap<>();
     byShard.forEach(
         (shard, tickets) -> {
+          schedule(tickets.shortestTtl);
           Long arc = arcs.get(shard);
           if (arc == null) {
             send(shard, tickets);
@@ -108,19 +145,34 @@ final class ClaimRenewer {
     byArc.values().forEach(this::send);
   }
 
-  void renewNow(LeaseClaim claim) {
-    send(claim.shard, List.of(new Sent(claim, claim.token)));
+  /** Ends the claims that have lapsed, and groups the others. */
+  private Map<Integer, Tickets> collect(long now) {
+    claims.stream().filter(claim -> claim.hasLapsed(now)).toList().forEach(outcomes::lost);
+    Map<Integer, List<Sent>> sent = new HashMap<>();
+    for (LeaseClaim claim : claims) {
+      if (claim.token != 0) {
+        sent.computeIfAbsent(claim.shard, none -> new ArrayList<>())
+            .add(new Sent(claim, claim.token));
+      }
+    }
+    Map<Integer, Tickets> byShard = new TreeMap<>();
+    sent.forEach((shard, all) -> byShard.put(shard, new Tickets(shard, all)));
+    unchanged = Optional.of(byShard);
+    return byShard;
   }
 
-  private void send(int shard, List<Sent> tickets) {
-    Map<Integer, List<Sent>> batch = new TreeMap<>();
+  void renewNow(LeaseClaim claim) {
+    send(claim.shard, new Tickets(claim.shard, List.of(new Sent(claim, claim.token))));
+  }
+
+  private void send(int shard, Tickets tickets) {
+    Map<Integer, Tickets> batch = new TreeMap<>();
     batch.put(shard, tickets);
     send(batch);
   }
 
-  private void send(Map<Integer, List<Sent>> batch) {
-    List<ShardTickets> parts = new ArrayList<>();
-    batch.forEach((shard, tickets) -> parts.add(describe(shard, tickets)));
+  private void send(Map<Integer, Tickets> batch) {
+    List<ShardTickets> parts = batch.values().stream().map(tickets -> tickets.message).toList();
     int addressed = parts.get(0).shard();
     long sentAt = world.clock();
     requests++;
@@ -142,27 +194,17 @@ final class ClaimRenewer {
           batch.forEach(
               (shard, tickets) -> {
                 if (arcs.remove(shard) != null) {
-                  send(shard, tickets);
+                  // Claims may have ended or been granted in the meantime.
+                  send(shard, new Tickets(shard, tickets.all));
                 }
               });
         });
   }
 
-  private static ShardTickets describe(int shard, List<Sent> tickets) {
-    List<Long> held = new ArrayList<>();
-    List<Long> waiting = new ArrayList<>();
-    for (Sent each : tickets) {
-      if (each.claim().state != LeaseClaim.State.ENDED) {
-        (each.claim().isGranted() ? held : waiting).add(each.token());
-      }
-    }
-    return new ShardTickets(shard, held, waiting);
-  }
-
-  private void apply(ShardRenewal result, List<Sent> tickets, long sentAt) {
+  private void apply(ShardRenewal result, Tickets tickets, long sentAt) {
     long now = world.clock();
     Set<Long> lost = new HashSet<>(result.lost());
-    for (Sent each : tickets) {
+    for (Sent each : tickets.all) {
       LeaseClaim claim = each.claim();
       if (claim.state == LeaseClaim.State.ENDED || claim.token != each.token()) {
         continue;
@@ -173,6 +215,7 @@ final class ClaimRenewer {
         outcomes.renewed(claim, sentAt, now);
       }
     }
+    tickets.validUntil = sentAt + LeaseRequest.validity(tickets.shortestTtl).toNanos();
     result.granted().forEach(outcomes::granted);
   }
 

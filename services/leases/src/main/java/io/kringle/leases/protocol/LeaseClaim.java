@@ -61,7 +61,7 @@ public final class LeaseClaim {
   /** Returns whether a held lease has run out, or its holder has ended it. */
   boolean hasLapsed(long now) {
     return state == State.HELD
-        && (validUntil - now <= 0 || holder.filter(Holder::hasEnded).isPresent());
+        && (validUntil - now <= 0 || (holder.isPresent() && holder.get().hasEnded()));
   }
 
   boolean isGranted() {

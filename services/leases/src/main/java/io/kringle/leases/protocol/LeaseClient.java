@@ -106,6 +106,7 @@ public final class LeaseClient {
     claim.id = nextId();
     claim.token = 0;
     claims.put(claim.id, claim);
+    renewer.changed();
     LeaseRequest request = claim.request;
     send(
         claim,
@@ -178,6 +179,7 @@ public final class LeaseClient {
     LeaseClaim claim = claims.get(grant.id());
     if (claim != null && !claim.isGranted()) {
       claim.grant = Optional.of(grant);
+      renewer.changed();
       if (claim.isGranted()) {
         deliverOrRenew(claim);
       }
@@ -223,6 +225,7 @@ public final class LeaseClient {
     claim.state = State.ENDED;
     claim.timeout.cancel();
     claims.remove(claim.id);
+    renewer.changed();
   }
 
   /**
@@ -320,8 +323,8 @@ public final class LeaseClient {
         claim.validUntil = until;
         if (claim.state == State.WAITING && claim.isGranted()) {
           deliverIfFresh(claim);
-        } else {
-          claim.holder.ifPresent(holder -> holder.extended(until));
+        } else if (claim.holder.isPresent()) {
+          claim.holder.get().extended(until);
         }
       }
     }

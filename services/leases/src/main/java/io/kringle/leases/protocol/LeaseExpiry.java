@@ -44,6 +44,9 @@ final class LeaseExpiry {
   /** When each silence began, on this node's clock. */
   private final Map<Silence, Long> starts = new HashMap<>();
 
+  /** The shortest time to live of the tickets that were renewed in this term. */
+  private long shortestTtlMillis = KringleLeases.MAX_TTL.toMillis();
+
   /**
    * Restarts the time to live of all tickets that are not silent.
    *
@@ -97,8 +100,8 @@ final class LeaseExpiry {
   }
 
   /** Restarts a ticket's time to live. The caller must commit the table before confirming that. */
-  void renew(Ticket ticket) {
-    Long now = node.world().now();
+  void renew(Ticket ticket, Long now) {
+    shortestTtlMillis = Math.min(shortestTtlMillis, ticket.request().ttlMillis());
     renewedAt.put(ticket.token(), now);
     heardAt.put(ticket.session(), now);
     table.silence(ticket.session()).ifPresent(table::remove);
@@ -122,6 +125,24 @@ final class LeaseExpiry {
     }
     long ttl = MILLISECONDS.toNanos(ticket.request().ttlMillis());
     return lastRenewal(ticket) + ttl - node.world().now();
+  }
+
+  /**
+   * Returns nanoseconds in which certainly no ticket expires and no silence is due; not positive if
+   * the tickets have to be examined. This spares a shard of healthy holders the look-ups per
+   * ticket.
+   */
+  long quietFor() {
+    if (table.tickets().isEmpty() || !table.silences().isEmpty()) {
+      return 0;
+    }
+    long now = node.world().now();
+    long oldest = now;
+    for (long renewal : renewedAt.values()) {
+      oldest = earlier(oldest, renewal);
+    }
+    long margin = Math.min(SILENCE_NANOS, MILLISECONDS.toNanos(shortestTtlMillis));
+    return oldest - termStart <= 0 ? 0 : oldest + margin - now;
   }
 
   /** Stores the silences that are due, while the table has fewer than {@code maxEdits} edits. */

@@ -158,7 +158,8 @@ final class ShardLeader implements LedCollections.Led {
     if (!ticket.isHeld()) {
       request.bid().filter(Bid::isReady).ifPresent(bid -> displace(line, bid));
     }
-    return confirm(ticket, true);
+    // Singletons keep running when space is low. Their tickets are bounded by nodes and slots.
+    return confirm(ticket, request.bid().isEmpty());
   }
 
   /**
@@ -169,9 +170,9 @@ final class ShardLeader implements LedCollections.Led {
     line.busierThan(bid.running()).stream().limit(MAX_EDITS / 2).forEach(table::remove);
   }
 
-  private LeaseMessage confirm(Ticket ticket, boolean isNew) {
-    expiry.renew(ticket);
-    return commit(isNew)
+  private LeaseMessage confirm(Ticket ticket, boolean addsData) {
+    expiry.renew(ticket, node.world().now());
+    return commit(addsData)
         .orElseGet(
             () ->
                 new LeaseMessage.Queued(
@@ -182,9 +183,13 @@ final class ShardLeader implements LedCollections.Led {
   void renew(ShardTickets tickets, Consumer<Optional<ShardRenewal>> done) {
     List<Long> lost = new ArrayList<>();
     List<Granted> grants = new ArrayList<>();
-    tickets.held().forEach(token -> renew(token, lost));
+    Long now = node.world().now();
+    tickets.held().forEach(token -> renew(token, now, lost));
     for (long token : tickets.waiting()) {
-      renew(token, lost).filter(Ticket::isHeld).map(ShardLeader::notice).ifPresent(grants::add);
+      renew(token, now, lost)
+          .filter(Ticket::isHeld)
+          .map(ShardLeader::notice)
+          .ifPresent(grants::add);
     }
     if (table.edits() > 0) {
       // A session's silence has ended, but perhaps not that of all its tickets.
@@ -197,9 +202,9 @@ final class ShardLeader implements LedCollections.Led {
     table.whenCommitted(() -> done.accept(result));
   }
 
-  private Optional<Ticket> renew(long token, List<Long> lost) {
+  private Optional<Ticket> renew(long token, Long now, List<Long> lost) {
     Optional<Ticket> ticket = table.ticket(token).filter(table::isRenewable);
-    ticket.ifPresentOrElse(expiry::renew, () -> lost.add(token));
+    ticket.ifPresentOrElse(found -> expiry.renew(found, now), () -> lost.add(token));
     return ticket;
   }
 
@@ -319,18 +324,23 @@ final class ShardLeader implements LedCollections.Led {
     if (table.counter().isRecovering() && untilRecovered <= 0) {
       table.put(table.counter().recovered());
     }
+    long quiet = expiry.quietFor();
     List<Ticket> expired =
-        table.tickets().stream()
-            .filter(ticket -> expiry.remaining(ticket) <= 0)
-            .limit(MAX_EDITS / 2)
-            .toList();
+        quiet > 0
+            ? List.of()
+            : table.tickets().stream()
+                .filter(ticket -> expiry.remaining(ticket) <= 0)
+                .limit(MAX_EDITS / 2)
+                .toList();
     expired.forEach(table::remove);
     for (Ticket waiter : table.tickets().stream().filter(each -> !each.isHeld()).toList()) {
       if (table.edits() < MAX_EDITS) {
         grantNext(table.line(waiter));
       }
     }
-    expiry.recordSilences(MAX_EDITS);
+    if (quiet <= 0) {
+      expiry.recordSilences(MAX_EDITS);
+    }
     boolean isUnfinished = table.edits() >= MAX_EDITS;
     if (commit(false).isPresent()) {
       sweepWithin(LeaseShards.RETRY_DELAY.toNanos());
@@ -338,7 +348,7 @@ final class ShardLeader implements LedCollections.Led {
     }
     table.whenCommitted(() -> expired.stream().filter(Ticket::isHeld).forEach(observer::expired));
     expiry.prune();
-    long next = isUnfinished ? 0 : expiry.untilNext();
+    long next = isUnfinished ? 0 : quiet > 0 ? quiet : expiry.untilNext();
     next = table.counter().isRecovering() ? Math.min(next, untilRecovered) : next;
     if (next != Long.MAX_VALUE) {
       sweepWithin(Math.max(MIN_SWEEP_PAUSE_NANOS, next));

@@ -54,7 +54,18 @@ final class LiveLease implements Lease, LeaseClaim.Holder {
   }
 
   /** Each instance of the node has its own clock. */
-  private record Validity(LongSupplier clock, long until) {}
+  private static final class Validity {
+
+    private final LongSupplier clock;
+
+    /** Mutable, so that renewing thousands of leases creates no long-lived garbage. */
+    private volatile long until;
+
+    Validity(LongSupplier clock, long until) {
+      this.clock = clock;
+      this.until = until;
+    }
+  }
 
   /** Creates the lease in the step in which its claim is granted. */
   LiveLease(
@@ -110,7 +121,7 @@ final class LiveLease implements Lease, LeaseClaim.Holder {
   @Override
   public Duration remaining() {
     Validity current = validity;
-    long nanos = current.until() - current.clock().getAsLong();
+    long nanos = current.until - current.clock.getAsLong();
     if (nanos <= 0) {
       lost();
     }
@@ -124,7 +135,7 @@ final class LiveLease implements Lease, LeaseClaim.Holder {
 
   @Override
   public void extended(long validUntil) {
-    validity = new Validity(validity.clock(), validUntil);
+    validity.until = validUntil;
   }
 
   @Override

@@ -231,7 +231,7 @@ class LeasesTest extends LeaseRing {
   }
 
   @Test
-  void manyLeasesCostOneRenewalPerLeaderAndNoWrites() {
+  void manyLeasesCostOneRenewalPerArcAndNoWrites() {
     IntStream.range(0, 300).forEach(i -> at(0).acquire("n" + i, TTL, LIMIT));
     run(5);
     assertFails(OVERLOADED, at(0).tryAcquire("more", TTL)).withMessageContaining("max-per-node");
