@@ -139,7 +139,7 @@ class LeaseFaultsTest extends LeaseRing {
 
     CompletableFuture<Void> left = ring.leave(0).toCompletableFuture();
     for (int i = 0; i < 60 && !left.isDone(); i++) {
-      get(ring.node(1).store().put("key " + i, "the ring works meanwhile"));
+      assertThat(get(at(1).tryAcquire("meanwhile " + i, TTL))).isPresent();
       run(0.5);
     }
 
