@@ -282,12 +282,42 @@ class KringleTest {
   void aNodeThatBreaksWhileItLeavesStaysAndSaysSo() {
     Kringle first = start(Kringle.builder());
     Kringle leaver = start(Kringle.builder().seeds(first.endpoint()));
+    Await.await().until(() -> !join(leaver.describe()).arcs().isEmpty());
 
     CompletionStage<Void> left = leaver.leave(true, Await.LIMIT.multipliedBy(2));
     Breakdown.of(leaver);
 
     assertThat(failureOf(left)).isEqualTo(KringleException.Kind.CLOSED);
     assertThat(join(leaver.leaveProgress()).state()).isEqualTo(LeaveProgress.State.STAYS);
+    Await.await().until(() -> join(leaver.health()).isReady());
+  }
+
+  @Test
+  void aNodeThatBreaksAfterHandingOverItsDataStillLeaves() {
+    Kringle leaver = start(Kringle.builder());
+    CompletableFuture<Void> running = new CompletableFuture<>();
+    CompletableFuture<Void> closing = new CompletableFuture<>();
+    CompletableFuture<Void> mayClose = new CompletableFuture<>();
+    leaver
+        .singletons()
+        .run(
+            "job",
+            1,
+            slot -> {
+              running.complete(null);
+              return () -> {
+                closing.complete(null);
+                mayClose.get();
+              };
+            });
+    join(running);
+
+    CompletionStage<Void> left = leaver.leave(true, Await.LIMIT);
+    join(closing);
+    Breakdown.of(leaver);
+    mayClose.complete(null);
+
+    assertThat(left).succeedsWithin(Await.LIMIT);
   }
 
   @Test
