@@ -14,7 +14,10 @@ final class SagaNode {
     String phase = arguments[1];
     CountDownLatch halfway = new CountDownLatch(1);
     try (Kringle node =
-        Kringle.builder().seeds(arguments[0].split(",")).set("start-timeout", "3m").startAndWait()) {
+        Kringle.builder()
+            .seeds(arguments[0].split(","))
+            .set("start-timeout", "3m")
+            .startAndWait()) {
       node.sagas()
           .define("trip", String.class)
           .stepWithResult("first", (input, saga) -> phase + " " + input)

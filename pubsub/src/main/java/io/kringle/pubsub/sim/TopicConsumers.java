@@ -31,7 +31,7 @@ final class TopicConsumers {
   private final boolean isPoisoned;
   private final List<TopicsSubscriber> subscribers = new ArrayList<>();
   private final List<ConsumerGroupChecker> groups = new ArrayList<>();
-  private final List<SimulatedConsumer> members = new ArrayList<>();
+  private final List<WorkloadConsumer> members = new ArrayList<>();
 
   TopicConsumers(
       RunContext context,
@@ -99,7 +99,7 @@ final class TopicConsumers {
   private void beginGroup(ConsumerGroupChecker group) {
     groups.add(group);
     for (int i = 0; i < MEMBERS; i++) {
-      SimulatedConsumer member = new SimulatedConsumer(context, ring, checker, group);
+      WorkloadConsumer member = new WorkloadConsumer(context, ring, checker, group);
       members.add(member);
       member.begin();
     }
@@ -107,7 +107,7 @@ final class TopicConsumers {
 
   void settle() {
     subscribers.forEach(TopicsSubscriber::settle);
-    members.forEach(SimulatedConsumer::settle);
+    members.forEach(WorkloadConsumer::settle);
   }
 
   /** Adds one subscriber per topic that reads from the oldest retained message. */

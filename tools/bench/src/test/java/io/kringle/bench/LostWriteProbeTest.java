@@ -2,9 +2,11 @@ package io.kringle.bench;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.kringle.KringleFuture;
 import io.kringle.KringleStore;
 import io.kringle.StoreEntry;
 import io.kringle.WriteResult;
+import io.kringle.node.spi.NodeFuture;
 import java.lang.reflect.Proxy;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -25,12 +27,16 @@ class LostWriteProbeTest {
             new Class<?>[] {KringleStore.class},
             (proxy, method, arguments) -> {
               if (method.getName().equals("get")) {
-                return CompletableFuture.completedFuture(read.apply(written[0]));
+                return completed(read.apply(written[0]));
               }
               written[0] = new StoreEntry(KEY, VERSION, Optional.of((byte[]) arguments[1]));
-              return CompletableFuture.completedFuture(new WriteResult(true, VERSION, true, false));
+              return completed(new WriteResult(true, VERSION, true, false));
             });
     return new LostWriteProbe((KringleStore) store, KEY);
+  }
+
+  private static <T> KringleFuture<T> completed(T value) {
+    return new NodeFuture<T>(() -> {}).follow(CompletableFuture.completedFuture(value));
   }
 
   private static long missingAfterOneWrite(UnaryOperator<StoreEntry> read) {

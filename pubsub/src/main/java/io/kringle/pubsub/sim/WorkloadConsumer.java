@@ -23,7 +23,7 @@ import java.util.function.Consumer;
  * Simulates a member of a consumer group that rejoins at a random node after it crashes or leaves.
  * It acknowledges immediately, later or never, and rejects some messages.
  */
-final class SimulatedConsumer {
+final class WorkloadConsumer {
   private static final Duration MIN_POLL_INTERVAL = Duration.ofMillis(50);
   private static final Duration MAX_POLL_INTERVAL = Duration.ofSeconds(2);
   private static final Duration MIN_WORK = Duration.ofMillis(1);
@@ -48,7 +48,7 @@ final class SimulatedConsumer {
   private Optional<Session> present = Optional.empty();
   private boolean settled;
 
-  SimulatedConsumer(
+  WorkloadConsumer(
       RunContext context,
       SimulatedCluster<StackNode> ring,
       TopicsChecker checker,
