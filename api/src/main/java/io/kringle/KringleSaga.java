@@ -6,7 +6,8 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Starts, inspects and repairs the sagas of one name. Thread-safe. See {@link KringleSagas}.
+ * Starts, inspects and repairs the sagas (multi-step transactions) that share one definition.
+ * Thread-safe. See {@link KringleSagas}.
  *
  * <pre>{@code
  * KringleSaga<String> trips = node.sagas().saga("trip", String.class);

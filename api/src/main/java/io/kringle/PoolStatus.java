@@ -4,7 +4,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Describes a pool, and one page of its resources.
+ * Describes a pool of leasable resources, and lists one page of those resources.
  *
  * @param size the number of resources in the pool
  * @param free the number of resources without a holder

@@ -9,7 +9,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 
-/** Merges the reports of several nodes about the same arc into one description. */
+/** Merges the reports of several nodes about the same key range (arc) into one description. */
 final class ReplicaReports {
   private static final String OK = "ok";
   private static final String DEGRADED = "degraded";

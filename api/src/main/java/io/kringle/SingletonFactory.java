@@ -1,6 +1,9 @@
 package io.kringle;
 
-/** Starts the instances of a {@linkplain KringleSingletons singleton}. */
+/**
+ * Starts an instance of a {@linkplain KringleSingletons singleton}, a background job that runs on a
+ * fixed number of nodes.
+ */
 @FunctionalInterface
 public interface SingletonFactory {
 

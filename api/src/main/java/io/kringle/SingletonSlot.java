@@ -1,8 +1,8 @@
 package io.kringle;
 
 /**
- * The right of one instance of a {@linkplain KringleSingletons singleton} to run. Thread-safe; no
- * method blocks.
+ * The permission for one instance of a background job (a {@linkplain KringleSingletons singleton})
+ * to run. Thread-safe; no method blocks.
  */
 public interface SingletonSlot {
 

@@ -4,9 +4,9 @@ import io.kringle.KringleFuture;
 import java.util.Optional;
 
 /**
- * Reads all data of a ring in pages, and writes such pages to a ring. The commands {@code backup}
- * and {@code restore} are built on it, and add the file format. Obtain it with {@code
- * node.feature(BackupService.class)}. Thread-safe.
+ * Exports all data of a ring page by page for a backup, and imports those pages for a restore. The
+ * commands {@code backup} and {@code restore} are built on it, and add the file format. Obtain it
+ * with {@code node.feature(BackupService.class)}. Thread-safe.
  *
  * <p>Every call may be repeated after a failure. A call fails with {@code INVALID} if its cursor or
  * page is malformed, and with {@code UNAVAILABLE} if an arc has no leader for 10 s.

@@ -1,8 +1,8 @@
 package io.kringle.spi;
 
 /**
- * Identifies one restore of a backup, and the numbers at which the restored ring continues. A
- * repeated restore must use an equal plan.
+ * Identifies one restore of a backup, and sets how far it advances record versions and fencing
+ * tokens. A repeated restore must use an equal plan.
  *
  * @param backup identifies the content of the backup
  * @param versionBase is added to the versions of records; 0 to 2^59

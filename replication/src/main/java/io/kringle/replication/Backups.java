@@ -8,8 +8,8 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
- * Backs up and restores all records, ledgers and item collections of a ring. {@link BackupService}
- * specifies the methods, and docs/internals/backup.md the design.
+ * The internal, callback-based API that backs up and restores all data of a ring. {@link
+ * BackupService} specifies the methods, and docs/internals/backup.md the design.
  *
  * <p>Call it within a step of the node. Each callback runs exactly once, in a later step.
  */

@@ -1,8 +1,9 @@
 package io.kringle.replication;
 
 /**
- * Makes a {@link Write} change only a part of a record. An edit is evaluated when its log entry is
- * applied, so the leader appends it without waiting for earlier writes to the same key.
+ * A partial update of a key-value record, such as an increment or a new expiry, carried by a {@link
+ * Write}. An edit is evaluated when its log entry is applied, so the leader appends it without
+ * waiting for earlier writes to the same key.
  */
 public sealed interface Edit {
 

@@ -5,8 +5,9 @@ import io.kringle.spi.RestorePlan;
 import java.util.Optional;
 
 /**
- * The calls of {@link BackupService} in blocking form. Each call retries temporary failures, and
- * throws a {@link io.kringle.cli.support.CommandFailure} when it gives up.
+ * Gives the backup and restore commands blocking access to a node's {@link BackupService}. Each
+ * call retries temporary failures, and throws a {@link io.kringle.cli.support.CommandFailure} when
+ * it gives up.
  */
 interface BackupEndpoint {
   BackupService.Page read(Optional<String> cursor);

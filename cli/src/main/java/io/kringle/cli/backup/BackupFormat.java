@@ -106,7 +106,8 @@ final class BackupFormat {
     Frame next() throws IOException {
       if (size == 0) {
         if (!Arrays.equals(in.readNBytes(HEADER.length), HEADER)) {
-          throw new IllegalArgumentException("it does not start like a backup of this version");
+          throw new IllegalArgumentException(
+              "its header is not that of a backup in a supported format");
         }
         digest.update(HEADER);
         size = HEADER.length;

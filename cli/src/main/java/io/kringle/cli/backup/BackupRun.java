@@ -12,8 +12,8 @@ import java.util.Optional;
 import java.util.function.LongConsumer;
 
 /**
- * Copies a ring to a stream, one page at a time. It applies the same checks as a restore, and
- * writes the last frame only if all of them pass.
+ * Writes a backup of all data in a ring to an output stream, one page at a time. It applies the
+ * same checks as a restore, and writes the last frame only if all of them pass.
  */
 final class BackupRun {
   /** The maximum number of times that one section is started. */
@@ -37,7 +37,7 @@ final class BackupRun {
       if (page.first()) {
         if (++attempts > MAX_ATTEMPTS) {
           throw CommandFailure.failed(
-              "the arc at %s lost its snapshot %d times; retry when the ring is stable"
+              "the backup of the key range at %s was interrupted %d times; retry when the ring is stable"
                   .formatted(page.from(), MAX_ATTEMPTS));
         }
         verifier.startSection(new Arc(Id.ofHex(page.from()), Id.ofHex(page.to())));

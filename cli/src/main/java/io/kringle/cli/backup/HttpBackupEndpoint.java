@@ -12,7 +12,10 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
-/** Calls the backup routes of a node, and retries while the node or an arc is unavailable. */
+/**
+ * Sends the backup and restore requests of the CLI over HTTP, and retries while the node or the
+ * data is unavailable.
+ */
 final class HttpBackupEndpoint implements BackupEndpoint {
   /** Longer than a node keeps the snapshots of abandoned backups. */
   private static final Duration RETRY_TIMEOUT = Duration.ofSeconds(90);

@@ -8,7 +8,10 @@ import java.util.Objects;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Stream;
 
-/** The addresses of {@code --node}, of which one is selected until it fails. Thread-safe. */
+/**
+ * Selects which of the {@code --node} addresses the CLI uses, and switches to another when it
+ * fails. Thread-safe.
+ */
 final class NodeAddresses {
   private final List<URI> all;
   private final AtomicReference<URI> selected;

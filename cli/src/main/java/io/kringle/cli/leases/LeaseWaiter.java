@@ -13,7 +13,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
-/** Waits in line for a lease over HTTP, and joins the line again if its node fails. */
+/** Waits for a lease on behalf of the CLI, and repeats the HTTP request if the node fails. */
 final class LeaseWaiter {
   /** A waiting request is silent, so only a probe reveals a node that hangs. */
   private static final Duration PROBE_INTERVAL = Duration.ofSeconds(5);

@@ -14,8 +14,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * A second process that stops the command of {@code lease run} in time if {@code lease run} itself
- * is killed or suspended.
+ * A helper process that stops a program before its lease expires, if the {@code lease run} command
+ * that started the program is killed or suspended.
  *
  * <p>The watchdog reads lines from a pipe: {@code kill-at NANOS} after each renewal, and {@code pid
  * NUMBER} once. It kills the command at the deadline, and sends SIGTERM as soon as the pipe closes.

@@ -11,8 +11,8 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Runs a program under a lease. The program's processes end before the lease is released, and
- * before it can expire.
+ * Runs an external program while the CLI holds a lease. The program's processes end before the
+ * lease is released, and before it can expire.
  */
 final class LeasedCommand {
   /** The exit code of a process that SIGTERM has ended. */

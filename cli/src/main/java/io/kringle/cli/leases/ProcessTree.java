@@ -12,7 +12,7 @@ import java.util.UUID;
 import java.util.function.LongSupplier;
 
 /**
- * Finds and stops all processes of a command. Thread-safe.
+ * Finds and stops a program that the CLI has started, and all its child processes. Thread-safe.
  *
  * <p>A process whose parent has exited is no longer a descendant of the command. On Linux it is
  * still found by the marker, an environment variable that it has inherited. A process group would

@@ -11,7 +11,8 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongConsumer;
 
 /**
- * Renews a lease over HTTP, and derives from each renewal when the holder must stop. Thread-safe.
+ * Keeps renewing a lease of the CLI over HTTP, and computes when the holder must stop if renewals
+ * fail. Thread-safe.
  *
  * <p>All deadlines count from the <em>sending</em> of the last successful renewal, which precedes
  * the moment at which the leader restarted the time to live. With a time to live of 10 s, the lease

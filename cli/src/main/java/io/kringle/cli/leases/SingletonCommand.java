@@ -10,7 +10,10 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
-/** Lists the instances of singletons. */
+/**
+ * Lists the running instances of singletons, which are background jobs with a fixed number of
+ * instances.
+ */
 @Command(name = "singleton", description = "List the instances of singletons.")
 final class SingletonCommand {
 

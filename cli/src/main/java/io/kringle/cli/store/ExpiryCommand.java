@@ -50,7 +50,8 @@ final class ExpiryCommand implements Runnable {
       return;
     }
     if (fence.isPresent()) {
-      throw CommandFailure.usage("--fence guards a write; add --ttl or --remove");
+      throw CommandFailure.usage(
+          "--fence applies only when the expiry is changed; add --ttl or --remove");
     }
     NodeResponse response = node.client().get(PATH, key).send();
     Optional<Duration> left =

@@ -13,7 +13,10 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** Reads, raises or removes the fence of a key: the newest fencing token that it has seen. */
+/**
+ * Reads, raises or removes the minimum fencing token that writes to a key may carry. This minimum,
+ * the key's fence, is the newest token that the key has seen.
+ */
 @Command(
     name = "fence",
     description =

@@ -12,7 +12,10 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 
-/** Parses the lines that {@code scan --json} prints back into records, byte for byte. */
+/**
+ * Parses the output of {@code scan --json}, so that the {@code load} command can store the same
+ * records again.
+ */
 final class ScanLines {
   /** A line is nested one level deeper than its value. The length of the line bounds the depth. */
   private static final JsonFactory JSON =

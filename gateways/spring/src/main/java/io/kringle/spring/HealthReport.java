@@ -5,7 +5,10 @@ import io.kringle.Kringle;
 import java.util.LinkedHashMap;
 import java.util.Map;
 
-/** The health of a node in the terms of Actuator, independent of the version of Spring Boot. */
+/**
+ * A node's health for Spring Boot Actuator, in a form that is independent of the Spring Boot
+ * version.
+ */
 record HealthReport(String status, Map<String, Object> details) {
 
   /** Blocks for at most a second, after which the node counts as unresponsive. */

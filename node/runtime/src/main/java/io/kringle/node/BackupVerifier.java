@@ -19,8 +19,9 @@ import java.util.Arrays;
 import java.util.Optional;
 
 /**
- * Checks the pages of a backup without a node, in constant memory: each row is valid and in order,
- * each ledger has all its items, and the finished sections cover every id exactly once.
+ * Checks that a backup is valid and complete, without a running node and in constant memory. Each
+ * row must be valid and in order, each ledger must have all its items, and the finished sections
+ * must cover every id exactly once.
  *
  * <p>The methods throw an {@link IllegalArgumentException} at the first fault. Not thread-safe.
  */

@@ -14,9 +14,9 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Passes changes of some state from the event loop to the application's listeners. Each listener
- * first receives the current state. Updates that wait for a slow listener are merged, so they take
- * bounded memory and the listener always ends up with the latest state.
+ * Notifies the application's listeners when a node's state, such as its member list, changes. Each
+ * listener first receives the current state. Updates that wait for a slow listener are merged, so
+ * they take bounded memory and the listener always ends up with the latest state.
  *
  * @param <U> an update of the state
  * @param <C> a change, as a listener receives it

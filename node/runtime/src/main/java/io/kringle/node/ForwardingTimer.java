@@ -9,8 +9,8 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A latency metric that can copy each sample to a second one. The second timer needs the samples,
- * not their sum, to compute percentiles. Thread-safe.
+ * A latency metric that can also record each sample in a second timer. The second timer needs the
+ * samples, not their sum, to compute percentiles. Thread-safe.
  */
 final class ForwardingTimer extends AbstractTimer {
   private final Timer first;

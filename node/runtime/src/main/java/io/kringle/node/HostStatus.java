@@ -7,8 +7,8 @@ import java.util.Optional;
 import java.util.OptionalLong;
 
 /**
- * The facts about a node that its process knows and its protocols do not. The components are as in
- * {@link io.kringle.NodeInfo.Vitals}.
+ * The part of a node's status that comes from its host process rather than from its protocols. The
+ * components are as in {@link io.kringle.NodeInfo.Vitals}.
  */
 public record HostStatus(
     List<String> warnings,

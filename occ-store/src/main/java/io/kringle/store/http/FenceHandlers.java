@@ -14,7 +14,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 
-/** Reads the fencing token of an HTTP request, and serves the requests for the fence of a key. */
+/**
+ * Serves the HTTP requests that read or change a key's minimum fencing token, and parses the
+ * fencing token of a write.
+ */
 final class FenceHandlers {
   private FenceHandlers() {}
 

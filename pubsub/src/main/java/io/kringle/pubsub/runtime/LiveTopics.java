@@ -231,7 +231,8 @@ record LiveTopics(
         () -> {
           Stream.of(prefix, after).filter(name -> !name.isEmpty()).forEach(Names::check);
           if (!after.isEmpty() && !after.startsWith(prefix)) {
-            throw new IllegalArgumentException("after must be empty, or begin with the prefix");
+            throw new IllegalArgumentException(
+                "the argument 'after' must be empty, or begin with the prefix");
           }
           return calls.ask(
               (stack, done) -> TopicsLayer.admin(stack).inspector().list(prefix, after, done));

@@ -15,7 +15,7 @@ import io.kringle.spi.BackupService;
 import java.nio.ByteBuffer;
 import java.util.Optional;
 
-/** Validates the rows of a backup, which come from a file that anyone may have written. */
+/** Validates the rows of a backup file, which is untrusted input. */
 public final class BackupRows {
   /**
    * The key of the hidden item that holds the offset of a restored collection's clock from its

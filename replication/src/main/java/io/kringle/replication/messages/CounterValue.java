@@ -5,7 +5,10 @@ import io.kringle.ring.Bytes;
 import java.nio.charset.StandardCharsets;
 import java.util.Optional;
 
-/** Adds to a stored counter. A counter is decimal ASCII, so it reads as text and as JSON. */
+/**
+ * Increments a counter that is stored as the value of a key. A counter is decimal ASCII, so it
+ * reads as text and as JSON.
+ */
 final class CounterValue {
   private static final int MAX_LENGTH = Long.toString(Long.MIN_VALUE).length();
 

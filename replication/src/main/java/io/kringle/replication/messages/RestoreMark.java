@@ -3,8 +3,8 @@ package io.kringle.replication.messages;
 import io.kringle.spi.RestorePlan;
 
 /**
- * States that an arc is being restored from a backup, or has been. An arc is closed to clients
- * until its restore is finished.
+ * A marker that a key range (arc) is being restored from a backup, or has been restored. An arc is
+ * closed to clients until its restore is finished.
  */
 public record RestoreMark(RestorePlan plan, boolean isFinished) {
   /** A step of a restore, which is applied to one arc after another. */

@@ -8,7 +8,10 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** One call of a handler on a simulated node, which can be suspended and resumed. */
+/**
+ * One call of an application's handler on a simulated node, which is suspended while the handler
+ * waits.
+ */
 final class HandlerCall {
   /**
    * The virtual time that it takes to wake a thread. Some operations take no virtual time, so

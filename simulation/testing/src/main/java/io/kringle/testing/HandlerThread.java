@@ -6,8 +6,9 @@ import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A reusable thread that runs handlers as coroutines: it runs only between {@link #giveTurn} and
- * the end or the next suspension of its handler, while the simulation waits for it.
+ * A reusable thread that runs an application's blocking handlers in a simulation, as coroutines. It
+ * runs only between {@link #giveTurn} and the end or the next suspension of its handler, while the
+ * simulation waits for it.
  *
  * <p>The two semaphores order all memory accesses of the thread and the simulation.
  */

@@ -17,8 +17,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs a simulation and the threads of its blocking handlers in turns, so that the run stays
- * deterministic.
+ * Keeps a simulation deterministic although application handlers block, by letting only one thread
+ * run at a time.
  *
  * <p>Invariant: exactly one thread runs at any time, either the test's thread, which executes the
  * events of the simulation, or the thread of {@link #running}. Only the test's thread gives turns,

@@ -16,8 +16,9 @@ import java.util.concurrent.Executor;
 import java.util.function.BooleanSupplier;
 
 /**
- * The handler pools of one simulated node. They limit concurrency, keep order and stop like the
- * pools of a real node. An exception that escapes from a handler propagates to the test.
+ * Simulates the thread pools on which one node runs the application's handlers. They limit
+ * concurrency, keep order and stop like the pools of a real node. An exception that escapes from a
+ * handler propagates to the test.
  */
 final class SimulatedHandlers {
   /** How long interrupted handlers have to finish, as on a real node. */

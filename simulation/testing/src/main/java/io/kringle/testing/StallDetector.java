@@ -7,7 +7,7 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * Waits for a handler to finish its turn, and detects a handler that never will.
+ * Detects an application's handler that hangs a simulation because it never returns control.
  *
  * <p>Elapsed time would raise false alarms on an overloaded machine and at a breakpoint. The
  * detector therefore samples the thread, and counts only the CPU time that it used and the

@@ -89,9 +89,9 @@ public final class TakeoverBenchmark {
     long pause = takeLongest();
     System.out.printf(
         Locale.ROOT,
-        "round %d: killed the node that led %d of the %d sampled keys; longest pause %d ms (%d ms"
-            + " before the kill), %d writes acknowledged, %d missing, %d operations failed, system"
-            + " load %.1f%n",
+        "round %d: killed the node that led %d of the %d sampled keys; longest pause %d ms after"
+            + " the kill (baseline: %d ms), %d writes acknowledged, %d missing, %d operations"
+            + " failed, system load %.1f%n",
         number,
         leads,
         KEYS,

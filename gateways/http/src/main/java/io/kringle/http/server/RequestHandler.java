@@ -5,7 +5,10 @@ import java.net.InetAddress;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 
-/** Handles the requests of all connections. Runs on their threads, and must not block. */
+/**
+ * The callback through which the HTTP server obtains the response to each request. Runs on their
+ * threads, and must not block.
+ */
 public interface RequestHandler {
   /**
    * Handles a request whose body may still be arriving.

@@ -21,8 +21,8 @@ import org.springframework.beans.DirectFieldAccessor;
 import org.springframework.cache.interceptor.SimpleKey;
 
 /**
- * Maps the keys of one cache to keys of the store, in the same way in every JVM. It uses JSON
- * because {@code toString} may be ambiguous or contain an identity hash code.
+ * Converts the keys of a Spring cache to keys of the replicated store, in the same way in every
+ * JVM. It uses JSON because {@code toString} may be ambiguous or contain an identity hash code.
  */
 final class CacheKeys {
   private final String prefix;

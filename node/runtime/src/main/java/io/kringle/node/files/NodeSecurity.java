@@ -96,7 +96,9 @@ public final class NodeSecurity {
                 path ->
                     "save as %s the output of 'kringle ring-key admit --node %s'"
                         .formatted(CredentialFiles.admission(path), files.ownKey().publicText()))
-            .orElse("give it a data directory (--data) and run 'kringle ring-key admit'");
+            .orElse(
+                "start it with a data directory (--data) and issue it a certificate with 'kringle"
+                    + " ring-key admit'");
     return ApiFailures.cannotStart(
         "other machines can reach %s, but this node has no certificate: %s, or start it with --insecure (kringle.security.mode = open)"
             .formatted(config.advertise().orElse(config.listen()), way));

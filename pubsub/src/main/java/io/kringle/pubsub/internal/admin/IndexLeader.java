@@ -24,7 +24,10 @@ import java.util.function.Consumer;
 import java.util.function.ToIntFunction;
 import java.util.stream.Stream;
 
-/** Serves the requests of {@link TopicIndex} at the leader. It keeps no state in memory. */
+/**
+ * Serves reads and updates of the index of topic and consumer names ({@link TopicIndex}), on the
+ * node that leads it. It keeps no state in memory.
+ */
 record IndexLeader(ItemCollections collections, Codec codec, ToIntFunction<GroupName> members)
     implements ItemCollections.Handler {
   /** More than a page of entries with the longest names. */

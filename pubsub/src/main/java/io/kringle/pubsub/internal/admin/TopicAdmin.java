@@ -19,8 +19,8 @@ import java.util.function.Consumer;
 import java.util.function.ToIntFunction;
 
 /**
- * Deletes topics, and holds the other administrative parts of a node. Called within steps of the
- * node; each callback runs once, in a later step.
+ * Deletes topics, and gives access to the components that list and inspect them. Called within
+ * steps of the node; each callback runs once, in a later step.
  *
  * <p>A consumer leaves the index only after its offset is deleted, so a deletion that fails can be
  * repeated.

@@ -22,8 +22,8 @@ import java.util.Set;
 import java.util.function.Consumer;
 
 /**
- * Keeps the names of topics and their consumers in two replicated collections, because a ledger
- * knows only the hash of its name.
+ * Keeps a replicated index of the names of all topics and their consumers, so that they can be
+ * listed. A topic's ledger knows only the hash of its name.
  *
  * <p>A node registers a name in the background when it uses the name, so no message waits for the
  * index. A topic's name is never removed, like the head of its ledger, which keeps the sequence

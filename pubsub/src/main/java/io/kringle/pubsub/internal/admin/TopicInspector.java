@@ -21,7 +21,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 
-/** Assembles the status of topics from their ledgers and the {@link TopicIndex}. */
+/** Assembles the status of topics from their stored messages and the index of their consumers. */
 public final class TopicInspector {
   private final TopicsContext context;
   private final TopicIndex index;

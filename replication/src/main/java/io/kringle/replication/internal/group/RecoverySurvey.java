@@ -14,7 +14,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/** Lists the obstacles to an arc's forced recovery, from what other nodes report about it. */
+/**
+ * Decides from other nodes' reports whether a key range (arc) that has lost most of its replicas
+ * may be forced back into service. It lists each reason against doing so.
+ */
 public final class RecoverySurvey {
   private final RaftGroup group;
   private final ReplicationContext node;

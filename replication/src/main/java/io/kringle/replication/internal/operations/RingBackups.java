@@ -47,7 +47,9 @@ public final class RingBackups implements Backups {
                     node.world.random().nextLong(), Id.ZERO, Optional.empty(), Optional.empty()));
     request.ifPresentOrElse(
         valid -> fetch(valid, done),
-        () -> client.later(done, Result.failed(Failure.Kind.INVALID, "not a cursor of a backup")));
+        () ->
+            client.later(
+                done, Result.failed(Failure.Kind.INVALID, "the backup cursor is malformed")));
   }
 
   private Optional<ReadPage> parse(String cursor) {

@@ -6,9 +6,9 @@ import java.lang.ref.SoftReference;
 import java.util.Optional;
 
 /**
- * Passes the exception of a service's handler to a caller in the same JVM, on the same node or on
- * another. Exceptions never travel over the network: deserializing them would let a peer choose
- * classes to instantiate. Thread-safe.
+ * Passes the exception of a service's handler to the caller, if both run in the same JVM. They may
+ * be on the same node or on different ones. Exceptions never travel over the network: deserializing
+ * them would let a peer choose classes to instantiate. Thread-safe.
  *
  * <p>Holds the latest {@value #CAPACITY} exceptions, softly. Beyond that, a caller gets the message
  * without the cause, as a caller in another JVM does.

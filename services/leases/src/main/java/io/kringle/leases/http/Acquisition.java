@@ -81,7 +81,9 @@ final class Acquisition {
   private static Response denied(Throwable thrown) {
     Throwable cause = ProblemException.unwrap(thrown);
     if (cause instanceof CancellationException) {
-      String detail = "the wait ended because the node stops or the client closed its connection";
+      String detail =
+          "the wait for the lease ended because the node is stopping or the client closed its"
+              + " connection";
       return Responses.failure(new KringleException(KringleException.Kind.CLOSED, detail));
     }
     // Both are definite answers, whereas 502 and 504 would blame the ring.

@@ -25,7 +25,10 @@ import io.kringle.http.server.Response;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 
-/** The HTTP endpoints of pools. {@link LeaseRoutes} renews and releases their leases. */
+/**
+ * The HTTP endpoints that manage pools of leasable resources. {@link LeaseRoutes} renews and
+ * releases their leases.
+ */
 public final class PoolRoutes implements RouteProvider {
   private static final String POOL = "/v1/pools/{pool:NAME}";
   private static final String RESOURCE = POOL + "/resources/{resource}";

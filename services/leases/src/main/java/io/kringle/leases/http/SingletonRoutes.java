@@ -17,7 +17,10 @@ import io.kringle.http.server.Response;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 
-/** The HTTP endpoint that lists singletons. */
+/**
+ * The HTTP endpoint that lists singletons, which are background jobs with a fixed number of
+ * instances.
+ */
 public final class SingletonRoutes implements RouteProvider {
 
   @Override

@@ -7,7 +7,10 @@ import io.kringle.ring.Peer;
 import io.kringle.ring.UnknownFields;
 import java.util.Optional;
 
-/** A replicated item in a shard of leases. Times are milliseconds on the arc's clock. */
+/**
+ * The kinds of data that the lease service stores, such as a granted lease or a waiting request.
+ * Times are milliseconds on the arc's clock.
+ */
 public sealed interface LeaseItem extends Message {
 
   /** The start of every key. */

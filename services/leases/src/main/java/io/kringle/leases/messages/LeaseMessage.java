@@ -10,8 +10,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * A message between a node and the leader of a shard of leases. A request may arrive several times
- * and at several leaders; its {@code id} identifies the copies.
+ * A message between a node that uses leases and the leader that grants them. A request may arrive
+ * several times and at several leaders; its {@code id} identifies the copies.
  */
 public sealed interface LeaseMessage extends Message {
 

@@ -20,9 +20,9 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /**
- * Renews all tickets of a node periodically, with one request per arc. Rounds do not wait for each
- * other: validity counts from the start of a request, so a request that outlasts an election is
- * worth little.
+ * Periodically renews all leases that a node holds or waits for, with one request per key range
+ * (arc). Rounds do not wait for each other: validity counts from the start of a request, so a
+ * request that outlasts an election is worth little.
  */
 final class ClaimRenewer {
 

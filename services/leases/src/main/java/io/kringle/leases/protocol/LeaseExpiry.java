@@ -14,7 +14,8 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Decides when the tickets of a shard expire, during one leader's term.
+ * Decides at the leader when leases and waiting requests expire because they were not renewed. It
+ * covers the tickets of one shard, during one leader's term.
  *
  * <p>Renewals are kept in memory only, so a new leader must restart each time to live. To keep
  * successive leaders from doing that forever, a leader stores a {@link Silence} for each session

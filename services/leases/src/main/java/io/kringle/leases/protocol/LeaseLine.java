@@ -12,9 +12,9 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * The resources, holders and waiters of one pool. A plain lease is a pool whose only resource is
- * its own name. The resources of a singleton are the indexes of its slots; they are not stored,
- * because each {@link Bid} states how many there are.
+ * Tracks who holds and who waits for one lease, or for the resources of one pool. A plain lease is
+ * a pool whose only resource is its own name. The resources of a singleton are the indexes of its
+ * slots; they are not stored, because each {@link Bid} states how many there are.
  */
 final class LeaseLine {
 

@@ -13,7 +13,8 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * Builds the pages that list a shard's leases, pools, resources and singletons.
+ * Builds the paged listings of leases, resource pools and singletons, for one shard of the lease
+ * names.
  *
  * @param time the arc's clock
  */

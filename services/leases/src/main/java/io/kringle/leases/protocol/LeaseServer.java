@@ -22,7 +22,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
 
-/** Serves the shards of leases that this node leads. */
+/** Serves the requests for the leases that this node grants, as the leader of their shards. */
 final class LeaseServer implements ItemCollections.Handler, ShardLeader.Observer {
 
   /** Longer than the election that follows a merge. */

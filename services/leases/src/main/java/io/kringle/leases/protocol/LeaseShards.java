@@ -14,9 +14,9 @@ import java.util.function.Consumer;
 import java.util.stream.IntStream;
 
 /**
- * Maps lease names to a fixed set of item collections, the shards, and sends requests to their
- * leaders. A fixed set lets all names of a shard share one token counter, so a released lease
- * leaves nothing behind.
+ * Partitions lease names into a fixed number of shards, and sends each request to the leader of its
+ * shard. A fixed set lets all names of a shard share one token counter, so a released lease leaves
+ * nothing behind.
  */
 final class LeaseShards {
 

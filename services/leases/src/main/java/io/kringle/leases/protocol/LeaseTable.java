@@ -20,8 +20,8 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /**
- * Holds the items of one shard in the leader's memory, with indexes. Edits are visible at once, and
- * must be committed in the same step.
+ * Keeps the leases and waiting requests of one shard in its leader's memory, with indexes. Edits
+ * are visible at once, and must be committed in the same step.
  */
 final class LeaseTable {
 

@@ -20,8 +20,8 @@ import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 
 /**
- * The lease protocol of one node, which both holds leases and leads shards of them. Called in steps
- * of the node; each callback runs once, in a later step.
+ * Implements leases on one node, both as a client that holds them and as a leader that grants them.
+ * Called in steps of the node; each callback runs once, in a later step.
  */
 public final class LeasesLayer implements Layer {
 

@@ -37,8 +37,9 @@ import java.util.Set;
 import java.util.function.Consumer;
 
 /**
- * Grants, renews and reclaims the leases of one shard, for one leader term. Each request is at most
- * one atomic change, and no response or notification leaves before that change is committed.
+ * Grants, renews and reclaims the leases whose names belong to one shard, during one Raft leader's
+ * term. Each request is at most one atomic change, and no response or notification leaves before
+ * that change is committed.
  */
 final class ShardLeader implements LedCollections.Led {
 

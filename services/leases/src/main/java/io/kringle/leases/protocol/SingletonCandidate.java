@@ -9,7 +9,8 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * Competes for the slots of one singleton on behalf of one node. Used on the event loop only.
+ * Competes with other nodes for a lease that lets this node run an instance of a background job (a
+ * singleton). Used on the event loop only.
  *
  * <p>The candidate keeps one ticket in line, and replaces it whenever its {@link Bid} changes. A
  * node that cannot start an instance has a ticket too, so that listings show the empty slots.

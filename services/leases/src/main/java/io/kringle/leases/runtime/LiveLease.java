@@ -24,8 +24,8 @@ import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 
 /**
- * Implements {@link Lease} for any thread. Its timers do not belong to the protocol, so they also
- * fire while the node restarts.
+ * Implements {@link Lease}, the application's thread-safe handle to a lease that it holds. Its
+ * timers do not belong to the protocol, so they also fire while the node restarts.
  */
 final class LiveLease implements Lease, LeaseClaim.Holder {
 

@@ -10,7 +10,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
- * One instance of a singleton: it is started, asked to stop, closed, and then releases its lease.
+ * Starts and stops one instance of a background job (a singleton), and then releases its lease.
  * Thread-safe.
  */
 final class SingletonInstance implements SingletonSlot {

@@ -6,8 +6,8 @@ import io.kringle.sim.SimulatedProcess;
 import io.kringle.sim.stack.StackNode;
 
 /**
- * A simulated holder's conviction that it has a lease. The holder judges by its own clock, which
- * may drift, and keeps its conviction while its process is paused.
+ * Records the period during which a simulated client believes that it holds a lease. The holder
+ * judges by its own clock, which may drift, and keeps its conviction while its process is paused.
  */
 final class Belief implements LeaseClaim.Holder {
 

@@ -10,9 +10,10 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Checks that no key accepts a fencing token after a newer one. The key's versions give the order
- * in which its writes were applied, so the check depends on no clock. Responses reveal that order,
- * and reads reveal the puts whose responses were lost.
+ * Checks in a simulation that no key accepts a write with an older fencing token after one with a
+ * newer token. The key's versions give the order in which its writes were applied, so the check
+ * depends on no clock. Responses reveal that order, and reads reveal the puts whose responses were
+ * lost.
  */
 final class FenceChecker {
 

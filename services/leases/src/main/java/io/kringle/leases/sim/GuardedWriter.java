@@ -15,9 +15,9 @@ import java.util.Optional;
 import java.util.function.BooleanSupplier;
 
 /**
- * A simulated holder's writes to the keys of its resource, guarded by its fencing token. The writer
- * never checks its lease, and goes on long after losing it, like a thread that was paused after
- * each check. Each value is the token that wrote it.
+ * Simulates a lease holder that writes to the store with its fencing token. The writer never checks
+ * its lease, and goes on long after losing it, like a thread that was paused after each check. Each
+ * value is the token that wrote it.
  */
 final class GuardedWriter {
 

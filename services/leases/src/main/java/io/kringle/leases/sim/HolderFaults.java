@@ -13,8 +13,9 @@ import java.util.List;
 import java.util.function.BiConsumer;
 
 /**
- * Pauses the holder of a lease for a part of its ttl, and cuts it off meanwhile. The holder wakes
- * up to responses that are old, and learns nothing more. Random faults rarely line up this way.
+ * Injects a fault into a simulation: pauses a lease holder for part of the lease's time to live,
+ * and disconnects it meanwhile. The holder wakes up to responses that are old, and learns nothing
+ * more. Random faults rarely line up this way.
  */
 final class HolderFaults {
 

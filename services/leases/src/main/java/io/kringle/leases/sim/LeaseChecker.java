@@ -12,8 +12,9 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Checks every grant of a run against true time. A belief never resumes once it has ended, so two
- * beliefs overlap exactly if the earlier one is still valid when the later one begins.
+ * Checks in a simulation that no lease has two holders at once, and that fencing tokens increase. A
+ * belief never resumes once it has ended, so two beliefs overlap exactly if the earlier one is
+ * still valid when the later one begins.
  */
 final class LeaseChecker {
 

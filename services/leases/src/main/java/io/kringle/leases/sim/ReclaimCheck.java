@@ -23,9 +23,10 @@ import java.util.function.Consumer;
 import java.util.stream.IntStream;
 
 /**
- * Checks that the leases of dead holders pass on within their ttl plus {@link #GRACE} of healing.
- * The ring counts as healed once its nodes agree and these leases can be read. Half of the holders
- * die when the faults end and half at that moment. Nodes then join, so that leaders keep changing.
+ * Checks in a simulation that the lease of a crashed holder is granted to another client in time.
+ * The limit is the time to live plus {@link #GRACE}, counted from when the ring has healed. The
+ * ring counts as healed once its nodes agree and these leases can be read. Half of the holders die
+ * when the faults end and half at that moment. Nodes then join, so that leaders keep changing.
  */
 final class ReclaimCheck {
 
@@ -123,7 +124,7 @@ final class ReclaimCheck {
   /** Kills the remaining holders, and times the succession. */
   Optional<String> violation() {
     long healed = context.simulation().now();
-    context.log("the ring has healed, and all holders of orphans are dead");
+    context.log("the ring has healed, and the holders of all leases to be reclaimed are dead");
     holders.forEach(Belief::end);
     Map<String, Long> grantedAt = new HashMap<>();
     // Two nodes wait, as a node may still restart to replace an outdated disk.
@@ -148,7 +149,7 @@ final class ReclaimCheck {
       measured.max(LeaseChecker.MAX_RECLAIM_DELAY, Math.max(0, late.toMillis()));
       if (late.compareTo(GRACE) > 0) {
         return Optional.of(
-            "%s, whose holder is dead, was still not granted %d ms after healing and its ttl"
+            "the lease %s of a dead holder was still not granted %d ms after it should have expired in the healed ring"
                 .formatted(name, late.toMillis()));
       }
     }

@@ -16,8 +16,9 @@ import java.util.Optional;
 import java.util.function.BooleanSupplier;
 
 /**
- * Runs a singleton on all simulated nodes, and counts its instances in true time. An instance
- * counts while its node, paused or not, would find the lease valid.
+ * Checks in a simulation that a background job (a singleton) runs the configured number of
+ * instances, and never more. An instance counts while its node, paused or not, would find the lease
+ * valid.
  */
 final class SingletonCheck {
 

@@ -9,7 +9,10 @@ import io.kringle.tasks.messages.TaskItem;
 import java.time.Duration;
 import java.util.Optional;
 
-/** A step as a saga stores it: its name, and how it and its compensation are retried. */
+/**
+ * The stored definition of one step of a saga: its name, and the retry policies of the step and its
+ * compensation.
+ */
 public record PlannedStep(
     String name, Attempts action, Optional<Attempts> compensation, @Added UnknownFields unknown) {
   public PlannedStep {

@@ -11,8 +11,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The requests to the leader of a saga name, and its responses. A request may arrive several times,
- * and at several leaders.
+ * The requests to the node that coordinates a saga, and its responses. A request may arrive several
+ * times, and at several leaders.
  */
 public sealed interface SagaMessage extends Message {
   /**

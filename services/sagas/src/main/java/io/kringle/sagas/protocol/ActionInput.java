@@ -11,8 +11,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * What the handler of a step or compensation receives. It travels as the body of a task attempt,
- * within one node.
+ * The input for the handler of a saga's step or compensation. It travels as the body of a task
+ * attempt, within one node.
  *
  * @param key identifies the saga, and is the prefix of its idempotency keys
  * @param results the results of the steps that have one, by name

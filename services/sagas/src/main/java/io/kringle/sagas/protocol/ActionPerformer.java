@@ -17,9 +17,9 @@ import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 
 /**
- * Runs the task of a saga's action on a worker: asks the saga's leader whether the ticket is still
- * valid, runs the handler, and reports a final outcome to the leader before the task may end. The
- * task queue retries all other failures.
+ * Runs one step or compensation of a saga on a worker, and reports the outcome to the saga's
+ * leader. It first asks the leader whether the ticket is still valid, and reports a final outcome
+ * before the task may end. The task queue retries all other failures.
  */
 final class ActionPerformer implements TaskPerformer {
   private static final Outcome DONE = new Outcome.Done(Optional.empty());

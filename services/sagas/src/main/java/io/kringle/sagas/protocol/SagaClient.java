@@ -30,8 +30,9 @@ import java.util.function.Consumer;
 import java.util.stream.IntStream;
 
 /**
- * Sends a node's requests to the leaders of sagas. The caller has validated the arguments; {@link
- * KringleSaga} specifies the results. Each callback runs once, in a later step.
+ * Sends this node's saga requests, such as a start or a status query, to the node that coordinates
+ * the saga. The caller has validated the arguments; {@link KringleSaga} specifies the results. Each
+ * callback runs once, in a later step.
  */
 public final class SagaClient {
   /** The kind of the collections that hold sagas, one for each name. The number is persisted. */

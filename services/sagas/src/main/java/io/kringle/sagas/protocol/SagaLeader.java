@@ -34,9 +34,9 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 
 /**
- * Advances the sagas of one name for one leader term. Their records are the only source of truth: a
- * transition needs the ticket of the current action, and nothing is enqueued or answered before it
- * is committed.
+ * Coordinates all sagas that share a definition, moving each from step to step during one Raft
+ * leader's term. Their records are the only source of truth: a transition needs the ticket of the
+ * current action, and nothing is enqueued or answered before it is committed.
  */
 final class SagaLeader implements LedCollections.Led {
   private static final Duration EXPIRY_INTERVAL = Duration.ofSeconds(1);
@@ -117,7 +117,7 @@ final class SagaLeader implements LedCollections.Led {
               .map(saga -> new SagaView(saga, age(saga), task(saga), Optional.empty(), List.of()))
               .toList());
     }
-    return new SagaRejected(Failure.Kind.INVALID, "not a request for the sagas of this name");
+    return new SagaRejected(Failure.Kind.INVALID, "the saga's leader cannot serve this request");
   }
 
   private Message start(SagaMessage.StartSaga start) {

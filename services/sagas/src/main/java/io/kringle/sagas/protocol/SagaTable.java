@@ -22,8 +22,8 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * Stores the sagas of one name at their leader, indexes them by state, and removes finished ones.
- * Reads include uncommitted changes.
+ * Stores the progress of all sagas that share a definition, indexes them by state, and removes
+ * finished ones. Reads include uncommitted changes.
  */
 final class SagaTable {
   private static final String RECORD = "s";

@@ -27,8 +27,8 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /**
- * Implements sagas on one node: its client, its workers, and the saga names that it leads. Actions
- * run in task queues that are isolated from those of the application.
+ * Implements sagas on one node: sends requests, runs steps, and coordinates the sagas that the node
+ * leads. Actions run in task queues that are isolated from those of the application.
  *
  * <p>Not thread-safe; called within steps of the node.
  */

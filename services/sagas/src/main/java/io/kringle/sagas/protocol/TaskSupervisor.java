@@ -16,8 +16,9 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
- * Makes sure that the current action of a saga has a task, and notices if that task ends without
- * reporting to the saga: its last attempt timed out, its workers crashed, or it was lost.
+ * Enqueues the task that runs a saga's current step or compensation, and detects if it ends without
+ * reporting a result. That happens if its last attempt timed out, its workers crashed, or it was
+ * lost.
  *
  * <p>A supervisor has no durable state. Every new leader creates one from the saga's record, and
  * enqueues the task again unless the record names it.

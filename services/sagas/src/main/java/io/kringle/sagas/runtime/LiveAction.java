@@ -13,7 +13,7 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Implements {@link SagaContext} for one attempt.
+ * Implements {@link SagaContext} for one attempt to run a saga's step or compensation.
  *
  * @param step the name of the step that runs or is compensated
  */

@@ -16,9 +16,10 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Models the external system in which simulated sagas have their effects, and checks the invariants
- * of {@code docs/internals/sagas.md} against it. As the guide recommends, the system rejects a step
- * that arrives after its compensation.
+ * Checks in a simulation that each finished saga has either taken full effect or been undone. It
+ * models the external system on which the steps act, and checks the invariants of {@code
+ * docs/internals/sagas.md} against it. As the guide recommends, the system rejects a step that
+ * arrives after its compensation.
  */
 final class SagaChecker {
   static final Figure COMPLETED = Figure.total("completed", "sagas with all effects");
@@ -173,6 +174,6 @@ final class SagaChecker {
     require(
         state != SagaState.COMPLETED || (saga.applied.containsAll(STEPS) && saga.undone.isEmpty()),
         id,
-        "it is completed without all its effects");
+        "it is reported as completed, but not all its steps took effect");
   }
 }

@@ -13,8 +13,9 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
- * Stores queue partitions in item collections of another kind, where the application's queue API,
- * its listings and its HTTP routes cannot reach them.
+ * Stores internal task queues, such as those of sagas, apart from the application's queues. They
+ * use item collections of another kind, which the queue API, its listings and its HTTP routes
+ * cannot reach.
  *
  * <p>Their tasks continue work that was already accepted, so they are not rejected as new data when
  * space is low. The feature that owns the queues must bound their number.

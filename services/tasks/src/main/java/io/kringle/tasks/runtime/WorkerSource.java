@@ -4,7 +4,7 @@ import io.kringle.Registration;
 import io.kringle.node.spi.ProtocolStack;
 import io.kringle.tasks.TaskPerformer;
 
-/** Connects a worker of {@link TaskWorkers} to its queue in one instance of the node. */
+/** Connects a task worker to its queue, until the node stops or restarts. */
 @FunctionalInterface
 public interface WorkerSource {
   /** Starts to pass tasks to the performer. Called, like the result's close, in a step. */
