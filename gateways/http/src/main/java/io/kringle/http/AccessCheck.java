@@ -75,7 +75,11 @@ final class AccessCheck {
         .handle(
             (verdict, failure) -> {
               if (failure != null) {
-                throw new ProblemException(503, "cannot verify the token now; retry later");
+                throw new ProblemException(
+                    503,
+                    "cannot verify the token, because the nodes that store it are unavailable;"
+                        + " retry later, or use this node's own token, from the file admin-token in"
+                        + " its data directory");
               }
               return granted(verdict);
             });

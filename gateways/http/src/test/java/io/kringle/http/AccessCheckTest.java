@@ -1,6 +1,7 @@
 package io.kringle.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.InstanceOfAssertFactories.BYTE_ARRAY;
 
 import io.kringle.KringleException;
 import io.kringle.KringleFuture;
@@ -128,6 +129,7 @@ class AccessCheckTest {
 
     assertThat(answer.join().status()).isEqualTo(503);
     assertThat(answer.join().header("Retry-After")).contains("1");
+    assertThat(answer.join()).extracting("body", BYTE_ARRAY).asString().contains("admin-token");
     assertThat(events).containsExactly("held", "released");
   }
 }
