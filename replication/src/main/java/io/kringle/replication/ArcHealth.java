@@ -23,7 +23,7 @@ public record ArcHealth(State state, List<String> problems) {
     /** Readable, and writable unless a problem says otherwise; one more failure may end that. */
     DEGRADED,
 
-    /** Neither readable nor writable: no leader is known, or it has no majority. */
+    /** Neither readable nor writable: it has no leader or no majority, or is being restored. */
     UNAVAILABLE
   }
 }

@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.kringle.Kringle;
 import io.kringle.cli.support.Exit;
 import io.kringle.http.model.RingJson;
+import io.kringle.spi.BackupService;
+import io.kringle.spi.RestorePlan;
 import io.kringle.testing.SimulatedRing;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
@@ -37,6 +39,24 @@ class RingStatusTest {
       RingStatus unavailable = statusAfterAWhile(ring);
       assertThat(unavailable.exitCode()).isEqualTo(Exit.UNAVAILABLE);
       assertThat(unavailable.problems()).anyMatch(line -> line.contains("no established leader"));
+    }
+  }
+
+  @Test
+  void aRingIsUnavailableUntilItsRestoreIsFinished() {
+    try (SimulatedRing<Kringle> ring = SimulatedRing.builder().nodes(2).start()) {
+      BackupService backups = ring.node(0).feature(BackupService.class);
+      RestorePlan plan = new RestorePlan(1, 0, 1);
+      ring.run(Duration.ofSeconds(20));
+      backups.begin(plan).await();
+
+      RingStatus closed = statusAfterAWhile(ring);
+      assertThat(closed.exitCode()).isEqualTo(Exit.UNAVAILABLE);
+      assertThat(closed.warnings()).anyMatch(line -> line.contains("restore"));
+      assertThat(ring.node(0).health().await().isReady()).isTrue();
+
+      backups.finish(plan).await();
+      assertThat(statusAfterAWhile(ring).exitCode()).isEqualTo(Exit.DONE);
     }
   }
 

@@ -90,6 +90,10 @@ public final class ArcHealthCheck {
     if (node.spaceLevel() != SpaceLevel.OK) {
       problems.add(self.brief() + " is out of space");
     }
+    if (group.replica.watermark().isRestoring()) {
+      isServed = false;
+      problems.add("closed until the restore from a backup is finished");
+    }
   }
 
   private void checkMembers() {
