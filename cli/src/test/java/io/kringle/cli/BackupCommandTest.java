@@ -88,7 +88,7 @@ final class BackupCommandTest {
       run(Exit.FAILED, original, "restore", name);
       assertThat(err.toString()).contains("the ring is not empty");
       assertThat(run(Exit.DONE, original, "restore", name, "--merge-prefix", "gr"))
-          .startsWith("merged 1 record");
+          .isEqualToIgnoringNewLines("merged 1 record");
     }
     byte[] before = Files.readAllBytes(file);
     run(Exit.FAILED, gone, new String[] {"backup", name});

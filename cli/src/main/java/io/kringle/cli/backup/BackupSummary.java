@@ -10,12 +10,16 @@ record BackupSummary(long records, long messages, long items, long bytes) {
   }
 
   String text() {
-    return String.format(
-        Locale.ROOT,
-        "%,d records, %,d messages and %,d other items (%,d bytes)",
-        records,
-        messages,
-        items,
-        bytes);
+    return "%s, %s and %s (%s)"
+        .formatted(
+            count(records, "record"),
+            count(messages, "message"),
+            count(items, "other item"),
+            count(bytes, "byte"));
+  }
+
+  /** Returns, for example, {@code 1 record} or {@code 1,204 records}. */
+  static String count(long number, String noun) {
+    return String.format(Locale.ROOT, "%,d %s%s", number, noun, number == 1 ? "" : "s");
   }
 }

@@ -9,7 +9,6 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Callable;
@@ -75,8 +74,7 @@ final class RestoreCommand implements Callable<Integer> {
       if (prefix.isPresent()) {
         long merged = run.merge(in, prefix.get());
         progress.finish();
-        node.print(
-            Map.of("merged", merged), String.format(Locale.ROOT, "merged %,d records", merged));
+        node.print(Map.of("merged", merged), "merged " + BackupSummary.count(merged, "record"));
       } else if (run.restore(in)) {
         progress.finish();
         node.print(backup.summary(), "restored " + backup.summary().text());

@@ -19,9 +19,20 @@ import io.kringle.SubscribeOptions;
 import io.kringle.TaskOptions;
 import io.kringle.WriteCondition;
 import io.kringle.cli.support.CommandFailure;
+import io.kringle.node.Schemas;
+import io.kringle.replication.messages.BackupMessage.Content;
+import io.kringle.replication.messages.BackupMessage.Row;
+import io.kringle.replication.messages.BackupRows;
+import io.kringle.replication.messages.Stored;
+import io.kringle.ring.Bytes;
+import io.kringle.ring.Codec;
+import io.kringle.ring.wire.KryoCodec;
 import io.kringle.spi.BackupService;
 import io.kringle.spi.RestorePlan;
+import io.kringle.tasks.messages.TaskItem;
 import io.kringle.testing.SimulatedRing;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -30,6 +41,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -41,6 +53,7 @@ final class RestoreTest {
   private static final Duration HOUR = Duration.ofHours(1);
   private static final CallOptions ONCE = CallOptions.timeout(MINUTE).idempotencyKey("once");
 
+  private final Codec codec = new KryoCodec(Schemas.all());
   private final List<SimulatedRing<Kringle>> rings = new ArrayList<>();
 
   private SimulatedRing<Kringle> ring(int nodes) {
@@ -233,6 +246,97 @@ final class RestoreTest {
     }
     Lease gpu = after.leases().pool("gpus").acquire(HOUR, MINUTE).await();
     assertThat(gpu.resource()).isEqualTo("gpu-0");
+  }
+
+  @Test
+  void itemsThatNoFeatureCanDecodeAreIgnored() throws IOException {
+    SimulatedRing<Kringle> original = ring(1);
+    useFeatures(original.node(0));
+    original.run(Duration.ofSeconds(5));
+    SimulatedRing<Kringle> restored = ring(1);
+    Stored garbage = new Stored.CollectionItem(0, Bytes.of(new byte[] {-1, -1, -1}));
+    byte[] file = forged(backup(original), row -> new Row(row.key(), garbage));
+    assertThat(SimulatedEndpoint.verify(file).summary().items()).isGreaterThan(4);
+
+    new SimulatedEndpoint(restored).restore(file);
+
+    restored.run(MINUTE);
+    useFeatures(restored.node(0));
+    List<String> done = new CopyOnWriteArrayList<>();
+    restored.node(0).tasks().queue("jobs", String.class).work(done::add);
+    restored.run(MINUTE);
+    assertThat(done).containsExactly("task");
+  }
+
+  private static void useFeatures(Kringle node) {
+    KringleQueue<String> queue = node.tasks().queue("jobs", String.class);
+    queue.enqueue("task").await();
+    queue.schedules().put("tick", Schedule.every(HOUR), "scheduled").await();
+    node.sagas().saga("trip", String.class).start("id", "Rome").await();
+    node.leases().acquire("lease", HOUR, MINUTE).await();
+    node.topics().publish("news", "message").await();
+  }
+
+  @Test
+  void tasksWithMalformedPositionsAreLeftOut() throws IOException {
+    SimulatedRing<Kringle> original = ring(1);
+    TaskOptions lane = TaskOptions.DEFAULT.lane("lane");
+    for (String body : List.of("intact", "bad id")) {
+      original.node(0).tasks().queue("first", String.class).enqueue(body, lane).await();
+    }
+    original.node(0).tasks().queue("second", String.class).enqueue("bad key").await();
+    SimulatedRing<Kringle> restored = ring(1);
+
+    new SimulatedEndpoint(restored).restore(forged(backup(original), this::withBadPosition));
+
+    List<String> done = new CopyOnWriteArrayList<>();
+    for (String name : List.of("first", "second")) {
+      KringleQueue<String> queue = restored.node(0).tasks().queue(name, String.class);
+      queue.work(done::add);
+      restored.run(MINUTE);
+      queue.enqueue("new").await();
+    }
+    restored.run(MINUTE);
+    assertThat(done).containsExactly("intact", "new", "new");
+  }
+
+  private Row withBadPosition(Row row) {
+    byte[] value = ((Stored.CollectionItem) row.value()).value().array();
+    if (!(codec.decode(value) instanceof TaskItem.OpenTask open)) {
+      return row;
+    }
+    String text = new String(value, UTF_8);
+    String malformed = "0".repeat(9) + "x".repeat(20);
+    if (text.contains("bad id")) {
+      byte[] changed = codec.encode(TaskItem.OpenTask.fresh(malformed, open.task(), 0));
+      return new Row(row.key(), new Stored.CollectionItem(0, Bytes.of(changed)));
+    }
+    return text.contains("bad key")
+        ? new Row(row.key().replace(open.id(), malformed), row.value())
+        : row;
+  }
+
+  /** Returns a file with valid checksums, in which the items of collections are changed. */
+  private byte[] forged(byte[] file, UnaryOperator<Row> change) throws IOException {
+    ByteArrayOutputStream out = new ByteArrayOutputStream();
+    BackupFormat.FrameWriter writer = new BackupFormat.FrameWriter(out);
+    BackupFormat.FrameReader reader = new BackupFormat.FrameReader(new ByteArrayInputStream(file));
+    for (var frame = reader.next(); frame.type() != BackupFormat.END; frame = reader.next()) {
+      byte[] payload = frame.payload();
+      if (frame.type() == BackupFormat.PAGE) {
+        Content page = (Content) codec.decode(payload);
+        List<Row> rows =
+            page.rows().stream().map(row -> isFeatureItem(row) ? change.apply(row) : row).toList();
+        payload = codec.encode(new Content(page.time(), page.version(), page.recoveries(), rows));
+      }
+      writer.write(frame.type(), payload);
+    }
+    writer.end();
+    return out.toByteArray();
+  }
+
+  private static boolean isFeatureItem(Row row) {
+    return row.value() instanceof Stored.CollectionItem && !BackupRows.isClock(row.key());
   }
 
   private byte[] manyRecords(int count) throws IOException {

@@ -33,6 +33,7 @@ import io.kringle.tasks.internal.origin.PartitionClient;
 import io.kringle.tasks.internal.origin.Producer;
 import io.kringle.tasks.internal.partition.PartitionClocks;
 import io.kringle.tasks.internal.partition.PartitionLeader;
+import io.kringle.tasks.internal.partition.RestoredItems;
 import io.kringle.tasks.internal.worker.AttemptCounts;
 import io.kringle.tasks.internal.worker.QueueWorker;
 import io.kringle.tasks.messages.TaskItem;
@@ -132,7 +133,9 @@ public final class Tasks {
     /** A task that ran on a node of the original ring waits again, without losing an attempt. */
     @Override
     public Optional<Bytes> restoredValue(ItemCollections.Item item) {
-      return PartitionLeader.isClaim(item.key()) ? Optional.empty() : Optional.of(item.value());
+      return RestoredItems.isKept(node.codec(), item)
+          ? Optional.of(item.value())
+          : Optional.empty();
     }
 
     @Override

@@ -73,6 +73,11 @@ final class PartitionKeys {
     return task.unique().map(key -> UNIQUE + Id.ofKey(scope + key));
   }
 
+  static boolean isPosition(String text) {
+    return text.length() == QUEUE_NAME_LENGTH + DUE + SEQUENCE
+        && text.chars().allMatch(HexFormat::isHexDigit);
+  }
+
   static String tenantQueue(String position) {
     return position.substring(0, QUEUE_NAME_LENGTH);
   }

@@ -69,11 +69,6 @@ public final class PartitionLeader implements LedCollections.Led {
     scheduleTick();
   }
 
-  /** Returns whether an item's key is that of a running attempt. */
-  public static boolean isClaim(String key) {
-    return key.startsWith(PartitionKeys.CLAIM);
-  }
-
   private void registerHandlers() {
     onChange(TaskMessage.Enqueue.class, enqueues::add);
     onChange(TaskMessage.PollRequest.class, dispatcher::onPoll);
