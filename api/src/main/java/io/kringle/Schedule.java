@@ -25,7 +25,10 @@ public record Schedule(String times, int missed, boolean overlaps) {
   public Schedule {
     if (missed < 0 || missed > MAX_MISSED) {
       throw new IllegalArgumentException(
-          "missed must be between 0 and " + MAX_MISSED + ", was " + missed);
+          "the number of missed runs to catch up on must be between 0 and "
+              + MAX_MISSED
+              + ", was "
+              + missed);
     }
   }
 

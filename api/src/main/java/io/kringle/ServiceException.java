@@ -62,7 +62,8 @@ public final class ServiceException extends KringleException {
     super(Kind.SERVICE_ERROR, "the service reported the error '" + code + "'");
     if (!isCode(code)) {
       throw new IllegalArgumentException(
-          "an error code must have 1 to 64 letters, digits, dots, underscores or hyphens, was "
+          "the error code of a service must have 1 to 64 letters, digits, dots, underscores"
+              + " or hyphens, was "
               + Names.abbreviate(code));
     }
     this.code = code;
@@ -104,7 +105,7 @@ public final class ServiceException extends KringleException {
     Object decoded = decoder.apply(body, type);
     if (!type.isInstance(decoded)) {
       throw new KringleException(
-          Kind.INVALID, "the body of the error '" + code + "' is not a " + type.getName());
+          Kind.INVALID, "the body of the service error '" + code + "' is not a " + type.getName());
     }
     return type.cast(decoded);
   }

@@ -27,18 +27,20 @@ import picocli.CommandLine.Parameters;
     name = "backup",
     description = {
       "Write all data of a running ring to a file. Requires the role admin.",
-      "Each arc is copied as of one moment, but different arcs at different moments. The file gets"
-          + " its name only when it is complete, and only its owner can read it. If anything is"
-          + " missing, the command exits 1."
+      "Each arc (key range) is copied as a consistent snapshot, but different arcs are"
+          + " copied at different times. The backup file appears only when it is complete, and"
+          + " only its owner can read it. The command exits 1 if any data could not be copied."
     })
 final class BackupCommand implements Callable<Integer> {
   @Mixin private final ClientOptions node = new ClientOptions();
   @Mixin private final RateLimit rate = new RateLimit();
 
-  @Parameters(paramLabel = "FILE", description = "The file; - for standard output or input.")
+  @Parameters(paramLabel = "FILE", description = "The backup file; - for standard output or input.")
   private String file = "";
 
-  @Option(names = "--verify", description = "Check an existing file instead; needs no node.")
+  @Option(
+      names = "--verify",
+      description = "Verify an existing backup file instead of writing one. Needs no running node.")
   private boolean verifies;
 
   @Override

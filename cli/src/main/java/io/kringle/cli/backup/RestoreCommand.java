@@ -42,16 +42,18 @@ final class RestoreCommand implements Callable<Integer> {
       names = "--merge-prefix",
       paramLabel = "PREFIX",
       description =
-          "Write only the records whose keys have this prefix, into a ring that may have data."
-              + " They replace the current values; other keys stay.")
+          "Restore only the records whose keys have this prefix. The ring need not be"
+              + " empty: restored records overwrite the current values, and other keys are"
+              + " unchanged.")
   private Optional<String> prefix = Optional.empty();
 
   @Option(
       names = "--skip-epochs",
       paramLabel = "N",
       description =
-          "How far versions and fencing tokens jump ahead, 1 to 1024. Add 16 for each ring that"
-              + " was restored from this or a later backup, and then used. Default: 16.")
+          "How far the restore advances record versions and fencing tokens, so that none"
+              + " issued after the backup is reused: 1 to 1024. Add 16 for each earlier restore of"
+              + " this or a later backup whose ring was then used. Default: 16.")
   private int epochs = DEFAULT_EPOCHS;
 
   @Override

@@ -17,9 +17,9 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "call",
     description =
-        "Call a service on the node that owns a key, and print the response; exit 3 if that node"
-            + " has no such service. If the service reports an expected error, print its body and"
-            + " exit 6.")
+        "Call a service on the node that owns a key, and print the response; exit 3 if"
+            + " that node has no such service. If the service reports an expected"
+            + " (application-level) error, print the error's body and exit 6.")
 final class CallCommand implements Runnable {
   @Mixin private final ClientOptions node = new ClientOptions();
 
@@ -46,8 +46,8 @@ final class CallCommand implements Runnable {
       names = "--idempotency-key",
       paramLabel = "NAME",
       description =
-          "An idempotency key: of the calls that have it and the same KEY, only one is "
-              + "handled. The service must deduplicate requests.")
+          "Idempotency key: calls with the same KEY and the same idempotency key are"
+              + " handled only once. Requires a service that deduplicates requests.")
   private Optional<String> idempotencyKey = Optional.empty();
 
   @Override

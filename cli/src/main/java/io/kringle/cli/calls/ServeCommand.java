@@ -21,12 +21,13 @@ import picocli.CommandLine.Option;
       "The command reads the request from standard input and writes the response to standard"
           + " output. If it exits with a non-zero code, the caller gets an error with the end of"
           + " its standard error.",
-      "Exit code 65 reports an expected error instead: the first line of standard output is its"
-          + " code, and the rest is its body.",
-      "A command that outlasts the caller's timeout gets SIGTERM, and SIGKILL five seconds later."
-          + " With --deduplicate, it may run one hour longer.",
-      "$$KRINGLE_KEY holds the key and $$KRINGLE_REQUEST the request id. The command inherits the"
-          + " environment, except for $$KRINGLE_TOKEN.",
+      "To report an expected (application-level) error to the caller, the command exits"
+          + " with 65. The first line of its standard output is then the error code, and the"
+          + " rest is the error body.",
+      "A command that outlasts the caller's timeout gets SIGTERM, and SIGKILL five"
+          + " seconds later. With --deduplicate, SIGTERM is sent one hour after that timeout.",
+      "$$KRINGLE_KEY holds the request's routing key and $$KRINGLE_REQUEST the request"
+          + " id. The command inherits the environment, except for $$KRINGLE_TOKEN.",
       "A request goes to the node that owns its key, so run 'serve' at every node."
     })
 final class ServeCommand implements Callable<Integer> {
@@ -51,7 +52,8 @@ final class ServeCommand implements Callable<Integer> {
 
   @Option(
       names = "--anywhere",
-      description = "With --needs: let other nodes handle requests when this node lacks capacity.")
+      description =
+          "Let other nodes handle a request when this node lacks the resources given in --needs.")
   private boolean isAnywhere;
 
   @Override

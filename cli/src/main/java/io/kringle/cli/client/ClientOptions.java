@@ -28,8 +28,9 @@ public final class ClientOptions {
       names = "--node",
       paramLabel = "URL",
       description =
-          "HTTP address of the node, as host:port or an http(s) URL. Of several, separated by"
-              + " commas, the first that accepts a connection is used. Default: $$KRINGLE_NODE, or "
+          "HTTP address of the node, as host:port or an http(s) URL. Given a"
+              + " comma-separated list, the first address that accepts a connection is used."
+              + " Default: $$KRINGLE_NODE, or "
               + DEFAULT_URL
               + ".")
   private List<String> urls = new ArrayList<>();

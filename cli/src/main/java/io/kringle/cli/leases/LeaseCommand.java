@@ -39,7 +39,7 @@ final class LeaseCommand {
     return TerminalEscapes.text(lease.name()) + ": " + describe(lease);
   }
 
-  @Command(description = "List the held leases with holder, token and age.")
+  @Command(description = "List the held leases with their holder, fencing token and age.")
   void list(
       @Mixin ClientOptions node,
       @Parameters(arity = "0..1", paramLabel = "PREFIX", description = "The start of the names.")
@@ -68,7 +68,8 @@ final class LeaseCommand {
   @Command(
       description = {
         "Take a lease from its holder; exit 3 if the lease is free.",
-        "The lease passes on when the holder has released it, or after its time to live."
+        "Another client can acquire the revoked lease once its holder has released it or"
+            + " its time to live has elapsed."
       })
   void revoke(
       @Mixin ClientOptions node,
@@ -78,7 +79,8 @@ final class LeaseCommand {
               arity = "0..1",
               paramLabel = "FENCE",
               description =
-                  "The holder's fencing token; required for a pool. Default: the current holder's.")
+                  "Fencing token of the lease to revoke. If omitted, the lease is revoked whoever"
+                      + " holds it. Required if NAME is a pool of leased resources.")
           Optional<Long> fence) {
     NodeClient client = node.client();
     long token = fence.orElseGet(() -> client.get(PATH, name).read(LeaseJson.Held.class).token());

@@ -21,13 +21,14 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "run",
     description = {
-      "Wait for a lease, run a command while holding it, and exit with the command's code.",
-      "$$KRINGLE_FENCE holds the fencing token, and $$KRINGLE_RESOURCE the resource of a pool. The"
-          + " command inherits the standard streams and the environment, except for"
-          + " $$KRINGLE_TOKEN.",
-      "If the lease is revoked or cannot be renewed, the command and all its processes get SIGTERM,"
-          + " and SIGKILL before the lease can pass on. The exit code is then 125. It is 124 if the"
-          + " lease does not become free in time."
+      "Wait for a lease, run a command while holding it, and exit with the command's"
+          + " exit code.",
+      "$$KRINGLE_FENCE holds the lease's fencing token. With --pool, $$KRINGLE_RESOURCE"
+          + " holds the name of the leased resource. The command inherits the standard streams"
+          + " and the environment, except for $$KRINGLE_TOKEN.",
+      "If the lease is revoked or cannot be renewed, the command and all its processes"
+          + " get SIGTERM, and SIGKILL before another client can acquire the lease. 'lease"
+          + " run' then exits 125. It exits 124 if the lease does not become free in time."
     })
 final class LeaseRunCommand implements Callable<Integer> {
   @Mixin private final ClientOptions node = new ClientOptions();
@@ -45,22 +46,28 @@ final class LeaseRunCommand implements Callable<Integer> {
   @Option(
       names = "--ttl",
       paramLabel = "TIME",
-      description = "Time for which the lease outlasts this process, 1s to 24h. Default: 10s.")
+      description =
+          "Time to live: how long the lease stays held if this process dies, 1s to 24h."
+              + " Default: 10s.")
   private Duration ttl = Duration.ofSeconds(10);
 
   @Option(
       names = "--wait",
       paramLabel = "TIME",
-      description = "Maximum time to wait for the lease; 0s not to wait. Default: no limit.")
+      description = "Maximum time to wait for the lease; 0s means do not wait. Default: no limit.")
   private Duration wait = KringleLeases.FOREVER;
 
-  @Option(names = "--pool", description = "Lease any free resource of the pool NAME.")
+  @Option(
+      names = "--pool",
+      description =
+          "Treat NAME as a pool of resources (see 'kringle pool'), and lease any free one.")
   private boolean isPool;
 
   @Option(
       names = "--holder",
       paramLabel = "TEXT",
-      description = "The name of this holder in listings. Default: pid@host.")
+      description =
+          "Name under which this process is listed as the lease holder. Default: pid@host.")
   private Optional<String> holder = Optional.empty();
 
   @Option(

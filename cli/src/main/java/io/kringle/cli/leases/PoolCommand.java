@@ -11,7 +11,10 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
 /** Adds, removes and lists the resources of pools. */
-@Command(name = "pool", description = "Manage pools of resources that have one holder at a time.")
+@Command(
+    name = "pool",
+    description =
+        "Manage resource pools: sets of named resources, each leased to one client at a time.")
 final class PoolCommand {
   static final String PATH = "/v1/pools/{pool}";
   private static final String RESOURCE_PATH = PATH + "/resources/{resource}";
@@ -28,19 +31,25 @@ final class PoolCommand {
     List<String> resources = List.of();
   }
 
-  @Command(description = "Add resources to a pool, unless it has them already.")
+  @Command(
+      description = "Add named resources to a pool for clients to lease; duplicates are ignored.")
   void add(@Mixin ClientOptions node, @Mixin ResourceNames names) {
     NodeClient client = node.client();
     names.resources.forEach(resource -> client.put(RESOURCE_PATH, names.pool, resource).send());
   }
 
-  @Command(description = "Remove resources from a pool. Their current holders keep them.")
+  @Command(
+      description =
+          "Remove resources from a pool. Clients that currently lease them keep their leases.")
   void remove(@Mixin ClientOptions node, @Mixin ResourceNames names) {
     NodeClient client = node.client();
     names.resources.forEach(resource -> client.delete(RESOURCE_PATH, names.pool, resource).send());
   }
 
-  @Command(description = "List the resources of one pool or of all, with holder, token and age.")
+  @Command(
+      description =
+          "List the resources of one or all pools, with the holder, fencing token and age"
+              + " of each lease.")
   void list(
       @Mixin ClientOptions node,
       @Parameters(arity = "0..1", paramLabel = "POOL", description = "The pool.")

@@ -26,7 +26,10 @@ final class SingletonCommand {
             slot.lease().map(LeaseCommand::describe).orElse(empty));
   }
 
-  @Command(description = "List the slots with holder, token and age, including empty slots.")
+  @Command(
+      description =
+          "List the slots (one per instance) of each singleton, including vacant ones, with"
+              + " lease holder, fencing token and age.")
   void list(
       @Mixin ClientOptions node,
       @Parameters(arity = "0..1", paramLabel = "PREFIX", description = "The start of the names.")

@@ -19,9 +19,9 @@ import picocli.CommandLine.Parameters;
     description = {
       "Recover an arc (key range) from this node's replica after a majority of its "
           + "replicas is permanently lost.",
-      "Writes that reached only the arc's other replicas are lost, and those replicas are discarded"
-          + " if their nodes return. Without --accept-data-loss, the command only prints its plan"
-          + " and exits 2.",
+      "Recovery loses the writes that reached only the arc's other replicas, and those"
+          + " replicas are discarded if their nodes return. Without --accept-data-loss, the"
+          + " command only prints its plan and exits 2.",
       "The command exits 1 if a majority of the arc's replicas is alive, or if another surviving"
           + " replica has more recent data."
     })

@@ -48,14 +48,16 @@ final class NodeCommand implements Callable<Integer> {
       names = "--expect",
       paramLabel = "N",
       description =
-          "Bootstrap a new ring once N of the seeds are up. All seed nodes need the same "
-              + "--seeds, including their own address.")
+          "Bootstrap a new ring once N of the nodes listed in --seeds are up. All seed"
+              + " nodes need the same --seeds, including their own address.")
   private Optional<Integer> expect = Optional.empty();
 
   @Option(
       names = "--data",
       paramLabel = "DIR",
-      description = "Data directory for identity, peers and records. Default: memory only.")
+      description =
+          "Directory in which the node stores its identity, known peers and records."
+              + " Default: memory only.")
   private Optional<Path> data = Optional.empty();
 
   @Option(

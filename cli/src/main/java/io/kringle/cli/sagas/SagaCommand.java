@@ -34,7 +34,10 @@ public final class SagaCommand {
     private String id = "";
   }
 
-  @Command(description = "Start a saga, unless it exists; fail if it has a different input.")
+  @Command(
+      description =
+          "Start a saga, unless it exists already; fail if the existing saga has a"
+              + " different input.")
   void start(
       @Mixin ClientOptions node,
       @Mixin SagaId saga,
@@ -42,7 +45,7 @@ public final class SagaCommand {
               index = "2",
               arity = "0..1",
               paramLabel = "INPUT",
-              description = "The input, usually JSON. Default: standard input.")
+              description = "The input of the saga, usually JSON. Default: standard input.")
           Optional<String> input) {
     node.print(
         node.client()
@@ -58,7 +61,7 @@ public final class SagaCommand {
       @Parameters(
               arity = "0..1",
               paramLabel = "NAME",
-              description = "The name of the sagas. Default: all names.")
+              description = "List only sagas with this name. Default: all sagas.")
           Optional<String> name,
       @Option(
               names = "--state",
@@ -114,8 +117,8 @@ public final class SagaCommand {
               names = "--wait",
               paramLabel = "DURATION",
               description =
-                  "First wait up to this long, at most 5m, until it is completed, compensated or"
-                      + " stuck.")
+                  "Before showing the saga, wait up to this long (at most 5m) until it is"
+                      + " completed, compensated or stuck.")
           Optional<Duration> wait) {
     NodeRequest request =
         node.client().get(PATH, saga.name, saga.id).param("wait", wait.map(DurationText::of));
@@ -130,8 +133,8 @@ public final class SagaCommand {
 
   @Command(
       description =
-          "Give up the failed compensation of a stuck saga, and run the remaining ones; exit 4 if"
-              + " it is not stuck.")
+          "Skip the failed compensation (undo step) of a stuck saga, and run its remaining"
+              + " compensations; exit 4 if the saga is not stuck.")
   void skip(@Mixin ClientOptions node, @Mixin SagaId saga) {
     node.client().post(PATH + "/skip", saga.name, saga.id).send();
   }

@@ -27,8 +27,8 @@ final class RingKeyAcceptCommand implements Runnable {
       paramLabel = "INVITATION",
       arity = "0..1",
       description =
-          "The invitation. Other users can see it in the process list. Default or '-': standard"
-              + " input.")
+          "The invitation printed by 'ring-key invite'. Other users can see it in the"
+              + " process list. Default or '-': standard input.")
   private Optional<String> argument = Optional.empty();
 
   @Option(
@@ -48,8 +48,8 @@ final class RingKeyAcceptCommand implements Runnable {
       names = "--name",
       paramLabel = "NAME",
       description =
-          "Name of the node in certificates and logs. Default: its previous name, or a prefix of"
-              + " its key.")
+          "Name of the node in certificates and logs. Default: its previous name, or a"
+              + " prefix of its public key.")
   private Optional<String> name = Optional.empty();
 
   @Override

@@ -33,17 +33,17 @@ final class RingKeyAdmitCommand implements Runnable {
       names = "--name",
       paramLabel = "NAME",
       description =
-          "Name of the node in certificates and logs. Default: its previous name, or a prefix of"
-              + " its key.")
+          "Name of the node in certificates and logs. Default: its previous name, or a"
+              + " prefix of its public key.")
   private Optional<String> name = Optional.empty();
 
   @Option(
       names = "--keep-id",
       paramLabel = "HEX",
       description =
-          "Put this id in the certificate, so that a node that is already in the ring keeps it."
-              + " Default: a random id, because a node that could choose its id could choose which"
-              + " records it stores.")
+          "Node id to put in the certificate, so that an existing node keeps its id."
+              + " Default: a random id, which prevents a node from choosing the records that it"
+              + " stores.")
   private Optional<String> keepId = Optional.empty();
 
   @Override

@@ -30,7 +30,7 @@ import picocli.CommandLine.Parameters;
 final class RingKeyCommand {
   @Command(
       name = "create",
-      description = "Create the key of a new ring, or replace the key of a ring.")
+      description = "Create the key that signs a ring's node certificates, or replace it.")
   static final class Create implements Runnable {
     @Mixin private final RingKeyFile file = new RingKeyFile();
 
@@ -69,7 +69,7 @@ final class RingKeyCommand {
 
   @Command(
       description = {
-        "Print the certificate of the ring key, which is not secret.",
+        "Print the public certificate of the ring key (the key that signs node certificates).",
         "A node trusts the ring key that signed its own certificate, and every ring key listed in"
             + " trusted.crt in its data directory."
       })
@@ -79,7 +79,7 @@ final class RingKeyCommand {
 
   @Command(
       description = {
-        "Print a revocation of a node's key and all its certificates.",
+        "Print a statement that revokes a node's key and all its certificates.",
         "Append the revocation to revoked.txt in the data directory of any node. From "
             + "there it reaches all nodes within seconds."
       })

@@ -27,7 +27,7 @@ final class RingKeyFile {
   @Option(
       names = "--key",
       paramLabel = "FILE",
-      description = "The ring key file. Default: ring.key.")
+      description = "File with the ring key, which signs node certificates. Default: ring.key.")
   private Path file = Path.of("ring.key");
 
   /** An issued certificate; {@code node} is the node's public key and {@code until} the expiry. */

@@ -23,8 +23,8 @@ import picocli.CommandLine.Option;
     description = {
       "Print an invitation, and issue a certificate to each machine that passes it to 'ring-key"
           + " accept'.",
-      "The ring key stays on this machine. The command ends when the invitation is used up or"
-          + " expires."
+      "The ring's signing key never leaves this machine. The command ends when the"
+          + " invitation is used up or expires."
     })
 final class RingKeyInviteCommand implements Runnable {
   @Mixin private final RingKeyFile file = new RingKeyFile();

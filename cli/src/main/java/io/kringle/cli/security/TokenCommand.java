@@ -23,8 +23,8 @@ final class TokenCommand {
       name = "create",
       description = {
         "Create a token and print it. The token is not stored and cannot be shown again.",
-        "A token created with only --keys cannot access topics, and one with only --topics cannot"
-            + " access keys."
+        "An access token created with only --keys cannot access topics, and one with only"
+            + " --topics cannot access the store."
       })
   static final class Create implements Runnable {
     @Mixin private final ClientOptions node = new ClientOptions();
@@ -56,8 +56,8 @@ final class TokenCommand {
         names = "--expires",
         paramLabel = "TIME",
         description =
-            "Lifetime of the new token, such as 90d. By default, and at the latest, it expires with"
-                + " the token that runs this command.")
+            "Lifetime of the new token, such as 90d. The default and maximum is the remaining"
+                + " lifetime of the access token used for this command.")
     private Optional<String> lifetime = Optional.empty();
 
     @Override

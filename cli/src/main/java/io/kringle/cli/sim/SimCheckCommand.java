@@ -65,9 +65,9 @@ final class SimCheckCommand implements Callable<Integer> {
       names = "--versions",
       paramLabel = "step-by-step|ascending",
       description =
-          "How the version of a key may change with each write: step-by-step (it grows by one, and"
-              + " starts again once the store has purged a deleted key) or ascending (it grows by"
-              + " any amount). Default: step-by-step.",
+          "The rule that record versions must follow. With step-by-step, each write adds 1,"
+              + " and versions restart after a deleted key is purged. With ascending, each write"
+              + " adds any positive amount. Default: step-by-step.",
       converter = Versions.class)
   private Counting versions = Counting.STEP_BY_STEP;
 

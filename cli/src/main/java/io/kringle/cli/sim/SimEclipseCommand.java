@@ -50,17 +50,18 @@ final class SimEclipseCommand extends SimulationCommand<EclipsePlan> {
       names = "--ids",
       paramLabel = "admitted|chosen",
       description =
-          "How hostile nodes get their ids: admitted (they are assigned random ids) or chosen (they"
-              + " pick ids next to one key, and every tenth lookup is for that key). Default:"
-              + " ${DEFAULT-VALUE}.")
+          "How hostile nodes get their node ids. With admitted, the ids are assigned at"
+              + " random. With chosen, they pick ids next to one target key, and every tenth"
+              + " lookup is for that key. Default: ${DEFAULT-VALUE}.")
   private AttackerIdStrategy ids = AttackerIdStrategy.ADMITTED;
 
   @Option(
       names = "--conduct",
       paramLabel = "drop|misroute|hide|invent|mixed",
       description =
-          "The attack: drop lookups; misroute them among hostile nodes; hide the owner; invent"
-              + " false addresses for honest nodes; or a mix of these. Default: ${DEFAULT-VALUE}.")
+          "What hostile nodes do: drop lookups; misroute them among hostile nodes; hide the"
+              + " node that owns the key; invent false addresses for honest nodes; or a mix of"
+              + " these. Default: ${DEFAULT-VALUE}.")
   private AttackStrategy conduct = AttackStrategy.MIXED;
 
   @Option(
@@ -80,8 +81,8 @@ final class SimEclipseCommand extends SimulationCommand<EclipsePlan> {
         names = "--public",
         required = true,
         description =
-            "Simulate a public ring: nodes sign their addresses and accept few neighbours "
-                + "from one network, and node ids need a proof of work.")
+            "Simulate a public ring, which anyone may join. Nodes sign their addresses and"
+                + " limit their neighbours per IP subnet, and node ids need a proof of work.")
     private boolean isPublic;
 
     @Option(

@@ -26,8 +26,8 @@ import picocli.CommandLine.Option;
       "Form a ring, let it settle for three minutes, then inject one large fault.",
       "crash: half of the nodes vanish. Exits 1 if any lookup fails that starts more "
           + "than a minute after the crash.",
-      "split: two halves are partitioned for ten minutes. Exits 1 if they have not "
-          + "merged into one ring a minute after the partition ends.",
+      "split: a network partition divides the ring in half for ten minutes. Exits 1 if"
+          + " the halves have not merged into one ring a minute after the partition ends.",
       "crowd: many nodes join at the same moment. Exits 1 if a join is refused.",
       "Also exits 1 if the nodes do not agree on one ring within ten minutes."
     },

@@ -11,7 +11,7 @@ import picocli.CommandLine.Parameters;
 /** Deletes a key. */
 @Command(
     name = "delete",
-    description = "Delete a key; exit 3 if it has no value, 4 if the condition is not met.")
+    description = "Delete a key; exit 3 if it has no value, 4 if --if-version does not match.")
 final class DeleteCommand implements Runnable {
   @Mixin private final ClientOptions node = new ClientOptions();
   @Mixin private final FenceOption fence = new FenceOption();

@@ -20,7 +20,8 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "fence",
     description =
-        "Print, raise or remove the newest fencing token of a key; exit 3 if it has none.")
+        "Print, raise or remove the highest fencing token recorded for a key; exit 3 if"
+            + " there is none.")
 final class FenceCommand implements Runnable {
   private static final String PATH = "/v1/fences/{key}";
 
@@ -34,12 +35,15 @@ final class FenceCommand implements Runnable {
     @Option(
         names = "--raise",
         paramLabel = "TOKEN",
-        description = "Reject older tokens from now on; exit 7 if the key has seen a newer one.")
+        description =
+            "Reject future writes to the key that have a lower fencing token than this; exit"
+                + " 7 if a higher token is already recorded.")
     private Optional<Long> token = Optional.empty();
 
     @Option(
         names = "--remove",
-        description = "Accept every token again, even those of earlier holders.")
+        description =
+            "Forget the key's fencing token, so that even former lease holders can write again.")
     private boolean remove;
   }
 

@@ -12,7 +12,8 @@ final class FenceOption {
       names = "--fence",
       paramLabel = "TOKEN",
       description =
-          "The fencing token of a lease. A key that has seen a newer one rejects the write.")
+          "The fencing token of a lease. The write is rejected if a higher token is already"
+              + " recorded for the key.")
   private Optional<Long> token = Optional.empty();
 
   boolean isPresent() {

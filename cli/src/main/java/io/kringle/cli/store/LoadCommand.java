@@ -19,8 +19,8 @@ import picocli.CommandLine.Parameters;
     name = "load",
     description = {
       "Store every row of a file: JSON Lines, or CSV with a header line.",
-      "Without --key, the file is the output of scan --json, and each record gets the same value,"
-          + " content type and remaining time to live.",
+      "Without --key, the file must be the output of 'scan --json'. Each record is"
+          + " stored with its exported value, content type and remaining time to live.",
       "With --key, each row is stored as JSON, with its key field as the key; JSON rows are stored "
           + "verbatim. Existing values are overwritten, and the last row of a key wins.",
       "Rows that cannot be stored are reported with their line numbers, and the command exits 1. If"
@@ -33,13 +33,14 @@ final class LoadCommand implements Callable<Integer> {
   @Mixin private final ClientOptions node = new ClientOptions();
   @Mixin private final FenceOption fence = new FenceOption();
 
-  @Parameters(paramLabel = "FILE", description = "The file; - for standard input.")
+  @Parameters(paramLabel = "FILE", description = "The file to load; - for standard input.")
   private String file = "";
 
   @Option(
       names = "--key",
       paramLabel = "FIELD",
-      description = "The field that holds the key. Default: the file is the output of scan --json.")
+      description =
+          "The field of each row that holds its key. Omit it to load the output of 'scan --json'.")
   private String field = "";
 
   /** The fields of the first row without a key. */

@@ -15,7 +15,8 @@ import picocli.CommandLine.Parameters;
 /** Writes the value of a key. */
 @Command(
     name = "put",
-    description = "Store a value under a key; exit 4 if the condition is not met.")
+    description =
+        "Store a value under a key; exit 4 if --if-version or --if-absent is not satisfied.")
 final class PutCommand implements Runnable {
   @Mixin private final ClientOptions node = new ClientOptions();
   @Mixin private final FenceOption fence = new FenceOption();

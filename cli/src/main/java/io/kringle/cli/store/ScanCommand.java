@@ -16,10 +16,9 @@ import picocli.CommandLine.Option;
     name = "scan",
     description = {
       "List the keys that have a value, one per line, ordered by the hash of the key.",
-      "Keys are escaped: \\n"
-          + " for a newline, \\t for a tab, \\\\ for a backslash, and for example \\u001b for other"
-          + " control characters. With --json, each line is a whole record, which load can store"
-          + " again."
+      "Keys are escaped: \\n for a newline, \\t for a tab, \\\\ for a backslash, and"
+          + " for example \\u001b for other control characters. With --json, each line is a"
+          + " whole record, which 'kringle load' can import."
     })
 final class ScanCommand implements Runnable {
   private static final int PAGE_SIZE = 500;

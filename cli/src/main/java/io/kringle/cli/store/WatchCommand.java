@@ -25,8 +25,9 @@ import picocli.CommandLine.Parameters;
     description = {
       "Print the current value of a key, or of all keys with a prefix, and then each change, until"
           + " interrupted.",
-      "Each line has the version, the key (with control characters escaped), and the value or"
-          + " 'deleted'. After a line 'reset', all current values are printed again."
+      "Each line has the version, the key (with control characters escaped), and the"
+          + " value or 'deleted'. A line 'reset' means that the watch starts over and prints"
+          + " all current values again."
     })
 final class WatchCommand implements Callable<Integer> {
   @Mixin private final ClientOptions node = new ClientOptions();

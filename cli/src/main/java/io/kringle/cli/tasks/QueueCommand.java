@@ -41,8 +41,8 @@ final class QueueCommand {
   @Command(
       description = {
         "Create a queue with several partitions, for more throughput.",
-        "Task order, fairness between tenants and limits apply to each partition "
-            + "separately. A queue that is used without being created has one partition."
+        "Each partition of a queue has its own task order, fairness between tenants, and"
+            + " limits. A queue that is created implicitly, by its first use, has one partition."
       })
   void create(
       @Mixin ClientOptions node,
@@ -60,7 +60,8 @@ final class QueueCommand {
       name = "retry-policy",
       description = {
         "Set the delays between the attempts of a queue's tasks.",
-        "The new policy replaces the earlier one. A task's own policy takes precedence."
+        "The new retry policy replaces the queue's previous one. A retry policy set on a"
+            + " task takes precedence."
       })
   void retryPolicy(
       @Mixin ClientOptions node,
@@ -118,7 +119,7 @@ final class QueueCommand {
     @Option(
         names = "--rate",
         paramLabel = "N/TIME",
-        description = "Maximum start rate, such as 100/1s.")
+        description = "Maximum rate at which tasks start, such as 100/1s.")
     private Optional<String> rate = Optional.empty();
 
     @Option(names = "--none", description = "Remove all limits.")

@@ -29,7 +29,9 @@ final class RetryOptions {
   @Option(
       names = "--retry-jitter",
       paramLabel = "X",
-      description = "Retry policy: shorten each delay by up to this share, 0 to 1. Default: 0.5.")
+      description =
+          "Retry policy: shorten each delay at random by up to this fraction, 0 to 1."
+              + " Default: 0.5.")
   private Optional<String> jitter = Optional.empty();
 
   boolean isEmpty() {

@@ -52,7 +52,7 @@ final class SchedulePutCommand implements Runnable {
       names = "--missed",
       paramLabel = "N",
       description =
-          "How many runs that were missed, for example during an outage, are added afterwards: 0 to"
+          "Maximum number of missed runs to catch up on, for example after an outage: 0 to"
               + " 100. Default: 1.")
   private Optional<Integer> missed = Optional.empty();
 

@@ -39,7 +39,10 @@ final class TaskLoadCommand implements Callable<Integer> {
 
   @Mixin private final QueueName queue = new QueueName();
 
-  @Parameters(index = "1", paramLabel = "FILE", description = "The file; - for standard input.")
+  @Parameters(
+      index = "1",
+      paramLabel = "FILE",
+      description = "The file with one task per line; - for standard input.")
   private String file = "";
 
   @Mixin private final TaskOptionsMixin.Enqueue options = new TaskOptionsMixin.Enqueue();
@@ -48,9 +51,10 @@ final class TaskLoadCommand implements Callable<Integer> {
       names = "--unique",
       paramLabel = "NAME",
       description =
-          "A name that makes this load safe to repeat. A later load with the same name skips each"
-              + " line whose task is still in the queue or was completed recently, even if the line"
-              + " has moved. A line that occurs twice in one file is two tasks.")
+          "Deduplication name that makes this command safe to repeat. A later run with the"
+              + " same name skips each line whose task is still in the queue or was completed"
+              + " recently, even if the line has moved within the file. Two identical lines in one"
+              + " file create two tasks.")
   private Optional<String> unique = Optional.empty();
 
   @Override

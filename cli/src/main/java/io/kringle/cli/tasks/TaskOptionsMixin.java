@@ -34,7 +34,7 @@ final class TaskOptionsMixin {
   @Option(
       names = "--expire-after",
       paramLabel = "TIME",
-      description = "Drop the task if it has not started this long after it was due.")
+      description = "Drop the task if it does not start within this time after becoming due.")
   private Optional<String> expireAfter = Optional.empty();
 
   @Mixin private final RetryOptions retries = new RetryOptions();

@@ -20,8 +20,8 @@ import picocli.CommandLine.Option;
       "The command reads the task from standard input. If it exits with 0, the task is done and its"
           + " standard output is the result. Otherwise the task is retried later, and 'task show'"
           + " prints the end of its standard error.",
-      "After exit code 65, the task is not retried. After exit code 75, it is retried after the"
-          + " time in the last line of standard output, such as 90s.",
+      "If the command exits with 65, the task is not retried. If it exits with 75, the"
+          + " last line of its standard output gives the retry delay, such as 90s.",
       "If the attempt times out or the task is cancelled, the command gets SIGTERM, and SIGKILL"
           + " five seconds later.",
       "$$KRINGLE_TASK holds the task id and $$KRINGLE_ATTEMPT the attempt number. The command"

@@ -26,8 +26,9 @@ final class BroadcastCommand implements Runnable {
       names = "--flood",
       paramLabel = "HOPS",
       description =
-          "Have each node forward the message to all nodes that it knows, for at most this "
-              + "many hops. This also works in a damaged ring. Receivers are not counted.")
+          "Broadcast by flooding: each node forwards the message to all nodes that it"
+              + " knows, for at most this many hops. Flooding works even in a damaged ring, but"
+              + " does not count the receivers.")
   private Optional<Integer> hops = Optional.empty();
 
   @Override

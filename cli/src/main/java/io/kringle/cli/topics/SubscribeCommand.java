@@ -22,9 +22,9 @@ import picocli.CommandLine.Parameters;
     name = "subscribe",
     description = {
       "Print the messages of a topic, one per line, until interrupted.",
-      "If the connection is lost, the command reconnects and resumes after the last printed"
-          + " message. If the topic has discarded messages in the meantime, their number is printed"
-          + " to standard error.",
+      "If the connection is lost, the command reconnects and resumes after the last"
+          + " printed message. If the topic has discarded messages in the meantime, the count"
+          + " of missed messages is printed to standard error.",
       "With --durable or --group, a message is acknowledged after it has been printed."
     })
 final class SubscribeCommand implements Callable<Integer> {
@@ -43,9 +43,9 @@ final class SubscribeCommand implements Callable<Integer> {
       names = "--durable",
       paramLabel = "NAME",
       description =
-          "Make the subscription durable: the ring stores its position under this name. A later"
-              + " subscriber with the same name, on any node, resumes from that position and"
-              + " disconnects this one. --from applies only the first time.")
+          "Make the subscription durable: the ring stores its position under this name. A"
+              + " later subscriber with the same name, on any node, resumes from that position and"
+              + " disconnects this one. --from applies only to a new subscription.")
   private Optional<String> durable = Optional.empty();
 
   @Option(

@@ -44,7 +44,7 @@ final class TopicCommand {
     @Option(
         names = "--bytes",
         paramLabel = "N",
-        description = "Maximum total size. Default: 64 MiB.")
+        description = "Maximum total size of the retained messages. Default: 64 MiB.")
     private Optional<Long> bytes = Optional.empty();
 
     @Option(names = "--age", paramLabel = "TIME", description = "Maximum age. Default: 24h.")
@@ -111,9 +111,10 @@ final class TopicCommand {
 
   @Command(
       description = {
-        "Delete a topic's messages and offsets; exit 3 if it does not exist.",
-        "Durable subscribers are disconnected. Other subscribers, and groups with members, stay. If"
-            + " the name is used again, its sequence numbers continue."
+        "Delete a topic's messages and consumer offsets; exit 3 if the topic does not exist.",
+        "Durable subscribers are disconnected. Other subscribers stay subscribed, as do"
+            + " consumer groups that have members. If the topic is used again, its sequence"
+            + " numbers continue where they stopped."
       })
   void delete(
       @Mixin ClientOptions node,
