@@ -4,7 +4,10 @@ import io.kringle.ring.Bytes;
 import io.kringle.ring.Id;
 import io.kringle.routing.SentOnce;
 
-/** A request to the leader of a replicated collection, or its reply. */
+/**
+ * Carries a service's request to the node that leads one of its replicated collections (a set of
+ * stored items, such as a task queue's partition), or carries the reply back.
+ */
 public sealed interface CollectionMessage extends ClientMessage {
   /** Carries a request, which the handler must deduplicate; {@code held} marks a long poll. */
   record CollectionRequest(Id collection, Bytes request, boolean held)

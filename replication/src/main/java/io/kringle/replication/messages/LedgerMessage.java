@@ -88,8 +88,8 @@ public sealed interface LedgerMessage extends ClientMessage {
   /** The reply to {@link ReadLedger}. */
   record LedgerPage(long first, long last, List<Bytes> payloads) implements LedgerMessage, Reply {
     public LedgerPage {
-      Ranges.atLeast("the number of the oldest item", 1, first);
-      Ranges.number("the number of the oldest item", first);
+      Ranges.atLeast("the sequence number of the log's oldest item", 1, first);
+      Ranges.number("the sequence number of the log's oldest item", first);
       Ranges.number("an item number", last);
       payloads = List.copyOf(payloads);
     }

@@ -96,7 +96,8 @@ public final class Credentials {
     List<X509Certificate> ringKeys =
         Certificates.ofPem(pem).stream().filter(each -> each.getBasicConstraints() >= 0).toList();
     if (ringKeys.isEmpty()) {
-      throw new IllegalArgumentException("it contains no certificate of a ring key");
+      throw new IllegalArgumentException(
+          "it contains no certificate of a ring key (the ring's certificate authority)");
     }
     return new Credentials(key, chain, id, issuers.with(ringKeys), requiredWork);
   }

@@ -13,11 +13,12 @@ import javax.net.ssl.SSLPeerUnverifiedException;
 import javax.net.ssl.SSLSession;
 
 /**
- * A token with which new machines obtain certificates from the ring's certificate authority, the
- * holder of a ring key. The holder authenticates first, with the ring's own certificate. Each
- * machine then proves its invitation with the secret, and its key with its certificate.
+ * A secret text that lets a new machine obtain the certificate it needs to join a ring. The machine
+ * connects to the ring's certificate authority, the process that holds a ring key. The authority
+ * authenticates first, with the ring's own certificate. The machine then sends the secret to prove
+ * that it was invited, and proves with its own certificate that it holds its key.
  *
- * @param at where the holder listens
+ * @param at where the certificate authority listens
  * @param ring SHA-256 of the ring's certificate, in URL-safe Base64
  * @param secret random, in URL-safe Base64
  */

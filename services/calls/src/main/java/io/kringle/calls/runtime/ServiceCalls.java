@@ -219,7 +219,7 @@ final class ServiceCalls {
       if (left.toMillis() <= 0) {
         endTimedOut();
       } else if (++detours > MAX_DETOURS) {
-        endUnserved("the nodes that could serve the key are stopping");
+        endUnserved("the nodes that could handle requests for this key are stopping");
       } else {
         askAgain.accept(left);
       }

@@ -71,7 +71,11 @@ public final class LeaseRoutes implements RouteProvider {
             .to(
                 (request, name, fence) ->
                     noContent(request.node().leases().release(name, token(fence)))),
-        post("revokeLease", GRANT + "/revoke", ADMIN, "takes a lease from its holder")
+        post(
+                "revokeLease",
+                GRANT + "/revoke",
+                ADMIN,
+                "revokes a lease, so that its holder loses it")
             .statuses(204, 409)
             .variables(integer("fence"))
             .to(

@@ -41,7 +41,11 @@ public final class PoolRoutes implements RouteProvider {
   @Override
   public List<Route> routes() {
     return List.of(
-        get("listPools", "/v1/pools", MONITOR, "lists the names of the [pools](#leases)")
+        get(
+                "listPools",
+                "/v1/pools",
+                MONITOR,
+                "lists the names of the [pools](#leases) of leasable resources")
             .scope(Scope.HANDLER)
             .parameters(text("prefix"), text("after"), integer("limit"))
             .returns(LeaseJson.PoolPage.class)
@@ -59,10 +63,10 @@ public final class PoolRoutes implements RouteProvider {
             .to(
                 (request, name) ->
                     Acquisition.serve(request, pool(request, name)::acquireDetached)),
-        put("addPoolResource", RESOURCE, ADMIN, "adds a resource to a pool")
+        put("addPoolResource", RESOURCE, ADMIN, "adds a leasable resource to a pool")
             .statuses(204)
             .to((request, name, resource) -> noContent(pool(request, name).add(resource))),
-        delete("removePoolResource", RESOURCE, ADMIN, "removes a resource from a pool")
+        delete("removePoolResource", RESOURCE, ADMIN, "removes a leasable resource from a pool")
             .statuses(204)
             .to((request, name, resource) -> noContent(pool(request, name).remove(resource))));
   }

@@ -35,7 +35,7 @@ public final class SingletonRoutes implements RouteProvider {
                 "listSingletons",
                 "/v1/singletons",
                 MONITOR,
-                "lists the slots of the [singletons](#leases)")
+                "lists the instance slots of the [singleton jobs](#leases)")
             .scope(Scope.HANDLER)
             .parameters(text("prefix"), text("after"), integer("limit"))
             .returns(LeaseJson.SlotPage.class)

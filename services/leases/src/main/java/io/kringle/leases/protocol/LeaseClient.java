@@ -30,7 +30,8 @@ public final class LeaseClient {
 
   private static final Failure STOPPING = Failure.of(Failure.Kind.CLOSED, "the node is stopping");
   private static final Failure NO_RESPONSE =
-      Failure.of(Failure.Kind.UNAVAILABLE, "the lease's leader did not respond in time");
+      Failure.of(
+          Failure.Kind.UNAVAILABLE, "the node that manages the lease did not respond in time");
 
   private final CollectionContext node;
   private final World world;
@@ -75,7 +76,10 @@ public final class LeaseClient {
   public LeaseClaim acquire(LeaseRequest request, Consumer<Result<Optional<LeaseClaim>>> done) {
     LeaseClaim claim = new LeaseClaim(request, done);
     if (isDraining || claims.size() >= maxClaims) {
-      String full = "this node holds or waits for " + maxClaims + " leases (leases.max-per-node)";
+      String full =
+          "this node holds or waits for "
+              + maxClaims
+              + " leases, which is the limit (leases.max-per-node)";
       Failure failure = isDraining ? STOPPING : Failure.of(Failure.Kind.OVERLOADED, full);
       claim.state = State.ENDED;
       world.after(Duration.ZERO, () -> done.accept(Result.failed(failure)));
@@ -359,8 +363,11 @@ public final class LeaseClient {
 
   void checkInvariants() {
     for (LeaseClaim claim : claims.values()) {
-      Invariant.holds(claim.state != State.ENDED, "an ended claim is still renewed");
-      Invariant.holds(claim.state != State.HELD || claim.isGranted(), "a held claim has no grant");
+      Invariant.holds(
+          claim.state != State.ENDED, "a lease request has ended, but is still being renewed");
+      Invariant.holds(
+          claim.state != State.HELD || claim.isGranted(),
+          "a lease is marked as held, but was never granted");
     }
   }
 }

@@ -130,16 +130,16 @@ final class LeaseLine {
   }
 
   void checkInvariants() {
-    Invariant.holds(!isUnused(), "an unused lease is still in memory");
+    Invariant.holds(!isUnused(), "a lease without holders or waiters is still in memory");
     for (String resource : resources) {
       Invariant.holds(
           free.contains(resource) != holders.containsKey(resource),
-          "a resource is both free and held, or neither");
+          "a resource in a lease pool must be either free or leased, but is both or neither");
     }
     for (Ticket holder : holders.values()) {
       Invariant.holds(
           kind == Kind.SINGLETON || waiters.headMap(holder.token()).isEmpty(),
-          "a holder has overtaken a waiter");
+          "a lease was granted out of order: an earlier request is still waiting");
     }
   }
 }

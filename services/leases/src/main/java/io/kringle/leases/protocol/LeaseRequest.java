@@ -31,7 +31,8 @@ public record LeaseRequest(
     }
     if (maxWait.isNegative()) {
       throw new IllegalArgumentException(
-          "the wait must not be negative, was " + DurationText.of(maxWait));
+          "the maximum time to wait for a lease must not be negative, was "
+              + DurationText.of(maxWait));
     }
     ttl = Duration.ofMillis(ttl.toMillis());
     maxWait = maxWait.compareTo(KringleLeases.FOREVER) > 0 ? KringleLeases.FOREVER : maxWait;

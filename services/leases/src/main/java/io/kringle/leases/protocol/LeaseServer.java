@@ -59,7 +59,10 @@ final class LeaseServer implements ItemCollections.Handler, ShardLeader.Observer
   public void onRequest(Id collection, Message request, Consumer<Message> answer) {
     Optional<ItemCollections.LeaderTerm> term = node.collections().term(collection);
     if (term.isEmpty() || !LeaseShards.IDS.contains(collection)) {
-      answer.accept(new LeaseMessage.Denied(Failure.Kind.UNAVAILABLE, "no such shard is led here"));
+      answer.accept(
+          new LeaseMessage.Denied(
+              Failure.Kind.UNAVAILABLE,
+              "this node is not the leader of the requested shard of the lease table"));
     } else if (request instanceof LeaseMessage.Renew renew) {
       renew(term.get(), renew, answer);
     } else {

@@ -202,14 +202,17 @@ final class LeaseTable {
   }
 
   void checkInvariants() {
-    Invariant.holds(undo.isEmpty(), "an edit has outlasted its step");
+    Invariant.holds(
+        undo.isEmpty(), "a change to the lease table was neither committed nor rolled back");
     for (long subject : silences.keySet()) {
       Invariant.holds(
           sessions().contains(subject) || byRequest.containsKey(subject),
           "a silence has no tickets");
     }
     for (Ticket ticket : tickets()) {
-      Invariant.holds(ticket.token() <= counter.last(), "a token is ahead of the counter");
+      Invariant.holds(
+          ticket.token() <= counter.last(),
+          "a lease's fencing token is higher than the last token issued");
     }
     lines.values().forEach(ofKind -> ofKind.values().forEach(LeaseLine::checkInvariants));
   }

@@ -121,13 +121,15 @@ final class ShardLeader implements LedCollections.Led {
     } else if (request instanceof LeaseMessage.ListSlots query) {
       return new LeaseListings(table, expiry.arcTime()).slots(query.singleton());
     }
-    return new Denied(Failure.Kind.INVALID, "not a request for a shard of leases");
+    return new Denied(
+        Failure.Kind.INVALID, "the lease service does not handle this type of request");
   }
 
   private LeaseMessage acquire(Acquire request) {
     Optional<Ticket> known = table.ticketOfRequest(request.id());
     if (finished.contains(request.id()) || known.filter(t -> !table.isRenewable(t)).isPresent()) {
-      return new Denied(Failure.Kind.NOT_HELD, "the request was withdrawn or revoked");
+      return new Denied(
+          Failure.Kind.NOT_HELD, "the request for the lease was withdrawn or revoked");
     }
     if (known.isPresent()) {
       return confirm(known.get(), false);
@@ -248,7 +250,9 @@ final class ShardLeader implements LedCollections.Led {
       if (line.resources.size() >= KringlePool.MAX_RESOURCES) {
         return new Denied(
             Failure.Kind.OVERLOADED,
-            "a pool has at most " + KringlePool.MAX_RESOURCES + " resources; use several pools");
+            "a lease pool may have at most "
+                + KringlePool.MAX_RESOURCES
+                + " resources; use several pools");
       }
       if (table.size() >= MAX_ITEMS) {
         return full();
@@ -264,7 +268,9 @@ final class ShardLeader implements LedCollections.Led {
   private static Denied full() {
     return new Denied(
         Failure.Kind.OVERLOADED,
-        "the shard of this name has " + MAX_ITEMS + " leases, waiters and resources; release some");
+        "the shard of the lease table that stores this name is full: it has "
+            + MAX_ITEMS
+            + " leases, waiters and resources; release some");
   }
 
   private void remove(Ticket ticket) {
@@ -365,7 +371,8 @@ final class ShardLeader implements LedCollections.Led {
 
   private String describeRecovery() {
     long seconds = Duration.ofNanos(Math.max(0, recoveryEnd - node.world().now())).toSeconds() + 1;
-    return "arc %016x was recovered, and grants no lease for another %s (leases.recovery-delay)"
+    return ("key range %016x was recovered by force, and grants no lease for another %s"
+            + " (leases.recovery-delay)")
         .formatted(term.arc(), DurationText.of(Duration.ofSeconds(seconds)));
   }
 

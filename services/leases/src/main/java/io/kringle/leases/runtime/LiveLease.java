@@ -172,7 +172,7 @@ final class LiveLease implements Lease, LeaseClaim.Holder {
     Duration max = request.ttl().dividedBy(3);
     if (notice.isNegative() || notice.compareTo(max) > 0) {
       throw new IllegalArgumentException(
-          "the notice must be between 0s and a third of the ttl, %s, was %s"
+          "the notice before expiry must be between 0s and a third of the lease's ttl, %s, was %s"
               .formatted(DurationText.of(max), DurationText.of(notice)));
     }
     Watch watch = new Watch(notice, Objects.requireNonNull(action, "the action is null"));

@@ -45,7 +45,7 @@ import java.util.function.Function;
 /** Implements {@link KringleLeases}, and carries this node's leases across its restarts. */
 final class LiveLeases implements KringleLeases, FeatureRuntime {
 
-  private static final String HANDLER = "an action for a lost lease";
+  private static final String HANDLER = "a callback for the loss of a lease";
 
   private final NodeContext context;
   private final CallQueue calls;

@@ -11,7 +11,10 @@ import io.kringle.node.spi.CallQueue;
 import java.time.Duration;
 import java.util.Optional;
 
-/** Implements {@link KringlePool}. */
+/**
+ * The application's handle to one named pool of resources, such as IP addresses: adds and removes
+ * resources, and leases each to at most one holder.
+ */
 record LivePool(LiveLeases leases, CallQueue calls, String name) implements KringlePool {
 
   @Override

@@ -31,7 +31,10 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 
-/** Implements {@link KringleSingletons}. Instances keep running while the node restarts. */
+/**
+ * Runs this node's instances of singletons: background jobs with a fixed number of instances in the
+ * ring. Instances keep running while the node restarts.
+ */
 final class LiveSingletons implements KringleSingletons {
 
   private static final Duration RETRY_DELAY = Duration.ofSeconds(1);
@@ -57,7 +60,7 @@ final class LiveSingletons implements KringleSingletons {
     Objects.requireNonNull(factory, "the factory is null");
     if (options.tag().filter(tag -> !MemberSettings.isWord(tag)).isPresent()) {
       throw new IllegalArgumentException(
-          "the tag must have 1 to 64 letters, digits or . _ = : -, was "
+          "a singleton's node tag must have 1 to 64 letters, digits or . _ = : -, was "
               + Names.abbreviate(options.tag().get()));
     }
     LeaseRequest request = LeaseRequest.ofSingleton(name, count, options.ttl());

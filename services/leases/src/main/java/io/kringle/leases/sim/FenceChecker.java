@@ -66,7 +66,7 @@ final class FenceChecker {
   private void checkOrder(String key, Acceptance first, Acceptance second) {
     if (first.contradicts(second)) {
       fail(
-          "a guarded write to '%s' follows a newer one: %s, and then %s"
+          "a write to '%s' with an old fencing token follows a newer one: %s, and then %s"
               .formatted(key, first, second));
     }
   }
@@ -74,7 +74,9 @@ final class FenceChecker {
   void fenced(String key, long token) {
     measured.add(FENCED, 1);
     if (token >= newestSent.getOrDefault(key, 0L)) {
-      fail("'%s' rejects token %d, although no newer one was sent".formatted(key, token));
+      fail(
+          "a write to '%s' with fencing token %d was rejected, although no newer token was sent"
+              .formatted(key, token));
     }
   }
 

@@ -60,7 +60,9 @@ final class HolderFaults {
     context.after(
         start,
         () -> {
-          context.log("%s pauses for %d ms, and is cut off".formatted(holder, pause.toMillis()));
+          context.log(
+              "%s pauses for %d ms, and is cut off from the network"
+                  .formatted(holder, pause.toMillis()));
           holder.pause(pause);
         });
     context.after(start.plus(CUT_DELAY), () -> forEachLink(holder, network::cut));

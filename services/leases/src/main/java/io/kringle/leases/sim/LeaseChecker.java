@@ -19,13 +19,15 @@ import java.util.Optional;
 final class LeaseChecker {
 
   static final Figure GRANTS = Figure.total("grants", "leases granted");
-  static final Figure LOST = Figure.total("lost", "leases that ended before their release");
+  static final Figure LOST =
+      Figure.total("lost", "leases that were lost before their holder released them");
   static final Figure REVOKED = Figure.total("revoked", "leases revoked");
   static final Figure RECLAIMED =
-      Figure.total("reclaimed", "leases of dead holders that were timed");
+      Figure.total("reclaimed", "leases whose handover from a dead holder was measured");
   static final Figure INSTANCES = Figure.total("instances", "singleton instances started");
   static final Figure MAX_RECLAIM_DELAY =
-      Figure.maximum("max_reclaim_delay_ms", "longest wait for such a lease beyond its ttl");
+      Figure.maximum(
+          "max_reclaim_delay_ms", "longest wait for a dead holder's lease after its time to live");
   static final List<Figure> FIGURES =
       List.of(
           GRANTS,
@@ -94,7 +96,7 @@ final class LeaseChecker {
     if (previous != null && previous.isValid()) {
       fail("%s has two holders: %s and %s".formatted(what, previous, belief));
     } else if (previous != null && previous.token() >= belief.token()) {
-      fail("the token of %s does not rise: %s after %s".formatted(what, belief, previous));
+      fail("the fencing token of %s does not rise: %s after %s".formatted(what, belief, previous));
     }
   }
 

@@ -124,7 +124,9 @@ final class ReclaimCheck {
   /** Kills the remaining holders, and times the succession. */
   Optional<String> violation() {
     long healed = context.simulation().now();
-    context.log("the ring has healed, and the holders of all leases to be reclaimed are dead");
+    context.log(
+        "the faults have ended and the lease holders are dead; measuring how soon their leases are"
+            + " granted again");
     holders.forEach(Belief::end);
     Map<String, Long> grantedAt = new HashMap<>();
     // Two nodes wait, as a node may still restart to replace an outdated disk.

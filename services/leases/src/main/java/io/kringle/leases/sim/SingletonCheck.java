@@ -53,7 +53,9 @@ final class SingletonCheck {
   Optional<String> shortfall() {
     return running() == COUNT
         ? Optional.empty()
-        : Optional.of("%d of %d singleton instances run".formatted(running(), COUNT));
+        : Optional.of(
+            "%d instances of the singleton job are running instead of %d"
+                .formatted(running(), COUNT));
   }
 
   private int running() {
@@ -85,7 +87,9 @@ final class SingletonCheck {
       instances.add(instance);
       measured.add(LeaseChecker.INSTANCES, 1);
       if (SingletonCheck.this.running() > COUNT) {
-        checker.fail("more than %d singleton instances run: %s".formatted(COUNT, instances));
+        checker.fail(
+            "the singleton job has more running instances than its limit of %d: %s"
+                .formatted(COUNT, instances));
       }
       checker.follows("the singleton's slot " + claim.grant().resource(), instance);
       node.after(CHECK_INTERVAL, () -> watch(instance));

@@ -65,7 +65,7 @@ public final class SagaRoutes implements RouteProvider {
             .scope(Scope.HANDLER)
             .returns(SagaJson.NameList.class)
             .to(SagaRoutes::names),
-        get("listSagas", "/v1/sagas/{saga:NAME}", READ, "lists the sagas of a name")
+        get("listSagas", "/v1/sagas/{saga:NAME}", READ, "lists the sagas that have the given name")
             .parameters(choice("state", STATES.keySet()), text("after"), integer("limit"))
             .returns(SagaJson.SagaList.class)
             .to(SagaRoutes::list),
@@ -84,12 +84,16 @@ public final class SagaRoutes implements RouteProvider {
                 "retryCompensation",
                 SAGA + "/retry",
                 ADMIN,
-                "retries the compensation of a stuck saga")
+                "retries the failed compensation (undo action) of a stuck saga")
             .statuses(204, 404, 409)
             .to(
                 (request, name, id) ->
                     noContentOr404(conflicting(saga(request, name).retry(id)), missing(name, id))),
-        post("skipCompensation", SAGA + "/skip", ADMIN, "skips the compensation of a stuck saga")
+        post(
+                "skipCompensation",
+                SAGA + "/skip",
+                ADMIN,
+                "skips the failed compensation (undo action) of a stuck saga")
             .statuses(204, 404, 409)
             .to(
                 (request, name, id) ->

@@ -17,7 +17,7 @@ public record PlannedStep(
     String name, Attempts action, Optional<Attempts> compensation, @Added UnknownFields unknown) {
   public PlannedStep {
     // The name is part of item keys and queue names. Only definitions restrict its characters.
-    Ranges.within("the length of a step's name", name.length(), 1, SagaLimits.MAX_STEP_LENGTH);
+    Ranges.within("the length of a saga step's name", name.length(), 1, SagaLimits.MAX_STEP_LENGTH);
     Names.check(name);
   }
 

@@ -57,7 +57,9 @@ final class ActionPerformer implements TaskPerformer {
         .ifPresentOrElse(
             ticket -> body.accept(action, ticket),
             () ->
-                action.endLater(new Outcome.Failed("this node cannot read the task of the saga")));
+                action.endLater(
+                    new Outcome.Failed(
+                        "this node cannot decode the task that runs the saga's step")));
   }
 
   private Optional<Ticket> ticket(Run run) {

@@ -114,7 +114,9 @@ public final class SagaClient {
     SagaRecord saga = view.saga();
     if (view.task().isEmpty()) {
       done.accept(
-          saga.state().isActive() ? "its next task is being enqueued" : saga.progress().error());
+          saga.state().isActive()
+              ? "the task for the saga's next action is being enqueued"
+              : saga.progress().error());
       return;
     }
     tasks.find(

@@ -117,7 +117,8 @@ final class SagaLeader implements LedCollections.Led {
               .map(saga -> new SagaView(saga, age(saga), task(saga), Optional.empty(), List.of()))
               .toList());
     }
-    return new SagaRejected(Failure.Kind.INVALID, "the saga's leader cannot serve this request");
+    return new SagaRejected(
+        Failure.Kind.INVALID, "the saga service does not handle this type of request");
   }
 
   private Message start(SagaMessage.StartSaga start) {
@@ -315,7 +316,9 @@ final class SagaLeader implements LedCollections.Led {
   void checkInvariants() {
     if (supervisors.size() != table.unfinished() - table.count(SagaState.STUCK)) {
       throw new IllegalStateException(
-          "the active sagas of " + table.name() + " and their supervisors differ");
+          "the number of active sagas named "
+              + table.name()
+              + " differs from the number being supervised");
     }
   }
 }

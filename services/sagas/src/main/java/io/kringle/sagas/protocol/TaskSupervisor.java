@@ -119,7 +119,7 @@ final class TaskSupervisor {
     } else if (status
         .filter(found -> found.state() == TaskState.WAITING || found.state() == TaskState.RUNNING)
         .isEmpty()) {
-      failed.accept("its task was lost, so its outcome is unknown");
+      failed.accept("the step's task was lost, so its outcome is unknown");
     }
   }
 }

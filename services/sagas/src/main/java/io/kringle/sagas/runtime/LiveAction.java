@@ -35,7 +35,8 @@ record LiveAction(
   byte[] write(@Nullable Object result) {
     if (result == null) {
       throw new NonRetryableException(
-          "its result is null; declare it with step instead of stepWithResult");
+          "its result is null; declare a saga step that returns nothing with step instead of"
+              + " stepWithResult");
     }
     byte[] bytes;
     try {

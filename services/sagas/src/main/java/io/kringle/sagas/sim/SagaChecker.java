@@ -24,9 +24,13 @@ import java.util.Set;
 final class SagaChecker {
   static final Figure COMPLETED = Figure.total("completed", "sagas with all effects");
   static final Figure COMPENSATED = Figure.total("compensated", "sagas that were undone");
-  static final Figure STUCK = Figure.total("stuck", "sagas that ended listed as stuck");
-  static final Figure RESOLVED = Figure.total("resolved", "retries and skips by the operator");
-  static final Figure LATE = Figure.total("late", "steps that arrived after their compensation");
+  static final Figure STUCK =
+      Figure.total("stuck", "sagas that ended stuck on a failed compensation");
+  static final Figure RESOLVED =
+      Figure.total(
+          "resolved", "failed compensations that the simulated operator retried or skipped");
+  static final Figure LATE =
+      Figure.total("late", "delayed saga steps that arrived after their own compensation");
   static final List<Figure> FIGURES =
       List.of(COMPLETED, COMPENSATED, STUCK, RESOLVED, LATE, Figure.MESSAGES);
 
@@ -169,11 +173,11 @@ final class SagaChecker {
       require(
           state != SagaState.COMPENSATED || isSkipped || !saga.isInEffect(name),
           id,
-          "it is compensated, but " + name + " is in effect");
+          "the saga is reported as undone, but its step " + name + " is in effect");
     }
     require(
         state != SagaState.COMPLETED || (saga.applied.containsAll(STEPS) && saga.undone.isEmpty()),
         id,
-        "it is reported as completed, but not all its steps took effect");
+        "the saga is reported as completed, but not all its steps took effect");
   }
 }

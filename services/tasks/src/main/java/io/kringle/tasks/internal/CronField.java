@@ -55,7 +55,9 @@ enum CronField {
     String last = parts.group("to");
     String every = parts.group("step");
     if (first != null && last == null && every != null) {
-      throw invalid(element, "has a step but no range; write " + first + "-" + max + "/" + every);
+      throw invalid(
+          element,
+          "has a step (/n) but no range to step through; write " + first + "-" + max + "/" + every);
     }
     int from = first == null ? min : value(first);
     int to = first == null ? max : last == null ? from : value(last);

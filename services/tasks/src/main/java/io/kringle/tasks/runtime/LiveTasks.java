@@ -23,7 +23,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.Collectors;
 
-/** Implements {@link KringleTasks}. */
+/** The application's entry point to the durable task queues on a running node. */
 final class LiveTasks implements KringleTasks, FeatureRuntime {
   private static final Duration LIST_TIMEOUT = Duration.ofSeconds(5);
 

@@ -74,7 +74,7 @@ final class RetryChecker {
       return Optional.empty();
     }
     if (last.outcome().isFinal()) {
-      return Optional.of(run + " follows a failure that ruled out retries");
+      return Optional.of(run + " is a retry, although the previous failure was not retryable");
     }
     RetryPolicy policy = ownPolicy.orElse(queuePolicy);
     long shortest = (long) (policy.delayAfter(run.attempt() - 1).toNanos() * (1 - policy.jitter()));

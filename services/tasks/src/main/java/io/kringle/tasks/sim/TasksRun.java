@@ -187,7 +187,7 @@ final class TasksRun {
     }
     checker.retries.queuePolicy = RetryChecker.drawPolicy(random);
     return untilAcknowledged(
-        "the retry policy was not set",
+        "the simulation could not set the queue's retry policy",
         done -> anyQueues().retryPolicy(QUEUE, Optional.of(checker.retries.queuePolicy), done));
   }
 

@@ -65,7 +65,7 @@ final class ChurnScheduleParser {
     check(
         action.equals("join") || action.equals("leave"),
         where + ": expected join or leave, was " + action);
-    check(words[2].length() <= MAX_NAME, where + ": a name has at most 100 characters");
+    check(words[2].length() <= MAX_NAME, where + ": a node's name may have at most 100 characters");
     return new Event(number, time(where, words[0], duration), action.equals("join"), words[2]);
   }
 

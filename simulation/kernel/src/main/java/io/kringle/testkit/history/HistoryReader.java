@@ -61,7 +61,7 @@ public final class HistoryReader {
 
   private void add(String text) throws MalformedHistoryException {
     if (operations++ == MAX_OPERATIONS) {
-      throw malformed("a history has at most " + MAX_OPERATIONS + " operations");
+      throw malformed("a history file may have at most " + MAX_OPERATIONS + " operations");
     }
     try {
       HistoryLine read = HistoryJson.read(text);
