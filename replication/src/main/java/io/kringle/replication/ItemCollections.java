@@ -106,7 +106,9 @@ public interface ItemCollections {
     public Kind {
       if (number < 0 || number > MASK) {
         throw new IllegalArgumentException(
-            "collection kind must be between 0 and 255, was " + number);
+            "the number that identifies a kind of replicated collection must be between 0 and 255,"
+                + " was "
+                + number);
       }
     }
 

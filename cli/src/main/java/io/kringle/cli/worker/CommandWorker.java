@@ -239,7 +239,7 @@ public final class CommandWorker {
       System.err.println("kringle: " + reason);
       sendFailure(resultPath, reason);
     } else {
-      System.err.println("kringle: " + reason + ": the task is done, but has no result");
+      System.err.println("kringle: " + reason + ": the task is done, but its result is discarded");
       send(resultPath, new byte[0]);
     }
   }

@@ -69,8 +69,8 @@ final class BrowserRules {
     if (isOfBrowser(request) && WITH_BODY.contains(request.method()) && canBeForm(request)) {
       throw new ProblemException(
           403,
-          "possible cross-site request: use another Content-Type, such as application/json, or add"
-              + " the header "
+          "rejected as a possible cross-site request: use another Content-Type, such as"
+              + " application/json, or add the header "
               + REQUEST
               + ": 1");
     }

@@ -96,8 +96,9 @@ public final class HttpFrontend implements Frontend {
     if (access.isEmpty() && context.data().isEmpty()) {
       throw new IllegalArgumentException(
           "remote clients need tokens, and creating the first token needs a data directory: set"
-              + " kringle.data (--data DIR); or set kringle.http-gateway.access to tokens, to"
-              + " accept the ring's existing tokens, or to open, to disable authentication");
+              + " kringle.data (--data DIR). Alternatively, set kringle.http-gateway.access to"
+              + " tokens (accepts the ring's existing tokens) or to open (disables"
+              + " authentication)");
     }
     if (!isLocal && settings.gateway().tls().certificates().isEmpty()) {
       LOG.warn(

@@ -190,7 +190,10 @@ final class BatchHandler {
           bytes > Request.MAX_BATCH_BYTES
               ? failed(
                   step.key(),
-                  new ProblemException(413, "response too large; read this key in another batch"))
+                  new ProblemException(
+                      413,
+                      "the response to this batch would be too large; read this key in another"
+                          + " batch"))
               : result(read, BatchHandler::found));
     }
     return json(200, new StoreJson.Results(results));

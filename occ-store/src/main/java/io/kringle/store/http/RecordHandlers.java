@@ -131,7 +131,7 @@ final class RecordHandlers {
     }
     String text = request.query().text("by").orElse("1");
     if (!text.matches("-?[0-9]{1,19}") || new BigInteger(text).bitLength() >= Long.SIZE) {
-      throw badRequest("by must be a 64-bit integer, was '" + text + "'");
+      throw badRequest("the parameter 'by' must be a 64-bit integer, was '" + text + "'");
     }
     KringleStore store = FenceHandlers.guardedStore(request);
     // The delta is not read from the body, so a client that sends it there must not add 1.
@@ -164,7 +164,8 @@ final class RecordHandlers {
   static CompletionStage<Response> putExpiry(Request request, String key) {
     Optional<Duration> ttl = request.query().duration("ttl", Retention.MIN_AGE, Retention.MAX_AGE);
     if (ttl.isEmpty()) {
-      throw badRequest("the parameter ttl is required; DELETE removes the expiry");
+      throw badRequest(
+          "the parameter ttl is required; to remove a record's expiry, use DELETE instead");
     }
     return setExpiry(request, key, ttl);
   }
@@ -177,7 +178,7 @@ final class RecordHandlers {
       Request request, String key, Optional<Duration> ttl) {
     Precondition condition = Precondition.of(request.http());
     if (condition.existence().equals(WriteCondition.ABSENT)) {
-      throw badRequest("If-None-Match: * does not apply to an expiry");
+      throw badRequest("If-None-Match: * cannot be used when changing a record's expiry");
     }
     KringleStore store = FenceHandlers.guardedStore(request);
     CompletionStage<WriteResult> changed =

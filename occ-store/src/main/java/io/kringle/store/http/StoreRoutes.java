@@ -99,15 +99,19 @@ public final class StoreRoutes implements RouteProvider {
             .headers(IF_MATCH, FENCING_TOKEN)
             .responseHeaders("ETag")
             .to(RecordHandlers::deleteExpiry),
-        get("getFence", FENCE, READ, "reads the [fence](#fencing) of a key")
+        get(
+                "getFence",
+                FENCE,
+                READ,
+                "reads a key's [fence](#fencing), the highest fencing token it has seen")
             .statuses(200, 404)
             .returns(StoreJson.Fence.class)
             .to(FenceHandlers::get),
-        put("raiseFence", FENCE, WRITE, "raises the fence of a key")
+        put("raiseFence", FENCE, WRITE, "makes a key reject writes with older fencing tokens")
             .statuses(204, 412)
             .headers(FENCING_TOKEN.required())
             .to(FenceHandlers::raise),
-        delete("removeFence", FENCE, WRITE, "removes the fence of a key")
+        delete("removeFence", FENCE, WRITE, "makes a key forget its highest fencing token")
             .statuses(204, 412)
             .headers(FENCING_TOKEN)
             .to(FenceHandlers::remove),

@@ -48,7 +48,7 @@ final class StoreRun {
   static final WorkloadOption COUNTING_CLIENTS =
       new WorkloadOption(
           "--counting-clients",
-          "The number of further clients that increment one counter and change its expiry",
+          "The number of additional clients that increment a shared counter and change its expiry",
           0,
           100,
           2);

@@ -205,7 +205,7 @@ public final class MessageChunks {
         || reading > MAX_CONCURRENT_READS
         || waiting.size() > readings.size()) {
       throw new IllegalStateException(
-          "the counts of large messages in transfer violate their limits: "
+          "the number of large messages being transferred in chunks is out of bounds: "
               + publishing
               + " are being written and "
               + reading

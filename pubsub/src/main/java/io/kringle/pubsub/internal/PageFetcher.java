@@ -71,7 +71,7 @@ public final class PageFetcher {
   public void checkInvariants() {
     if (kept < 0 || kept > MAX_BUFFERED_BYTES || inFlight > MAX_IN_FLIGHT) {
       throw new IllegalStateException(
-          "reads of stored topic messages violate their limits: "
+          "the counters for reads of stored topic messages are out of bounds: "
               + kept
               + " bytes are buffered and "
               + inFlight

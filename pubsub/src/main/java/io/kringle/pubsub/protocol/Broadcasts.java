@@ -137,7 +137,10 @@ public final class Broadcasts {
             : Optional.of(
                 Failure.of(
                     Failure.Kind.INVALID,
-                    "hops must be between 1 and " + KringleBroadcasts.MAX_HOPS + ", was " + hops));
+                    "the hop limit of a broadcast must be between 1 and "
+                        + KringleBroadcasts.MAX_HOPS
+                        + ", was "
+                        + hops));
     if (refusal.isPresent()) {
       later(() -> done.accept(Result.failed(refusal.get())));
       return;

@@ -226,7 +226,10 @@ public final class Topics implements TopicOperations {
       Result<ManycastReplies> failed =
           Result.failed(
               Failure.Kind.INVALID,
-              "acceptors must be between 1 and " + MAX_ACCEPTORS + ", was " + acceptors);
+              "the number of subscribers that may accept an anycast must be between 1 and "
+                  + MAX_ACCEPTORS
+                  + ", was "
+                  + acceptors);
       context.later(() -> done.accept(failed));
     } else {
       offer(topic, payload, acceptors, options, done, AnycastOutcome::manycastResult);

@@ -131,7 +131,8 @@ record LiveTopics(
 
   private KringleFuture<List<TopicMessage>> read(String dead, long after) {
     if (after < 0) {
-      throw new IllegalArgumentException("after must be at least 0, was " + after);
+      throw new IllegalArgumentException(
+          "the sequence number 'after' must be at least 0, was " + after);
     }
     return calls
         .<List<TopicOperations.Event>>ask(

@@ -137,7 +137,7 @@ final class BroadcastChecker {
     return isExact(last) && isCounted(last, nodes)
         ? Optional.empty()
         : Optional.of(
-            "the final broadcast '%s' must reach and count every node, but it reached %d of %d nodes, and its sender got %s"
+            "the simulation's final broadcast '%s' must reach every node and report that to its sender, but it reached %d of %d nodes, and its sender got %s"
                 .formatted(last.text, hearers(last), nodes, last.answer));
   }
 

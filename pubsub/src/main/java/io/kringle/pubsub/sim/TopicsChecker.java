@@ -59,7 +59,8 @@ final class TopicsChecker {
   static final Figure MAX_DEPTH =
       Figure.maximum("tree_depth_max", "maximum depth of a topic's delivery tree");
   static final Figure MAX_FAN_OUT =
-      Figure.maximum("fanout_max", "most nodes to which one node forwards a topic's messages");
+      Figure.maximum(
+          "fanout_max", "maximum number of nodes to which one node forwards a topic's messages");
   static final List<Figure> FIGURES =
       List.of(
           PUBLISHED,
@@ -221,7 +222,7 @@ final class TopicsChecker {
     Long number = numbers.get(text);
     if (number == null || !isPoison(text)) {
       violation(
-          "consumer group %s moved the message '%s' to its dead letters, although only deliberately failing messages belong there"
+          "consumer group %s moved the message '%s' to its dead-letter topic, although the simulation did not make that message fail"
               .formatted(group, text));
     }
     return number == null ? 0 : number;

@@ -57,20 +57,24 @@ public final class BackupRoutes implements RouteProvider {
                 "beginRestore",
                 "/v1/restore/begin",
                 ADMIN,
-                "closes an empty ring to clients, for a restore")
+                "begins a restore into an empty ring, blocking clients")
             .parameters(PLAN)
             .longRunning()
             .statuses(200, 409)
             .returns(BackupJson.Begun.class)
             .to(BackupRoutes::begin),
-        post("restorePage", "/v1/restore/pages", ADMIN, "writes a page of a backup")
+        post("restorePage", "/v1/restore/pages", ADMIN, "restores one page of a backup")
             .parameters(Stream.concat(PLAN.stream(), Stream.of(text("prefix"))).toList())
             .longRunning()
             .statuses(200, 409, 413, 415)
             .accepts(Body.BYTES)
             .returns(BackupJson.Written.class)
             .to(BackupRoutes::write),
-        post("finishRestore", "/v1/restore/finish", ADMIN, "opens a restored ring to clients")
+        post(
+                "finishRestore",
+                "/v1/restore/finish",
+                ADMIN,
+                "finishes a restore and admits clients again")
             .parameters(PLAN)
             .longRunning()
             .statuses(204, 409)

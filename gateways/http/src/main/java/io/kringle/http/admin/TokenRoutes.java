@@ -136,7 +136,7 @@ public final class TokenRoutes implements RouteProvider {
   private static List<String> prefixes(String field, List<String> prefixes) {
     if (prefixes.isEmpty() || prefixes.size() > MAX_PREFIXES || prefixes.contains("")) {
       throw badRequest(
-          "%s must list 1 to %d non-empty prefixes; omit both keys and topics for full access"
+          "%s must list 1 to %d non-empty prefixes; for a token that may access all keys and topics, omit both 'keys' and 'topics'"
               .formatted(field, MAX_PREFIXES));
     }
     for (String prefix : prefixes) {

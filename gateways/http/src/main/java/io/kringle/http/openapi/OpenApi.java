@@ -24,10 +24,11 @@ public final class OpenApi {
   private static final Body PROBLEM = Body.problem(ProblemJson.class);
   private static final String DESCRIPTION =
       "Any node serves any record, topic or queue. Every GET except an event stream also supports"
-          + " HEAD. The extension x-events of an event stream gives the data of each event type.";
+          + " HEAD. For an event stream, the OpenAPI extension x-events describes the data of each"
+          + " event type.";
   private static final String SECURITY =
-      "An operation lists the roles of which the token needs one; admin includes all roles. By"
-          + " default, a node that listens on a loopback address requires no token.";
+      "The access token needs one of the roles that the operation lists; admin includes all roles."
+          + " By default, a node that listens on a loopback address requires no token.";
 
   private final JsonSchemas schemas = new JsonSchemas();
   private final ObjectNode document = MAPPER.createObjectNode();

@@ -41,8 +41,8 @@ public final class StreamSlots {
       throw new ProblemException(
               503,
               max
-                  + " event streams are open already, counting requests that wait for a lease,"
-                  + " which is this node's maximum; retry later")
+                  + " event streams are open already, which is this node's maximum (a request that"
+                  + " waits for a lease counts as a stream); retry later")
           .header("Connection", "close");
     }
     Slot slot = new Slot(gauge, bytes);

@@ -119,13 +119,17 @@ public final class WorkRoutes implements RouteProvider {
         query.duration("retry-after", Duration.ZERO, TaskOptions.MAX_DURATION);
     Optional<String> code = query.text("error");
     if ((isFinal || delay.isPresent()) && !(isFailed && session.isQueue())) {
-      throw badRequest("no-retry and retry-after apply to tasks only, and require failed");
+      throw badRequest(
+          "the parameters 'no-retry' and 'retry-after' apply to tasks only, and require the"
+              + " parameter 'failed'");
     }
     if (isFinal && delay.isPresent()) {
       throw badRequest("specify no-retry or retry-after, but not both");
     }
     if (code.isPresent() && (session.isQueue() || isFailed || query.flag("returned"))) {
-      throw badRequest("error applies to service calls only, and excludes failed and returned");
+      throw badRequest(
+          "the parameter 'error' applies to service calls only, and cannot be combined with"
+              + " 'failed' or 'returned'");
     }
     if (code.isPresent()) {
       return Optional.of(body -> validated(() -> new ServiceException(code.get(), body)));
@@ -148,7 +152,7 @@ public final class WorkRoutes implements RouteProvider {
     boolean isCurrent = WorkStreams.find(request, stream).worker().heartbeat(number);
     return noContentOr404(
         CompletableFuture.completedFuture(isCurrent),
-        "item " + number + " is over: stop working on it");
+        "task " + number + " is no longer assigned to this worker: stop working on it");
   }
 
   private static CompletionStage<Response> retire(Request request, String stream) {

@@ -128,7 +128,10 @@ public final class WorkStreams {
 
   private static ResourceRequest need(String text) {
     String problem =
-        "needs must be positive amounts such as cpu=0.5,memory=64MB, was '" + text + "'";
+        "the parameter 'needs' must list positive amounts of resources, such as"
+            + " cpu=0.5,memory=64MB, was '"
+            + text
+            + "'";
     Matcher need = NEED.matcher(text);
     if (!need.matches()) {
       throw badRequest(problem);

@@ -97,8 +97,8 @@ final class CacheValues {
     if (type.getTypeParameters().length > 0 || type == Object[].class) {
       throw new IOException(
           type.getTypeName()
-              + " does not tell the type of its contents: return a List, Set or Map, or a record"
-              + " that has it as a component");
+              + " cannot be cached, because the type of its contents is unknown at run time: return"
+              + " a List, Set or Map, or wrap the value in a record");
     }
     json.writeStartArray();
     json.writeString(requireAllowed(type.getTypeName()));
@@ -139,7 +139,7 @@ final class CacheValues {
     }
     String kind = json.hasToken(JsonToken.START_ARRAY) ? json.nextTextValue() : null;
     if (kind == null) {
-      throw new IOException("the JSON does not name a type");
+      throw new IOException("the cached JSON does not name the type of its value");
     }
     return switch (kind) {
       case "list" -> readElements(json);
@@ -160,7 +160,7 @@ final class CacheValues {
 
   private static Map<?, ?> toMap(List<@Nullable Object> keysAndValues) throws IOException {
     if (keysAndValues.size() % 2 != 0) {
-      throw new IOException("a key of the map has no value");
+      throw new IOException("a key of the cached map has no value");
     }
     Map<@Nullable Object, @Nullable Object> map = new LinkedHashMap<>();
     for (int i = 0; i < keysAndValues.size(); i += 2) {

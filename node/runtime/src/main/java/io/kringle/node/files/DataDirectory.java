@@ -127,7 +127,7 @@ public final class DataDirectory implements AutoCloseable {
           "the data directory "
               + name
               + " has a name that is not ASCII, and this process has no UTF-8 locale;"
-              + " set LC_ALL to one");
+              + " set LC_ALL to one, such as C.UTF-8");
     }
   }
 
@@ -172,7 +172,8 @@ public final class DataDirectory implements AutoCloseable {
       }
     } catch (IOException notOurs) {
       LOG.warn(
-          "other users have access to the data directory {}, and this cannot be changed: {}",
+          "other users have access to the data directory {}, and the node cannot restrict its"
+              + " permissions: {}",
           path,
           reason(notOurs));
     }

@@ -143,7 +143,7 @@ public final class NodeSecurity {
     Optional<Id> other = config.id().filter(id -> !id.equals(proven));
     if (other.isPresent()) {
       throw ApiFailures.cannotStart(
-          "kringle.id is %s, but the node can only prove the id %s: remove the setting"
+          "kringle.id is %s, but the node's key or certificate proves the id %s: remove the setting"
               .formatted(other.get(), proven));
     }
     return proven;
@@ -190,7 +190,7 @@ public final class NodeSecurity {
       if (renewed.id().equals(before)) {
         identification.renew(renewed);
         LOG.info(
-            "the node has a new certificate, valid until {}, and trusts {}",
+            "the node has a new certificate, valid until {}, and trusts certificates issued by {}",
             renewed.until(),
             renewed.issuerNames());
       } else {

@@ -110,8 +110,8 @@ final class RevocationFile {
     return found.stream().allMatch(identification::isInForce)
         ? Optional.empty()
         : Optional.of(
-            "the revocation is not signed by a trusted ring key that is still within its limit of"
-                + " revocations");
+            "the revocation is not signed by a trusted ring key, or that key has reached its limit"
+                + " of revocations");
   }
 
   private void appendMissing() throws IOException {

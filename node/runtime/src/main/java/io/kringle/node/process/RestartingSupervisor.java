@@ -126,7 +126,7 @@ final class RestartingSupervisor implements Supervisor {
       calls.connect(instance.mailbox());
       instance.enter().whenComplete((ringId, failure) -> finish(joined, ringId, failure));
       Duration timeout = config.startTimeout().plus(GRACE);
-      await(joined, timeout, "joining took longer than " + timeout.toSeconds() + " s");
+      await(joined, timeout, "joining the ring took longer than " + timeout.toSeconds() + " s");
       var unusedChange =
           instance.ringAbandoned().thenRun(() -> onOwnThread(() -> changeRing(instance)));
       var unusedRenewal =

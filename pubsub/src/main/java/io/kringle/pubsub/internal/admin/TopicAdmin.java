@@ -186,7 +186,7 @@ public final class TopicAdmin {
                                 Failure.Kind.UNAVAILABLE,
                                 "consumer group '"
                                     + group.group()
-                                    + "' could not be deleted, or is in use again; repeat the"
+                                    + "' may still exist; stop its consumers, then repeat the"
                                     + " deletion ("
                                     + failure.message()
                                     + ")"))));

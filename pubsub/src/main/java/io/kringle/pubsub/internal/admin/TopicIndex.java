@@ -123,7 +123,8 @@ public final class TopicIndex {
   void update(IndexEntry entry, boolean present, Consumer<Result<Boolean>> done) {
     Result<Boolean> rejected =
         Result.failed(
-            Failure.Kind.UNAVAILABLE, "the index of topics cannot be changed now; retry later");
+            Failure.Kind.UNAVAILABLE,
+            "the ring's list of topics cannot be updated now; retry later");
     request(
         collection(entry),
         new UpdateIndex(entry, present),
@@ -160,7 +161,9 @@ public final class TopicIndex {
   private <R> void request(
       Id collection, Message request, Class<R> type, Consumer<Result<R>> done) {
     Result<R> unexpected =
-        Result.failed(Failure.Kind.REFUSED, "unexpected response from the index of topics");
+        Result.failed(
+            Failure.Kind.REFUSED,
+            "unexpected response from the node that stores the ring's list of topics");
     collections.request(
         collection,
         request,

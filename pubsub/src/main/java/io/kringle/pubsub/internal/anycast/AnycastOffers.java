@@ -233,7 +233,8 @@ final class AnycastOffers {
         candidate.subscriber().offered(new Event(offer.topic(), 0, offer.payload()), this::make);
       } catch (RuntimeException thrown) {
         LOG.warn(
-            "a subscriber of {} threw an exception for an anycast, which counts as declining it",
+            "a subscriber of {} threw an exception while handling an anycast message, so the"
+                + " message counts as declined",
             offer.topic(),
             thrown);
         context.counters().failing++;

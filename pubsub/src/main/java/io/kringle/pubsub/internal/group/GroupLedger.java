@@ -262,7 +262,7 @@ final class GroupLedger {
               + written
               + ", all messages up to "
               + low
-              + " are handled, and so are "
+              + " are handled, and the later messages that are handled are "
               + done);
     }
   }

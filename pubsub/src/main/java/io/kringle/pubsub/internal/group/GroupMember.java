@@ -215,7 +215,8 @@ final class GroupMember implements Membership {
     } catch (RuntimeException thrown) {
       context.counters().failing++;
       LOG.warn(
-          "a member of {} threw an exception for message {}, which will be redelivered",
+          "a member of consumer group {} threw an exception for message {}, which will be"
+              + " redelivered",
           name,
           sequence,
           thrown);

@@ -145,7 +145,7 @@ final class PendingMessages {
         throw new IllegalStateException(
             "the consumer group's record of pending message "
                 + message.sequence
-                + " contradicts its acknowledgement state or the member that it was assigned to");
+                + " is inconsistent: its acknowledgement state or its assigned consumer is wrong");
       }
     }
   }

@@ -77,7 +77,8 @@ public final class SharedGroups {
     if (member != null && member.name().equals(request.name()) && member.onDeliver(request)) {
       responder.reply(new DeliverAck(request.message().sequence()));
     } else {
-      responder.fail(Failure.of(Failure.Kind.REFUSED, "the group member is not on this node"));
+      responder.fail(
+          Failure.of(Failure.Kind.REFUSED, "the consumer group member is not on this node"));
     }
   }
 

@@ -264,7 +264,7 @@ public final class DiskCheck implements ReplicationContext.PromiseGate {
   }
 
   private String reason() {
-    return "this node's disk is an old copy or has lost writes: its last write has the number %d, but other nodes saw it reach %d"
+    return "this node's disk is an old copy or has lost writes: its write counter is %d, but other nodes have already seen it at %d"
         .formatted(start, known);
   }
 
@@ -454,7 +454,7 @@ public final class DiskCheck implements ReplicationContext.PromiseGate {
   /** Continues with this disk, as too few nodes have more; for example after a power cut of all. */
   private void acceptLoss() {
     LOG.warn(
-        "{}: {}; continuing with this disk, because too few other nodes have complete data",
+        "{}: {}; the node uses this disk anyway, because too few other nodes have complete data",
         node.self(),
         reason());
     lossAccepted = true;

@@ -362,8 +362,8 @@ public final class RaftGroup implements RoleTransitions {
     if (replica.isLeader() != term.isPresent()) {
       throw new IllegalStateException(
           this
-              + " has inconsistent state: the leader's bookkeeping must exist exactly while the"
-              + " replica is the Raft leader");
+              + " has inconsistent state: a replica must hold leader state if and only if it is the"
+              + " Raft leader");
     }
   }
 

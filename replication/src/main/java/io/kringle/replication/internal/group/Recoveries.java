@@ -158,8 +158,8 @@ public final class Recoveries {
       done.accept(
           Result.failed(
               Failure.Kind.UNAVAILABLE,
-              "cannot recover the arc (key range) on this node, because its replica did not get"
-                  + " through the rest of its Raft log; try the recovery on another node that has a"
+              "cannot recover the arc (key range) on this node, because its replica could not apply"
+                  + " the rest of its Raft log; try the recovery on another node that has a"
                   + " replica"));
       return;
     }

@@ -162,7 +162,8 @@ public final class RecoverySurvey {
             && anyComplete
             && RecoveryFence.hasNext(group.replica.term())
         ? Optional.of(
-            "no recovery is needed, because a majority of the members is available: " + there)
+            "no recovery is needed, because a majority of the arc's replicas is available: "
+                + there)
         : Optional.empty();
   }
 

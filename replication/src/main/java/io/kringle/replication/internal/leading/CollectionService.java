@@ -136,7 +136,9 @@ final class CollectionService {
     if (change.bytes() > ItemCollections.MAX_CHANGE_BYTES) {
       return refused(
           Failure.Kind.TOO_LARGE,
-          "the change exceeds the maximum of " + ItemCollections.MAX_CHANGE_BYTES + " bytes");
+          "the change to a replicated collection exceeds the maximum of "
+              + ItemCollections.MAX_CHANGE_BYTES
+              + " bytes");
     }
     // Without any space, even bookkeeping is rejected unless it removes something.
     boolean addsData =
@@ -154,7 +156,8 @@ final class CollectionService {
     if (refusal.isPresent()) {
       return refusal.get() instanceof ClientMessage.Busy
           ? refused(
-              Failure.Kind.OVERLOADED, "too many changes are pending at the leader; retry later")
+              Failure.Kind.OVERLOADED,
+              "too many changes are pending at the leader of the key range; retry later")
           : refused(
               Failure.Kind.UNAVAILABLE,
               refusal.get() instanceof ClientMessage.OutOfSpace outOfSpace

@@ -40,7 +40,7 @@ public final class RestoreService {
   private static final int EMPTINESS_CHECK_BYTES = 1024 * 1024;
 
   private static final String WAY_OUT =
-      "; restore into a new ring, or select the records to merge by a prefix";
+      "; restore into a new ring, or merge only the records with a given key prefix into this one";
 
   private final Replica replica;
   private final Leadership leadership;
@@ -102,8 +102,8 @@ public final class RestoreService {
       return Optional.of(
           mark.get().isFinished()
               ? "the ring is not empty: it was restored from another backup" + WAY_OUT
-              : "a restore of another backup, or with other options, is unfinished; repeat that"
-                  + " one, or restore into a new ring");
+              : "an earlier restore with a different backup or different options is unfinished;"
+                  + " repeat that restore, or restore into a new ring");
     }
     return step == Step.FINISH
         ? Optional.of("the restore has not begun")

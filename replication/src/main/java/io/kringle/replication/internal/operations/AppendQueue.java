@@ -47,7 +47,8 @@ final class AppendQueue {
       client.later(
           done,
           Result.failed(
-              Failure.Kind.OVERLOADED, "too many appends are pending on this node; retry later"));
+              Failure.Kind.OVERLOADED,
+              "too many appends to replicated logs are pending on this node; retry later"));
       return;
     }
     size++;

@@ -85,7 +85,10 @@ final class BackupSnapshots {
     if (open.size() >= MAX_OPEN) {
       return new BackupMessage.Declined(
           Failure.Kind.OVERLOADED,
-          "a node already serves " + MAX_OPEN + " backups; an abandoned one ends after a minute");
+          "a node already serves "
+              + MAX_OPEN
+              + " backups, which is the maximum; retry later (an abandoned backup expires after a"
+              + " minute)");
     }
     Snapshot snapshot =
         new Snapshot(

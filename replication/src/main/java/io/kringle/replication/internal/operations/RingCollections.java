@@ -73,7 +73,7 @@ public final class RingCollections implements ItemCollections {
     } catch (MalformedMessageException unreadable) {
       return Result.failed(
           Failure.Kind.INVALID,
-          "cannot decode the reply from the node that leads the collection: "
+          "cannot decode the reply from the leader of a replicated collection: "
               + unreadable.getMessage());
     }
   }

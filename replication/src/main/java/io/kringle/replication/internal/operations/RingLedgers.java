@@ -79,7 +79,7 @@ public final class RingLedgers implements Ledgers {
           done,
           Result.failed(
               Failure.Kind.TOO_LARGE,
-              "the item has " + payload.size() + " bytes; the maximum is " + max));
+              "the item to append has " + payload.size() + " bytes; the maximum is " + max));
     }
     return fits;
   }

@@ -45,7 +45,7 @@ final class StaleReads {
           done,
           Result.failed(
               Failure.Kind.OVERLOADED,
-              "too many stale reads are pending on this node; retry later"));
+              "too many reads that allow stale data are pending on this node; retry later"));
       return;
     }
     inFlight++;

@@ -26,7 +26,7 @@ public final class WatchClient {
     if (open >= MAX_WATCHES || (what.isPrefix() && openPrefixes >= MAX_PREFIXES)) {
       return Result.failed(
           Failure.Kind.OVERLOADED,
-          "too many watches on this node: %d are open, %d of them on prefixes"
+          "too many watches on this node: %d are open, %d of them on key prefixes"
               .formatted(open, openPrefixes));
     }
     count(what, 1);
