@@ -66,8 +66,8 @@ class ApiErrorsTest {
   private int calls;
 
   /** A value whose serialization fails. */
-  public static final class Unserializable {
-    public String getValue() {
+  public static class Unserializable {
+ public String getValue() {
       throw new UnsupportedOperationException("not serializable");
     }
   }
