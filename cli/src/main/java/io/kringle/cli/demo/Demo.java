@@ -78,7 +78,10 @@ final class Demo {
     step("The named Unicode characters are loaded into the store, with three replicas each");
     List<UnicodeRecords.Row> records = UnicodeRecords.all();
     DemoFailure.unless(
-        records.size() >= MIN_RECORDS, "this JDK knows only " + records.size() + " characters");
+        records.size() >= MIN_RECORDS,
+        "the demo loads the names of Unicode characters as sample data, but this JDK has only "
+            + records.size()
+            + " names; use a complete JDK");
     Progress progress =
         new Progress("loaded", done -> (double) done / records.size(), out, terminal);
     LoadCounts counts = new LoadCounts();

@@ -11,8 +11,9 @@ import java.time.Duration;
 import java.util.function.Consumer;
 
 /**
- * Handles a service request unless it is a duplicate. It asks the key's leader for permission,
- * sends heartbeats while the handler runs, and stores the response before returning it.
+ * Runs a service's handler for the first copy of a request, and answers duplicates with the stored
+ * response. It asks the key's leader for permission, sends heartbeats while the handler runs, and
+ * stores the response before returning it.
  */
 public final class IdempotentRequest {
   private static final Duration HEARTBEAT_INTERVAL = Duration.ofSeconds(1);

@@ -6,7 +6,10 @@ import io.kringle.ring.membership.RememberedPeers;
 import io.kringle.storage.SimulatedDisk;
 import java.util.List;
 
-/** Creates the nodes of a simulated cluster, and limits the faults that they have to survive. */
+/**
+ * Creates the nodes of a simulated cluster, and decides which faults the simulation may inject into
+ * them.
+ */
 public interface NodeFactory<N extends NodeUnderTest> {
   /**
    * Creates the node for one start of a process.

@@ -9,8 +9,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One call of an application's handler on a simulated node, which is suspended while the handler
- * waits.
+ * One call of an application's callback in a simulated ring; the call is suspended while it awaits
+ * a future or sleeps.
  */
 final class HandlerCall {
   /**

@@ -9,8 +9,9 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Tracks a replica's promise not to vote for a new leader for a while. The promise lets the current
- * leader serve reads without asking other replicas ({@link LeaderLease}; Ongaro 2014, 6.4.1).
+ * A replica's part of a Raft leader lease: its promise not to vote for a new leader for a while.
+ * The promise lets the current leader serve reads without asking other replicas ({@link
+ * LeaderLease}; Ongaro 2014, 6.4.1).
  *
  * <p>Invariant: a grant never becomes shorter. A restart may forget a grant, so the voter then
  * considers itself bound for {@link ReplicationConfig#MAX_LEASE}.

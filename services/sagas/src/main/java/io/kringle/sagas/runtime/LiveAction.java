@@ -84,8 +84,8 @@ record LiveAction(
                 new NonRetryableException(
                     "step '"
                         + name
-                        + "' has no result: it has not succeeded, returns none, or was not in the"
-                        + " definition when the saga started; use findResult"));
+                        + "' has no result: it has not succeeded, returns no value, or was not in"
+                        + " the definition when the saga started; use findResult"));
   }
 
   @Override

@@ -1,7 +1,8 @@
 package io.kringle.sim.eclipse;
 
 /**
- * Measures how well honest nodes can join the ring during a simulated attack.
+ * Counts how many honest nodes manage to join the ring in a simulation in which malicious nodes try
+ * to isolate them.
  *
  * @param begun the nodes that tried to join
  * @param joined the nodes that consider themselves joined

@@ -110,7 +110,8 @@ public final class RepairSimulation {
             .filter(RepairSimulation::isTooLate)
             .map(
                 after ->
-                    "the nodes agreed on one ring too late; their last disagreement was: "
+                    "the nodes took longer than allowed to agree on the ring's members; their last"
+                        + " disagreement was: "
                         + together.lastDisagreement());
     return report(new RepairFigures.Split(apart.agreedAfter()), together, late);
   }
