@@ -47,14 +47,14 @@ final class LeaseWaiter {
         failures = 0;
       } catch (CommandFailure failure) {
         boolean hasTriedAll = ++failures >= nodes.size();
-        if (failure.exit() != Exit.UNAVAILABLE || (hasTriedAll && Deadlines.hasPassed(end))) {
+        if (failure.exit() != Exit.UNAVAILABLE || (hasTriedAll && NanoDeadlines.hasPassed(end))) {
           throw failure;
         }
         if (failures <= nodes.size()) {
           System.err.println("kringle: retrying: " + failure.getMessage());
         }
         nodes.advance();
-        Deadlines.pause(RETRY_DELAY);
+        NanoDeadlines.pause(RETRY_DELAY);
       }
     }
   }
@@ -64,7 +64,7 @@ final class LeaseWaiter {
     NodeRequest acquire = request.apply(nodes.pinned()).param("wait", wait).waitLonger(wait);
     CompletableFuture<NodeResponse> pending = acquire.exchangeAsync();
     try {
-      while (!Deadlines.await(pending, System.nanoTime() + PROBE_INTERVAL.toNanos())) {
+      while (!NanoDeadlines.await(pending, System.nanoTime() + PROBE_INTERVAL.toNanos())) {
         nodes.pinned().get("/livez").exchange();
       }
     } finally {

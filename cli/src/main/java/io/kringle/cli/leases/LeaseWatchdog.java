@@ -92,7 +92,7 @@ final class LeaseWatchdog implements AutoCloseable {
     CompletableFuture.anyOf(armed, closed).join();
     boolean isOver = !armed.isDone();
     while (!isOver) {
-      isOver = Deadlines.await(closed, killAt.get()) || Deadlines.hasPassed(killAt.get());
+      isOver = NanoDeadlines.await(closed, killAt.get()) || NanoDeadlines.hasPassed(killAt.get());
     }
     processes.stop(killAt::get);
     // The reader of the pipe may still be blocked.
@@ -109,7 +109,7 @@ final class LeaseWatchdog implements AutoCloseable {
               if (line.startsWith(PID)) {
                 ProcessHandle.of(value).ifPresent(processes::add);
               } else {
-                killAt.set(armed.isDone() ? Deadlines.later(killAt.get(), value) : value);
+                killAt.set(armed.isDone() ? NanoDeadlines.later(killAt.get(), value) : value);
                 armed.complete(null);
               }
             });

@@ -62,7 +62,7 @@ final class LeasedCommand {
   private int runUnder(
       RenewedLease lease, LeaseJson.Granted grant, Duration ttl, LeaseWatchdog watchdog)
       throws IOException, InterruptedException {
-    Deadlines.await(
+    NanoDeadlines.await(
         CompletableFuture.anyOf(lease.start(), lease.rejection(), signal),
         System.nanoTime() + ttl.toNanos());
     if (signal.isDone()) {
@@ -95,12 +95,12 @@ final class LeasedCommand {
     Optional<String> loss;
     boolean hasEvent;
     do {
-      hasEvent = Deadlines.await(event, lease.stopAt());
+      hasEvent = NanoDeadlines.await(event, lease.stopAt());
       loss = lease.loss().or(watchdog::failure);
     } while (!hasEvent && loss.isEmpty());
     // A program that has exited may have left processes behind, which need the lease too.
     long graceEnd = System.nanoTime() + grace.toNanos();
-    processes.stop(() -> Deadlines.earlier(graceEnd, lease.killAt()));
+    processes.stop(() -> NanoDeadlines.earlier(graceEnd, lease.killAt()));
     // Printing comes last, because it blocks if nobody reads standard error.
     if (processes.isRunning()) {
       System.err.println("kringle: some processes of the command could not be killed");

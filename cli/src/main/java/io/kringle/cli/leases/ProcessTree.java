@@ -48,17 +48,17 @@ final class ProcessTree {
 
   /** Sends SIGTERM, and SIGKILL to what remains at a deadline, which may move meanwhile. */
   void stop(LongSupplier killAt) throws InterruptedException {
-    if (!Deadlines.hasPassed(killAt.getAsLong())) {
+    if (!NanoDeadlines.hasPassed(killAt.getAsLong())) {
       find().forEach(ProcessHandle::destroy);
     }
-    while (!Deadlines.hasPassed(killAt.getAsLong() - POLL_INTERVAL.toNanos()) && isRunning()) {
-      Deadlines.pause(POLL_INTERVAL);
+    while (!NanoDeadlines.hasPassed(killAt.getAsLong() - POLL_INTERVAL.toNanos()) && isRunning()) {
+      NanoDeadlines.pause(POLL_INTERVAL);
     }
     // Repeats, because a process can start another between the search and the signal.
     long end = System.nanoTime() + KILL_TIMEOUT.toNanos();
-    for (var left = find(); !left.isEmpty() && !Deadlines.hasPassed(end); left = find()) {
+    for (var left = find(); !left.isEmpty() && !NanoDeadlines.hasPassed(end); left = find()) {
       left.forEach(ProcessHandle::destroyForcibly);
-      Deadlines.pause(POLL_INTERVAL);
+      NanoDeadlines.pause(POLL_INTERVAL);
     }
   }
 

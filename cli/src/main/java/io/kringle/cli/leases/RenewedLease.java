@@ -74,7 +74,7 @@ final class RenewedLease {
     if (rejection.isDone()) {
       return Optional.of(rejection.join());
     }
-    return Deadlines.hasPassed(stopAt())
+    return NanoDeadlines.hasPassed(stopAt())
         ? Optional.of("the lease was not renewed in time: " + lastFailure)
         : Optional.empty();
   }
@@ -86,11 +86,11 @@ final class RenewedLease {
         long sentAt = System.nanoTime();
         CompletableFuture<Boolean> renewed = renew(sentAt);
         // A slow request is not cancelled: it still counts if it succeeds after all.
-        if (Deadlines.await(renewed, sentAt + interval / 2) && renewed.join()) {
-          Deadlines.await(rejection, sentAt + interval);
+        if (NanoDeadlines.await(renewed, sentAt + interval / 2) && renewed.join()) {
+          NanoDeadlines.await(rejection, sentAt + interval);
         } else {
           nodes.advance();
-          Deadlines.pause(RETRY_DELAY);
+          NanoDeadlines.pause(RETRY_DELAY);
         }
       }
     } catch (InterruptedException released) {
@@ -123,9 +123,9 @@ final class RenewedLease {
         Duration.ofMillis(response.as(LeaseJson.Granted.class).validMillis()).toNanos();
     long deadline = sentAt + validNanos - ttlNanos / 20;
     onRenewal.accept(deadline);
-    killAt.accumulateAndGet(deadline, Deadlines::later);
+    killAt.accumulateAndGet(deadline, NanoDeadlines::later);
     lastFailure = "no node responded, or this process was paused";
-    if (!Deadlines.hasPassed(stopAt())) {
+    if (!NanoDeadlines.hasPassed(stopAt())) {
       usable.complete(null);
     }
     return true;
@@ -144,7 +144,7 @@ final class RenewedLease {
               .handle(
                   (response, failure) ->
                       failure == null && (response.status() == 204 || response.status() == 409));
-      if (Deadlines.await(released, System.nanoTime() + RELEASE_TIMEOUT.toNanos())
+      if (NanoDeadlines.await(released, System.nanoTime() + RELEASE_TIMEOUT.toNanos())
           && released.join()) {
         return true;
       }

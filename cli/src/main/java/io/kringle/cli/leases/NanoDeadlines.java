@@ -8,8 +8,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
 /** Compares and waits for deadlines, which are values of {@link System#nanoTime}. */
-final class Deadlines {
-  private Deadlines() {}
+final class NanoDeadlines {
+  private NanoDeadlines() {}
 
   static boolean hasPassed(long deadline) {
     return deadline - System.nanoTime() <= 0;
