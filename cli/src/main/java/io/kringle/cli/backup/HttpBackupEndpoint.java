@@ -8,9 +8,9 @@ import io.kringle.cli.support.Exit;
 import io.kringle.http.model.BackupJson;
 import io.kringle.spi.BackupService;
 import io.kringle.spi.RestorePlan;
+import io.kringle.testkit.Pause;
 import java.time.Duration;
 import java.util.Optional;
-import java.util.concurrent.TimeUnit;
 
 /**
  * Sends the backup and restore requests of the CLI over HTTP, and retries while the node or the
@@ -89,7 +89,7 @@ final class HttpBackupEndpoint implements BackupEndpoint {
 
   static void sleep(long nanos) {
     try {
-      TimeUnit.NANOSECONDS.sleep(nanos);
+      Pause.of(Duration.ofNanos(nanos));
     } catch (InterruptedException e) {
       throw CommandFailure.interrupted();
     }

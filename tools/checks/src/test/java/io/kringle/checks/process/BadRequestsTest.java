@@ -151,12 +151,12 @@ class BadRequestsTest {
   @ParameterizedTest
   @ValueSource(
       strings = {
-        "/",
+        "/index.html",
         "/v1",
         "/v2/kv/a",
         "/v1/topics/a/b",
         "/v1/ring/x",
-        "/v1/topics",
+        "/v1/topic",
         "/v1/locate"
       })
   void anUnknownPath(String path) throws IOException {
@@ -169,7 +169,7 @@ class BadRequestsTest {
         "POST /v1/kv/a",
         "PATCH /v1/kv/a",
         "OPTIONS /v1/kv/a",
-        "DELETE /v1/topics/t",
+        "PATCH /v1/topics/t",
         "GET /v1/topics/t/anycast",
         "PUT /v1/ring",
         "POST /healthz",
