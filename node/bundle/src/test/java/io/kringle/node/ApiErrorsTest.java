@@ -67,7 +67,7 @@ class ApiErrorsTest {
 
   /** A value whose serialization fails. */
   public static class Unserializable {
- public String getValue() {
+    public String getValue() {
       throw new UnsupportedOperationException("not serializable");
     }
   }
