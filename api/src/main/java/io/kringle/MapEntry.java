@@ -22,7 +22,7 @@ public interface MapEntry<V> {
   boolean isPresent();
 
   /**
-   * Decodes the value, anew at each call. The result is empty if the key has no value.
+   * Decodes the value again on each call. The result is empty if the key has no value.
    *
    * @throws KringleException of the kind {@code INVALID} if the stored bytes are not a {@code V}
    */

@@ -8,7 +8,7 @@ package io.kringle;
  */
 public record MemberChange(Kind kind, RingMember member) {
 
-  /** What happened to a member. */
+  /** The kind of change. */
   public enum Kind {
     /** The member is serving, and is new to the listener or has returned. */
     JOINED,

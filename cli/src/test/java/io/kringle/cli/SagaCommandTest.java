@@ -13,7 +13,7 @@ import java.io.StringWriter;
 import java.nio.charset.StandardCharsets;
 import org.junit.jupiter.api.Test;
 
-/** What an operator sees of sagas, and does with them, from a shell. */
+/** Tests the commands that inspect and repair sagas. */
 class SagaCommandTest {
   private static String run(Kringle node, int exit, String arguments) {
     StringWriter err = new StringWriter();

@@ -32,7 +32,7 @@ final class RenewedLease {
   private final LongConsumer onRenewal;
   private final Thread renewer = new Thread(this::keepRenewing, "kringle-renew");
 
-  /** Has passed until the first renewal, since the grant may have come after a long wait. */
+  /** In the past until the first renewal, because the grant may have followed a long wait. */
   private final AtomicLong killAt = new AtomicLong(System.nanoTime());
 
   private final CompletableFuture<Void> usable = new CompletableFuture<>();

@@ -32,7 +32,7 @@ import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Flow;
 
-/** What the OpenAPI document promises for one route, checked by an independent validator. */
+/** The OpenAPI contract of one route, checked by an independent validator. */
 final class Contract {
   private static final RouteTable ROUTES = new RouteTable(RouteTable.ROUTES);
   private static final ObjectNode DOCUMENT = OpenApi.describe(RouteTable.PROVIDERS);

@@ -33,7 +33,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** What a member says about itself and about others is checked before an application sees it. */
+/** Tests that a member's reports are validated before an application sees them. */
 class HostileMemberTest {
 
   private static final Peer PEER = new Peer(Id.MAX, new Endpoint("host", 1), 1);

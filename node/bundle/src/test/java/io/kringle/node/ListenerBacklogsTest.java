@@ -16,7 +16,7 @@ import java.util.SplittableRandom;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** What a slow listener receives when several changes were merged. */
+/** Tests the merged changes that a slow listener receives. */
 class ListenerBacklogsTest {
 
   private static <C> List<C> drain(ChangeListeners.Backlog<?, C> backlog) {
