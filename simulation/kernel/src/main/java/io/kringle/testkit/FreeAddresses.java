@@ -2,27 +2,40 @@ package io.kringle.testkit;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.net.ServerSocket;
-import java.util.ArrayList;
+import java.net.Socket;
 import java.util.List;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.stream.Stream;
 
-/** Finds free local addresses for nodes that must be configured before they start. */
+/**
+ * Reserves local addresses for nodes that must be configured before they start.
+ *
+ * <p>A port that was merely free a moment ago may be assigned to a concurrent test. Each port
+ * therefore keeps an established connection until this JVM exits. The system does not assign such a
+ * port, but a server with {@code SO_REUSEADDR} can still listen on it.
+ */
 public final class FreeAddresses {
+  private static final Queue<Socket> RESERVATIONS = new ConcurrentLinkedQueue<>();
+
   private FreeAddresses() {}
 
   /** Returns distinct local addresses on which nothing listens. */
   public static List<String> of(int count) {
-    List<ServerSocket> open = new ArrayList<>();
-    try {
-      for (int i = 0; i < count; i++) {
-        open.add(new ServerSocket(0));
-      }
-      List<String> found =
-          open.stream().map(socket -> "127.0.0.1:" + socket.getLocalPort()).toList();
-      for (ServerSocket socket : open) {
-        socket.close();
-      }
-      return found;
+    return Stream.generate(() -> "127.0.0.1:" + reservePort()).limit(count).toList();
+  }
+
+  private static int reservePort() {
+    try (ServerSocket server = new ServerSocket()) {
+      InetAddress loopback = InetAddress.getByName("127.0.0.1");
+      server.setReuseAddress(true);
+      server.bind(new InetSocketAddress(loopback, 0));
+      RESERVATIONS.add(new Socket(loopback, server.getLocalPort()));
+      RESERVATIONS.add(server.accept());
+      return server.getLocalPort();
     } catch (IOException failed) {
       throw new UncheckedIOException(failed);
     }
