@@ -54,6 +54,7 @@
     <module>services/tasks</module>
     <module>services/leases</module>
     <module>services/sagas</module>
+    <module>blobs</module>
     <module>gateways/auth</module>
     <module>gateways/http</module>
     <module>gateways/console</module>
@@ -203,6 +204,11 @@
       <dependency>
         <groupId>io.kringle</groupId>
         <artifactId>kringle-sagas</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.kringle</groupId>
+        <artifactId>kringle-blobs</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

@@ -95,6 +95,11 @@
       </dependency>
       <dependency>
         <groupId>io.kringle</groupId>
+        <artifactId>kringle-blobs</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.kringle</groupId>
         <artifactId>kringle-sim</artifactId>
         <version>${project.version}</version>
       </dependency>

@@ -51,6 +51,10 @@
       <groupId>io.kringle</groupId>
       <artifactId>kringle-sagas</artifactId>
     </dependency>
+    <dependency>
+      <groupId>io.kringle</groupId>
+      <artifactId>kringle-blobs</artifactId>
+    </dependency>
 
     <dependency>
       <groupId>io.kringle</groupId>

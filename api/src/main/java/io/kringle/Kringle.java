@@ -127,6 +127,11 @@ public interface Kringle extends AutoCloseable {
     return feature(KringleSagas.class);
   }
 
+  /** Returns the API for blobs: large files that nodes fetch from each other. */
+  default KringleBlobs blobs() {
+    return feature(KringleBlobs.class);
+  }
+
   /**
    * Returns this node's clock. Code that uses no other clock also runs in the virtual time of a
    * simulation.

@@ -50,7 +50,13 @@ public class KringleException extends RuntimeException implements Cloneable {
     /** The lease is not held with this token: it has expired, or was released or revoked. */
     NOT_HELD,
     /** The key has seen a newer fencing token than that of the write. Nothing was written. */
-    FENCED
+    FENCED,
+    /** The ring has no blob with this id or name. */
+    NOT_FOUND,
+    /** Data does not match its hash, or a file changed while it was read. Nothing was stored. */
+    CORRUPT,
+    /** A disk or a disk quota is full. Nothing was stored. */
+    NO_SPACE
   }
 
   /** Creates an exception with a one-line message that gives the reason. */

@@ -70,6 +70,9 @@ public final class ProblemException extends RuntimeException {
       case NOT_A_NUMBER, OVERFLOW -> 409;
       case NOT_HELD -> 409;
       case FENCED -> 412;
+      case NOT_FOUND -> 404;
+      case CORRUPT -> 422;
+      case NO_SPACE -> 507;
       case TOO_LARGE -> 413;
       case SERVICE_ERROR -> 422;
       case REFUSED -> 502;

@@ -1,0 +1,23 @@
+package io.kringle;
+
+import java.time.Instant;
+import java.util.List;
+
+/**
+ * The description of a blob.
+ *
+ * @param id 64 hexadecimal digits
+ * @param length in bytes
+ * @param pieces the number of pieces; zero for an empty blob
+ * @param copies the number of durable copies that the ring maintains
+ * @param created when the blob was first stored
+ * @param names the names that hold this id, sorted
+ */
+public record BlobInfo(
+    String id, long length, int pieces, int copies, Instant created, List<String> names) {
+
+  /** Copies the names. */
+  public BlobInfo {
+    names = List.copyOf(names);
+  }
+}
