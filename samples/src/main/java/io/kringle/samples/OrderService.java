@@ -50,7 +50,7 @@ public final class OrderService {
   private final KringleSaga<Request> sagas;
   private final KringleService<Request, Order> service;
 
-  /** What a customer orders. The customer chooses a unique id. */
+  /** A customer's order. The customer chooses a unique id. */
   public record Request(String id, String item, int quantity) {
     /** Validates the quantity. */
     public Request {

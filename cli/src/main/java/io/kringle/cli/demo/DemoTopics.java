@@ -10,7 +10,10 @@ import java.util.Queue;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 
-/** Demonstrates topics: sends a message to all subscribers, then messages to just one each. */
+/**
+ * Demonstrates topics: publishes to all subscribers, then sends anycasts, each of which reaches one
+ * subscriber.
+ */
 final class DemoTopics {
   static final int ANYCASTS = 100;
 

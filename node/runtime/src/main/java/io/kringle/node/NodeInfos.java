@@ -14,7 +14,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.OptionalLong;
 
-/** Converts a node's view of itself and its arcs to the types of the Java API. */
+/** Converts the internal status of a node and its replicas to the public {@code NodeInfo}. */
 final class NodeInfos {
   private NodeInfos() {}
 

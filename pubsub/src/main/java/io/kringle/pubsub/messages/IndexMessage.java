@@ -11,7 +11,7 @@ public sealed interface IndexMessage extends Message {
   /** The maximum number of entries in a response. */
   int PAGE_SIZE = 100;
 
-  /** What an entry names. */
+  /** The kind of object that an entry names. */
   enum Kind {
     TOPIC,
     DURABLE,

@@ -12,9 +12,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 
 /**
- * Dials back the advertised address of each joining node, which would otherwise wait for replies
- * that cannot reach it. Its handshake waits for the result, and is refused with {@link Unreachable}
- * on failure.
+ * Tests whether a joining node is reachable, by connecting to its advertised address. An
+ * unreachable node would otherwise wait for replies that never arrive. Its handshake waits for the
+ * result, and is refused with {@link Unreachable} on failure.
  *
  * <p>Bounds: each address is dialled once per {@link #TTL}, and at most {@value #MAX_ADDRESSES}
  * addresses in that time, so that a node cannot be used to flood or scan others. Beyond that, a

@@ -2,7 +2,7 @@ package io.kringle.ring.wire;
 
 import io.kringle.ring.Schema;
 
-/** Registers the transport's own messages, which every schema for TCP must contain. */
+/** Registers the control messages of the TCP transport with the serializer. */
 public final class WireMessages {
   public static final int GO_AWAY = 48;
   public static final int UNKNOWN_TYPE = 49;

@@ -3,7 +3,7 @@ package io.kringle.calls;
 import io.kringle.ring.Bytes;
 
 /**
- * What a service's handler has answered: a response, or an expected error.
+ * The result of a service's handler: a response, or an expected error.
  *
  * @param payload the response, or the body of the error
  * @param errorCode empty for a response

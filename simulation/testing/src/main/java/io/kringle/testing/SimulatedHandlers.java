@@ -21,7 +21,7 @@ import java.util.function.BooleanSupplier;
  * handler propagates to the test.
  */
 final class SimulatedHandlers {
-  /** How long interrupted handlers have to finish, as on a real node. */
+  /** The grace period for interrupted handlers, as on a real node. */
   private static final Duration AFTER_INTERRUPT = Duration.ofSeconds(1);
 
   private final HandlerOwner node;

@@ -65,7 +65,7 @@ public final class SimulatedRing<S> implements AutoCloseable {
   private final SplittableRandom random;
   private final List<SimulatedMember<S>> members = new ArrayList<>();
 
-  /** How far the time of day is ahead of the default. */
+  /** The offset of the wall clock from its default. */
   private Duration ahead = Duration.ZERO;
 
   SimulatedRing(SimulatedHost host, Function<Kringle, S> application) {

@@ -23,7 +23,7 @@ final class BootTimeClock {
 
   private final AtomicReference<Offsets> offsets;
 
-  /** How far the wall clock is ahead of the monotonic clock, and the sum of its forward jumps. */
+  /** The offset of the wall clock from the monotonic clock, and the sum of its forward jumps. */
   private record Offsets(long ahead, long slept) {}
 
   BootTimeClock(LongSupplier nanos, LongSupplier wallMillis) {

@@ -5,8 +5,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /**
- * The Java API of one feature of a node, such as the store. It is thread-safe, and outlives the
- * restarts that replace the feature's {@link Layer}.
+ * Implements the Java API of one feature, such as the store, on a running node. It is thread-safe,
+ * and outlives the restarts that replace the feature's {@link Layer}.
  */
 public interface FeatureRuntime {
   /** Returns the objects that {@code Kringle.feature} provides, by their interface. */

@@ -4,7 +4,7 @@ import io.kringle.ring.settings.SettingsReader;
 import java.util.List;
 import java.util.Optional;
 
-/** The settings of all features of a node: one record of each type. */
+/** Holds the settings objects of all features of a node, which are looked up by class. */
 public record FeatureSettings(List<Record> all) {
   public FeatureSettings {
     all = List.copyOf(all);

@@ -131,7 +131,7 @@ public sealed interface LeaseMessage extends Message {
   /** Acts on the lease that has a token. A renewal is answered by {@link Queued}. */
   record ByToken(long id, Action action, String name, long token) implements LeaseMessage {
 
-    /** What to do with the lease. */
+    /** The operation on the lease. */
     public enum Action {
       RENEW,
       RELEASE,

@@ -25,7 +25,7 @@ import java.util.function.Consumer;
  */
 public final class LeaseClient {
 
-  /** How long a stopping node waits for its releases. Unreleased leases expire. */
+  /** The timeout for releasing leases when the node stops. Unreleased leases expire. */
   private static final Duration STOP_TIMEOUT = Duration.ofSeconds(2);
 
   private static final Failure STOPPING = Failure.of(Failure.Kind.CLOSED, "the node is stopping");

@@ -32,7 +32,7 @@ final class LeaseServer implements ItemCollections.Handler, ShardLeader.Observer
   private final Consumer<LeaseMessage.Granted> localGrants;
   private final LedCollections<ShardLeader> leaders;
 
-  /** What the terms that ended recently knew, by shard; see {@link LeaseExpiry}. */
+  /** The state of recently ended terms, by shard; see {@link LeaseExpiry}. */
   private final Map<Id, Map<Silence, Long>> knownSilences = new HashMap<>();
 
   private boolean isLoadScheduled;

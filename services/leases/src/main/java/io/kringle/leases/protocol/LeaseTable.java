@@ -28,7 +28,7 @@ final class LeaseTable {
   private final CollectionView view;
   private final Map<String, LeaseItem> items = new HashMap<>();
 
-  /** What each edited key held before the uncommitted edits. */
+  /** The value of each edited key before the uncommitted edits. */
   private final Map<String, Optional<LeaseItem>> undo = new LinkedHashMap<>();
 
   private final Map<Long, Ticket> byToken = new LinkedHashMap<>();

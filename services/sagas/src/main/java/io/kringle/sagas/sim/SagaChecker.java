@@ -45,7 +45,7 @@ final class SagaChecker {
   private final Map<String, History> sagas = new LinkedHashMap<>();
   private Optional<String> violation = Optional.empty();
 
-  /** What is known of one saga outside the ring. */
+  /** The externally observed history of one saga. */
   private static final class History {
     final Set<String> keys = new HashSet<>();
     final Map<String, Integer> attempts = new HashMap<>();

@@ -155,7 +155,7 @@ final class ReplicaChecker {
       if (different.isPresent()) {
         return different.map(
             key ->
-                "%s and %s have different records of %s, such as '%s'"
+                "the replicas on %s and %s disagree about the contents of %s, for example about the key '%s'"
                     .formatted(leader.at(), member, status.arc(), key));
       }
     }
