@@ -97,7 +97,9 @@ public final class LiveNode implements Kringle {
             platform.loopClock(),
             meters.registry(),
             config.layers().features(),
-            payloadTypes);
+            payloadTypes,
+            platform.sideConnections(),
+            platform.dataDirectory());
     features = Features.all().stream().map(feature -> feature.runtime(context)).toList();
     features.forEach(feature -> apis.putAll(feature.apis()));
     leaving = new LeaveOperation(calls, platform, this::finishWorkToLeave, this::endLeft);

@@ -9,8 +9,10 @@ import io.kringle.node.spi.Handlers;
 import io.kringle.node.spi.Mailbox;
 import io.kringle.node.spi.MetricsSnapshot;
 import io.kringle.node.spi.Waiter;
+import io.kringle.ring.tcp.SideConnections;
 import io.kringle.spi.Frontend;
 import io.micrometer.core.instrument.MeterRegistry;
+import java.nio.file.Path;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
@@ -53,6 +55,16 @@ public interface Platform extends Waiter {
   CompletionStage<Health> health(CompletionStage<Health> ofTheLayers);
 
   KringleClock clock();
+
+  /** Returns the side connections of a node that has real sockets. */
+  default Optional<SideConnections> sideConnections() {
+    return Optional.empty();
+  }
+
+  /** Returns the data directory of a node that has a real one. */
+  default Optional<Path> dataDirectory() {
+    return Optional.empty();
+  }
 
   /** Returns the same clock with tasks that run on the event loop, where no handler delays them. */
   KringleClock loopClock();

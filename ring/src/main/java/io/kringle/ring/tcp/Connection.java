@@ -35,16 +35,19 @@ final class Connection extends ByteToMessageDecoder {
     VERIFYING,
     OPEN,
     RETIRING,
+    /** An open side connection: its bytes are left for the handler that replaces this one. */
+    HANDED_OVER,
     FAILED
   }
 
   private final TransportContext context;
-  private final ConnectionListener listener;
+
   private final Optional<Endpoint> dialled;
   private final HandshakeHandler handshake;
   private final long begun = System.nanoTime();
   private final ConnectionActivity activity = new ConnectionActivity(begun);
 
+  private ConnectionListener listener;
   private Phase phase = Phase.GREETING;
   private @Nullable Channel channel;
   private @Nullable Hello remote;
@@ -65,7 +68,7 @@ final class Connection extends ByteToMessageDecoder {
     this.context = context;
     this.listener = listener;
     this.dialled = dialled;
-    this.handshake = new HandshakeHandler(context, listener, this, wanted, dial);
+    this.handshake = new HandshakeHandler(context, this, wanted, dial);
     this.dial = dial;
   }
 
@@ -195,6 +198,14 @@ final class Connection extends ByteToMessageDecoder {
     return isDialled() == context.self().id().compareTo(hello().id()) < 0;
   }
 
+  ConnectionListener listener() {
+    return listener;
+  }
+
+  void divertToSide() {
+    listener = listener.divertToSide(this);
+  }
+
   HandshakeHandler handshake() {
     return handshake;
   }
@@ -242,7 +253,7 @@ final class Connection extends ByteToMessageDecoder {
     remote = hello;
     dial = dialling;
     answererDials = answering;
-    phase = Phase.OPEN;
+    phase = handshake.side().isPresent() ? Phase.HANDED_OVER : Phase.OPEN;
     activity.opened();
     listener.opened(this);
     if (wasVerifying) {

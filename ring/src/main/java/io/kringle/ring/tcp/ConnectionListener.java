@@ -20,6 +20,9 @@ interface ConnectionListener {
   /** Returns why there is no capacity for an accepted connection, if there is none. */
   Optional<String> refusal(Connection connection, Id id);
 
+  /** Gives up an accepted connection that asks for a side protocol; returns its new listener. */
+  ConnectionListener divertToSide(Connection connection);
+
   int dials();
 
   void opened(Connection connection);

@@ -59,6 +59,12 @@ sealed interface Greeting {
   }
 
   /**
+   * The hello of a node that dials a {@linkplain SideConnections side connection}. It is a kind of
+   * its own, so that a node without side connections refuses it.
+   */
+  record SideHello(Hello hello, String protocol) implements Greeting {}
+
+  /**
    * Refuses the connection.
    *
    * @param permanent whether a retry is useless

@@ -18,6 +18,7 @@ import java.util.Optional;
  * <pre>
  * hello, answer:  min version 1, max version 1, features 8, id 20, incarnation 8, session 8, dial 4,
  *                 ring 1 + 20 (0: absent), wanted 1 + 20 (0: absent), port 2, host length 2, host (UTF-8)
+ * side hello: protocol length 1, protocol (UTF-8), hello
  * refusal, permanent refusal: reason (UTF-8)
  * other ring: ring 20, provisional 1, reason (UTF-8)
  * duplicate: reason (UTF-8)
@@ -43,6 +44,7 @@ final class Handshake {
   private static final int OTHER_RING = 5;
   private static final int DUPLICATE = 6;
   private static final int UNREACHABLE = 7;
+  private static final int SIDE_HELLO = 8;
   private static final int MAX_REASON = 256;
 
   private Handshake() {}
@@ -53,6 +55,10 @@ final class Handshake {
     if (greeting instanceof Hello hello) {
       out.writeByte(hello.answer() ? ANSWER : HELLO).writeShort(0);
       writeHello(out, hello);
+    } else if (greeting instanceof Greeting.SideHello side) {
+      byte[] protocol = side.protocol().getBytes(UTF_8);
+      out.writeByte(SIDE_HELLO).writeShort(0).writeByte(protocol.length).writeBytes(protocol);
+      writeHello(out, side.hello());
     } else if (greeting instanceof Refusal refusal) {
       writeKind(out, refusal);
       out.writeBytes(printable(refusal.reason()).getBytes(UTF_8));
@@ -115,6 +121,10 @@ final class Handshake {
       return switch (kind) {
         case HELLO, ANSWER -> readHello(kind == ANSWER, in);
         case REFUSAL, PERMANENT_REFUSAL -> new Refusal(kind == PERMANENT_REFUSAL, readReason(in));
+        case SIDE_HELLO -> {
+          String protocol = readReason(in.readSlice(in.readUnsignedByte()));
+          yield new Greeting.SideHello(readHello(false, in), protocol);
+        }
         case DUPLICATE -> new Greeting.InUse(readReason(in));
         case UNREACHABLE -> new Greeting.Unreachable(in.readBoolean(), readReason(in));
         case OTHER_RING ->

@@ -24,21 +24,17 @@ import java.util.Optional;
 @SuppressWarnings("FutureReturnValueIgnored")
 final class HandshakeHandler {
   private final TransportContext context;
-  private final ConnectionListener listener;
+
   private final Connection connection;
   private final Optional<Id> wanted;
   private final int dial;
   private final PeerProof proof;
+  private Optional<String> side = Optional.empty();
   private boolean hasGreeted;
 
-  HandshakeHandler(
-      TransportContext context,
-      ConnectionListener listener,
-      Connection connection,
-      Optional<Id> wanted,
-      int dial) {
+  HandshakeHandler(TransportContext context, Connection connection, Optional<Id> wanted, int dial) {
     this.context = context;
-    this.listener = listener;
+
     this.connection = connection;
     this.wanted = wanted;
     this.dial = dial;
@@ -49,11 +45,21 @@ final class HandshakeHandler {
     return connection.channel();
   }
 
+  /** Makes this dial ask for a side connection of the named protocol. */
+  void requestSide(String protocol) {
+    side = Optional.of(protocol);
+  }
+
+  /** Returns the name of the protocol, if this is a side connection. */
+  Optional<String> side() {
+    return side;
+  }
+
   void begin() {
     if (!connection.isDialled()) {
-      listener.accepted(connection);
+      connection.listener().accepted(connection);
     } else if (!Encryption.isOn(channel())) {
-      greet(context.hello(dial, wanted));
+      sendHello();
     }
   }
 
@@ -69,8 +75,13 @@ final class HandshakeHandler {
     if (objection.isPresent()) {
       refuse(new Refusal(true, objection.get()));
     } else if (connection.isDialled()) {
-      greet(context.hello(dial, wanted));
+      sendHello();
     }
+  }
+
+  private void sendHello() {
+    Hello hello = context.hello(dial, wanted);
+    greet(side.isPresent() ? new Greeting.SideHello(hello, side.get()) : hello);
   }
 
   private void greet(Greeting greeting) {
@@ -95,6 +106,12 @@ final class HandshakeHandler {
   private void greeted(Greeting greeting) {
     if (greeting instanceof Hello hello) {
       introduced(hello);
+    } else if (greeting instanceof Greeting.SideHello request && connection.isDialled()) {
+      refuse("unexpected greeting: a side connection of '" + request.protocol() + "'");
+    } else if (greeting instanceof Greeting.SideHello request) {
+      side = Optional.of(request.protocol());
+      connection.divertToSide();
+      introduced(request.hello());
     } else {
       fail(
           proof
@@ -126,6 +143,9 @@ final class HandshakeHandler {
       }
       context.check(hello);
       proof.check(hello, connection.otherEnd());
+      if (side.isPresent() && (hello.ring().isEmpty() || context.ring().ringId().isEmpty())) {
+        throw new HandshakeException("a side connection needs both nodes to have joined the ring");
+      }
       if (wanted.isPresent() && !wanted.get().equals(hello.id())) {
         throw new HandshakeException("a different node answers at this address: " + hello.id());
       }
@@ -133,7 +153,7 @@ final class HandshakeHandler {
       refuse(new Refusal(refused.isPermanent(), refused.ring(), reason(refused)));
       return;
     }
-    if (listener.beginVerification(connection, hello)) {
+    if (connection.listener().beginVerification(connection, hello)) {
       connection.beginVerification();
     } else {
       open(hello);
@@ -152,11 +172,11 @@ final class HandshakeHandler {
       connection.open(hello, dial, hello.dial());
       return;
     }
-    Optional<String> full = listener.refusal(connection, hello.id());
+    Optional<String> full = connection.listener().refusal(connection, hello.id());
     if (full.isPresent()) {
       refuse(full.get());
     } else {
-      int dials = listener.dials();
+      int dials = connection.listener().dials();
       greet(context.answer(dials));
       connection.open(hello, hello.dial(), dials);
     }

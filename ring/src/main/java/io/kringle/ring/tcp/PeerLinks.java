@@ -38,6 +38,7 @@ final class PeerLinks implements ConnectionListener {
 
   private final TransportContext context;
   private final Sockets sockets;
+  private final SideLinks sides;
   private final Map<Id, PeerLink> links = new LinkedHashMap<>();
   private final PendingDials contacts;
   private final Set<Connection> connections = new LinkedHashSet<>();
@@ -55,6 +56,7 @@ final class PeerLinks implements ConnectionListener {
   PeerLinks(TransportContext context, Sockets sockets) {
     this.context = context;
     this.sockets = sockets;
+    this.sides = new SideLinks(context, sockets);
     this.quota =
         new ConnectionQuota(
             context.config(),
@@ -270,6 +272,17 @@ final class PeerLinks implements ConnectionListener {
     return quota.refusal(Optional.of(id), connection.remote());
   }
 
+  @Override
+  public ConnectionListener divertToSide(Connection connection) {
+    connections.remove(connection);
+    sides.accepted(connection);
+    return sides;
+  }
+
+  SideLinks sides() {
+    return sides;
+  }
+
   /** Closes a connection gracefully. */
   private void retire(Connection connection) {
     PeerLink link = links.get(connection.peer().id());
@@ -424,6 +437,7 @@ final class PeerLinks implements ConnectionListener {
   void tick() {
     long now = System.nanoTime();
     quota.pin(pinned.get());
+    sides.tick();
     List.copyOf(connections).forEach(connection -> connection.tick(now));
     links.values().stream()
         .filter(link -> shouldRetire(link, now))
@@ -451,6 +465,7 @@ final class PeerLinks implements ConnectionListener {
   void close(Runnable done) {
     closed = true;
     whenEmpty = done;
+    sides.close();
     for (PeerLink link : links.values()) {
       Connection current = link.current();
       if (current != null && current.isOpen()) {

@@ -270,6 +270,10 @@ public final class TcpTransport {
     links.revoked(fresh);
   }
 
+  SideLinks sideLinks() {
+    return links.sides();
+  }
+
   public TcpStats stats() {
     return context.counters().snapshot(links.size(), context.budget().queued());
   }

@@ -9,6 +9,7 @@ import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import com.typesafe.config.ConfigValueFactory;
 import io.kringle.node.spi.Step;
+import io.kringle.ring.tcp.SideConnections;
 import io.netty.channel.EventLoop;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.epoll.Epoll;
@@ -36,6 +37,7 @@ final class NodeRuntime {
   private final EventLoopGroup group;
   private final ActorSystem<Void> system;
   private final EventLoopWatchdog watch = EventLoopWatchdog.ofProcess();
+  private final SideConnections sideConnections = new SideConnections();
 
   /** Runs the watchdog outside the loop. */
   private final ScheduledExecutorService watcher =
@@ -67,6 +69,11 @@ final class NodeRuntime {
 
   void setSyncTimer(LongConsumer timer) {
     syncTimer = timer;
+  }
+
+  /** Returns the side connections, which each instance of the node attaches to its transport. */
+  SideConnections sideConnections() {
+    return sideConnections;
   }
 
   EventLoopWatchdog watch() {

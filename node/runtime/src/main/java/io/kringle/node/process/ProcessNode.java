@@ -205,6 +205,7 @@ final class ProcessNode implements NodeInstance {
   }
 
   private TcpTransport spawn(TcpTransport bound) {
+    runtime.sideConnections().attach(bound);
     node.complete(
         runtime.spawn(
             NodeActor.create(

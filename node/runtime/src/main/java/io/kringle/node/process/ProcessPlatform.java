@@ -18,6 +18,7 @@ import io.kringle.node.spi.Handlers;
 import io.kringle.node.spi.Mailbox;
 import io.kringle.node.spi.MetricsSnapshot;
 import io.kringle.ring.Endpoint;
+import io.kringle.ring.tcp.SideConnections;
 import io.kringle.spi.Frontend;
 import io.kringle.spi.FrontendContext;
 import io.kringle.spi.HttpSettings;
@@ -29,6 +30,7 @@ import io.micrometer.core.instrument.binder.jvm.JvmThreadMetrics;
 import io.micrometer.core.instrument.binder.system.FileDescriptorMetrics;
 import io.micrometer.core.instrument.binder.system.ProcessorMetrics;
 import io.micrometer.core.instrument.binder.system.UptimeMetrics;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -180,6 +182,16 @@ final class ProcessPlatform implements Platform {
   @Override
   public KringleClock clock() {
     return clock;
+  }
+
+  @Override
+  public Optional<SideConnections> sideConnections() {
+    return Optional.of(runtime.sideConnections());
+  }
+
+  @Override
+  public Optional<Path> dataDirectory() {
+    return config.data();
   }
 
   @Override

@@ -4,7 +4,10 @@ import io.kringle.Kringle;
 import io.kringle.KringleClock;
 import io.kringle.node.spi.admission.AdmissionController;
 import io.kringle.node.spi.json.PayloadTypes;
+import io.kringle.ring.tcp.SideConnections;
 import io.micrometer.core.instrument.MeterRegistry;
+import java.nio.file.Path;
+import java.util.Optional;
 import java.util.function.Supplier;
 
 /**
@@ -16,6 +19,10 @@ import java.util.function.Supplier;
  * @param admission reserves processors, memory and other resources for handlers
  * @param loopClock runs its tasks on the event loop, where no handler can delay them
  * @param payloadTypes serializes the application's objects
+ * @param sideConnections opens the feature's own TCP connections to peers; empty in a simulation
+ * @param dataDirectory the node's data directory, in which a feature may use a subdirectory of its
+ *     own name from {@link FeatureRuntime#attach} on, when the directory is locked; empty if the
+ *     node has none, and in a simulation
  */
 public record NodeContext(
     Kringle node,
@@ -25,7 +32,9 @@ public record NodeContext(
     KringleClock loopClock,
     MeterRegistry meters,
     FeatureSettings settings,
-    PayloadTypes payloadTypes) {
+    PayloadTypes payloadTypes,
+    Optional<SideConnections> sideConnections,
+    Optional<Path> dataDirectory) {
 
   /**
    * Returns the configured name and tags of the node. Unlike {@code node().members().self()}, this
