@@ -114,7 +114,7 @@ final class AccessCheck {
         : result;
   }
 
-  /** Ends an event stream when its token expires or is revoked. */
+  /** Ends a streamed response when its token expires or is revoked. */
   private CompletionStage<Response> revocable(Grant caller, CompletionStage<Response> result) {
     return result.thenApply(
         response ->

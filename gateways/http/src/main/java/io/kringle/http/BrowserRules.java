@@ -128,7 +128,7 @@ final class BrowserRules {
                 .header(
                     "Access-Control-Allow-Headers",
                     "Authorization, Content-Type, If-Match, If-None-Match, Idempotency-Key,"
-                        + " Kringle-Fence, Last-Event-ID, Cache-Control, "
+                        + " Kringle-Fence, Last-Event-ID, Cache-Control, Range, If-Range, "
                         + REQUEST)
                 .header("Access-Control-Max-Age", "600"))
         : Optional.empty();
@@ -143,7 +143,7 @@ final class BrowserRules {
             .header("Access-Control-Allow-Origin", origin.get(0))
             .header(
                 "Access-Control-Expose-Headers",
-                "Allow, ETag, Kringle-Fence, Kringle-Read, Retry-After")
+                "Accept-Ranges, Allow, Content-Range, ETag, Kringle-Fence, Kringle-Read, Retry-After")
         : response;
   }
 

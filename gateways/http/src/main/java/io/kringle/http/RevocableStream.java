@@ -8,7 +8,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
-/** Ends an event stream soon after its token is revoked, expires, or cannot be verified. */
+/** Ends a streamed response soon after its token is revoked, expires, or cannot be verified. */
 final class RevocableStream implements ResponseStream {
   /** The check interval. With the lookup timeout and the cache TTL, it totals less than 10 s. */
   private static final Executor LATER = CompletableFuture.delayedExecutor(3, TimeUnit.SECONDS);
@@ -24,7 +24,7 @@ final class RevocableStream implements ResponseStream {
   }
 
   @Override
-  public Heartbeat heartbeat() {
+  public Optional<Heartbeat> heartbeat() {
     return stream.heartbeat();
   }
 

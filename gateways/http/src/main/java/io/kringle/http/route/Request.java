@@ -85,14 +85,19 @@ public record Request(
 
   /** Reads the body, as {@link BodyReader#read} does; rejects a compressed body with 415. */
   public <T> CompletionStage<T> read(int maxBytes, Function<byte[], CompletionStage<T>> handler) {
+    requireUncompressed();
+    return context.bodies().read(body, maxBytes, handler);
+  }
+
+  /** Rejects a compressed body with 415. */
+  public void requireUncompressed() {
     if (!header("Content-Encoding").orElse("identity").equals("identity")) {
       throw new ProblemException(
           415, "Content-Encoding is not supported: bodies are stored as sent");
     }
-    return context.bodies().read(body, maxBytes, handler);
   }
 
-  /**
+/**
    * Continues a stage on the connection's thread, to keep response encoding off the node's loop.
    */
   public <T> CompletionStage<T> after(CompletionStage<T> stage) {

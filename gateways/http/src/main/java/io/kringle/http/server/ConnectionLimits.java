@@ -10,7 +10,7 @@ import java.time.Duration;
  * @param head the timeout for the request line and headers; for the first request it starts with
  *     the connection and includes the TLS handshake
  * @param idle the maximum time without a request, or without progress in sending a response
- * @param body the timeout for the request body
+ * @param body the timeout for the request body, or for each pause in a streamed one
  * @param response the timeout of the handler, from the end of the request
  */
 public record ConnectionLimits(

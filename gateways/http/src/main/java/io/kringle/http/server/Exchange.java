@@ -50,7 +50,7 @@ final class Exchange {
   private boolean isSending;
   private boolean isAborted;
   private long lastProgress;
-  private long unsent;
+  private long progress;
 
   Exchange(Channel channel, ConnectionLimits limits, HttpRequest head, Listener listener) {
     this.channel = channel;
@@ -118,8 +118,7 @@ final class Exchange {
       return;
     }
     boolean hasLength = response.status() != NO_CONTENT && response.status() != NOT_MODIFIED;
-    if (hasLength) {
-      headers.set("Content-Length", response.body().length);
+    if (hasLength && response.length().isEmpty()) { headers.set("Content-Length", response.body().length);
     }
     // HEAD has the headers of GET (RFC 9110, section 9.3.2).
     boolean hasBody = hasLength && !head.method().equals(HttpMethod.HEAD);
@@ -136,14 +135,10 @@ final class Exchange {
   }
 
   private void sendStream(Response response, ResponseStream source) {
-    if (head.protocolVersion().equals(HttpVersion.HTTP_1_0)) {
-      // The end of the body is that of the connection (RFC 9112, section 6.3).
-      isLast = true;
-      response.headers().set("Connection", "close");
-    } else {
-      response.headers().set("Transfer-Encoding", "chunked");
+    if (response.length().isEmpty()) {
+      frameWithoutLength(response);
     }
-    channel.write(
+channel.write(
         new DefaultHttpResponse(
             HttpVersion.HTTP_1_1,
             HttpResponseStatus.valueOf(response.status()),
@@ -153,12 +148,28 @@ final class Exchange {
     writer.begin();
   }
 
-  private void sentStream() {
-    stream.ifPresent(StreamWriter::close);
-    listener.finished(isLast);
+  private void frameWithoutLength(Response response) {
+    if (head.protocolVersion().equals(HttpVersion.HTTP_1_0)) {
+      // The end of the body is that of the connection (RFC 9112, section 6.3).
+      isLast = true;
+      response.headers().set("Connection", "close");
+    } else {
+      response.headers().set("Transfer-Encoding", "chunked");
+    }
   }
 
-  /**
+  private void sentStream() {
+    stream.ifPresent(StreamWriter::close);
+    // Only the end of the connection tells the client that the rest of a body will not come.
+    boolean isCutShort = response.flatMap(Response::length).orElse(0L) > written();
+    listener.finished(isLast || isCutShort);
+  }
+
+  private long written() {
+    return stream.map(StreamWriter::written).orElse(0L);
+  }
+
+/**
    * Handles a half-close by the client: an incomplete body stays incomplete (RFC 9112, section 8).
    */
   void endOfInput() {
@@ -176,17 +187,18 @@ final class Exchange {
     }
   }
 
-  /** Returns whether the server, and not the client, determines how long the exchange lasts. */
+  /** Returns whether the exchange is a stream or waits for the server, and must not be evicted. */
   boolean isBusy() {
-    return stream.isPresent() || (body.isOver() && !isSending);
+    return stream.isPresent() || ((body.isOver() || (body.isStreamed() && response.isEmpty())) && !isSending);
   }
 
   boolean isHeld() {
     return body.isHeld();
   }
 
-  boolean isStreaming() {
-    return stream.isPresent();
+  /** Returns whether a response without a known end is being sent. */
+  boolean isEndless() {
+    return stream.isPresent() && response.flatMap(Response::length).isEmpty();
   }
 
   void writable() {
@@ -201,7 +213,8 @@ final class Exchange {
     if (isSending) {
       watchProgress(now);
     } else if (response.isEmpty() && body.isLate(now, limits.body())) {
-      body.fail("the client did not send the body within " + limits.body().toSeconds() + " s");
+      String part = body.isStreamed() ? "more of the body" : "the body";
+      body.fail("the client did not send " + part + " within " + limits.body().toSeconds() + " s");
     } else if (response.isEmpty()
         && body.isOver()
         && now - body.lastPart() > limits.response().toNanos()
@@ -215,8 +228,7 @@ final class Exchange {
   /** Closes the connection of a client that has stopped reading. */
   private void watchProgress(long now) {
     long waiting = waitingBytes();
-    if (waiting == 0 || waiting != unsent) {
-      unsent = waiting;
+    if (waiting == 0 || written() - waiting != progress) { progress = written() - waiting;
       lastProgress = now;
     } else if (now - lastProgress > limits.idle().toNanos()) {
       channel.close();

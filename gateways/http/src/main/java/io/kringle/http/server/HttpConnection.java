@@ -251,12 +251,12 @@ final class HttpConnection extends ChannelInboundHandlerAdapter implements Excha
   }
 
   /**
-   * A client may half-close after its request and still read the response, unless that is a stream.
+   * A client may half-close after its request and still read the response, unless that has no known end.
    */
   @Override
   public void userEventTriggered(ChannelHandlerContext context, Object event) {
     if (event instanceof ChannelInputShutdownEvent) {
-      if (exchange.map(Exchange::isStreaming).orElse(false)) {
+      if (exchange.map(Exchange::isEndless).orElse(false)) {
         channel.close();
       } else {
         isInputClosed = true;

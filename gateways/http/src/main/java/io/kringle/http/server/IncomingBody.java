@@ -39,6 +39,7 @@ final class IncomingBody implements RequestBody {
   private Reader reader = NO_READER;
   private boolean isAwaitingContinue;
   private boolean isHeld;
+  private boolean isStreamed;
   private boolean isBroken;
   private boolean isOver;
   private long bytes;
@@ -81,6 +82,12 @@ final class IncomingBody implements RequestBody {
   }
 
   @Override
+  public CompletionStage<Void> stream(Reader by) {
+    isStreamed = true;
+    return read(by);
+  }
+
+  @Override
   public void hold() {
     isHeld = true;
   }
@@ -95,6 +102,10 @@ final class IncomingBody implements RequestBody {
   @Override
   public CompletableFuture<Void> disconnected() {
     return disconnected;
+  }
+
+  boolean isStreamed() {
+    return isStreamed;
   }
 
   boolean isHeld() {
@@ -144,7 +155,8 @@ final class IncomingBody implements RequestBody {
   }
 
   boolean isLate(long now, Duration limit) {
-    return !isOver && now - begun > limit.toNanos();
+    return !isOver
+        && (isStreamed ? !isHeld && now - lastPart > limit.toNanos() : now - begun > limit.toNanos());
   }
 
   /** Returns whether the response should wait for the rest of a body that nobody reads. */
@@ -154,6 +166,6 @@ final class IncomingBody implements RequestBody {
         && !isAwaitingContinue
         && Math.max(bytes, length) <= MAX_DISCARDED
         && now - lastPart <= MAX_SILENCE_NANOS
-        && !isLate(now, limit);
+        && now - begun <= limit.toNanos();
   }
 }

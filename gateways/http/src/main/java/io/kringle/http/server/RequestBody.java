@@ -24,7 +24,18 @@ public interface RequestBody {
    */
   CompletionStage<Void> read(Reader reader);
 
-  /** Defers the parts until {@link #release}. A handler calls this before it returns. */
+  /**
+   * Reads like {@link #read}, but for as long as the body takes: the timeout applies to each pause
+   * of the client, and not while the body is held.
+   */
+  default CompletionStage<Void> stream(Reader reader) {
+    return read(reader);
+  }
+
+  /**
+   * Defers the parts until {@link #release}. A handler calls this before it returns, and a reader
+   * while it takes a part.
+   */
   void hold();
 
   /** Resumes a held body. Called on the connection's thread. */

@@ -37,6 +37,16 @@ public final class Response {
   }
 
   /**
+   * Creates a response whose stream has a known length in bytes. If the stream ends early, the
+   * connection is closed, so that the client notices.
+   */
+  public static Response of(int status, String type, long length, ResponseStream stream) {
+    return new Response(status, NOTHING, Optional.of(stream))
+        .header("Content-Type", type)
+        .header("Content-Length", String.valueOf(length));
+  }
+
+  /**
    * Adds a header and returns this. Illegal characters cause an {@link IllegalArgumentException}.
    */
   public Response header(String name, String value) {
@@ -73,6 +83,11 @@ public final class Response {
 
   Optional<ResponseStream> stream() {
     return stream;
+  }
+
+  /** Returns the length that the handler has declared, for a stream or for {@code HEAD}. */
+  Optional<Long> length() {
+    return header("Content-Length").map(Long::valueOf);
   }
 
   /** Releases a response that will not be sent. */

@@ -22,7 +22,8 @@ public interface ResponseStream {
   @SuppressWarnings("ArrayRecordComponent")
   record Heartbeat(Duration every, byte[] text) {}
 
-  Heartbeat heartbeat();
+  /** Returns the heartbeat; empty if the format of the body has no room for one. */
+  Optional<Heartbeat> heartbeat();
 
   /**
    * Starts the stream. Called once, before {@link #next}.

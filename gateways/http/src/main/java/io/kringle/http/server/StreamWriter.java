@@ -26,6 +26,7 @@ final class StreamWriter {
   private final Runnable sentAll;
   private final AtomicBoolean isWoken = new AtomicBoolean();
   private long lastWrite = System.nanoTime();
+  private long written;
   // Whether the stream had nothing more to send when it was last asked.
   private boolean isCaughtUp;
   private boolean isOver;
@@ -42,7 +43,12 @@ final class StreamWriter {
   void begin() {
     stream.begin(this::wake);
     write();
-    beatAfter(stream.heartbeat().every().toNanos());
+    stream.heartbeat().ifPresent(heartbeat -> beatAfter(heartbeat.every().toNanos()));
+  }
+
+  /** Returns the number of bytes taken from the stream. */
+  long written() {
+    return written;
   }
 
   /** Schedules a write as a separate task, since one may be in progress. Thread-safe. */
@@ -62,7 +68,7 @@ final class StreamWriter {
       isOver = true;
       channel
           .write(LastHttpContent.EMPTY_LAST_CONTENT)
-          .addListener((Future<Void> written) -> sentAll.run());
+          .addListener((Future<Void> write) -> sentAll.run());
     }
     channel.flush();
   }
@@ -81,11 +87,10 @@ final class StreamWriter {
       part = chunk.readableBytes() < CHUNK ? stream.next() : Optional.empty();
     }
     lastWrite = System.nanoTime();
-    channel
-        .write(new DefaultHttpContent(chunk))
+    written += chunk.readableBytes();
+    channel.write(new DefaultHttpContent(chunk))
         .addListener(
-            (Future<Void> written) -> {
-              if (written.isSuccess()) {
+            (Future<Void> write) -> { if (write.isSuccess()) {
                 sent.forEach(Runnable::run);
               }
             });
@@ -98,7 +103,7 @@ final class StreamWriter {
 
   private void beat() {
     write();
-    ResponseStream.Heartbeat heartbeat = stream.heartbeat();
+    ResponseStream.Heartbeat heartbeat = stream.heartbeat().orElseThrow();
     long rest = heartbeat.every().toNanos() - (System.nanoTime() - lastWrite);
     // Being writable is not enough: after a flush, a heartbeat could split an event.
     if (rest <= 0 && isCaughtUp && !isOver && channel.isWritable()) {

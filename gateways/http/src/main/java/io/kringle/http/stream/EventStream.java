@@ -42,8 +42,8 @@ public final class EventStream implements ResponseStream {
   }
 
   @Override
-  public Heartbeat heartbeat() {
-    return new Heartbeat(heartbeat, HEARTBEAT);
+  public Optional<Heartbeat> heartbeat() {
+    return Optional.of(new Heartbeat(heartbeat, HEARTBEAT));
   }
 
   @Override

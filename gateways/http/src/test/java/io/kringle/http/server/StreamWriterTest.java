@@ -22,8 +22,8 @@ class StreamWriterTest {
   /** A stream of an event in these pieces, which then is silent. */
   private record Pieces(Iterator<String> chunks) implements ResponseStream {
     @Override
-    public Heartbeat heartbeat() {
-      return new Heartbeat(Duration.ZERO, HEARTBEAT.getBytes(StandardCharsets.UTF_8));
+    public Optional<Heartbeat> heartbeat() {
+      return Optional.of(new Heartbeat(Duration.ZERO, HEARTBEAT.getBytes(StandardCharsets.UTF_8)));
     }
 
     @Override
