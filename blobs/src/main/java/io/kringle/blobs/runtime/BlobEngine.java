@@ -1,0 +1,86 @@
+package io.kringle.blobs.runtime;
+
+import io.kringle.blobs.content.BlobId;
+import io.kringle.blobs.content.Manifest;
+import io.kringle.blobs.protocol.LocalCopy;
+import io.kringle.node.spi.MetricsSnapshot;
+import java.io.InputStream;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+import java.util.function.LongConsumer;
+
+/**
+ * Stores the blobs of one node on disk, and exchanges their pieces with other nodes. It serves every
+ * copy that it has to any peer that asks.
+ *
+ * <p>All methods are thread-safe, and neither block nor throw. Each stage completes once, on any
+ * thread, and fails only with a {@link io.kringle.KringleException}. Downloads of the same blob
+ * share their pieces. A download fails with {@code UNAVAILABLE} after the stall timeout, {@code
+ * NO_SPACE}, {@code NOT_FOUND} if the blob is {@linkplain #remove removed}, or {@code CLOSED}.
+ */
+public interface BlobEngine {
+
+  /** The reason for which a node keeps a copy. */
+  enum Purpose {
+    /** The copy may be evicted. Leaves the other marks as they are. */
+    CACHE,
+    /** The application has pinned the copy. */
+    PINNED,
+    /** The ring counts on the copy. */
+    DURABLE
+  }
+
+  /** A complete local copy that is neither evicted nor removed until it is closed. */
+  interface Upload {
+    Manifest manifest();
+
+    void close();
+  }
+
+  /** Copies a file into the local store. */
+  CompletionStage<Upload> ingest(Path file);
+
+  /** Copies a stream into the local store, and closes the stream, also after a failure. */
+  CompletionStage<Upload> ingest(InputStream content);
+
+  /**
+   * Marks a copy persistently with its purpose, and downloads its missing pieces.
+   *
+   * @return completes when all pieces are present; unless the purpose is {@code CACHE}, only when
+   *     they are also synced to disk
+   */
+  CompletionStage<Void> fetch(Manifest manifest, Purpose purpose);
+
+  /** Removes the mark of a purpose, if the copy exists. */
+  CompletionStage<Void> release(BlobId id, Purpose purpose);
+
+  /**
+   * Downloads a blob, and replaces the target with it atomically.
+   *
+   * @param progress receives the number of verified bytes, on any thread; does not block
+   */
+  CompletionStage<Void> copyTo(Manifest manifest, Path target, LongConsumer progress);
+
+  /** Starts to download a blob, and opens a range that lies within it. */
+  CompletionStage<InputStream> read(Manifest manifest, long offset, long length);
+
+  /** Deletes a copy whatever its marks, unless it is absent or an {@link Upload} of it is open. */
+  CompletionStage<Void> remove(BlobId id);
+
+  /**
+   * Lists all copies, including those of earlier runs. Called when the node starts and then
+   * periodically, so it must create no directory or thread on a node without blobs.
+   */
+  CompletionStage<List<LocalCopy>> list();
+
+  /** Returns one element of {@link #list}. */
+  CompletionStage<Optional<LocalCopy>> find(BlobId id);
+
+  /** Adds the metrics of transfers and disk space. */
+  void metrics(MetricsSnapshot metrics);
+
+  /** Fails all pending and later operations with {@code CLOSED}, and releases files and threads. */
+  void close();
+}

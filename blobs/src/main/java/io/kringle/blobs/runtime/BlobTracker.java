@@ -1,0 +1,20 @@
+package io.kringle.blobs.runtime;
+
+import io.kringle.blobs.content.BlobId;
+import io.kringle.ring.Peer;
+import java.util.List;
+import java.util.concurrent.CompletionStage;
+
+/** Lets a {@link BlobEngine} find other nodes that have or want a blob. Thread-safe. */
+@FunctionalInterface
+public interface BlobTracker {
+
+  /**
+   * Announces this node to the owner of the blob's id.
+   *
+   * @param isComplete whether this node has all pieces
+   * @return a sample of the other peers. If the tracker knows few peers or is unreachable, the
+   *     sources that the catalog has named are added, so an idle holder need not announce itself
+   */
+  CompletionStage<List<Peer>> announce(BlobId id, boolean isComplete);
+}
