@@ -1,0 +1,504 @@
+package io.kringle.blobs.runtime.disk;
+
+import io.kringle.KringleException;
+import io.kringle.KringleException.Kind;
+import io.kringle.blobs.content.Manifest;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.ByteBuffer;
+import java.nio.channels.ClosedByInterruptException;
+import java.nio.channels.FileChannel;
+import java.nio.file.FileSystemException;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.BitSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BooleanSupplier;
+import java.util.function.IntConsumer;
+import java.util.function.LongConsumer;
+import java.util.function.ObjIntConsumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One node's complete or partial copy of a blob.
+ *
+ * <p>A piece counts as present only after its hash has matched, and is hashed again each time it is
+ * served or read. The state file has one byte each for the format version, the two {@link
+ * KeepReason}s and "synced", then one byte per piece. A piece is marked after it is written, but
+ * without a sync: the marks survive the death of the process, and may be wrong after a power loss
+ * until {@link #sync} has checked them.
+ */
+public final class BlobFile {
+  private static final byte VERSION = 1;
+  private static final int KEEP_REASONS = 1;
+  private static final int SYNCED = 3;
+  private static final int PIECES = 4;
+
+  private final Manifest manifest;
+  private final Context context;
+  private final Path data;
+  private final Path stateFile;
+  private final Path manifestFile;
+  private final DiskSpace.Reservation reservation;
+  private final AtomicLong unsyncedBytes = new AtomicLong();
+
+  /** Orders all changes of the files. Taken before the monitor, which is never held during I/O. */
+  private final Object writeLock = new Object();
+
+  /** For each missing piece, the only writer that may write into the data file. */
+  private final Map<Integer, Object> owners = new ConcurrentHashMap<>();
+
+  // Guarded by the monitor.
+  private final BitSet present = new BitSet();
+  private final BitSet flags = new BitSet();
+  private long changes;
+  private int holds;
+  private @Nullable KringleException downloadFailure;
+
+  /** Whether unsynced pieces of an earlier process are present. */
+  private volatile boolean inherited;
+
+  private volatile @Nullable KringleException removal;
+  private volatile long lastUse;
+
+  /** What all files of a store share. {@code useClock} orders uses, and is ahead of file times. */
+  record Context(
+      BlobDirectory directory,
+      DiskSpace space,
+      AtomicLong useClock,
+      ObjIntConsumer<BlobFile> pieceLost,
+      Runnable evictable) {}
+
+  BlobFile(Manifest manifest, Context context) {
+    this.manifest = manifest;
+    this.context = context;
+    Path directory = context.directory().path();
+    this.data = directory.resolve(manifest.id() + BlobDirectory.DATA);
+    this.stateFile = directory.resolve(manifest.id() + BlobDirectory.STATE);
+    this.manifestFile = directory.resolve(manifest.id() + BlobDirectory.MANIFEST);
+    this.reservation = context.space().new Reservation();
+  }
+
+  /** Creates the files of a blob without pieces. */
+  void create() {
+    FileIo.write(data, 0, ByteBuffer.allocate(0));
+    saveState();
+    FileIo.write(manifestFile, 0, ByteBuffer.wrap(manifest.encode()));
+  }
+
+  /** Reads the state file, or rebuilds it from the data if it is damaged. */
+  void load() throws IOException {
+    byte[] state = Files.exists(stateFile) ? Files.readAllBytes(stateFile) : new byte[0];
+    boolean valid = state.length == PIECES + manifest.pieces() && state[0] == VERSION;
+    long size = data.toFile().length();
+    for (int i = 0; i < manifest.pieces(); i++) {
+      boolean fits = manifest.offset(i) + manifest.pieceLength(i) <= size;
+      present.set(i, fits && (valid ? state[PIECES + i] == 1 : matches(i, (at, chunk) -> {})));
+    }
+    for (int i = KEEP_REASONS; valid && i < PIECES; i++) {
+      flags.set(i, state[i] == 1 && (i != SYNCED || isComplete()));
+    }
+    inherited = !isSynced();
+    lastUse = data.toFile().lastModified();
+    if (!Arrays.equals(state, encodeState())) {
+      FileIo.delete(stateFile);
+      saveState();
+    }
+  }
+
+  private synchronized byte[] encodeState() {
+    byte[] state = new byte[PIECES + manifest.pieces()];
+    state[0] = VERSION;
+    flags.stream().forEach(flag -> state[flag] = 1);
+    present.stream().forEach(piece -> state[PIECES + piece] = 1);
+    return state;
+  }
+
+  private void saveState() {
+    FileIo.write(stateFile, 0, ByteBuffer.wrap(encodeState()));
+  }
+
+  /** Changes a byte of the state file, and then the state in memory. Needs the write lock. */
+  private void set(int index, boolean value) {
+    checkExists();
+    FileIo.write(stateFile, index, ByteBuffer.wrap(new byte[] {(byte) (value ? 1 : 0)}));
+    synchronized (this) {
+      if (index < PIECES) {
+        flags.set(index, value);
+      } else {
+        present.set(index - PIECES, value);
+        changes++;
+        notifyAll();
+      }
+    }
+  }
+
+  public Manifest manifest() {
+    return manifest;
+  }
+
+  /** Returns a copy of the set of present pieces. */
+  public synchronized BitSet pieces() {
+    return (BitSet) present.clone();
+  }
+
+  public synchronized boolean has(int piece) {
+    return present.get(piece);
+  }
+
+  public synchronized boolean isComplete() {
+    return present.cardinality() == manifest.pieces();
+  }
+
+  /** Returns the total length of the present pieces. */
+  public synchronized long presentBytes() {
+    int last = present.length() - 1;
+    return last < 0
+        ? 0
+        : (present.cardinality() - 1L) * manifest.pieceSize() + manifest.pieceLength(last);
+  }
+
+  /** Returns whether the copy is complete and would survive a power loss. */
+  public synchronized boolean isSynced() {
+    return flags.get(SYNCED);
+  }
+
+  public synchronized boolean isKept(KeepReason reason) {
+    return flags.get(KEEP_REASONS + reason.ordinal());
+  }
+
+  synchronized boolean isCache() {
+    return !isKept(KeepReason.DURABLE) && !isKept(KeepReason.PINNED);
+  }
+
+  /** Adds or removes a reason to keep the copy, also across restarts. Blocks. */
+  public void keep(KeepReason reason, boolean keep) {
+    synchronized (writeLock) {
+      if (isKept(reason) == keep) {
+        checkExists();
+        return;
+      }
+      set(KEEP_REASONS + reason.ordinal(), keep);
+      FileIo.sync(stateFile);
+    }
+    context.evictable().run();
+  }
+
+  /** Syncs a complete copy, and returns {@link #isSynced}: false if a piece is missing. Blocks. */
+  public boolean sync() {
+    long before;
+    synchronized (this) {
+      if (isSynced() || !isComplete()) {
+        return isSynced();
+      }
+      before = changes;
+    }
+    for (int piece = 0; inherited && piece < manifest.pieces(); piece++) {
+      verify(piece, (at, chunk) -> {});
+    }
+    inherited = false;
+    List.of(data, manifestFile, context.directory().path()).forEach(FileIo::sync);
+    synchronized (writeLock) {
+      if (changes() == before) {
+        set(SYNCED, true);
+        FileIo.sync(stateFile);
+        return true;
+      }
+    }
+    return sync();
+  }
+
+  private synchronized long changes() {
+    return changes;
+  }
+
+  /** Starts to receive a piece, without blocking. A piece may have several writers at a time. */
+  public PieceWriter write(int piece) {
+    return new PieceWriter(this, context, Objects.checkIndex(piece, manifest.pieces()));
+  }
+
+  /** Returns whether a writer has become the one that writes a piece into the data file. */
+  boolean claim(int piece, Object writer) {
+    synchronized (writeLock) {
+      return !has(piece) && owners.putIfAbsent(piece, writer) == null;
+    }
+  }
+
+  void unclaim(int piece, Object writer) {
+    owners.remove(piece, writer);
+  }
+
+  /** Writes a chunk into the data file, unless the writer has lost its claim. */
+  void writeChunk(int piece, Object writer, long position, ByteBuffer chunk) {
+    synchronized (writeLock) {
+      checkExists();
+      if (writer.equals(owners.get(piece))) {
+        FileIo.write(data, position, chunk);
+      }
+    }
+  }
+
+  /** Marks a verified piece, which is in {@code spill} or was written under the writer's claim. */
+  boolean commit(int piece, Object writer, @Nullable Path spill) {
+    int length = manifest.pieceLength(piece);
+    synchronized (writeLock) {
+      checkExists();
+      if (has(piece) || (spill == null && !writer.equals(owners.get(piece)))) {
+        return false;
+      }
+      owners.remove(piece);
+      if (spill != null) {
+        long offset = manifest.offset(piece);
+        try (FileChannel from = FileChannel.open(spill)) {
+          FileIo.hash(from, 0, length, (at, chunk) -> FileIo.write(data, offset + at, chunk));
+        } catch (IOException e) {
+          throw FileIo.failure("cannot read", spill, e);
+        }
+      }
+      set(PIECES + piece, true);
+    }
+    failReaders(null);
+    reservation.written(length);
+    if (!isCache() && unsyncedBytes.addAndGet(length) >= FileIo.SYNC_BYTES) {
+      unsyncedBytes.set(0);
+      FileIo.sync(data);
+    }
+    return true;
+  }
+
+  /** Makes a file with the whole content this copy's data, which also repairs damaged pieces. */
+  void replaceData(Path content) {
+    synchronized (writeLock) {
+      checkExists();
+      owners.clear();
+      FileIo.rename(content, data);
+      synchronized (this) {
+        present.set(0, manifest.pieces());
+        flags.clear(SYNCED);
+        changes++;
+        notifyAll();
+      }
+      inherited = false;
+      saveState();
+    }
+    reservation.close();
+  }
+
+  /** Verifies a piece for sending. Returns empty if the piece is missing or damaged. Blocks. */
+  public Optional<PieceRegion> serve(int piece) {
+    touch();
+    return verify(piece, (at, chunk) -> {})
+        ? Optional.of(new PieceRegion(data, manifest.offset(piece), manifest.pieceLength(piece)))
+        : Optional.empty();
+  }
+
+  /**
+   * Hashes a piece, and drops and reports it if it is damaged. The chunks that the sink has
+   * received are valid only if the result is true.
+   */
+  boolean verify(int piece, FileIo.ChunkSink sink) {
+    if (!has(piece)) {
+      return false;
+    }
+    if (matches(piece, sink)) {
+      return true;
+    }
+    synchronized (writeLock) {
+      if (removal != null || !has(piece)) {
+        return false;
+      }
+      set(SYNCED, false);
+      set(PIECES + piece, false);
+    }
+    context.pieceLost().accept(this, piece);
+    return false;
+  }
+
+  private boolean matches(int piece, FileIo.ChunkSink sink) {
+    try (FileChannel file = FileChannel.open(data)) {
+      return manifest.matches(
+          piece, FileIo.hash(file, manifest.offset(piece), manifest.pieceLength(piece), sink));
+    } catch (NoSuchFileException gone) {
+      return false;
+    } catch (FileSystemException | ClosedByInterruptException e) {
+      // For example, too many open files: that says nothing about the piece.
+      throw FileIo.failure("cannot read", data, e);
+    } catch (IOException unreadable) {
+      return false;
+    }
+  }
+
+  Path data() {
+    return data;
+  }
+
+  /**
+   * Opens a range for reading, without blocking. The stream holds the blob until it is closed.
+   *
+   * @param length the maximum number of bytes; the range ends with the blob at the latest
+   * @param stallTimeout a read fails with {@code UNAVAILABLE} if no piece arrives for this long
+   * @param missingPiece receives the index of a piece before the reader waits for it
+   */
+  public InputStream read(
+      long offset, long length, Duration stallTimeout, IntConsumer missingPiece) {
+    if (offset < 0 || offset > manifest.length() || length < 0) {
+      throw new KringleException(
+          Kind.INVALID, "the range is outside the blob of " + manifest.length() + " bytes");
+    }
+    long end = offset + Math.min(length, manifest.length() - offset);
+    return new RangeReader(this, offset, end, stallTimeout, missingPiece);
+  }
+
+  /**
+   * Copies the pieces to a file as they arrive, and blocks until the file is complete and synced.
+   * The target is replaced atomically. An interrupt cancels the copy with {@code CLOSED}.
+   *
+   * @param stallTimeout the copy fails with {@code UNAVAILABLE} if no piece arrives for this long
+   * @param progress receives the total number of bytes copied, after each piece
+   */
+  public void copyTo(Path target, Duration stallTimeout, LongConsumer progress) {
+    try (Hold hold = hold()) {
+      TargetCopy.run(hold, context, target.toAbsolutePath(), stallTimeout, progress);
+    }
+  }
+
+  /** Fails readers that need a missing piece, until a piece arrives or the download is resumed. */
+  public synchronized void failReaders(@Nullable KringleException reason) {
+    downloadFailure = reason;
+    notifyAll();
+  }
+
+  /** Waits until one of the wanted pieces is present, and returns it. */
+  synchronized int awaitAny(BitSet wanted, Duration stallTimeout, Hold hold) {
+    long seen = -1;
+    long since = 0;
+    while (true) {
+      checkExists();
+      if (hold.released) {
+        throw new KringleException(Kind.CLOSED, "the stream is closed");
+      }
+      BitSet available = pieces();
+      available.and(wanted);
+      if (!available.isEmpty()) {
+        return available.nextSetBit(0);
+      }
+      if (downloadFailure != null) {
+        throw downloadFailure.withCurrentStack();
+      }
+      if (seen != changes) {
+        seen = changes;
+        since = System.nanoTime();
+      }
+      long left = TimeUnit.NANOSECONDS.convert(stallTimeout) - (System.nanoTime() - since);
+      if (left <= 0) {
+        throw new KringleException(
+            Kind.UNAVAILABLE,
+            "no piece of blob %s has arrived for %d s: no reachable node has piece %d"
+                .formatted(manifest.id(), stallTimeout.toSeconds(), wanted.nextSetBit(0)));
+      }
+      try {
+        TimeUnit.NANOSECONDS.timedWait(this, left);
+      } catch (InterruptedException e) {
+        Thread.currentThread().interrupt();
+        throw FileIo.interrupted();
+      }
+    }
+  }
+
+  /** Reserves space for the missing pieces, until the last hold is closed. */
+  void reserveMissing() {
+    reservation.growTo(manifest.length() - presentBytes());
+    failReaders(null);
+  }
+
+  synchronized Hold hold() {
+    checkExists();
+    holds++;
+    touch();
+    return new Hold();
+  }
+
+  synchronized Optional<Hold> tryHold() {
+    return exists() ? Optional.of(hold()) : Optional.empty();
+  }
+
+  /** Marks a blob as in use, which exempts it from eviction, but not from deletion. */
+  public final class Hold implements AutoCloseable {
+    private boolean released;
+
+    private Hold() {}
+
+    public BlobFile file() {
+      return BlobFile.this;
+    }
+
+    /** Releases the blob, without blocking. Further calls have no effect. */
+    @Override
+    public void close() {
+      synchronized (BlobFile.this) {
+        if (released) {
+          return;
+        }
+        released = true;
+        touch();
+        BlobFile.this.notifyAll();
+        if (--holds > 0) {
+          return;
+        }
+        reservation.close();
+      }
+      context.evictable().run();
+    }
+  }
+
+  private void touch() {
+    lastUse = context.useClock().incrementAndGet();
+  }
+
+  long lastUse() {
+    return lastUse;
+  }
+
+  synchronized boolean isEvictable() {
+    return holds == 0 && isCache();
+  }
+
+  boolean exists() {
+    return removal == null;
+  }
+
+  private void checkExists() {
+    KringleException reason = removal;
+    if (reason != null) {
+      throw reason.withCurrentStack();
+    }
+  }
+
+  /** Fails all current and later operations, unless {@code condition} is false. */
+  boolean retire(KringleException reason, BooleanSupplier condition) {
+    synchronized (writeLock) {
+      synchronized (this) {
+        if (!exists() || !condition.getAsBoolean()) {
+          return false;
+        }
+        removal = reason;
+        notifyAll();
+      }
+    }
+    reservation.close();
+    return true;
+  }
+
+  void deleteFiles() {
+    List.of(manifestFile, stateFile, data).forEach(FileIo::delete);
+  }
+}

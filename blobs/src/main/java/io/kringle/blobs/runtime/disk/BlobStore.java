@@ -1,0 +1,320 @@
+package io.kringle.blobs.runtime.disk;
+
+import io.kringle.KringleBlobs;
+import io.kringle.KringleException;
+import io.kringle.KringleException.Kind;
+import io.kringle.blobs.content.BlobId;
+import io.kringle.blobs.content.Manifest;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.ScheduledThreadPoolExecutor;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import java.util.function.LongConsumer;
+import java.util.function.ToLongFunction;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Stores the blobs of one node on disk.
+ *
+ * <p>Copies without a {@link KeepReason} are a cache. When the cache exceeds its quota, or the disk
+ * lacks space for a new blob, the least recently used copies are evicted. A copy that is
+ * {@linkplain BlobFile.Hold held} is never evicted, so the cache may exceed its quota until the
+ * holds end.
+ */
+public final class BlobStore implements AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(BlobStore.class);
+
+  /** Changed only under the monitor, which is held while files are created or deleted. */
+  private final NavigableMap<BlobId, BlobFile> files = new ConcurrentSkipListMap<>();
+
+  private final long cacheBytes;
+  private final Listener listener;
+  private final BlobFile.Context context;
+  private final Scrubber scrubber = new Scrubber(files);
+  private final AtomicBoolean trimQueued = new AtomicBoolean();
+  private final ScheduledThreadPoolExecutor background =
+      new ScheduledThreadPoolExecutor(
+          1, BlobStore::newThread, new ThreadPoolExecutor.DiscardPolicy());
+  private boolean scrubbing;
+
+  /** Learns of changes that no caller asked for. Called on any thread; must not block. */
+  public interface Listener {
+    /** A piece was damaged on disk and is now missing, so it must be fetched again. */
+    void pieceLost(BlobFile file, int piece);
+
+    /** A cached copy was removed to free space. */
+    void evicted(BlobId id);
+  }
+
+  /**
+   * The contents of a store.
+   *
+   * @param blobs the number of complete and partial copies
+   * @param keptBytes the bytes of durable and pinned copies
+   * @param cacheBytes the bytes of all other copies
+   */
+  public record Usage(int blobs, long keptBytes, long cacheBytes) {}
+
+  BlobStore(
+      Optional<Path> path,
+      long cacheBytes,
+      long storeReserveBytes,
+      Listener listener,
+      ToLongFunction<Path> usableBytes) {
+    this.cacheBytes = cacheBytes;
+    this.listener = listener;
+    BlobDirectory directory = new BlobDirectory(path);
+    DiskSpace space =
+        new DiskSpace(
+            () -> usableBytes.applyAsLong(directory.path()), storeReserveBytes, this::makeRoom);
+    AtomicLong useClock = new AtomicLong(Long.MAX_VALUE / 2);
+    this.context =
+        new BlobFile.Context(directory, space, useClock, this::pieceLost, this::trimLater);
+  }
+
+  /**
+   * Opens a store, and loads the blobs of earlier runs. Blocks if the directory exists. The
+   * directory and the background thread are created with the first blob.
+   *
+   * @param directory a directory for blobs only, or empty for one that {@link #close} deletes
+   * @param cacheBytes the quota of the cache
+   * @param storeReserveBytes the setting {@code store.reserve}; blobs leave twice as much free
+   */
+  public static BlobStore open(
+      Optional<Path> directory, long cacheBytes, long storeReserveBytes, Listener listener) {
+    return new BlobStore(
+            directory, cacheBytes, storeReserveBytes, listener, at -> at.toFile().getUsableSpace())
+        .load();
+  }
+
+  synchronized BlobStore load() {
+    for (Manifest manifest : context.directory().recover()) {
+      BlobFile file = new BlobFile(manifest, context);
+      try {
+        file.load();
+      } catch (IOException e) {
+        background.shutdownNow();
+        throw FileIo.failure("cannot load", file.data(), e);
+      }
+      add(file);
+    }
+    if (!files.isEmpty()) {
+      trimLater();
+    }
+    return this;
+  }
+
+  private static Thread newThread(Runnable task) {
+    Thread thread = new Thread(task, "kringle-blob-scrubber");
+    thread.setDaemon(true);
+    return thread;
+  }
+
+  private void add(BlobFile file) {
+    files.put(file.manifest().id(), file);
+    if (!scrubbing) {
+      scrubbing = true;
+      scrubAfter(Scrubber.PAUSE_BETWEEN_PASSES);
+    }
+  }
+
+  /**
+   * Stores a file as a complete, synced blob. Blocks. Fails with {@code INVALID} if the file cannot
+   * be read, {@code CORRUPT} if it changes meanwhile, {@code TOO_LARGE} or {@code NO_SPACE}.
+   *
+   * @param progress receives the total number of bytes read
+   */
+  public BlobFile.Hold ingest(Path source, LongConsumer progress) {
+    try (Ingest ingest = new Ingest(context, progress)) {
+      ingest.copy(source);
+      return adopt(ingest);
+    }
+  }
+
+  /** Like {@link #ingest(Path, LongConsumer)}, for the rest of a stream, which stays open. */
+  public BlobFile.Hold ingest(InputStream source, LongConsumer progress) {
+    return ingest(source, KringleBlobs.MAX_LENGTH, progress);
+  }
+
+  BlobFile.Hold ingest(InputStream source, long maxLength, LongConsumer progress) {
+    try (Ingest ingest = new Ingest(context, progress)) {
+      ingest.copy(source, maxLength);
+      return adopt(ingest);
+    }
+  }
+
+  private BlobFile.Hold adopt(Ingest ingest) {
+    BlobFile.Hold hold = findOrCreate(ingest.hash(), file -> {});
+    try {
+      hold.file().replaceData(ingest.file());
+      hold.file().sync();
+      return hold;
+    } catch (KringleException e) {
+      hold.close();
+      remove(hold.file(), "discarded", hold.file()::isEvictable);
+      throw e;
+    }
+  }
+
+  /**
+   * Creates a copy without pieces, or resumes the existing one, and reserves space for the missing
+   * pieces while the copy is held. Blocks. Fails with {@code NO_SPACE}.
+   */
+  public BlobFile.Hold create(Manifest manifest) {
+    return findOrCreate(manifest, BlobFile::reserveMissing);
+  }
+
+  private synchronized BlobFile.Hold findOrCreate(Manifest manifest, Consumer<BlobFile> prepare) {
+    BlobFile existing = files.get(manifest.id());
+    BlobFile file = existing != null ? existing : new BlobFile(manifest, context);
+    BlobFile.Hold hold = file.hold();
+    try {
+      prepare.accept(file);
+      if (existing == null) {
+        file.create();
+        add(file);
+      }
+    } catch (KringleException e) {
+      hold.close();
+      if (existing == null) {
+        file.deleteFiles();
+      }
+      throw e;
+    }
+    trimLater();
+    return hold;
+  }
+
+  /** Returns this node's copy of a blob, without blocking. */
+  public Optional<BlobFile> find(BlobId id) {
+    return Optional.ofNullable(files.get(id)).filter(BlobFile::exists);
+  }
+
+  /** Marks this node's copy of a blob as in use, without blocking. */
+  public Optional<BlobFile.Hold> hold(BlobId id) {
+    return find(id).flatMap(BlobFile::tryHold);
+  }
+
+  /** Returns all copies in the order of their ids, without blocking. */
+  public List<BlobFile> list() {
+    return List.copyOf(files.values());
+  }
+
+  /** Returns the current totals, without blocking. */
+  public Usage usage() {
+    List<BlobFile> all = list();
+    long[] bytes = new long[2];
+    all.forEach(file -> bytes[file.isCache() ? 1 : 0] += file.presentBytes());
+    return new Usage(all.size(), bytes[0], bytes[1]);
+  }
+
+  /**
+   * Deletes a copy even if it is kept or held, and returns whether it existed. Its readers and
+   * writers fail with {@code NOT_FOUND}. Blocks.
+   */
+  public synchronized boolean delete(BlobId id) {
+    return find(id).filter(file -> remove(file, "deleted", () -> true)).isPresent();
+  }
+
+  private synchronized boolean remove(BlobFile file, String how, BooleanSupplier condition) {
+    BlobId id = file.manifest().id();
+    if (!file.retire(
+        new KringleException(Kind.NOT_FOUND, "blob " + id + " was " + how), condition)) {
+      return false;
+    }
+    files.remove(id);
+    file.deleteFiles();
+    return true;
+  }
+
+  /** Evicts enough to free {@code bytes}, or nothing if the cache is too small for that. */
+  private synchronized boolean makeRoom(long bytes) {
+    return evictable().mapToLong(BlobFile::presentBytes).sum() >= bytes && evict(bytes);
+  }
+
+  private Stream<BlobFile> evictable() {
+    return files.values().stream().filter(BlobFile::isEvictable);
+  }
+
+  private boolean evict(long bytes) {
+    // Sorts a snapshot, since the times of use change concurrently.
+    List<Map.Entry<Long, BlobFile>> candidates =
+        evictable()
+            .map(file -> Map.entry(file.lastUse(), file))
+            .sorted(Map.Entry.comparingByKey())
+            .toList();
+    long freed = 0;
+    for (int i = 0; i < candidates.size() && freed < bytes; i++) {
+      BlobFile file = candidates.get(i).getValue();
+      if (remove(file, "evicted", file::isEvictable)) {
+        freed += file.presentBytes();
+        listener.evicted(file.manifest().id());
+      }
+    }
+    return freed >= bytes;
+  }
+
+  private void trimLater() {
+    if (!trimQueued.getAndSet(true)) {
+      background.execute(this::trim);
+    }
+  }
+
+  /** Enforces the quota. A copy that is held counts with its full length. */
+  synchronized void trim() {
+    trimQueued.set(false);
+    long used =
+        files.values().stream()
+            .filter(BlobFile::isCache)
+            .mapToLong(file -> file.isEvictable() ? file.presentBytes() : file.manifest().length())
+            .sum();
+    if (used > cacheBytes) {
+      evict(used - cacheBytes);
+    }
+  }
+
+  private void pieceLost(BlobFile file, int piece) {
+    LOG.warn("piece {} of {} is damaged, and must be fetched again", piece, file.data());
+    listener.pieceLost(file, piece);
+  }
+
+  @SuppressWarnings("FutureReturnValueIgnored") // Justification: the task handles its failures.
+  private void scrubAfter(Duration delay) {
+    background.schedule(this::scrub, delay.toNanos(), TimeUnit.NANOSECONDS);
+  }
+
+  private void scrub() {
+    Duration delay = Scrubber.PAUSE_BETWEEN_PASSES;
+    try {
+      delay = scrubber.step();
+    } catch (KringleException e) {
+      if (e.kind() != Kind.CLOSED) {
+        LOG.warn("cannot verify a blob: {}", e.getMessage());
+      }
+    }
+    scrubAfter(delay);
+  }
+
+  /** Fails all readers and writers with {@code CLOSED}. Blocks until no blob is being written. */
+  @Override
+  public synchronized void close() {
+    background.shutdownNow();
+    files.values().forEach(file -> file.retire(FileIo.closed(), () -> true));
+    files.clear();
+    context.directory().close();
+  }
+}

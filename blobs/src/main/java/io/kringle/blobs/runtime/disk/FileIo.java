@@ -1,0 +1,116 @@
+package io.kringle.blobs.runtime.disk;
+
+import io.kringle.KringleException;
+import io.kringle.KringleException.Kind;
+import io.kringle.blobs.content.Manifest;
+import java.io.EOFException;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.ClosedByInterruptException;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
+import java.security.MessageDigest;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** File operations that the classes of the blob store share. All of them block. */
+final class FileIo {
+  /** The unit in which pieces are read. */
+  static final int CHUNK_BYTES = 64 << 10;
+
+  /** Long writes are synced this often, because one large sync delays the syncs of the Raft log. */
+  static final int SYNC_BYTES = 8 << 20;
+
+  private static final Logger LOG = LoggerFactory.getLogger(FileIo.class);
+
+  private FileIo() {}
+
+  /** Receives consecutive parts of a file. */
+  interface ChunkSink {
+    void accept(long position, ByteBuffer chunk);
+  }
+
+  /** Reads a range of a file in chunks, and returns its SHA-256. */
+  static byte[] hash(FileChannel file, long offset, int length, ChunkSink sink) throws IOException {
+    MessageDigest digest = Manifest.newDigest();
+    ByteBuffer chunk = ByteBuffer.allocate(Math.min(CHUNK_BYTES, length));
+    for (int done = 0; done < length; done += CHUNK_BYTES) {
+      read(file, offset + done, chunk.clear().limit(Math.min(CHUNK_BYTES, length - done)));
+      digest.update(chunk.array(), 0, chunk.limit());
+      sink.accept(offset + done, chunk);
+    }
+    return digest.digest();
+  }
+
+  /** Fills an empty buffer up to its limit, and flips it. */
+  static void read(FileChannel file, long position, ByteBuffer into) throws IOException {
+    while (into.hasRemaining()) {
+      if (file.read(into, position + into.position()) < 0) {
+        throw new EOFException("the file is truncated");
+      }
+    }
+    into.flip();
+  }
+
+  /** Writes all remaining bytes, and creates the file if necessary. */
+  static void write(Path file, long position, ByteBuffer bytes) {
+    try (FileChannel channel =
+        FileChannel.open(file, StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
+      long base = position - bytes.position();
+      while (bytes.hasRemaining()) {
+        channel.write(bytes, base + bytes.position());
+      }
+    } catch (IOException e) {
+      throw failure("cannot write", file, e);
+    }
+  }
+
+  /** Syncs a file or a directory. */
+  static void sync(Path file) {
+    try (FileChannel channel = FileChannel.open(file)) {
+      channel.force(false);
+    } catch (IOException e) {
+      throw failure("cannot sync", file, e);
+    }
+  }
+
+  /** Renames a file atomically, replacing the target. */
+  static void rename(Path from, Path to) {
+    try {
+      Files.move(from, to, StandardCopyOption.ATOMIC_MOVE);
+    } catch (IOException e) {
+      throw failure("cannot write", to, e);
+    }
+  }
+
+  /** Deletes a file if it exists. A failure is only logged, so that it hides no earlier failure. */
+  static void delete(Path file) {
+    try {
+      Files.deleteIfExists(file);
+    } catch (IOException e) {
+      LOG.warn("cannot delete {}: {}", file, e.toString());
+    }
+  }
+
+  static KringleException failure(String action, Path file, IOException cause) {
+    if (cause instanceof ClosedByInterruptException) {
+      return interrupted();
+    }
+    // Java exposes ENOSPC and EDQUOT only as text.
+    String reason = cause.toString();
+    boolean full = reason.contains("No space left") || reason.contains("quota exceeded");
+    return new KringleException(
+        full ? Kind.NO_SPACE : Kind.UNAVAILABLE, action + " " + file + ": " + reason, cause);
+  }
+
+  static KringleException interrupted() {
+    return new KringleException(Kind.CLOSED, "the transfer was interrupted");
+  }
+
+  static KringleException closed() {
+    return new KringleException(Kind.CLOSED, "the node is closed");
+  }
+}

@@ -1,0 +1,130 @@
+package io.kringle.blobs.runtime.disk;
+
+import io.kringle.KringleBlobs;
+import io.kringle.KringleException;
+import io.kringle.KringleException.Kind;
+import io.kringle.blobs.content.Manifest;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.ByteBuffer;
+import java.nio.channels.ClosedByInterruptException;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.BasicFileAttributes;
+import java.util.Map;
+import java.util.function.LongConsumer;
+
+/**
+ * Copies new content into a temporary file of the blob store, and computes its manifest. The piece
+ * size depends on the total length, so the pieces are hashed after the copy.
+ */
+final class Ingest implements AutoCloseable {
+  private static final int BUFFER_BYTES = 256 << 10;
+
+  private final Path file;
+  private final DiskSpace space;
+  private final DiskSpace.Reservation reservation;
+  private final LongConsumer progress;
+  private long length;
+
+  Ingest(BlobFile.Context context, LongConsumer progress) {
+    this.file = context.directory().newFile(BlobDirectory.TEMPORARY);
+    this.space = context.space();
+    this.reservation = space.new Reservation();
+    this.progress = progress;
+  }
+
+  void copy(Path source) {
+    try {
+      if (!Files.readAttributes(source, BasicFileAttributes.class).isRegularFile()) {
+        throw new KringleException(Kind.INVALID, "cannot read " + source + ": not a regular file");
+      }
+      Map<String, Object> before = version(source);
+      long size = Files.size(source);
+      if (size > KringleBlobs.MAX_LENGTH) {
+        throw tooLarge();
+      }
+      reservation.growTo(size);
+      try (InputStream in = Files.newInputStream(source)) {
+        boolean ended = append(in, size);
+        if (!ended || length != size || !Files.exists(source) || !before.equals(version(source))) {
+          throw new KringleException(
+              Kind.CORRUPT, source + " changed while it was read: retry when it is complete");
+        }
+      }
+    } catch (ClosedByInterruptException e) {
+      throw FileIo.interrupted();
+    } catch (IOException e) {
+      throw new KringleException(Kind.INVALID, "cannot read " + source + ": " + e, e);
+    }
+  }
+
+  private static Map<String, Object> version(Path source) throws IOException {
+    return Files.readAttributes(source, "size,lastModifiedTime,fileKey");
+  }
+
+  void copy(InputStream source, long maxLength) {
+    try {
+      if (!append(source, maxLength)) {
+        throw tooLarge();
+      }
+    } catch (IOException e) {
+      throw new KringleException(
+          e.getCause() instanceof KringleException known ? known.kind() : Kind.INVALID,
+          "the upload was aborted, and nothing was stored: " + e,
+          e);
+    }
+  }
+
+  private static KringleException tooLarge() {
+    return new KringleException(Kind.TOO_LARGE, "a blob has at most 64 GiB: split the content");
+  }
+
+  /** Returns false if the source has more than {@code maxLength} bytes. */
+  private boolean append(InputStream source, long maxLength) throws IOException {
+    byte[] buffer = new byte[BUFFER_BYTES];
+    int count;
+    do {
+      count = source.readNBytes(buffer, 0, buffer.length);
+      if (length + count > maxLength) {
+        return false;
+      }
+      reservation.growTo(count);
+      space.check(count);
+      FileIo.write(file, length, ByteBuffer.wrap(buffer, 0, count));
+      reservation.written(count);
+      length += count;
+      if (length % FileIo.SYNC_BYTES < count) {
+        FileIo.sync(file);
+      }
+      progress.accept(length);
+    } while (count == buffer.length);
+    return true;
+  }
+
+  Manifest hash() {
+    int size = Manifest.pieceSizeFor(length);
+    ByteBuffer hashes = ByteBuffer.allocate(Manifest.piecesFor(length) * Manifest.HASH_BYTES);
+    try (FileChannel channel = FileChannel.open(file)) {
+      for (long offset = 0; offset < length; offset += size) {
+        hashes.put(
+            FileIo.hash(channel, offset, (int) Math.min(size, length - offset), (at, chunk) -> {}));
+      }
+    } catch (IOException e) {
+      throw FileIo.failure("cannot read", file, e);
+    }
+    return Manifest.of(length, hashes.array());
+  }
+
+  Path file() {
+    return file;
+  }
+
+  /** Deletes the file unless it has been renamed. */
+  @Override
+  public void close() {
+    FileIo.delete(file);
+    reservation.close();
+  }
+}

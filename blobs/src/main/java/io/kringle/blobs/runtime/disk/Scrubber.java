@@ -1,0 +1,42 @@
+package io.kringle.blobs.runtime.disk;
+
+import io.kringle.blobs.content.BlobId;
+import java.time.Duration;
+import java.util.Map;
+import java.util.NavigableMap;
+import org.jspecify.annotations.Nullable;
+
+/** Verifies durable and pinned blobs piece by piece, to find damage that no reader has met. */
+final class Scrubber {
+  /** Enough for 340 GiB a day, at well under one percent of a core. */
+  private static final long BYTES_PER_SECOND = 4 << 20;
+
+  static final Duration PAUSE_BETWEEN_PASSES = Duration.ofMinutes(1);
+
+  private final NavigableMap<BlobId, BlobFile> files;
+  private @Nullable BlobFile current;
+  private int piece;
+
+  Scrubber(NavigableMap<BlobId, BlobFile> files) {
+    this.files = files;
+  }
+
+  /** Verifies the next piece, and returns the time until the next step. Not thread-safe. */
+  Duration step() {
+    while (current == null
+        || !current.exists()
+        || current.isCache()
+        || piece == current.manifest().pieces()) {
+      Map.Entry<BlobId, BlobFile> next =
+          current == null ? files.firstEntry() : files.higherEntry(current.manifest().id());
+      piece = 0;
+      if (next == null) {
+        current = null;
+        return PAUSE_BETWEEN_PASSES;
+      }
+      current = next.getValue();
+    }
+    current.verify(piece++, (at, chunk) -> {});
+    return Duration.ofSeconds(current.manifest().pieceSize()).dividedBy(BYTES_PER_SECOND);
+  }
+}

@@ -1,0 +1,97 @@
+package io.kringle.blobs.runtime.disk;
+
+import io.kringle.KringleException;
+import io.kringle.KringleException.Kind;
+import io.kringle.blobs.content.Manifest;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.BitSet;
+import java.util.function.LongConsumer;
+
+/** Copies a blob to a file of the application, through a temporary name in the same directory. */
+final class TargetCopy {
+  private TargetCopy() {}
+
+  static void run(
+      BlobFile.Hold hold,
+      BlobFile.Context context,
+      Path target,
+      Duration stallTimeout,
+      LongConsumer progress) {
+    Path parent = target.getParent();
+    if (parent == null || (Files.exists(target) && !Files.isRegularFile(target))) {
+      throw new KringleException(Kind.INVALID, "cannot write " + target + ": not a regular file");
+    }
+    // The pointer lets the next start of the node remove the temporary file after a crash.
+    Path pointer = context.directory().newFile(BlobDirectory.POINTER);
+    Path temporary =
+        parent.resolve(".kringle-" + BlobDirectory.stem(pointer) + BlobDirectory.TEMPORARY);
+    boolean created = false;
+    try {
+      FileIo.write(pointer, 0, StandardCharsets.UTF_8.encode(temporary.toString()));
+      Files.createFile(temporary);
+      created = true;
+      DiskSpace space =
+          Files.getFileStore(parent).equals(Files.getFileStore(pointer))
+              ? context.space()
+              : new DiskSpace(parent.toFile()::getUsableSpace, 0, bytes -> false);
+      copy(hold, space, temporary, stallTimeout, progress);
+      FileIo.rename(temporary, target);
+    } catch (IOException e) {
+      KringleException failure = FileIo.failure("cannot write", target, e);
+      throw failure.kind() == Kind.UNAVAILABLE
+          ? new KringleException(Kind.INVALID, String.valueOf(failure.getMessage()), e)
+          : failure;
+    } finally {
+      if (created) {
+        FileIo.delete(temporary);
+      }
+      FileIo.delete(pointer);
+    }
+  }
+
+  private static void copy(
+      BlobFile.Hold hold, DiskSpace space, Path to, Duration stallTimeout, LongConsumer progress) {
+    BlobFile file = hold.file();
+    Manifest manifest = file.manifest();
+    BitSet wanted = new BitSet();
+    wanted.set(0, manifest.pieces());
+    BitSet damaged = new BitSet();
+    long copied = 0;
+    try (DiskSpace.Reservation reservation = space.new Reservation()) {
+      reservation.growTo(manifest.length());
+      while (!wanted.isEmpty()) {
+        int piece = file.awaitAny(wanted, stallTimeout, hold);
+        int length = manifest.pieceLength(piece);
+        space.check(length);
+        if (file.verify(piece, (at, chunk) -> FileIo.write(to, at, chunk))) {
+          wanted.clear(piece);
+          reservation.written(length);
+          copied += length;
+          if (copied % FileIo.SYNC_BYTES < length) {
+            FileIo.sync(to);
+          }
+          progress.accept(copied);
+        } else if (damaged.get(piece)) {
+          throw keepsRotting(file, piece);
+        } else {
+          damaged.set(piece);
+        }
+      }
+    }
+    FileIo.sync(to);
+  }
+
+  static KringleException keepsRotting(BlobFile file, int piece) {
+    return new KringleException(
+        Kind.CORRUPT,
+        "piece "
+            + piece
+            + " of "
+            + file.data()
+            + " is damaged again after a repair: check the disk");
+  }
+}
