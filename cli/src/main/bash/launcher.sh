@@ -104,6 +104,8 @@ launch() {
     # The demo ends before the optimizing compiler pays off.
     demo) options+=(-Xmx512m -XX:TieredStopAtLevel=1 "${kill_on_oom[@]}") ;;
     sim | load) options+=("${kill_on_oom[@]}") ;;
+    # Hashing and encrypting gigabytes needs the intrinsics of the optimizing compiler.
+    blob | backup | restore) options+=(-Xmx256m -XX:+UnlockDiagnosticVMOptions -XX:ArchiveRelocationMode=0) ;;
     # One-shot commands must start fast. Relocating the class archive costs more than reading it.
     *) options+=(-Xmx256m -XX:TieredStopAtLevel=1 -XX:+UnlockDiagnosticVMOptions -XX:ArchiveRelocationMode=0) ;;
   esac

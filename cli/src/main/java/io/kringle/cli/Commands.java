@@ -1,6 +1,7 @@
 package io.kringle.cli;
 
 import io.kringle.cli.backup.BackupCommands;
+import io.kringle.cli.blobs.BlobCommand;
 import io.kringle.cli.calls.CallCommands;
 import io.kringle.cli.demo.DemoCommand;
 import io.kringle.cli.leases.LeaseCommands;
@@ -29,6 +30,7 @@ final class Commands {
               TaskCommands.ALL,
               List.of(SagaCommand.class),
               LeaseCommands.ALL,
+              List.of(BlobCommand.class),
               List.of(SimCommand.class, HelpCommand.class, CompletionCommand.class))
           .<Class<?>>flatMap(List::stream)
           .toList();

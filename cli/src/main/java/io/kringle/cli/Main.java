@@ -19,7 +19,8 @@ import picocli.CommandLine.ParseResult;
 /** The entry point of {@code ./kringle}. */
 @Command(
     name = "kringle",
-    description = "A ring of nodes with a replicated store, topics, service calls and task queues.",
+    description =
+        "A ring of nodes with a replicated store, topics, service calls, task queues and blobs.",
     mixinStandardHelpOptions = true,
     versionProvider = VersionProvider.class,
     synopsisSubcommandLabel = "COMMAND",

@@ -54,6 +54,7 @@ class MainTest {
             "node",
             "leave",
             "backup",
+            "blob",
             "restore",
             "node-key",
             "ring-key",

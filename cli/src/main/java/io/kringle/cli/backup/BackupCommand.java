@@ -1,6 +1,8 @@
 package io.kringle.cli.backup;
 
 import io.kringle.cli.client.ClientOptions;
+import io.kringle.cli.client.NodeClient;
+import io.kringle.cli.support.AtomicFile;
 import io.kringle.cli.support.CommandFailure;
 import io.kringle.cli.support.Exit;
 import io.kringle.cli.support.Progress;
@@ -8,13 +10,7 @@ import io.kringle.cli.support.ProgressInputStream;
 import io.kringle.cli.support.Terminal;
 import java.io.IOException;
 import java.io.OutputStream;
-import java.nio.channels.Channels;
-import java.nio.channels.FileChannel;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
-import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.function.LongConsumer;
 import picocli.CommandLine.Command;
@@ -43,6 +39,11 @@ final class BackupCommand implements Callable<Integer> {
       description = "Verify an existing backup file instead of writing one. Needs no running node.")
   private boolean verifies;
 
+  @Option(
+      names = "--blobs",
+      description = "Include the content of all blobs. Default: only their names and descriptions.")
+  private boolean includesBlobs;
+
   @Override
   public Integer call() throws IOException {
     if (verifies) {
@@ -54,7 +55,7 @@ final class BackupCommand implements Callable<Integer> {
       }
       System.err.println("backed up " + write(System.out).text());
     } else {
-      BackupSummary summary = writeFile(Path.of(file).toAbsolutePath());
+      BackupSummary summary = writeFile();
       node.print(summary, "backed up " + summary.text());
     }
     return Exit.DONE;
@@ -67,34 +68,31 @@ final class BackupCommand implements Callable<Integer> {
     }
   }
 
-  private BackupSummary writeFile(Path target) throws IOException {
-    if (Files.exists(target) && !Files.isRegularFile(target)) {
-      throw CommandFailure.usage("'" + file + "' is not a regular file; use - for a pipe");
-    }
-    Path directory = Objects.requireNonNull(target.getParent());
-    if (!Files.isDirectory(directory) || !Files.isWritable(directory)) {
-      throw CommandFailure.usage("cannot create a file in '" + directory + "'");
-    }
-    // A temporary file has the mode 600 from the start.
-    Path partial = Files.createTempFile(directory, "." + target.getFileName(), ".partial");
-    partial.toFile().deleteOnExit();
-    try (FileChannel channel = FileChannel.open(partial, StandardOpenOption.WRITE)) {
-      BackupSummary summary = write(Channels.newOutputStream(channel));
-      channel.force(true);
-      Files.move(partial, target, StandardCopyOption.ATOMIC_MOVE);
+  private BackupSummary writeFile() throws IOException {
+    try (AtomicFile target = AtomicFile.createPrivate(file)) {
+      BackupSummary summary = write(target.out());
+      target.commit();
       return summary;
-    } finally {
-      Files.deleteIfExists(partial);
     }
   }
 
   private BackupSummary write(OutputStream out) throws IOException {
     LongConsumer pacer = rate.pacer();
-    BackupEndpoint ring = new HttpBackupEndpoint(node.client());
+    NodeClient client = node.client();
+    BackupEndpoint ring = new HttpBackupEndpoint(client);
+    BlobBackup blobs = new BlobBackup(client);
     Progress progress = Progress.of("bytes written");
     try {
-      BackupSummary summary = BackupRun.write(ring, out, progress.andThen(pacer));
+      BackupSummary summary =
+          BackupRun.write(
+              ring,
+              includesBlobs ? Optional.of(blobs) : Optional.empty(),
+              out,
+              progress.andThen(pacer));
       progress.finish();
+      if (!includesBlobs) {
+        blobs.warnOfAll("is not in the backup; add --blobs to include it");
+      }
       return summary;
     } catch (CommandFailure | IllegalArgumentException | IOException failure) {
       throw CommandFailure.failed("the backup failed: " + failure.getMessage());

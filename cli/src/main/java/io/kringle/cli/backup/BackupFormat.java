@@ -27,6 +27,12 @@ final class BackupFormat {
   /** Finishes a section. */
   static final byte FINISHED = 'F';
 
+  /** Describes a blob. All blobs come after the last section. */
+  static final byte BLOB = 'B';
+
+  /** The next bytes of the latest blob. */
+  static final byte CONTENT = 'C';
+
   static final byte END = 'E';
 
   private static final byte[] HEADER = "kringle backup 1\n".getBytes(StandardCharsets.US_ASCII);
@@ -131,6 +137,15 @@ final class BackupFormat {
       digest.update(frame);
       size += frame.length;
       return new Frame(type, payload);
+    }
+
+    /** Returns a hash of all bytes that have been read. */
+    byte[] fingerprint() {
+      try {
+        return ((MessageDigest) digest.clone()).digest();
+      } catch (CloneNotSupportedException e) {
+        throw new IllegalStateException("the JDK's SHA-256 can be cloned", e);
+      }
     }
 
     private void require(boolean isIntact) {

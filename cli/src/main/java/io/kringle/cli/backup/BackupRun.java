@@ -24,9 +24,11 @@ final class BackupRun {
   /**
    * Writes a whole backup.
    *
+   * @param blobs the source of the blobs' content, if the backup includes it
    * @param progress receives the number of bytes written after each page, and may block
    */
-  static BackupSummary write(BackupEndpoint ring, OutputStream out, LongConsumer progress)
+  static BackupSummary write(
+      BackupEndpoint ring, Optional<BlobBackup> blobs, OutputStream out, LongConsumer progress)
       throws IOException {
     BackupFormat.FrameWriter file = new BackupFormat.FrameWriter(out);
     BackupVerifier verifier = new BackupVerifier();
@@ -54,7 +56,10 @@ final class BackupRun {
       cursor = page.next();
     } while (cursor.isPresent());
     BackupVerifier.Counts counts = verifier.finish();
+    if (blobs.isPresent()) {
+      blobs.get().writeAll(file, progress);
+    }
     file.end();
-    return BackupSummary.of(counts, file.size());
+    return BackupSummary.of(counts, blobs.map(BlobBackup::copied).orElse(0L), file.size());
   }
 }

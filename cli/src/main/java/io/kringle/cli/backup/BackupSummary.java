@@ -4,16 +4,17 @@ import io.kringle.node.BackupVerifier;
 import java.util.Locale;
 
 /** The amount of data in a backup file, as the commands print it. */
-record BackupSummary(long records, long messages, long items, long bytes) {
-  static BackupSummary of(BackupVerifier.Counts counts, long bytes) {
-    return new BackupSummary(counts.records(), counts.messages(), counts.items(), bytes);
+record BackupSummary(long records, long messages, long items, long blobs, long bytes) {
+  static BackupSummary of(BackupVerifier.Counts counts, long blobs, long bytes) {
+    return new BackupSummary(counts.records(), counts.messages(), counts.items(), blobs, bytes);
   }
 
   String text() {
-    return "%s, %s and %s (%s)"
+    return "%s, %s%s and %s (%s)"
         .formatted(
             count(records, "record"),
             count(messages, "message"),
+            blobs == 0 ? "" : ", " + count(blobs, "blob"),
             count(items, "other item"),
             count(bytes, "byte"));
   }

@@ -1,6 +1,7 @@
 package io.kringle.cli.backup;
 
 import io.kringle.cli.client.ClientOptions;
+import io.kringle.cli.client.NodeClient;
 import io.kringle.cli.support.CommandFailure;
 import io.kringle.cli.support.Exit;
 import io.kringle.cli.support.Progress;
@@ -67,7 +68,9 @@ final class RestoreCommand implements Callable<Integer> {
       throw CommandFailure.usage("a restore reads its input twice, so it needs a regular file");
     }
     LongConsumer pacer = rate.pacer();
-    BackupEndpoint ring = new HttpBackupEndpoint(node.client());
+    NodeClient client = node.client();
+    BackupEndpoint ring = new HttpBackupEndpoint(client);
+    BlobBackup blobs = new BlobBackup(client);
     VerifiedBackup backup = BackupCommand.verify(file);
     Progress progress = Progress.of("bytes restored", backup.summary().bytes());
     ExecutorService writers = Executors.newFixedThreadPool(RestoreRun.MAX_IN_FLIGHT);
@@ -77,17 +80,32 @@ final class RestoreCommand implements Callable<Integer> {
         long merged = run.merge(in, prefix.get());
         progress.finish();
         node.print(Map.of("merged", merged), "merged " + BackupSummary.count(merged, "record"));
-      } else if (run.restore(in)) {
-        progress.finish();
-        node.print(backup.summary(), "restored " + backup.summary().text());
       } else {
-        node.print(
-            new BackupSummary(0, 0, 0, 0),
-            "the ring was already restored from this backup; nothing was written");
+        boolean wrotePages = run.restore(in, blobs::restore);
+        progress.finish();
+        report(backup.summary(), wrotePages, blobs);
       }
     } finally {
       writers.shutdownNow();
     }
     return Exit.DONE;
+  }
+
+  private void report(BackupSummary summary, boolean wrotePages, BlobBackup blobs)
+      throws IOException {
+    if (wrotePages) {
+      node.print(summary, "restored " + summary.text());
+      if (summary.blobs() == 0) {
+        blobs.warnOfAll("was not in the backup; put the files again, or delete the blobs");
+      }
+    } else {
+      long count = blobs.copied();
+      node.print(
+          new BackupSummary(0, 0, 0, count, 0),
+          "the ring was already restored from this backup; "
+              + (count == 0
+                  ? "nothing was written"
+                  : "added " + BackupSummary.count(count, "missing blob")));
+    }
   }
 }

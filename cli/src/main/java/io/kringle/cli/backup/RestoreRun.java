@@ -36,8 +36,13 @@ final class RestoreRun {
     this.progress = progress;
   }
 
-  /** Fills an empty ring; returns false if an earlier run has already written all pages. */
-  boolean restore(InputStream file) throws IOException {
+  /**
+   * Fills an empty ring, and passes on the blobs once the ring is open.
+   *
+   * @return false if an earlier run has already written all pages
+   */
+  boolean restore(InputStream in, VerifiedBackup.BlobConsumer blobs) throws IOException {
+    VerifiedBackup.SecondPass file = backup.reread(in, progress);
     boolean needsPages = ring.begin(plan);
     try {
       if (needsPages) {
@@ -50,24 +55,24 @@ final class RestoreRun {
           "the restore is unfinished, and the ring stays closed until you repeat the command: "
               + failure.getMessage());
     }
+    file.forEachBlob(blobs);
     return needsPages;
   }
 
   /** Writes the records with a prefix to a ring in use, and returns their number. */
   long merge(InputStream file, String prefix) throws IOException {
-    return writePages(file, Optional.of(prefix));
+    return writePages(backup.reread(file, progress), Optional.of(prefix));
   }
 
-  private long writePages(InputStream file, Optional<String> prefix) throws IOException {
+  private long writePages(VerifiedBackup.SecondPass file, Optional<String> prefix)
+      throws IOException {
     Window window = new Window();
-    backup.forEachPage(
-        file,
+    file.forEachPage(
         page -> {
           window.shrinkTo(MAX_IN_FLIGHT - 1);
           window.writes.add(
               CompletableFuture.supplyAsync(() -> ring.write(plan, prefix, page), writers));
-        },
-        progress);
+        });
     window.shrinkTo(0);
     return window.merged;
   }

@@ -7,6 +7,7 @@ import io.kringle.ring.Id;
 import io.kringle.spi.RestorePlan;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.OutputStream;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.BitSet;
@@ -22,6 +23,10 @@ final class VerifiedBackup {
 
   private byte[] digest = new byte[0];
   private long size;
+  private long blobs;
+
+  /** A hash of the file up to and including the first frame after the sections. */
+  private byte[] sectionsFingerprint = new byte[0];
 
   private VerifiedBackup() {}
 
@@ -44,7 +49,7 @@ final class VerifiedBackup {
   private void check(BackupFormat.FrameReader reader, LongConsumer progress) throws IOException {
     int sections = 0;
     BackupFormat.Frame frame = reader.next();
-    for (; frame.type() != BackupFormat.END; frame = reader.next()) {
+    for (; isOfSection(frame); frame = reader.next()) {
       byte[] payload = frame.payload();
       if (frame.type() == BackupFormat.SECTION && payload.length == 2 * Id.BYTES) {
         verifier.startSection(new Arc(Id.fromBytes(payload, 0), Id.fromBytes(payload, Id.BYTES)));
@@ -60,29 +65,78 @@ final class VerifiedBackup {
       progress.accept(reader.size());
     }
     verifier.finish();
+    sectionsFingerprint = reader.fingerprint();
+    for (; frame.type() != BackupFormat.END; frame = reader.next()) {
+      BlobFrames.Header blob = BlobFrames.Header.decode(frame);
+      BlobFrames.verify(blob, new BlobFrames.ContentStream(reader, blob, progress), chunk -> {});
+      blobs++;
+    }
     digest = frame.payload();
     size = reader.size();
   }
 
+  private static boolean isOfSection(BackupFormat.Frame frame) {
+    return frame.type() != BackupFormat.BLOB && frame.type() != BackupFormat.END;
+  }
+
+  /** Starts to read the file again; {@code progress} receives the number of bytes read. */
+  SecondPass reread(InputStream in, LongConsumer progress) throws IOException {
+    return new SecondPass(new BackupFormat.FrameReader(in), progress);
+  }
+
+  /** Receives a blob, whose content it need not read. */
+  interface BlobConsumer {
+    void accept(BlobFrames.Header blob, InputStream content) throws IOException;
+  }
+
   /**
-   * Reads the file again, and passes on the pages of its finished sections.
-   *
-   * @throws CommandFailure if the file has changed since it was verified
+   * Reads the pages of a verified file, and then its blobs. The methods throw a {@link
+   * CommandFailure} if the file has changed since it was verified.
    */
-  void forEachPage(InputStream in, Consumer<byte[]> action, LongConsumer progress)
-      throws IOException {
-    BackupFormat.FrameReader reader = new BackupFormat.FrameReader(in);
-    int sections = 0;
-    BackupFormat.Frame frame = nextUnchanged(reader);
-    for (; frame.type() != BackupFormat.END; frame = nextUnchanged(reader)) {
-      sections += frame.type() == BackupFormat.SECTION ? 1 : 0;
-      if (frame.type() == BackupFormat.PAGE && finished.get(sections)) {
-        action.accept(frame.payload());
-      }
-      progress.accept(reader.size());
+  final class SecondPass {
+    private final BackupFormat.FrameReader reader;
+    private final LongConsumer progress;
+    private BackupFormat.Frame frame;
+
+    private SecondPass(BackupFormat.FrameReader reader, LongConsumer progress) throws IOException {
+      this.reader = reader;
+      this.progress = progress;
+      frame = nextUnchanged(reader);
     }
-    if (!Arrays.equals(frame.payload(), digest)) {
-      throw changed();
+
+    /** Passes on the pages of the finished sections. */
+    void forEachPage(Consumer<byte[]> action) throws IOException {
+      for (int sections = 0; isOfSection(frame); frame = nextUnchanged(reader)) {
+        sections += frame.type() == BackupFormat.SECTION ? 1 : 0;
+        if (frame.type() == BackupFormat.PAGE && finished.get(sections)) {
+          action.accept(frame.payload());
+        }
+        progress.accept(reader.size());
+      }
+      if (!Arrays.equals(reader.fingerprint(), sectionsFingerprint)) {
+        throw changed();
+      }
+    }
+
+    /** Passes on the blobs, and skips the pages if they have not been read. */
+    void forEachBlob(BlobConsumer action) throws IOException {
+      if (blobs == 0) {
+        return;
+      }
+      forEachPage(page -> {});
+      try {
+        for (; frame.type() != BackupFormat.END; frame = reader.next()) {
+          BlobFrames.Header blob = BlobFrames.Header.decode(frame);
+          InputStream content = new BlobFrames.ContentStream(reader, blob, progress);
+          action.accept(blob, content);
+          content.transferTo(OutputStream.nullOutputStream());
+        }
+      } catch (IllegalArgumentException fault) {
+        throw changed();
+      }
+      if (!Arrays.equals(frame.payload(), digest)) {
+        throw changed();
+      }
     }
   }
 
@@ -109,6 +163,6 @@ final class VerifiedBackup {
   }
 
   BackupSummary summary() {
-    return BackupSummary.of(verifier.finish(), size);
+    return BackupSummary.of(verifier.finish(), blobs, size);
   }
 }

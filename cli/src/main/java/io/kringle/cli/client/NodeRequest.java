@@ -10,6 +10,7 @@ import java.io.InputStream;
 import java.net.ConnectException;
 import java.net.URI;
 import java.net.http.HttpClient;
+import java.net.http.HttpHeaders;
 import java.net.http.HttpRequest;
 import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
@@ -17,6 +18,7 @@ import java.net.http.HttpResponse.BodyHandlers;
 import java.net.http.HttpTimeoutException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.StringJoiner;
@@ -35,6 +37,9 @@ public final class NodeRequest {
 
   /** Four times the default interval between the heartbeats of an event stream. */
   private static final Duration IDLE_TIMEOUT = Duration.ofMinutes(1);
+
+  /** A node sends no heartbeats while it waits for the next piece of a blob. */
+  private static final Duration DOWNLOAD_IDLE_TIMEOUT = Duration.ofMinutes(5);
 
   private final HttpClient http;
   private final NodeAddresses addresses;
@@ -100,6 +105,18 @@ public final class NodeRequest {
 
   public NodeRequest body(String text) {
     return body(text.getBytes(StandardCharsets.UTF_8));
+  }
+
+  /**
+   * Streams the body. If the stream throws a {@link CommandFailure}, the request is aborted and
+   * fails with it.
+   *
+   * @param length in bytes, or zero if unknown
+   */
+  public NodeRequest body(InputStream content, long length) {
+    HttpRequest.BodyPublisher chunks = BodyPublishers.ofInputStream(() -> content);
+    body = length == 0 ? chunks : BodyPublishers.fromPublisher(chunks, length);
+    return header("Content-Type", Optional.of("application/octet-stream"));
   }
 
   public NodeRequest json(Object document) {
@@ -176,6 +193,48 @@ public final class NodeRequest {
     }
   }
 
+  /** Like {@link #send}, but waits as long as the node is alive. */
+  public NodeResponse transfer() {
+    return awaitWhileAlive(noTimeout().exchangeAsync(), TIMEOUT).requireSuccess();
+  }
+
+  /** Like {@link #transfer}, but streams the body of the response, which the caller must close. */
+  public Download download() throws IOException {
+    HttpResponse<InputStream> response =
+        awaitWhileAlive(noTimeout().sendAsync(BodyHandlers.ofInputStream()), TIMEOUT);
+    InputStream content = new IdleTimeoutStream(response.body(), DOWNLOAD_IDLE_TIMEOUT);
+    if (response.statusCode() / 100 != 2) {
+      try (content) {
+        new NodeResponse(response, content.readAllBytes()).requireSuccess();
+      }
+    }
+    return new Download(response.headers(), content);
+  }
+
+  /** A successful response whose body is still arriving. */
+  public record Download(HttpHeaders headers, InputStream content) {}
+
+  /** Probes the node at each interval, because a node that hangs keeps its connections open. */
+  <T> T awaitWhileAlive(CompletableFuture<T> pending, Duration interval) {
+    try {
+      while (true) {
+        try {
+          return pending.get(interval.toNanos(), TimeUnit.NANOSECONDS);
+        } catch (TimeoutException stillRunning) {
+          new NodeRequest(http, new NodeAddresses(List.of(base)), "GET", "/livez")
+              .timeout(interval.multipliedBy(4))
+              .exchange();
+        }
+      }
+    } catch (ExecutionException e) {
+      throw unreachable(e.getCause() == null ? e : e.getCause());
+    } catch (InterruptedException e) {
+      throw CommandFailure.interrupted();
+    } finally {
+      pending.cancel(true);
+    }
+  }
+
   /**
    * Opens a stream of server-sent events.
    *
@@ -223,6 +282,11 @@ public final class NodeRequest {
   }
 
   private CommandFailure unreachable(Throwable cause) {
+    for (Throwable each = cause; each != null; each = each.getCause()) {
+      if (each instanceof CommandFailure ofTheBody) {
+        return ofTheBody;
+      }
+    }
     if (addresses.all().size() > 1 && NodeAddresses.isUnsent(cause)) {
       return new CommandFailure(
           Exit.UNAVAILABLE, "none of the nodes " + addresses.all() + " can be reached");

@@ -59,6 +59,7 @@ final class Demo {
     joinSixth();
     restart(killed);
     readThrough(killed, records);
+    pushBlob();
     out.println();
   }
 
@@ -255,6 +256,11 @@ final class Demo {
         killed + " restarted with a different node id than it had before");
     ring.awaitSettled(REPLICAS);
     printRecordCount(killed);
+  }
+
+  private void pushBlob() throws IOException {
+    step("A blob of " + DemoBlob.MIB + " MiB spreads from one node to all others, piece by piece");
+    DemoBlob.run(ring.clients(), out);
   }
 
   private void printRecordCount(String name) {

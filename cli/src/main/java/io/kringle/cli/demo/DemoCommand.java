@@ -19,7 +19,7 @@ import picocli.CommandLine.Spec;
     description = {
       "Run a demo on a ring of five local node processes.",
       "It shows bulk loading, routing, optimistic updates, failover after a daddy node (leader) is"
-          + " killed, publish and anycast, a joining node and a restart.",
+          + " killed, publish and anycast, a joining node, a restart and a blob.",
       "It ends with 'demo: OK', or prints the failure and exits 1. All processes and files are"
           + " removed."
     })

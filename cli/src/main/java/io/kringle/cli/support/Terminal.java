@@ -11,7 +11,7 @@ public final class Terminal {
     return Boolean.getBoolean("kringle.terminal.out");
   }
 
-  static boolean isErr() {
+  public static boolean isErr() {
     return Boolean.getBoolean("kringle.terminal.err");
   }
 

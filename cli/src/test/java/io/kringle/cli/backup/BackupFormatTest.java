@@ -1,11 +1,13 @@
 package io.kringle.cli.backup;
 
 import static io.kringle.cli.backup.SimulatedEndpoint.verify;
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.kringle.Kringle;
 import io.kringle.Retention;
+import io.kringle.blobs.content.Manifest;
 import io.kringle.cli.Golden;
 import io.kringle.cli.support.CommandFailure;
 import io.kringle.node.Schemas;
@@ -26,6 +28,7 @@ import io.kringle.testing.SimulatedRing;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
@@ -35,6 +38,7 @@ import org.junit.jupiter.api.Test;
 /** The bytes of backup files, and files that must be refused. */
 final class BackupFormatTest {
   private static final Codec CODEC = new KryoCodec(Schemas.all());
+  private static final String BLOB = "weights";
   private static final Id LEDGER = Id.ZERO.next();
   private static final Id COLLECTION = Id.MAX;
   private static final Row HEAD =
@@ -83,12 +87,12 @@ final class BackupFormatTest {
   void theFormatIsStable() throws IOException {
     byte[] file = sample();
     Golden.check("backup.txt", HexFormat.of().formatHex(file).replaceAll(".{1,64}", "$0\n"));
-    assertThat(verify(file).summary()).isEqualTo(new BackupSummary(1, 1, 1, file.length));
+    assertThat(verify(file).summary()).isEqualTo(new BackupSummary(1, 1, 1, 0, file.length));
     try (SimulatedRing<Kringle> ring = SimulatedRing.builder().nodes(1).start()) {
       new SimulatedEndpoint(ring).restore(file);
       assertThat(ring.node(0).store().get("key").await().version()).isEqualTo((16L << 40) + 5);
       BackupSummary again = verify(new SimulatedEndpoint(ring).backup()).summary();
-      assertThat(again).isEqualTo(new BackupSummary(1, 1, 1, again.bytes()));
+      assertThat(again).isEqualTo(new BackupSummary(1, 1, 1, 0, again.bytes()));
     }
   }
 
@@ -126,6 +130,56 @@ final class BackupFormatTest {
     assertRefused("no ring can have", file(Id.ZERO, new Row(HEAD.key(), RECORD.value())));
     assertRefused("no ring can have", file(Id.ZERO, new Row("key", ITEM.value())));
     assertRefused("no ring can have", file(Id.ZERO, new Row(CLOCK.key(), ITEM.value())));
+  }
+
+  /** Returns a file with a blob whose header describes {@code BLOB}. */
+  private static byte[] fileWithBlob(String... chunks) throws IOException {
+    ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+    BackupFormat.FrameWriter writer = new BackupFormat.FrameWriter(bytes);
+    writer.write(BackupFormat.SECTION, new byte[2 * Id.BYTES]);
+    writer.write(BackupFormat.PAGE, CODEC.encode(new Content(1_000, 2, 0, List.of())));
+    writer.write(BackupFormat.FINISHED, new byte[0]);
+    Manifest manifest =
+        Manifest.of(BLOB.length(), Manifest.newDigest().digest(BLOB.getBytes(UTF_8)));
+    writer.write(
+        BackupFormat.BLOB, new BlobFrames.Header(manifest.id(), BLOB.length(), 2).encode());
+    for (String chunk : chunks) {
+      writer.write(BackupFormat.CONTENT, chunk.getBytes(UTF_8));
+    }
+    writer.end();
+    return bytes.toByteArray();
+  }
+
+  @Test
+  void theFormatOfBlobsIsStable() throws IOException {
+    byte[] file = fileWithBlob("wei", "ghts");
+    Golden.check("backup-blobs.txt", HexFormat.of().formatHex(file).replaceAll(".{1,64}", "$0\n"));
+    List<String> blobs = new ArrayList<>();
+
+    verify(file)
+        .reread(new ByteArrayInputStream(file), bytes -> {})
+        .forEachBlob((blob, in) -> blobs.add(blob.copies() + new String(in.readAllBytes(), UTF_8)));
+
+    assertThat(blobs).containsExactly(2 + BLOB);
+  }
+
+  @Test
+  void theContentOfABlobMustMatchItsHeader() throws IOException {
+    assertRefused("another id", fileWithBlob("heights"));
+    assertRefused("wrong length", fileWithBlob("weight"));
+    assertRefused("wrong length", fileWithBlob("weights!"));
+    assertRefused("unknown frame", fileWithBlob(BLOB, "!"));
+  }
+
+  @Test
+  void aFileThatChangesAfterItsVerificationIsRefused() throws IOException {
+    VerifiedBackup verified = verify(fileWithBlob(BLOB));
+    var otherRows = verified.reread(new ByteArrayInputStream(sample()), bytes -> {});
+    var otherBlob = verified.reread(new ByteArrayInputStream(fileWithBlob("heights")), bytes -> {});
+
+    assertThatThrownBy(() -> otherRows.forEachPage(page -> {})).hasMessageContaining("changed");
+    assertThatThrownBy(() -> otherBlob.forEachBlob((blob, in) -> {}))
+        .hasMessageContaining("changed");
   }
 
   private static void assertRefused(String reason, byte[] file) {

@@ -147,7 +147,7 @@ final class BackupRunTest {
             ring.crash(2);
           };
       ByteArrayOutputStream file = new ByteArrayOutputStream();
-      assertThatThrownBy(() -> BackupRun.write(endpoint, file, bytes -> {}))
+      assertThatThrownBy(() -> BackupRun.write(endpoint, Optional.empty(), file, bytes -> {}))
           .hasMessageContaining("no leader");
       assertThatThrownBy(() -> SimulatedEndpoint.verify(file.toByteArray()))
           .hasMessageContaining("truncated");

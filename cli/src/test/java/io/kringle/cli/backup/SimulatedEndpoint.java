@@ -32,12 +32,12 @@ final class SimulatedEndpoint implements BackupEndpoint {
 
   byte[] backup() throws IOException {
     ByteArrayOutputStream file = new ByteArrayOutputStream();
-    BackupRun.write(this, file, bytes -> {});
+    BackupRun.write(this, Optional.empty(), file, bytes -> {});
     return file.toByteArray();
   }
 
   boolean restore(byte[] file) throws IOException {
-    return run(file).restore(new ByteArrayInputStream(file));
+    return run(file).restore(new ByteArrayInputStream(file), (blob, content) -> {});
   }
 
   long merge(byte[] file, String prefix) throws IOException {

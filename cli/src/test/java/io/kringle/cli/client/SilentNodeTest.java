@@ -10,6 +10,7 @@ import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.URI;
 import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -27,6 +28,19 @@ class SilentNodeTest {
       assertThatThrownBy(() -> node.get("/v1/watch").stream(TIMEOUT))
           .isInstanceOf(CommandFailure.class)
           .hasMessageContaining("did not respond in time");
+    }
+  }
+
+  @Test
+  void aTransferEndsWhenTheNodeDoesNotAnswerAProbe() throws IOException {
+    try (ServerSocket silent = new ServerSocket(0, 50, InetAddress.getLoopbackAddress())) {
+      NodeClient node = new NodeClient(URI.create("http://127.0.0.1:" + silent.getLocalPort()));
+      CompletableFuture<String> transfer = new CompletableFuture<>();
+
+      assertThatThrownBy(() -> node.post("/v1/blobs").awaitWhileAlive(transfer, TIMEOUT))
+          .isInstanceOf(CommandFailure.class)
+          .hasMessageContaining("did not respond in time");
+      assertThat(transfer).isCancelled();
     }
   }
 

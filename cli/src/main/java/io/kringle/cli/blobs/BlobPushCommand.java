@@ -1,0 +1,89 @@
+package io.kringle.cli.blobs;
+
+import io.kringle.cli.client.ClientOptions;
+import io.kringle.cli.support.CommandFailure;
+import io.kringle.cli.support.Exit;
+import io.kringle.cli.support.Plural;
+import io.kringle.cli.support.Terminal;
+import io.kringle.cli.support.TerminalEscapes;
+import io.kringle.http.model.BlobJson;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.TimeUnit;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** Distributes a blob to many nodes, and prints the result of each. */
+@Command(
+    name = "push",
+    description = {
+      "Make every node download a blob, and print each node's result.",
+      "The command exits 1 if a node failed, and 3 if there is no such blob or no node has the tag."
+    })
+final class BlobPushCommand implements Runnable {
+  @Mixin private final ClientOptions node = new ClientOptions();
+
+  @Parameters(paramLabel = "ID|NAME", description = BlobCommand.BLOB)
+  private String blob = "";
+
+  @Option(names = "--tag", paramLabel = "TAG", description = "Only the nodes with this tag.")
+  private Optional<String> tag = Optional.empty();
+
+  @Override
+  public void run() {
+    BlobClient blobs = new BlobClient(node.client());
+    List<BlobJson.Delivery> results = new ArrayList<>();
+    var push = CompletableFuture.supplyAsync(() -> blobs.push(blob, tag, results::add));
+    BlobJson.Pushed summary;
+    try {
+      if (Terminal.isErr()) {
+        showProgress(blobs, push);
+      }
+      summary = push.join();
+    } catch (CompletionException failure) {
+      throw CommandFailure.unwrap(failure);
+    }
+    results.forEach(result -> node.print(result, format(result)));
+    if (summary.nodes() == 0) {
+      throw new CommandFailure(Exit.NOT_FOUND, "no node has the tag '" + tag.orElse("") + "'");
+    } else if (summary.failed() > 0) {
+      throw CommandFailure.failed(
+          summary.failed() + " of " + Plural.of(summary.nodes(), "node") + " did not get the blob");
+    }
+  }
+
+  private static String format(BlobJson.Delivery result) {
+    String outcome =
+        result
+            .failure()
+            .map(reason -> "failed: " + reason)
+            .orElse(String.format(Locale.ROOT, "ok in %.1f s", result.elapsedMillis() / 1e3));
+    return TerminalEscapes.text(result.name() + ": " + outcome);
+  }
+
+  /** Shows the average progress of the nodes that are still downloading. */
+  private void showProgress(BlobClient blobs, CompletableFuture<BlobJson.Pushed> push) {
+    try (TransferBar bar = new TransferBar("bytes per node", blobs.status(blob).blob().length())) {
+      boolean isDone = false;
+      while (!isDone) {
+        isDone = push.thenApply(any -> true).completeOnTimeout(false, 1, TimeUnit.SECONDS).join();
+        BlobJson.Status status = blobs.status(blob);
+        double pieces =
+            status.nodes().stream()
+                .mapToInt(BlobJson.Copy::pieces)
+                .filter(count -> count < status.blob().pieces())
+                .average()
+                .orElse(push.isDone() ? status.blob().pieces() : 0);
+        bar.accept((long) (status.blob().length() * pieces / Math.max(1, status.blob().pieces())));
+      }
+    } catch (CommandFailure noStatus) {
+      // The push goes on without a bar, and reports its own failure.
+    }
+  }
+}

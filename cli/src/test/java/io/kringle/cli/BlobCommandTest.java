@@ -1,0 +1,134 @@
+package io.kringle.cli;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.kringle.BlobInfo;
+import io.kringle.BlobOptions;
+import io.kringle.Kringle;
+import io.kringle.cli.support.Exit;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.PrintStream;
+import java.io.PrintWriter;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Random;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Isolated;
+
+/** Runs the commands for blobs, and their backup, against real nodes. */
+@Isolated("it captures the output of commands")
+@Timeout(120)
+final class BlobCommandTest {
+  private final byte[] content = new byte[100_000];
+  private final ByteArrayOutputStream err = new ByteArrayOutputStream();
+  @TempDir Path directory;
+  private Path file;
+
+  @BeforeEach
+  void writeFile() throws IOException {
+    new Random(1).nextBytes(content);
+    file = Files.write(directory.resolve("model.bin"), content);
+  }
+
+  private static Kringle start() {
+    return Kringle.builder().name("oven").tags("gpu").http("127.0.0.1:0").startAndWait();
+  }
+
+  /** Runs a command whose standard input is the content, and returns its standard output. */
+  private String run(int exit, Kringle node, Object... arguments) {
+    List<String> all = new ArrayList<>();
+    List.of(arguments).forEach(argument -> all.add(argument.toString()));
+    all.addAll(List.of("--node", node.httpEndpoint().orElseThrow()));
+    InputStream originalIn = System.in;
+    PrintStream originalOut = System.out;
+    PrintStream originalErr = System.err;
+    ByteArrayOutputStream out = new ByteArrayOutputStream();
+    err.reset();
+    System.setIn(new ByteArrayInputStream(content));
+    System.setOut(new PrintStream(out, true, UTF_8));
+    System.setErr(new PrintStream(err, true, UTF_8));
+    try {
+      PrintWriter errors = new PrintWriter(err, true, UTF_8);
+      int actual = Main.line(errors, errors).execute(all.toArray(String[]::new));
+      assertThat(actual).as(err.toString(UTF_8)).isEqualTo(exit);
+    } finally {
+      System.setIn(originalIn);
+      System.setOut(originalOut);
+      System.setErr(originalErr);
+    }
+    return out.toString(UTF_8).strip();
+  }
+
+  @Test
+  void aFileIsStoredFetchedPushedAndDeleted() {
+    Path copy = directory.resolve("copy.bin");
+    try (Kringle node = start()) {
+      String id = run(Exit.DONE, node, "blob", "put", file, "--name", "models/a", "--copies", 1);
+      assertThat(id).matches("[0-9a-f]{64}");
+      assertThat(run(Exit.DONE, node, "blob", "put", "-", "--copies", 1, "--json"))
+          .contains("\"id\":\"" + id);
+      run(Exit.USAGE, node, "blob", "put", file, "--copies", 0);
+
+      assertThat(run(Exit.DONE, node, "blob", "get", "models/a", copy, "--json"))
+          .isEqualTo("{\"id\":\"" + id + "\",\"length\":100000}");
+      assertThat(copy).hasBinaryContent(content);
+      assertThat(run(Exit.DONE, node, "blob", "list"))
+          .matches(id + " +98 KiB +1 copy .*Z  models/a");
+      assertThat(run(Exit.DONE, node, "blob", "push", id, "--tag", "gpu")).startsWith("oven: ok");
+      run(Exit.NOT_FOUND, node, "blob", "push", id, "--tag", "tpu");
+
+      run(Exit.DONE, node, "blob", "pin", id);
+      assertThat(run(Exit.DONE, node, "blob", "stat", id))
+          .containsPattern("oven +7/7 +durable copy, pinned");
+      run(Exit.DONE, node, "blob", "unpin", id);
+      assertThat(run(Exit.DONE, node, "blob", "stat", id, "--json")).contains("\"pinned\":false");
+
+      run(Exit.DONE, node, "blob", "delete", "models/a");
+      run(Exit.NOT_FOUND, node, "blob", "get", id, directory.resolve("gone"));
+      assertThat(directory.toFile().list()).containsExactlyInAnyOrder("model.bin", "copy.bin");
+    }
+  }
+
+  @Test
+  void aBackupIncludesBlobsOnRequest() {
+    Path with = directory.resolve("with.backup");
+    Path without = directory.resolve("without.backup");
+    Path copy = directory.resolve("copy.bin");
+    BlobInfo model;
+    try (Kringle node = start()) {
+      model = node.blobs().put(file, BlobOptions.DEFAULT.name("model").copies(2)).await();
+      node.blobs().put(InputStream.nullInputStream(), BlobOptions.DEFAULT.name("empty")).await();
+      run(Exit.DONE, node, "backup", without);
+      assertThat(err.toString(UTF_8)).contains("2 blobs (98 KiB) is not in the backup");
+      assertThat(run(Exit.DONE, node, "backup", with, "--blobs")).contains("2 blobs");
+      assertThat(run(Exit.DONE, node, "backup", with, "--verify", "--json"))
+          .contains("\"blobs\":2");
+    }
+    try (Kringle node = start()) {
+      assertThat(run(Exit.DONE, node, "restore", with)).contains("2 blobs");
+      assertThat(node.blobs().get("model", copy).await()).isEqualTo(model);
+      assertThat(copy).hasBinaryContent(content);
+      assertThat(node.blobs().get("empty", copy).await().length()).isZero();
+
+      node.blobs().delete("empty").await();
+      assertThat(run(Exit.DONE, node, "restore", with)).endsWith("nothing was written");
+    }
+    try (Kringle node = start()) {
+      run(Exit.DONE, node, "restore", without);
+      assertThat(err.toString(UTF_8)).contains("2 blobs (98 KiB) was not in the backup");
+
+      run(Exit.DONE, node, "blob", "put", file);
+      run(Exit.DONE, node, "blob", "get", "model", copy);
+      assertThat(copy).hasBinaryContent(content);
+    }
+  }
+}
