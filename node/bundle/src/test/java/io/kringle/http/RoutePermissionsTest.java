@@ -108,6 +108,17 @@ class RoutePermissionsTest {
       PUT /v1/pools/{pool}/resources/{resource} -
       DELETE /v1/pools/{pool}/resources/{resource} -
       GET /v1/singletons monitor
+      POST /v1/blobs write
+      GET /v1/blobs read
+      GET /v1/blobs/{blob} read
+      DELETE /v1/blobs/{blob} write
+      GET /v1/blobs/{blob}/status read
+      POST /v1/blobs/{blob}/push write
+      PUT /v1/blobs/{blob}/pin -
+      DELETE /v1/blobs/{blob}/pin -
+      GET /v1/blob-names/{name...} read
+      PUT /v1/blob-names/{name...} write
+      DELETE /v1/blob-names/{name...} write
       POST /v1/broadcast publish
       GET /v1/locate/{key...} read
       GET /v1/ring monitor
@@ -222,15 +233,20 @@ class RoutePermissionsTest {
           "/v1/work/{stream}/{number}/heartbeat",
           "/v1/work/{stream}");
 
+  /** Like {@link #CHECKED_BY_HANDLER}, by id, since other methods of these paths are not. */
+  private static final List<String> CHECKED_BY_BLOB_HANDLER =
+      List.of("putBlob", "getBlob", "getBlobStatus", "pushBlob");
+
   @Test
   void prefixesKeepATokenFromEverythingElse() {
     Grant within = grant(EnumSet.allOf(Role.class), List.of("a"));
     Grant outside = grant(EnumSet.allOf(Role.class), List.of("b"));
     for (Route route : RouteTable.ROUTES) {
       String path = route.path().toString();
-      boolean namesOne = path.contains("{") && !path.matches("/v1/(arcs|tokens|work)/.*");
+      boolean namesOne = path.contains("{") && !path.matches("/v1/(arcs|blobs|tokens|work)/.*");
       boolean isExempt =
           CHECKED_BY_HANDLER.contains(path)
+              || CHECKED_BY_BLOB_HANDLER.contains(route.id())
               || path.matches("/livez|/readyz|/v1/openapi.json|/|/console/.*");
       assertThat(isAllowed(route, within)).as(path).isEqualTo(namesOne || isExempt);
       assertThat(isAllowed(route, outside)).as(path).isEqualTo(isExempt);
@@ -252,7 +268,7 @@ class RoutePermissionsTest {
     for (Route route : RouteTable.ROUTES) {
       String path =
           switch (route.permission().scope()) {
-            case KEY -> route.path().toString().replace("{key...}", ".kringle/tokens/1");
+            case KEY -> route.path().toString().replaceFirst("\\{\\w+\\.{3}}", ".kringle/tokens/1");
             case QUERY -> route.path() + "?prefix=.kringle%2Ftokens";
             default -> "";
           };

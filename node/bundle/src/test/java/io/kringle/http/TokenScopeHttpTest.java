@@ -145,6 +145,28 @@ final class TokenScopeHttpTest {
   }
 
   @Test
+  void aBlobIsReachedOnlyThroughAPermittedName() {
+    String own = json(send(limited, "POST", "/v1/blobs?name=demo", "own")).required("id").asText();
+    String other = json(send(root, "POST", "/v1/blobs?name=other", "x")).required("id").asText();
+    succeed("PUT", "/v1/blob-names/" + SECRET + "?id=" + own, "");
+
+    assertThat(send(limited, "GET", "/v1/blobs/demo", "").body()).isEqualTo("own");
+    assertThat(send(limited, "GET", "/v1/blobs/" + own + "/status", "").body())
+        .contains("demo")
+        .doesNotContain(SECRET);
+    assertThat(send(limited, "POST", "/v1/blobs?name=demo", "own").body()).doesNotContain(SECRET);
+    // The last id is unknown, and begins with the permitted prefix.
+    for (String blob : List.of(SECRET, other, "de".repeat(32))) {
+      assertProblem(send(limited, "GET", "/v1/blobs/" + blob, ""), 403);
+      assertProblem(send(limited, "GET", "/v1/blobs/" + blob + "/status", ""), 403);
+      assertProblem(send(limited, "POST", "/v1/blobs/" + blob + "/push", ""), 403);
+      assertProblem(send(limited, "PUT", "/v1/blob-names/demo?id=" + blob, ""), 403);
+    }
+    assertProblem(send(limited, "POST", "/v1/blobs", "unnamed"), 403);
+    assertProblem(send(limited, "POST", "/v1/blobs?name=other", "overwritten"), 403);
+  }
+
+  @Test
   void aTokenLearnsItsOwnPrefixes() {
     JsonNode caller = json(send(limited, "GET", "/v1/whoami", ""));
 

@@ -3,6 +3,7 @@ package io.kringle.store.http;
 import static io.kringle.http.route.ProblemException.badRequest;
 
 import io.kringle.WriteCondition;
+import io.kringle.http.route.EntityTags;
 import io.netty.handler.codec.http.HttpRequest;
 import java.util.List;
 import java.util.Optional;

@@ -15,6 +15,7 @@ import io.kringle.auth.ReservedKeys;
 import io.kringle.http.model.JsonBytes;
 import io.kringle.http.model.StoreJson;
 import io.kringle.http.route.ContentType;
+import io.kringle.http.route.EntityTags;
 import io.kringle.http.route.Parameters;
 import io.kringle.http.route.Request;
 import io.kringle.http.server.Response;

@@ -11,6 +11,8 @@ import com.microsoft.playwright.Playwright;
 import com.microsoft.playwright.assertions.LocatorAssertions;
 import com.microsoft.playwright.assertions.PlaywrightAssertions;
 import com.microsoft.playwright.options.AriaRole;
+import io.kringle.BlobInfo;
+import io.kringle.BlobOptions;
 import io.kringle.GroupOptions;
 import io.kringle.Kringle;
 import io.kringle.KringleQueue;
@@ -20,6 +22,7 @@ import io.kringle.cli.Main;
 import io.kringle.http.model.HttpJson;
 import io.kringle.http.model.TokenJson;
 import io.kringle.testkit.JvmNode;
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -158,6 +161,26 @@ final class ConsoleBrowserTest {
   }
 
   @Test
+  void theBlobPageFollowsThePiecesOfEachNode() {
+    try (Kringle first = Kringle.builder().name("first").http("127.0.0.1:0").startAndWait()) {
+      BlobOptions options = BlobOptions.DEFAULT.name("models/small").copies(1);
+      BlobInfo blob =
+          first.blobs().put(new ByteArrayInputStream(new byte[3 << 20]), options).await();
+      Locator complete = page.getByLabel(blob.pieces() + " of " + blob.pieces() + " pieces");
+      page.navigate("http://" + first.httpEndpoint().orElseThrow() + "/#/blobs");
+      page.locator("td a").getByText("models/small").click();
+      assertThat(complete).hasCount(1);
+
+      try (Kringle second = Kringle.builder().seeds(first.endpoint()).startAndWait()) {
+        second.blobs().pin(blob.id()).await();
+
+        assertThat(complete).hasCount(2);
+        assertThat(page.getByLabel("Nodes")).containsText("pinned");
+      }
+    }
+  }
+
+  @Test
   void aStaleEditIsRefusedAndAFreshOneKeepsTheExpiry() {
     node.store().put("draft", "first", Duration.ofHours(5)).await();
     signIn(admin, "keys?key=draft");
@@ -272,7 +295,7 @@ final class ConsoleBrowserTest {
   /** The last page comes from this module's resources, and is the example of the guide. */
   @Test
   void everyRegisteredPageLoadsAndFitsAPhone() throws IOException {
-    String[] titles = {"Ring", "Keys", "Topics", "Queues", "Leases", "Sagas", "Visits"};
+    String[] titles = {"Ring", "Keys", "Topics", "Queues", "Leases", "Sagas", "Blobs", "Visits"};
     node.store().increment("visits", 42).await();
     page.setViewportSize(375, 700);
     signIn(admin, "");

@@ -1,7 +1,6 @@
 package io.kringle.http.model;
 
 import io.kringle.BlobDelivery;
-import io.kringle.BlobInfo;
 import io.kringle.BlobStatus;
 import java.time.Instant;
 import java.util.Base64;
@@ -23,12 +22,7 @@ public final class BlobJson {
 
   /** The description of a blob; {@code length} is in bytes. */
   public record Info(
-      String id, long length, int pieces, int copies, Instant created, List<String> names) {
-    public static Info of(BlobInfo blob) {
-      return new Info(
-          blob.id(), blob.length(), blob.pieces(), blob.copies(), blob.created(), blob.names());
-    }
-  }
+      String id, long length, int pieces, int copies, Instant created, List<String> names) {}
 
   /** The response of {@code GET /v1/blobs}; {@code next} is the next page's {@code after}. */
   public record Page(List<Info> blobs, Optional<String> next) {}

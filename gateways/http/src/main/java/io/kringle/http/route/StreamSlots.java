@@ -42,7 +42,7 @@ public final class StreamSlots {
               503,
               max
                   + " event streams are open already, which is this node's maximum (a request that"
-                  + " waits for a lease counts as a stream); retry later")
+                  + " waits for a lease or transfers a blob counts as a stream); retry later")
           .header("Connection", "close");
     }
     Slot slot = new Slot(gauge, bytes);

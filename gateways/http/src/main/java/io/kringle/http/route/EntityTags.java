@@ -1,4 +1,4 @@
-package io.kringle.store.http;
+package io.kringle.http.route;
 
 import static io.kringle.http.route.ProblemException.badRequest;
 
@@ -15,7 +15,7 @@ import java.util.regex.Pattern;
  *
  * @param tags empty: any
  */
-record EntityTags(List<Tag> tags) {
+public record EntityTags(List<Tag> tags) {
   /** An entity tag and the comma or the end after it. */
   private static final Pattern TAG =
       Pattern.compile("\\s*(W/)?\"([\\x21\\x23-\\x7e\\x80-\\xff]*)\"\\s*(,|$)");
@@ -25,10 +25,10 @@ record EntityTags(List<Tag> tags) {
    *
    * @param isWeak whether values with the same tag need not be the same byte for byte
    */
-  record Tag(String text, boolean isWeak) {}
+  public record Tag(String text, boolean isWeak) {}
 
   /** Parses a header, which may span several lines; rejects a malformed one with 400. */
-  static Optional<EntityTags> of(HttpRequest request, String header) {
+  public static Optional<EntityTags> of(HttpRequest request, String header) {
     List<String> lines = request.headers().getAll(header);
     return lines.isEmpty()
         ? Optional.empty()
@@ -52,16 +52,16 @@ record EntityTags(List<Tag> tags) {
     return new EntityTags(List.copyOf(tags));
   }
 
-  boolean isAny() {
+  public boolean isAny() {
     return tags.isEmpty();
   }
 
-  boolean hasStrong(String tag) {
+  public boolean hasStrong(String tag) {
     return isAny() || tags.contains(new Tag(tag, false));
   }
 
   /** Uses weak comparison. */
-  boolean has(String tag) {
+  public boolean has(String tag) {
     return isAny() || tags.stream().anyMatch(one -> one.text().equals(tag));
   }
 }
