@@ -26,6 +26,7 @@ import java.io.InputStreamReader;
 import java.io.SequenceInputStream;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Proxy;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.net.URI;
@@ -157,7 +158,8 @@ final class BlobFaultsHttpTest {
   /** Opens a connection, and sends text in which a bar stands for CRLF. */
   private Socket connect(String text) throws IOException {
     int port = URI.create("http://" + server.endpoint()).getPort();
-    Socket socket = SocketChannel.open(new InetSocketAddress("127.0.0.1", port)).socket();
+    Socket socket =
+        SocketChannel.open(new InetSocketAddress(InetAddress.getLoopbackAddress(), port)).socket();
     clients.add(socket);
     socket.setSoTimeout(Await.millis());
     socket.getOutputStream().write(text.replace("|", "\r\n").getBytes(ISO_8859_1));
