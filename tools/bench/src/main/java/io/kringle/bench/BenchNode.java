@@ -5,6 +5,7 @@ import io.kringle.Kringle;
 import io.kringle.KringleBuilder;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.Arrays;
 import java.util.function.UnaryOperator;
 
 /** Runs a benchmark's node in a child process, with the arguments of {@link BenchRing#add}. */
@@ -16,7 +17,12 @@ final class BenchNode {
     int slot = Integer.parseInt(given[2]);
     KringleBuilder builder =
         BenchRing.builder(
-            Durability.valueOf(given[0]), directory, slot, Integer.parseInt(given[3]), given[5]);
+            Durability.valueOf(given[0]),
+            directory,
+            slot,
+            Integer.parseInt(given[3]),
+            given[5],
+            Arrays.copyOfRange(given, 7, given.length));
     try (Kringle node = builder.seeds(given[4]).startAndWait()) {
       UnaryOperator<String> commands = UnaryOperator.identity();
       switch (NodeRole.valueOf(given[6])) {

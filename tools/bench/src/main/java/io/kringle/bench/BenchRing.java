@@ -37,6 +37,7 @@ final class BenchRing implements AutoCloseable {
   private final Durability durability;
   private final int slots;
   private final String security;
+  private final List<String> settings;
   private final Path directory;
   private final Kringle node;
   private final List<Other> others = new ArrayList<>();
@@ -48,15 +49,21 @@ final class BenchRing implements AutoCloseable {
     }
   }
 
-  /** Starts {@code nodes} nodes in the first of {@code slots} slots; only children get the role. */
-  BenchRing(NodeRole role, String durability, int nodes, int slots, String security)
+  /**
+   * Starts {@code nodes} nodes in the first of {@code slots} slots; only children get the role.
+   *
+   * @param settings of all nodes, each as {@code name=value}
+   */
+  BenchRing(
+      NodeRole role, String durability, int nodes, int slots, String security, String... settings)
       throws IOException {
     this.role = role;
     this.durability = Durability.valueOf(durability.toUpperCase(Locale.ROOT));
     this.slots = slots;
     this.security = security;
+    this.settings = List.of(settings);
     this.directory = Files.createTempDirectory("kringle-bench");
-    this.node = builder(this.durability, directory, 0, slots, security).startAndWait();
+    this.node = builder(this.durability, directory, 0, slots, security, settings).startAndWait();
     for (int slot = 1; slot < nodes; slot++) {
       add(slot);
     }
@@ -88,13 +95,22 @@ final class BenchRing implements AutoCloseable {
   }
 
   static KringleBuilder builder(
-      Durability durability, Path directory, int slot, int slots, String security) {
+      Durability durability,
+      Path directory,
+      int slot,
+      int slots,
+      String security,
+      String... settings) {
     KringleBuilder builder =
         Kringle.builder()
             .replicas(COPIES)
             .durability(durability)
             .set("security.mode", security)
             .id(String.format(Locale.ROOT, "%02x", (2 * slot + 1) * 128 / slots) + ZEROS);
+    for (String setting : settings) {
+      String[] parts = setting.split("=", 2);
+      builder.set(parts[0], parts[1]);
+    }
     return durability == Durability.MEMORY
         ? builder
         : builder.data(directory.resolve("node-" + slot));
@@ -102,18 +118,14 @@ final class BenchRing implements AutoCloseable {
 
   /** Starts another node and waits until it has joined. Its records arrive later. */
   Other add(int slot) throws IOException {
+    List<String> arguments = new ArrayList<>(List.of(durability.name(), directory.toString()));
+    arguments.addAll(List.of(Integer.toString(slot), Integer.toString(slots), node.endpoint()));
+    arguments.addAll(List.of(security, role.name()));
+    arguments.addAll(settings);
     Other other =
         new Other(
             slot,
-            OtherProcess.start(
-                "io.kringle.bench.BenchNode",
-                durability.name(),
-                directory.toString(),
-                Integer.toString(slot),
-                Integer.toString(slots),
-                node.endpoint(),
-                security,
-                role.name()));
+            OtherProcess.start("io.kringle.bench.BenchNode", arguments.toArray(String[]::new)));
     others.add(other);
     return other;
   }

@@ -8,13 +8,14 @@ import java.util.concurrent.CompletionStage;
 
 /**
  * Generates a benchmark's background load: reads and writes of random keys at a fixed rate. Reads
- * and writes are equally frequent, and do not wait for responses. Latencies count from when an
- * operation was due.
+ * and writes are equally frequent, unless reads are turned off, and do not wait for responses.
+ * Latencies count from when an operation was due.
  */
 final class SteadyLoad implements AutoCloseable {
   private final KringleStore store;
   private final int keys;
   private final byte[] value;
+  private final boolean withReads;
   private final SplittableRandom random = new SplittableRandom(1);
   private final Pacer pacer = new Pacer();
 
@@ -25,6 +26,11 @@ final class SteadyLoad implements AutoCloseable {
   private int failed;
 
   SteadyLoad(KringleStore store, int keys, int valueBytes, int perSecond) {
+    this(store, keys, valueBytes, perSecond, true);
+  }
+
+  SteadyLoad(KringleStore store, int keys, int valueBytes, int perSecond, boolean withReads) {
+    this.withReads = withReads;
     this.store = store;
     this.keys = keys;
     this.value = new byte[valueBytes];
@@ -33,7 +39,8 @@ final class SteadyLoad implements AutoCloseable {
 
   private void operate(long due) {
     String key = Preload.key(random.nextInt(keys));
-    CompletionStage<?> answer = random.nextBoolean() ? store.get(key) : store.put(key, value);
+    CompletionStage<?> answer =
+        withReads && random.nextBoolean() ? store.get(key) : store.put(key, value);
     answer.whenComplete((result, failure) -> answered(System.nanoTime() - due, failure != null));
   }
 

@@ -6,11 +6,8 @@ import io.kringle.blobs.content.Manifest;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
-import java.nio.channels.ClosedByInterruptException;
 import java.nio.channels.FileChannel;
-import java.nio.file.FileSystemException;
 import java.nio.file.Files;
-import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
@@ -102,7 +99,12 @@ public final class BlobFile {
     long size = data.toFile().length();
     for (int i = 0; i < manifest.pieces(); i++) {
       boolean fits = manifest.offset(i) + manifest.pieceLength(i) <= size;
-      present.set(i, fits && (valid ? state[PIECES + i] == 1 : matches(i, (at, chunk) -> {})));
+      present.set(
+          i,
+          fits
+              && (valid
+                  ? state[PIECES + i] == 1
+                  : FileIo.matches(data, manifest, i, (at, chunk) -> {})));
     }
     for (int i = KEEP_REASONS; valid && i < PIECES; i++) {
       flags.set(i, state[i] == 1 && (i != SYNCED || isComplete()));
@@ -309,7 +311,7 @@ public final class BlobFile {
     if (!has(piece)) {
       return false;
     }
-    if (matches(piece, sink)) {
+    if (FileIo.matches(data, manifest, piece, sink)) {
       return true;
     }
     synchronized (writeLock) {
@@ -321,20 +323,6 @@ public final class BlobFile {
     }
     context.pieceLost().accept(this, piece);
     return false;
-  }
-
-  private boolean matches(int piece, FileIo.ChunkSink sink) {
-    try (FileChannel file = FileChannel.open(data)) {
-      return manifest.matches(
-          piece, FileIo.hash(file, manifest.offset(piece), manifest.pieceLength(piece), sink));
-    } catch (NoSuchFileException gone) {
-      return false;
-    } catch (FileSystemException | ClosedByInterruptException e) {
-      // For example, too many open files: that says nothing about the piece.
-      throw FileIo.failure("cannot read", data, e);
-    } catch (IOException unreadable) {
-      return false;
-    }
   }
 
   Path data() {

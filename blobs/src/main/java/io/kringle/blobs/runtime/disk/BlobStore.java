@@ -165,7 +165,7 @@ public final class BlobStore implements AutoCloseable {
       return hold;
     } catch (KringleException e) {
       hold.close();
-      remove(hold.file(), "discarded", hold.file()::isEvictable);
+      evict(hold.file());
       throw e;
     }
   }
@@ -243,14 +243,14 @@ public final class BlobStore implements AutoCloseable {
 
   /** Evicts enough to free {@code bytes}, or nothing if the cache is too small for that. */
   private synchronized boolean makeRoom(long bytes) {
-    return evictable().mapToLong(BlobFile::presentBytes).sum() >= bytes && evict(bytes);
+    return evictable().mapToLong(BlobFile::presentBytes).sum() >= bytes && evictOldest(bytes);
   }
 
   private Stream<BlobFile> evictable() {
     return files.values().stream().filter(BlobFile::isEvictable);
   }
 
-  private boolean evict(long bytes) {
+  private boolean evictOldest(long bytes) {
     // Sorts a snapshot, since the times of use change concurrently.
     List<Map.Entry<Long, BlobFile>> candidates =
         evictable()
@@ -260,12 +260,17 @@ public final class BlobStore implements AutoCloseable {
     long freed = 0;
     for (int i = 0; i < candidates.size() && freed < bytes; i++) {
       BlobFile file = candidates.get(i).getValue();
-      if (remove(file, "evicted", file::isEvictable)) {
-        freed += file.presentBytes();
-        listener.evicted(file.manifest().id());
-      }
+      freed += evict(file) ? file.presentBytes() : 0;
     }
     return freed >= bytes;
+  }
+
+  private boolean evict(BlobFile file) {
+    boolean evicted = remove(file, "evicted", file::isEvictable);
+    if (evicted) {
+      listener.evicted(file.manifest().id());
+    }
+    return evicted;
   }
 
   private void trimLater() {
@@ -283,7 +288,7 @@ public final class BlobStore implements AutoCloseable {
             .mapToLong(file -> file.isEvictable() ? file.presentBytes() : file.manifest().length())
             .sum();
     if (used > cacheBytes) {
-      evict(used - cacheBytes);
+      evictOldest(used - cacheBytes);
     }
   }
 

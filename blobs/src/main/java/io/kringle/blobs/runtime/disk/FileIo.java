@@ -8,7 +8,9 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.ClosedByInterruptException;
 import java.nio.channels.FileChannel;
+import java.nio.file.FileSystemException;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
@@ -43,6 +45,21 @@ final class FileIo {
       sink.accept(offset + done, chunk);
     }
     return digest.digest();
+  }
+
+  /** Returns whether a data file has an intact piece. */
+  static boolean matches(Path data, Manifest manifest, int piece, ChunkSink sink) {
+    try (FileChannel file = FileChannel.open(data)) {
+      return manifest.matches(
+          piece, hash(file, manifest.offset(piece), manifest.pieceLength(piece), sink));
+    } catch (NoSuchFileException gone) {
+      return false;
+    } catch (FileSystemException | ClosedByInterruptException e) {
+      // For example, too many open files: that says nothing about the piece.
+      throw failure("cannot read", data, e);
+    } catch (IOException unreadable) {
+      return false;
+    }
   }
 
   /** Fills an empty buffer up to its limit, and flips it. */

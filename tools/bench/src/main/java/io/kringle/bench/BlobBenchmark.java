@@ -1,0 +1,200 @@
+package io.kringle.bench;
+
+import io.kringle.BlobDelivery;
+import io.kringle.BlobInfo;
+import io.kringle.BlobOptions;
+import io.kringle.KringleBlobs;
+import io.kringle.blobs.content.Manifest;
+import io.kringle.testkit.Pause;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.nio.channels.FileChannel;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.SplittableRandom;
+
+/** Measures the distribution of a blob beside libtorrent, and a large blob's effect on puts. */
+final class BlobBenchmark {
+  private static final String DEFAULTS =
+      "--what limited,unlimited,large --mb 256 --receivers 6 --mb-per-second 20 --rounds 3"
+          + " --large-mb 2000 --puts-per-second 500 --quiet-seconds 15 --durability fsync"
+          + " --security open --python /usr/bin/python3";
+  private static final int MB = 1_000_000;
+  private static final double MAX_TIME_RATIO = 1.3;
+  private static final double MAX_P99_RATIO = 3;
+
+  private final BenchOptions options;
+  private final SplittableRandom random = new SplittableRandom(1);
+
+  private record Round(double seconds, double cpuSeconds) {}
+
+  private BlobBenchmark(BenchOptions options) {
+    this.options = options;
+  }
+
+  public static void main(String[] given) throws IOException, InterruptedException {
+    BenchOptions options = BenchOptions.parse(given, DEFAULTS);
+    BlobBenchmark benchmark = new BlobBenchmark(options);
+    int rate = options.number("mb-per-second");
+    boolean holds = true;
+    for (String what : options.texts("what")) {
+      holds &=
+          switch (what) {
+            case "limited" -> benchmark.distribute(rate);
+            case "unlimited" -> benchmark.distribute(0);
+            case "large" -> benchmark.large(rate);
+            default -> throw new IllegalArgumentException("unknown measurement: " + what);
+          };
+    }
+    if (!holds) {
+      System.exit(1);
+    }
+  }
+
+  private BenchRing ring(int nodes, int rate) throws IOException {
+    return new BenchRing(
+        NodeRole.PLAIN,
+        options.text("durability"),
+        nodes,
+        nodes,
+        options.text("security"),
+        "blobs.upload-rate=" + (long) rate * MB,
+        "blobs.download-rate=" + (long) rate * MB);
+  }
+
+  private Path randomFile(BenchRing ring, int megabytes) throws IOException {
+    Path file = ring.directory().resolve("content");
+    byte[] block = new byte[MB];
+    try (OutputStream out = Files.newOutputStream(file)) {
+      for (int i = 0; i < megabytes; i++) {
+        random.nextBytes(block);
+        out.write(block);
+      }
+    }
+    // Otherwise the system writes the file back during the measurement.
+    try (FileChannel channel = FileChannel.open(file)) {
+      channel.force(false);
+    }
+    return file;
+  }
+
+  private boolean distribute(int rate) throws IOException, InterruptedException {
+    List<Round> kringle = new ArrayList<>();
+    List<Round> libtorrent = new ArrayList<>();
+    try (BenchRing ring = ring(options.number("receivers") + 1, rate)) {
+      ring.awaitReplicated();
+      for (int round = 0; round < options.number("rounds"); round++) {
+        Path file = randomFile(ring, options.number("mb"));
+        kringle.add(withKringle(ring.node().blobs(), file));
+        withLibtorrent(file, rate).ifPresent(libtorrent::add);
+        System.out.println(
+            "kringle "
+                + kringle.get(round)
+                + ", libtorrent "
+                + libtorrent.stream().skip(round).toList());
+      }
+    }
+    if (!libtorrent.isEmpty()) {
+      line("libtorrent", libtorrent, rate).printWithLoad();
+    }
+    return line("kringle", kringle, rate).printVerdict(timeRatio(kringle, rate) <= MAX_TIME_RATIO);
+  }
+
+  private static Round withKringle(KringleBlobs blobs, Path file) {
+    String id = blobs.put(file, BlobOptions.DEFAULT.copies(1)).await().id();
+    if (blobs.stat(id).await().nodes().size() != 1) {
+      throw new IllegalStateException("the blob must start on one node");
+    }
+    long cpu = ProcessorTime.nanos();
+    long begin = System.nanoTime();
+    List<BlobDelivery> deliveries = blobs.distribute(id).await();
+    Round round = new Round((System.nanoTime() - begin) / 1e9, (ProcessorTime.nanos() - cpu) / 1e9);
+    if (deliveries.stream().anyMatch(delivery -> delivery.failure().isPresent())) {
+      throw new IllegalStateException("a delivery failed: " + deliveries);
+    }
+    blobs.delete(id).await();
+    return round;
+  }
+
+  /** Returns empty if libtorrent is not installed or fails; its reason is on standard error. */
+  private Optional<Round> withLibtorrent(Path file, int rate)
+      throws IOException, InterruptedException {
+    if (!Files.isExecutable(Path.of(options.text("python")))) {
+      return Optional.empty();
+    }
+    Process python =
+        new ProcessBuilder(
+                options.text("python"),
+                "-",
+                file.toString(),
+                Integer.toString(Manifest.pieceSizeFor(Files.size(file))),
+                options.text("receivers"),
+                Integer.toString(rate * MB))
+            .redirectError(ProcessBuilder.Redirect.INHERIT)
+            .start();
+    try (InputStream script = BlobBenchmark.class.getResourceAsStream("libtorrent_swarm.py");
+        OutputStream input = python.getOutputStream()) {
+      script.transferTo(input);
+    }
+    String[] times =
+        new String(python.getInputStream().readAllBytes(), StandardCharsets.UTF_8).split(" ", -1);
+    return python.waitFor() == 0
+        ? Optional.of(new Round(Double.parseDouble(times[0]), Double.parseDouble(times[1])))
+        : Optional.empty();
+  }
+
+  private double timeRatio(List<Round> rounds, int rate) {
+    return Percentiles.median(rounds, Round::seconds) * rate / options.number("mb");
+  }
+
+  private ResultLine line(String system, List<Round> rounds, int rate) {
+    double received = (double) options.number("mb") * options.number("receivers");
+    double seconds = Percentiles.median(rounds, Round::seconds);
+    ResultLine line =
+        new ResultLine()
+            .add("system=%s seconds=%.2f mb-per-second=%.0f", system, seconds, received / seconds)
+            .add(
+                "mb-per-core-second=%.0f",
+                received / Percentiles.median(rounds, Round::cpuSeconds));
+    return rate == 0 ? line : line.add("limit=%d time-ratio=%.2f", rate, timeRatio(rounds, rate));
+  }
+
+  private boolean large(int rate) throws IOException, InterruptedException {
+    try (BenchRing ring = ring(BenchRing.COPIES, rate)) {
+      ring.awaitReplicated();
+      Path file = randomFile(ring, options.number("large-mb"));
+      SteadyLoad.Window quiet;
+      SteadyLoad.Window busy;
+      BlobInfo blob;
+      double seconds;
+      try (SteadyLoad puts =
+          new SteadyLoad(
+              ring.node().store(), 10_000, 100, options.number("puts-per-second"), false)) {
+        // The first window warms up the JIT compiler.
+        Pause.of(options.seconds("quiet-seconds").multipliedBy(2));
+        puts.take();
+        Pause.of(options.seconds("quiet-seconds"));
+        quiet = puts.take();
+        long begin = System.nanoTime();
+        blob = ring.node().blobs().put(file).await();
+        seconds = (System.nanoTime() - begin) / 1e9;
+        busy = puts.take();
+      }
+      System.out.println("quiet: " + quiet + "\nduring the transfer: " + busy);
+      Path copy = ring.directory().resolve("copy");
+      ring.node().blobs().get(blob.id(), copy).await();
+      boolean equal = Files.mismatch(file, copy) < 0;
+      double ratio = busy.p99Millis() / quiet.p99Millis();
+      return new ResultLine()
+          .add("large-mb=%d seconds=%.1f equal=%b", blob.length() / MB, seconds, equal)
+          .add("quiet-p99-ms=%.2f busy-p99-ms=%.2f", quiet.p99Millis(), busy.p99Millis())
+          .add("p99-ratio=%.2f failed-puts=%d", ratio, busy.failed())
+          .printVerdict(equal && busy.failed() == 0 && ratio <= MAX_P99_RATIO);
+    }
+  }
+}
