@@ -15,8 +15,12 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.SplittableRandom;
+import java.util.TreeMap;
 
 /** Measures the distribution of a blob beside libtorrent, and a large blob's effect on puts. */
 final class BlobBenchmark {
@@ -84,25 +88,27 @@ final class BlobBenchmark {
   }
 
   private boolean distribute(int rate) throws IOException, InterruptedException {
-    List<Round> kringle = new ArrayList<>();
-    List<Round> libtorrent = new ArrayList<>();
+    Map<String, List<Round>> results = new TreeMap<>();
     try (BenchRing ring = ring(options.number("receivers") + 1, rate)) {
       ring.awaitReplicated();
       for (int round = 0; round < options.number("rounds"); round++) {
         Path file = randomFile(ring, options.number("mb"));
-        kringle.add(withKringle(ring.node().blobs(), file));
-        withLibtorrent(file, rate).ifPresent(libtorrent::add);
-        System.out.println(
-            "kringle "
-                + kringle.get(round)
-                + ", libtorrent "
-                + libtorrent.stream().skip(round).toList());
+        add(results, "kringle", withKringle(ring.node().blobs(), file));
+        for (String mode : List.of("default", "super-seeding")) {
+          withLibtorrent(file, rate, mode)
+              .ifPresent(result -> add(results, "libtorrent-" + mode, result));
+        }
       }
     }
-    if (!libtorrent.isEmpty()) {
-      line("libtorrent", libtorrent, rate).printWithLoad();
-    }
+    List<Round> kringle = Objects.requireNonNull(results.remove("kringle"));
+    results.forEach((system, rounds) -> line(system, rounds, rate).printWithLoad());
     return line("kringle", kringle, rate).printVerdict(timeRatio(kringle, rate) <= MAX_TIME_RATIO);
+  }
+
+  private static void add(Map<String, List<Round>> results, String system, Round round) {
+    System.out.printf(
+        Locale.ROOT, "%s: %.2f s, %.2f s of CPU%n", system, round.seconds(), round.cpuSeconds());
+    results.computeIfAbsent(system, unused -> new ArrayList<>()).add(round);
   }
 
   private static Round withKringle(KringleBlobs blobs, Path file) {
@@ -122,7 +128,7 @@ final class BlobBenchmark {
   }
 
   /** Returns empty if libtorrent is not installed or fails; its reason is on standard error. */
-  private Optional<Round> withLibtorrent(Path file, int rate)
+  private Optional<Round> withLibtorrent(Path file, int rate, String mode)
       throws IOException, InterruptedException {
     if (!Files.isExecutable(Path.of(options.text("python")))) {
       return Optional.empty();
@@ -132,6 +138,7 @@ final class BlobBenchmark {
                 options.text("python"),
                 "-",
                 file.toString(),
+                mode,
                 Integer.toString(Manifest.pieceSizeFor(Files.size(file))),
                 options.text("receivers"),
                 Integer.toString(rate * MB))

@@ -1,6 +1,6 @@
 """Distributes a file with libtorrent on loopback, and prints the elapsed and the CPU seconds.
 
-Arguments: FILE PIECE_SIZE RECEIVERS BYTES_PER_SECOND (0 for no limit). Prints nothing without libtorrent.
+Arguments: FILE default|super-seeding PIECE_SIZE RECEIVERS BYTES_PER_SECOND (0 for no limit).
 """
 import os
 import sys
@@ -12,7 +12,8 @@ try:
 except ImportError:
     sys.exit('python3-libtorrent is not installed')
 
-source, (piece_size, receivers, rate) = sys.argv[1], map(int, sys.argv[2:])
+source, mode = sys.argv[1:3]
+piece_size, receivers, rate = map(int, sys.argv[3:])
 
 
 def start(directory):
@@ -46,9 +47,13 @@ with tempfile.TemporaryDirectory() as targets:
     peers = [start(os.path.dirname(source))] + [start(f'{targets}/{n}') for n in range(receivers)]
     ready = (lt.torrent_status.downloading, lt.torrent_status.seeding)
     wait_until(lambda: all(handle.status().state in ready for _, handle in peers))
-    began, cpu = time.monotonic(), time.process_time()
+    if mode == 'super-seeding':
+        peers[0][1].set_flags(lt.torrent_flags.super_seeding)
     for n, (_, handle) in enumerate(peers):
         for session, _ in peers[:n]:
             handle.connect_peer(('127.0.0.1', session.listen_port()))
+    # libtorrent connects only on its next tick, which is not held against it.
+    wait_until(lambda: peers[0][1].status().total_payload_upload > 0)
+    began, cpu = time.monotonic(), time.process_time()
     wait_until(lambda: all(handle.status().is_seeding for _, handle in peers))
     print(time.monotonic() - began, time.process_time() - cpu)

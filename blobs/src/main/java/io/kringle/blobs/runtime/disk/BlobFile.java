@@ -36,7 +36,8 @@ import org.jspecify.annotations.Nullable;
  */
 public final class BlobFile {
   private static final byte VERSION = 1;
-  private static final int KEEP_REASONS = 1;
+  private static final int DURABLE = 1;
+  private static final int PINNED = 2;
   private static final int SYNCED = 3;
   private static final int PIECES = 4;
 
@@ -106,7 +107,7 @@ public final class BlobFile {
                   ? state[PIECES + i] == 1
                   : FileIo.matches(data, manifest, i, (at, chunk) -> {})));
     }
-    for (int i = KEEP_REASONS; valid && i < PIECES; i++) {
+    for (int i = DURABLE; valid && i < PIECES; i++) {
       flags.set(i, state[i] == 1 && (i != SYNCED || isComplete()));
     }
     inherited = !isSynced();
@@ -175,7 +176,11 @@ public final class BlobFile {
   }
 
   public synchronized boolean isKept(KeepReason reason) {
-    return flags.get(KEEP_REASONS + reason.ordinal());
+    return flags.get(indexOf(reason));
+  }
+
+  private static int indexOf(KeepReason reason) {
+    return reason == KeepReason.DURABLE ? DURABLE : PINNED;
   }
 
   synchronized boolean isCache() {
@@ -189,7 +194,7 @@ public final class BlobFile {
         checkExists();
         return;
       }
-      set(KEEP_REASONS + reason.ordinal(), keep);
+      set(indexOf(reason), keep);
       FileIo.sync(stateFile);
     }
     context.evictable().run();

@@ -1,6 +1,6 @@
 package io.kringle.blobs.runtime.disk;
 
-/** A reason why a node must not evict its copy of a blob. The order is part of the disk format. */
+/** A reason why a node must not evict its copy of a blob. */
 public enum KeepReason {
   /** The copy is one of those that the ring maintains. */
   DURABLE,
