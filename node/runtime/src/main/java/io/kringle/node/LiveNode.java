@@ -99,7 +99,8 @@ public final class LiveNode implements Kringle {
             config.layers().features(),
             payloadTypes,
             platform.sideConnections(),
-            platform.dataDirectory());
+            platform.dataDirectory(),
+            config.storage().reserveBytes());
     features = Features.all().stream().map(feature -> feature.runtime(context)).toList();
     features.forEach(feature -> apis.putAll(feature.apis()));
     leaving = new LeaveOperation(calls, platform, this::finishWorkToLeave, this::endLeft);

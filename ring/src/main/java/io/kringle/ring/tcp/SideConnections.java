@@ -1,10 +1,12 @@
 package io.kringle.ring.tcp;
 
+import io.kringle.ring.Id;
 import io.kringle.ring.Peer;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandler;
 import java.io.IOException;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
@@ -60,6 +62,11 @@ public final class SideConnections {
       opened.completeExceptionally(new IOException("this node has stopped", stopped));
     }
     return opened;
+  }
+
+  /** Returns the id by which peers know this node. Must not be called before the node listens. */
+  public Id self() {
+    return Objects.requireNonNull(links, "this node has not started").self();
   }
 
   /** Uses the transport of a new instance of the node. Must be called on its event loop. */

@@ -49,6 +49,10 @@ final class SideLinks implements ConnectionListener {
     this.sockets = sockets;
   }
 
+  Id self() {
+    return context.self().id();
+  }
+
   void serve(Map<String, SideProtocol> registered) {
     protocols = registered;
   }

@@ -26,6 +26,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
@@ -69,6 +70,13 @@ public final class TcpTransport {
   /** Creates event loops, on epoll if available. The caller shuts them down. */
   public static EventLoopGroup eventLoops(int threads) {
     return Epoll.isAvailable() ? new EpollEventLoopGroup(threads) : new NioEventLoopGroup(threads);
+  }
+
+  /** Like {@link #eventLoops(int)}, with the given threads. */
+  public static EventLoopGroup eventLoops(int threads, ThreadFactory factory) {
+    return Epoll.isAvailable()
+        ? new EpollEventLoopGroup(threads, factory)
+        : new NioEventLoopGroup(threads, factory);
   }
 
   /**

@@ -10,17 +10,14 @@ import com.typesafe.config.ConfigFactory;
 import com.typesafe.config.ConfigValueFactory;
 import io.kringle.node.spi.Step;
 import io.kringle.ring.tcp.SideConnections;
+import io.kringle.ring.tcp.TcpTransport;
 import io.netty.channel.EventLoop;
 import io.netty.channel.EventLoopGroup;
-import io.netty.channel.epoll.Epoll;
-import io.netty.channel.epoll.EpollEventLoopGroup;
-import io.netty.channel.nio.NioEventLoopGroup;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.LongConsumer;
@@ -46,11 +43,7 @@ final class NodeRuntime {
   private volatile LongConsumer syncTimer = nanos -> {};
 
   NodeRuntime() {
-    ThreadFactory threads = EventLoopThread.factory(name);
-    group =
-        Epoll.isAvailable()
-            ? new EpollEventLoopGroup(1, threads)
-            : new NioEventLoopGroup(1, threads);
+    group = TcpTransport.eventLoops(1, EventLoopThread.factory(name));
     LoopExecutor.offer(name, group.next());
     Config config =
         ConfigFactory.parseResources(NodeRuntime.class.getClassLoader(), "kringle-akka.conf")

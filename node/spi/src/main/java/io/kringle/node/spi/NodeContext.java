@@ -23,6 +23,7 @@ import java.util.function.Supplier;
  * @param dataDirectory the node's data directory, in which a feature may use a subdirectory of its
  *     own name from {@link FeatureRuntime#attach} on, when the directory is locked; empty if the
  *     node has none, and in a simulation
+ * @param diskReserveBytes the free disk space below which the node rejects writes
  */
 public record NodeContext(
     Kringle node,
@@ -34,7 +35,8 @@ public record NodeContext(
     FeatureSettings settings,
     PayloadTypes payloadTypes,
     Optional<SideConnections> sideConnections,
-    Optional<Path> dataDirectory) {
+    Optional<Path> dataDirectory,
+    long diskReserveBytes) {
 
   /**
    * Returns the configured name and tags of the node. Unlike {@code node().members().self()}, this

@@ -1,0 +1,66 @@
+package io.kringle.blobs.runtime.net;
+
+import java.util.ArrayDeque;
+import java.util.Queue;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.function.IntUnaryOperator;
+import java.util.function.LongSupplier;
+
+/**
+ * Shares a byte rate among connections, which take turns. A turn is worth 10 ms of the rate, and at
+ * most 100 ms of unused rate are saved up. Confined to the event loop.
+ */
+final class BandwidthLimiter {
+  private static final long BURST_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+  private static final int TURNS_PER_SECOND = 100;
+
+  private final ScheduledExecutorService loop;
+  private final LongSupplier nanos;
+  private final double nanosPerByte;
+  private final int bytesPerTurn;
+  private final Queue<IntUnaryOperator> waiting = new ArrayDeque<>();
+
+  /** The time until which the bytes of earlier turns use up the rate. */
+  private long paidUntil;
+
+  private boolean isScheduled;
+
+  /** Creates a limiter; a rate of zero is unlimited. */
+  BandwidthLimiter(ScheduledExecutorService loop, LongSupplier nanos, long bytesPerSecond) {
+    this.loop = loop;
+    this.nanos = nanos;
+    nanosPerByte = bytesPerSecond == 0 ? 0 : 1e9 / bytesPerSecond;
+    long turn = bytesPerSecond == 0 ? Long.MAX_VALUE : bytesPerSecond / TURNS_PER_SECOND;
+    bytesPerTurn = (int) Math.max(SwarmFrames.MIN_CHUNK, Math.min(Integer.MAX_VALUE, turn));
+    paidUntil = nanos.getAsLong();
+  }
+
+  /**
+   * Queues one turn, which runs in a later task. A connection must not queue two at once.
+   *
+   * @param turn takes the number of bytes that it may transfer, and returns how many it has used
+   */
+  void await(IntUnaryOperator turn) {
+    waiting.add(turn);
+    if (!isScheduled) {
+      isScheduled = true;
+      loop.execute(this::serve);
+    }
+  }
+
+  /** Serves one round, so that the loop reads its sockets between rounds. */
+  private void serve() {
+    long now = nanos.getAsLong();
+    if (now - paidUntil > BURST_NANOS) {
+      paidUntil = now - BURST_NANOS;
+    }
+    for (int turns = waiting.size(); turns > 0 && paidUntil - now <= 0; turns--) {
+      paidUntil += (long) (waiting.remove().applyAsInt(bytesPerTurn) * nanosPerByte);
+    }
+    isScheduled = !waiting.isEmpty();
+    if (isScheduled) {
+      var unused = loop.schedule(this::serve, paidUntil - now, TimeUnit.NANOSECONDS);
+    }
+  }
+}

@@ -1,0 +1,144 @@
+package io.kringle.blobs.runtime.net;
+
+import io.kringle.blobs.runtime.disk.BlobFile;
+import io.kringle.blobs.runtime.disk.PieceRegion;
+import io.kringle.blobs.swarm.PeerSession;
+import io.netty.buffer.ByteBuf;
+import io.netty.channel.Channel;
+import io.netty.channel.DefaultFileRegion;
+import io.netty.handler.ssl.SslHandler;
+import java.io.EOFException;
+import java.io.IOException;
+import java.nio.channels.FileChannel;
+import java.util.ArrayDeque;
+import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Sends pieces on one connection, in chunks, as far as the peer's credit and the upload rate allow.
+ * Only one chunk is in the channel's queue at a time, so a message never waits for more.
+ *
+ * <p>Without TLS, the kernel copies a chunk from the file to the socket. Either way the event loop
+ * reads only from the page cache, because the piece has just been read for its verification.
+ */
+// Justification: each failure reaches the pipeline, whose handler closes the channel.
+@SuppressWarnings("FutureReturnValueIgnored")
+final class PieceSender {
+  /** An encrypted chunk occupies memory until the socket has taken it. */
+  private static final int MAX_TLS_CHUNK = 64 << 10;
+
+  private final PieceTraffic traffic;
+  private final Channel channel;
+  private final Supplier<PeerSession> session;
+  private final BlobFile file;
+  private final boolean isEncrypted;
+  private final Queue<Verified> queue = new ArrayDeque<>();
+
+  /** The number of bytes of the queue's first piece that have been written. */
+  private int offset;
+
+  private long credit;
+  private long bytes;
+  private boolean isBusy;
+
+  private record Verified(int piece, PieceRegion region) {}
+
+  PieceSender(PieceTraffic traffic, Channel channel, Supplier<PeerSession> session, BlobFile file) {
+    this.traffic = traffic;
+    this.channel = channel;
+    this.session = session;
+    this.file = file;
+    isEncrypted = channel.pipeline().get(SslHandler.class) != null;
+  }
+
+  long bytes() {
+    return bytes;
+  }
+
+  void send(int piece) {
+    CompletableFuture.supplyAsync(() -> file.serve(piece).orElse(null), traffic.disk)
+        .whenCompleteAsync((region, failure) -> verified(piece, region), traffic::onLoop);
+  }
+
+  /** A piece that is rotten or unreadable ends the connection, so that the peer asks elsewhere. */
+  private void verified(int piece, @Nullable PieceRegion region) {
+    if (region == null) {
+      channel.close();
+    } else {
+      queue.add(new Verified(piece, region));
+      proceed();
+    }
+  }
+
+  void addCredit(long granted) {
+    credit += granted;
+    proceed();
+  }
+
+  private void proceed() {
+    if (!isBusy && !queue.isEmpty() && credit >= Math.min(SwarmFrames.MIN_CHUNK, remaining())) {
+      isBusy = true;
+      traffic.upload.await(this::writeChunk);
+    }
+  }
+
+  private int remaining() {
+    return file.manifest().pieceLength(queue.element().piece()) - offset;
+  }
+
+  private int writeChunk(int allowed) {
+    if (!channel.isActive()) {
+      return 0;
+    }
+    int max = Math.min(allowed, isEncrypted ? MAX_TLS_CHUNK : SwarmFrames.MAX_CHUNK);
+    int length = (int) Math.min(credit, Math.min(max, remaining()));
+    credit -= length;
+    Verified next = queue.element();
+    long position = next.region().position() + offset;
+    ByteBuf frame =
+        channel.alloc().directBuffer(2 * SwarmFrames.HEADER + (isEncrypted ? length : 0));
+    SwarmFrames.chunk(frame, next.piece(), length);
+    Object last = frame;
+    if (!isEncrypted) {
+      channel.write(frame, channel.voidPromise());
+      last = new DefaultFileRegion(next.region().path().toFile(), position, length);
+    } else {
+      try {
+        read(next.region(), position, length, frame);
+      } catch (IOException failure) {
+        frame.release();
+        channel.pipeline().fireExceptionCaught(failure);
+        return 0;
+      }
+    }
+    channel.writeAndFlush(last).addListener(write -> written(length, write.cause()));
+    return length;
+  }
+
+  private static void read(PieceRegion region, long position, int length, ByteBuf into)
+      throws IOException {
+    try (FileChannel source = FileChannel.open(region.path())) {
+      if (into.writeBytes(source, position, length) != length) {
+        throw new EOFException(region.path() + " is truncated");
+      }
+    }
+  }
+
+  private void written(int length, @Nullable Throwable failure) {
+    if (failure != null) {
+      channel.close();
+      return;
+    }
+    isBusy = false;
+    bytes += length;
+    offset += length;
+    traffic.counters.sent.add(length);
+    if (remaining() == 0) {
+      offset = 0;
+      session.get().pieceSent(queue.remove().piece());
+    }
+    proceed();
+  }
+}

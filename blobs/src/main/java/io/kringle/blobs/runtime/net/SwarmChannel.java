@@ -1,0 +1,181 @@
+package io.kringle.blobs.runtime.net;
+
+import io.kringle.blobs.content.BlobId;
+import io.kringle.blobs.runtime.disk.BlobFile;
+import io.kringle.blobs.swarm.PeerConnection;
+import io.kringle.blobs.swarm.PeerSession;
+import io.kringle.blobs.swarm.SwarmMessage;
+import io.netty.buffer.ByteBuf;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.handler.codec.ByteToMessageDecoder;
+import io.netty.handler.codec.DecoderException;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Connects a session of the piece exchange to a Netty channel. An invalid frame closes the channel,
+ * and so does a peer that leaves 1 MiB of messages unread. The session detects a silent peer.
+ */
+// Justification: a failed write or close closes the channel, and the close is handled.
+@SuppressWarnings("FutureReturnValueIgnored")
+final class SwarmChannel extends ByteToMessageDecoder implements PeerConnection {
+  private static final Logger LOG = LoggerFactory.getLogger(SwarmChannel.class);
+  private static final int MAX_UNSENT_BYTES = 1 << 20;
+
+  /** Gives a connection access to the node's copies of blobs. */
+  interface Copies {
+    /** Opens a complete copy in the swarm, if there is one, because a peer asks for it. */
+    void wanted(BlobId blob);
+
+    /** Returns the copy of a blob that is open in the swarm. */
+    BlobFile file(BlobId blob);
+
+    void writeFailed(BlobFile file, Throwable failure);
+  }
+
+  private final PieceTraffic traffic;
+  private final Copies copies;
+  private final Function<PeerConnection, PeerSession> start;
+  private @Nullable Channel channel;
+  private @Nullable PeerSession session;
+
+  /** Exists, like the receiver, once this node has named the blob in its hello. */
+  private @Nullable PieceSender sender;
+
+  private @Nullable PieceReceiver receiver;
+  private boolean isFlushDue;
+  private boolean hasFailed;
+
+  /** {@code start} returns the session when the channel is ready. */
+  SwarmChannel(PieceTraffic traffic, Copies copies, Function<PeerConnection, PeerSession> start) {
+    this.traffic = traffic;
+    this.copies = copies;
+    this.start = start;
+  }
+
+  @Override
+  public void handlerAdded(ChannelHandlerContext ctx) {
+    channel = ctx.channel();
+    traffic.counters.connections.increment();
+    session = start.apply(this);
+  }
+
+  private Channel channel() {
+    return Objects.requireNonNull(channel);
+  }
+
+  @Override
+  public void send(SwarmMessage message) {
+    if (message instanceof SwarmMessage.Hello hello) {
+      BlobFile file = copies.file(hello.blob());
+      sender = new PieceSender(traffic, channel(), this::session, file);
+      receiver =
+          new PieceReceiver(
+              traffic,
+              channel(),
+              this::session,
+              file,
+              failure -> copies.writeFailed(file, failure));
+    } else if (message instanceof SwarmMessage.Request request) {
+      greeted(receiver).requested(request.pieces());
+    }
+    channel()
+        .write(SwarmFrames.message(channel().alloc().buffer(), message), channel().voidPromise());
+    if (!isFlushDue) {
+      isFlushDue = true;
+      traffic.onLoop(this::flush);
+    }
+  }
+
+  private PeerSession session() {
+    return Objects.requireNonNull(session);
+  }
+
+  private static <T> T greeted(@Nullable T part) {
+    if (part == null) {
+      throw new IllegalArgumentException("a connection must start with a hello");
+    }
+    return part;
+  }
+
+  private void flush() {
+    isFlushDue = false;
+    if (channel().flush().bytesBeforeWritable() > MAX_UNSENT_BYTES) {
+      channel().close();
+    }
+  }
+
+  @Override
+  public void sendPiece(BlobId blob, int piece) {
+    greeted(sender).send(piece);
+  }
+
+  @Override
+  public long pieceBytes() {
+    return sender == null || receiver == null ? 0 : sender.bytes() + receiver.bytes();
+  }
+
+  /** Closes in a later task, because a flush may complete a piece, which calls the session. */
+  @Override
+  public void close() {
+    traffic.onLoop(() -> channel().flush().close());
+  }
+
+  @Override
+  protected void decode(ChannelHandlerContext ctx, ByteBuf in, List<Object> none) {
+    if (hasFailed || !ctx.channel().isActive()) {
+      in.skipBytes(in.readableBytes());
+    } else if ((receiver == null || !receiver.read(in)) && in.isReadable(SwarmFrames.HEADER)) {
+      readFrame(in, in.getByte(in.readerIndex()), in.getUnsignedMedium(in.readerIndex() + 1));
+    }
+  }
+
+  private void readFrame(ByteBuf in, int type, int length) {
+    if (type == SwarmFrames.CHUNK) {
+      if (in.isReadable(SwarmFrames.HEADER + Short.BYTES)) {
+        int piece = in.skipBytes(SwarmFrames.HEADER).readUnsignedShort();
+        greeted(receiver).startChunk(piece, length - Short.BYTES);
+      }
+    } else if (length > SwarmFrames.MAX_MESSAGE) {
+      throw new IllegalArgumentException("a message of " + length + " bytes is too large");
+    } else if (in.isReadable(SwarmFrames.HEADER + length)) {
+      ByteBuf body = in.skipBytes(SwarmFrames.HEADER).readSlice(length);
+      if (type == SwarmFrames.CREDIT) {
+        greeted(sender).addCredit(body.readUnsignedInt());
+        return;
+      }
+      SwarmMessage message = SwarmFrames.read(type, body);
+      if (message instanceof SwarmMessage.Hello hello && sender == null) {
+        copies.wanted(hello.blob());
+      }
+      session().received(message);
+    }
+  }
+
+  @Override
+  public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
+    if (cause.getCause() instanceof IllegalStateException) {
+      LOG.error("the piece exchange has failed", cause);
+    } else if (cause instanceof DecoderException && !hasFailed) {
+      traffic.counters.invalidFrames.increment();
+    }
+    hasFailed = true;
+    LOG.debug("closing the blob connection with {}", ctx.channel().remoteAddress(), cause);
+    ctx.close();
+  }
+
+  @Override
+  public void channelInactive(ChannelHandlerContext ctx) throws Exception {
+    super.channelInactive(ctx);
+    traffic.counters.connections.decrement();
+    if (receiver != null) {
+      receiver.close();
+    }
+    session().closed();
+  }
+}

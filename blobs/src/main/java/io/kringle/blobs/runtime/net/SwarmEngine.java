@@ -1,0 +1,440 @@
+package io.kringle.blobs.runtime.net;
+
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import io.kringle.KringleException;
+import io.kringle.KringleException.Kind;
+import io.kringle.blobs.BlobsConfig;
+import io.kringle.blobs.content.BlobId;
+import io.kringle.blobs.content.Manifest;
+import io.kringle.blobs.protocol.LocalCopy;
+import io.kringle.blobs.runtime.BlobEngine;
+import io.kringle.blobs.runtime.BlobTracker;
+import io.kringle.blobs.runtime.disk.BlobFile;
+import io.kringle.blobs.runtime.disk.BlobFile.Hold;
+import io.kringle.blobs.runtime.disk.BlobStore;
+import io.kringle.blobs.runtime.disk.KeepReason;
+import io.kringle.blobs.swarm.SwarmConfig;
+import io.kringle.node.spi.ApiFailures;
+import io.kringle.node.spi.MetricsSnapshot;
+import io.kringle.node.spi.NodeContext;
+import io.kringle.ring.tcp.SideConnections;
+import io.kringle.ring.tcp.SideProtocol;
+import io.kringle.ring.tcp.TcpTransport;
+import io.netty.channel.EventLoop;
+import io.netty.util.concurrent.DefaultThreadFactory;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.LongConsumer;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Stores the blobs of a real node in files, and exchanges their pieces over side connections. The
+ * store and the event loop are created with the first blob or connection.
+ */
+// Justification: the ignored stages only release resources, or report through a blob's readers.
+@SuppressWarnings("FutureReturnValueIgnored")
+public final class SwarmEngine implements BlobEngine {
+  private static final Logger LOG = LoggerFactory.getLogger(SwarmEngine.class);
+
+  /** How many pieces ahead of a waiting reader are fetched first. */
+  private static final int READ_AHEAD = 16;
+
+  private final BlobsConfig config;
+  private final BlobTracker tracker;
+  private final SideConnections sides;
+
+  private final Optional<Path> directory;
+  private final long reserveBytes;
+  private final SwarmConfig limits;
+  private final SideProtocol protocol;
+  private final EngineThreads threads = new EngineThreads();
+  private final PieceTraffic.Counters counters = new PieceTraffic.Counters();
+  private final Set<CompletableFuture<?>> pending = ConcurrentHashMap.newKeySet();
+  private final Set<HeldUpload> uploads = ConcurrentHashMap.newKeySet();
+  private final Object storeLock = new Object();
+  private volatile @Nullable BlobStore store;
+  private volatile @Nullable SwarmLoop swarm;
+  private volatile boolean closed;
+
+  SwarmEngine(
+      BlobsConfig config,
+      BlobTracker tracker,
+      SideConnections sides,
+      Optional<Path> directory,
+      long reserveBytes) {
+    this.config = config;
+    this.tracker = tracker;
+    this.sides = sides;
+
+    this.directory = directory;
+    this.reserveBytes = reserveBytes;
+    int max = SwarmConfig.DEFAULT.maxConnections();
+    limits = new SwarmConfig(config.maxPeers(), max, config.stallTimeout());
+    // The swarm makes room for a connection only after it has arrived, so it needs a margin.
+    protocol =
+        new SideProtocol(
+            "blobs",
+            max + max / 4,
+            max / 4,
+            () -> swarm().traffic.loop,
+            from -> swarm().accept(from));
+    sides.register(protocol);
+  }
+
+  /** Creates the engine of a node that has not started yet; empty in a simulation. */
+  public static Optional<BlobEngine> create(
+      NodeContext node, BlobsConfig config, BlobTracker tracker) {
+    Optional<Path> directory = node.dataDirectory().map(data -> data.resolve("blobs"));
+    return node.sideConnections()
+        .map(sides -> new SwarmEngine(config, tracker, sides, directory, node.diskReserveBytes()));
+  }
+
+  private synchronized SwarmLoop swarm() {
+    SwarmLoop present = swarm;
+    if (present == null) {
+      EventLoop loop =
+          TcpTransport.eventLoops(1, new DefaultThreadFactory("kringle-blob-loop", true)).next();
+      PieceTraffic traffic = new PieceTraffic(loop, threads.pieces, config, counters);
+      present =
+          new SwarmLoop(
+              sides.self(),
+              limits,
+              traffic,
+              tracker,
+              this::file,
+              (peer, handler) -> sides.dial(protocol, peer, handler));
+      swarm = present;
+      if (closed) {
+        closeSwarm();
+      }
+    }
+    return present;
+  }
+
+  private void inSwarm(Consumer<SwarmLoop> task) {
+    SwarmLoop target = swarm();
+    target.traffic.onLoop(() -> task.accept(target));
+  }
+
+  /** Returns the store. Blocks while it loads the blobs of earlier runs. */
+  private BlobStore store() {
+    synchronized (storeLock) {
+      if (closed) {
+        throw closedFailure();
+      }
+      BlobStore present = store;
+      if (present == null) {
+        present = BlobStore.open(directory, config.cacheSizeBytes(), reserveBytes, new Losses());
+        store = present;
+      }
+      return present;
+    }
+  }
+
+  private Optional<BlobFile> file(BlobId id) {
+    return Optional.ofNullable(store).flatMap(present -> present.find(id));
+  }
+
+  private final class Losses implements BlobStore.Listener {
+    @Override
+    public void pieceLost(BlobFile file, int piece) {
+      inSwarm(loop -> loop.pieceLost(file.manifest().id(), piece));
+    }
+
+    @Override
+    public void evicted(BlobId id) {
+      removed(id);
+    }
+  }
+
+  private void removed(BlobId id) {
+    if (swarm != null) {
+      inSwarm(loop -> loop.closeIfGone(id));
+    }
+  }
+
+  private static KringleException closedFailure() {
+    return new KringleException(Kind.CLOSED, "the node has stopped");
+  }
+
+  /** Returns a future that {@link #close} fails. */
+  private <T> CompletableFuture<T> newPending() {
+    CompletableFuture<T> future = new CompletableFuture<>();
+    pending.add(future);
+    future.whenComplete((value, failure) -> pending.remove(future));
+    if (closed) {
+      future.completeExceptionally(closedFailure());
+    }
+    return future;
+  }
+
+  private <T> CompletableFuture<T> run(Executor pool, Supplier<T> task) {
+    CompletableFuture<T> result = newPending();
+    try {
+      CompletableFuture.supplyAsync(task, pool)
+          .thenAccept(result::complete)
+          .exceptionally(
+              failure -> {
+                result.completeExceptionally(ApiFailures.of(failure));
+                return null;
+              });
+    } catch (RejectedExecutionException full) {
+      String message =
+          "this node runs the maximum of %d blob transfers or %d other blob operations; retry later"
+              .formatted(EngineThreads.MAX_COPIES, EngineThreads.MAX_QUEUED_CHANGES);
+      result.completeExceptionally(
+          closed ? closedFailure() : new KringleException(Kind.OVERLOADED, message));
+    }
+    return result;
+  }
+
+  private CompletableFuture<Void> change(Runnable task) {
+    return run(
+        threads.changes,
+        () -> {
+          task.run();
+          return null;
+        });
+  }
+
+  @Override
+  public CompletionStage<Upload> ingest(Path file) {
+    return run(threads.copies, () -> upload(store().ingest(file, bytes -> {})));
+  }
+
+  @Override
+  public CompletionStage<Upload> ingest(InputStream content) {
+    return run(threads.copies, () -> upload(store().ingest(content, bytes -> {})))
+        .whenComplete((upload, failure) -> closeQuietly(content));
+  }
+
+  private static void closeQuietly(InputStream content) {
+    try {
+      content.close();
+    } catch (IOException | RuntimeException failure) {
+      LOG.debug("cannot close the source of a blob", failure);
+    }
+  }
+
+  private Upload upload(Hold hold) {
+    HeldUpload upload = new HeldUpload(hold);
+    BlobId id = upload.manifest().id();
+    synchronized (uploads) {
+      if (file(id).orElse(null) != hold.file()) {
+        hold.close();
+        throw new KringleException(
+            Kind.UNAVAILABLE, "blob " + id + " was deleted while it was stored; store it again");
+      }
+      uploads.add(upload);
+    }
+    inSwarm(loop -> loop.ingested(id));
+    return upload;
+  }
+
+  private final class HeldUpload implements Upload {
+    private final Hold hold;
+
+    HeldUpload(Hold hold) {
+      this.hold = hold;
+    }
+
+    @Override
+    public Manifest manifest() {
+      return hold.file().manifest();
+    }
+
+    @Override
+    public void close() {
+      uploads.remove(this);
+      hold.close();
+    }
+  }
+
+  /** Creates or resumes a copy, and holds it until the stage of {@code work} completes. */
+  private <T> CompletionStage<T> holding(
+      Manifest manifest, Function<BlobFile, CompletionStage<T>> work) {
+    return run(
+            threads.changes,
+            () -> {
+              Hold hold = store().create(manifest);
+              return completedFuture(hold.file())
+                  .thenCompose(work)
+                  .whenComplete((result, failure) -> hold.close());
+            })
+        .thenCompose(Function.identity());
+  }
+
+  private CompletionStage<Void> download(BlobFile file) {
+    if (file.isComplete()) {
+      return completedFuture(null);
+    }
+    CompletableFuture<Void> done = newPending();
+    inSwarm(loop -> loop.download(file, done));
+    return done;
+  }
+
+  @Override
+  public CompletionStage<Void> fetch(Manifest manifest, Purpose purpose) {
+    return holding(
+        manifest,
+        file -> {
+          mark(file, purpose, true);
+          return purpose == Purpose.CACHE ? download(file) : downloadAndSync(file);
+        });
+  }
+
+  /** A sync fails if it finds a damaged piece, which is then downloaded again. */
+  private CompletionStage<Void> downloadAndSync(BlobFile file) {
+    return download(file)
+        .thenCompose(
+            done -> file.isSynced() ? completedFuture(true) : run(threads.copies, file::sync))
+        .thenCompose(isSynced -> isSynced ? completedFuture(null) : downloadAndSync(file));
+  }
+
+  private static void mark(BlobFile file, Purpose purpose, boolean keep) {
+    if (purpose != Purpose.CACHE) {
+      file.keep(purpose == Purpose.PINNED ? KeepReason.PINNED : KeepReason.DURABLE, keep);
+    }
+  }
+
+  @Override
+  public CompletionStage<Void> release(BlobId id, Purpose purpose) {
+    return change(() -> store().find(id).ifPresent(file -> mark(file, purpose, false)));
+  }
+
+  /** {@inheritDoc} A failure of the download reaches the copy through the file. */
+  @Override
+  public CompletionStage<Void> copyTo(Manifest manifest, Path target, LongConsumer progress) {
+    return holding(
+        manifest,
+        file -> {
+          download(file);
+          return run(
+              threads.copies,
+              () -> {
+                file.copyTo(target, config.stallTimeout(), progress);
+                return null;
+              });
+        });
+  }
+
+  @Override
+  public CompletionStage<InputStream> read(Manifest manifest, long offset, long length) {
+    int size = manifest.pieceSize();
+    int end = (int) Math.min(manifest.pieces(), (offset + length + size - 1) / size);
+    return holding(
+        manifest,
+        file -> {
+          InputStream range =
+              file.read(
+                  offset, length, config.stallTimeout(), piece -> readAhead(manifest, piece, end));
+          if (!file.isComplete()) {
+            readAhead(manifest, (int) (offset / size), end);
+            store()
+                .hold(manifest.id())
+                .ifPresent(hold -> download(file).whenComplete((done, failure) -> hold.close()));
+          }
+          return completedFuture(range);
+        });
+  }
+
+  private void readAhead(Manifest manifest, int piece, int end) {
+    inSwarm(loop -> loop.prioritize(manifest.id(), piece, Math.min(end, piece + READ_AHEAD)));
+  }
+
+  @Override
+  public CompletionStage<Void> remove(BlobId id) {
+    return change(
+        () -> {
+          synchronized (uploads) {
+            if (uploads.stream().noneMatch(upload -> upload.manifest().id().equals(id))
+                && store().delete(id)) {
+              removed(id);
+            }
+          }
+        });
+  }
+
+  @Override
+  public CompletionStage<List<LocalCopy>> list() {
+    return query(List.of(), present -> present.list().stream().map(SwarmEngine::describe).toList());
+  }
+
+  @Override
+  public CompletionStage<Optional<LocalCopy>> find(BlobId id) {
+    return query(Optional.empty(), present -> present.find(id).map(SwarmEngine::describe));
+  }
+
+  /** Uses a thread only to load the blobs of an earlier run. */
+  private <T> CompletionStage<T> query(T withoutBlobs, Function<BlobStore, T> query) {
+    BlobStore present = store;
+    if (closed) {
+      return CompletableFuture.failedFuture(closedFailure());
+    } else if (present != null) {
+      return completedFuture(query.apply(present));
+    }
+    return directory.filter(Files::exists).isPresent()
+        ? run(threads.changes, () -> query.apply(store()))
+        : completedFuture(withoutBlobs);
+  }
+
+  private static LocalCopy describe(BlobFile file) {
+    return new LocalCopy(
+        file.manifest(),
+        file.pieces(),
+        file.isKept(KeepReason.DURABLE),
+        file.isKept(KeepReason.PINNED));
+  }
+
+  @Override
+  public void metrics(MetricsSnapshot metrics) {
+    BlobStore present = store;
+    BlobStore.Usage usage = present == null ? new BlobStore.Usage(0, 0, 0) : present.usage();
+    counters.addTo(metrics);
+    metrics
+        .gauge("blobs.copies", usage.blobs())
+        .gauge("blobs.kept.bytes", (double) usage.keptBytes())
+        .gauge("blobs.cache.bytes", (double) usage.cacheBytes());
+  }
+
+  /**
+   * {@inheritDoc} Waits for running disk operations, since the node next unlocks its data directory
+   * and the process may end.
+   */
+  @Override
+  public void close() {
+    closed = true;
+    sides.unregister(protocol);
+    pending.forEach(future -> future.completeExceptionally(closedFailure()));
+    closeSwarm();
+    threads.close();
+    synchronized (storeLock) {
+      Optional.ofNullable(store).ifPresent(BlobStore::close);
+    }
+  }
+
+  /** The event loop closes its channels when it ends. */
+  private synchronized void closeSwarm() {
+    SwarmLoop present = swarm;
+    if (present != null) {
+      present.traffic.loop.parent().shutdownGracefully(0, 1, TimeUnit.SECONDS);
+    }
+  }
+}

@@ -1,0 +1,126 @@
+package io.kringle.blobs.runtime.net;
+
+import io.kringle.blobs.BlobsConfig;
+import io.kringle.node.spi.MetricsSnapshot;
+import io.kringle.ring.Endpoint;
+import io.kringle.ring.Id;
+import io.kringle.ring.Inbound;
+import io.kringle.ring.Message;
+import io.kringle.ring.Peer;
+import io.kringle.ring.Schema;
+import io.kringle.ring.identity.Credentials;
+import io.kringle.ring.identity.PeerAuthenticator;
+import io.kringle.ring.identity.PeerAuthenticator.Mode;
+import io.kringle.ring.identity.RingKey;
+import io.kringle.ring.identity.SigningKey;
+import io.kringle.ring.tcp.SideConnections;
+import io.kringle.ring.tcp.TcpConfig;
+import io.kringle.ring.tcp.TcpIdentity;
+import io.kringle.ring.tcp.TcpTransport;
+import io.kringle.ring.wire.KryoCodec;
+import io.kringle.ring.wire.WireMessages;
+import io.netty.channel.EventLoop;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
+
+/** A blob engine on a real transport, whose tracker is a list that the test controls. */
+final class EngineNode implements Inbound {
+  /** Ends a test that hangs; says nothing about speed. */
+  static final Duration TIMEOUT = Duration.ofMinutes(2);
+
+  final SideConnections sides = new SideConnections();
+  final SwarmEngine engine;
+  final Path directory;
+  private final EventLoop loop;
+  private final TcpTransport transport;
+
+  EngineNode(
+      EventLoop loop,
+      Path directory,
+      BlobsConfig config,
+      List<Peer> tracker,
+      Optional<RingKey> key) {
+    this.loop = loop;
+    this.directory = directory;
+    SigningKey own = SigningKey.create();
+    Credentials credentials =
+        key.map(ring -> admit(ring, own)).orElseGet(() -> Credentials.of(own));
+    Mode mode = key.isPresent() ? Mode.REQUIRE : Mode.OPEN;
+    Schema schema = new Schema();
+    WireMessages.register(schema);
+    transport =
+        await(
+            TcpTransport.bind(
+                loop,
+                new TcpConfig(
+                    new Endpoint("127.0.0.1", 0),
+                    TcpConfig.Limits.DEFAULT,
+                    TcpConfig.Timeouts.DEFAULT),
+                new TcpIdentity(
+                    key.isPresent() ? credentials.id() : Id.ofKey(directory.toString()),
+                    1,
+                    Optional.empty(),
+                    new PeerAuthenticator(mode, () -> credentials, InstantSource.system())),
+                () -> Optional.of(Id.ofKey("ring")),
+                new KryoCodec(schema),
+                this));
+    await(CompletableFuture.runAsync(() -> sides.attach(transport), loop));
+    engine =
+        new SwarmEngine(
+            config,
+            (id, isComplete) ->
+                CompletableFuture.completedFuture(
+                    tracker.stream().filter(peer -> !peer.equals(self())).toList()),
+            sides,
+            Optional.of(directory),
+            0);
+  }
+
+  private static Credentials admit(RingKey ring, SigningKey key) {
+    RingKey.Admission admission =
+        new RingKey.Admission(
+            SigningKey.publicKey(key.publicText()),
+            Optional.empty(),
+            "node",
+            Duration.ofDays(1),
+            List.of(),
+            List.of());
+    return Credentials.admitted(key, ring.admit(admission, Instant.now()).pem());
+  }
+
+  static <T> T await(CompletionStage<T> stage) {
+    return stage.toCompletableFuture().orTimeout(TIMEOUT.toSeconds(), TimeUnit.SECONDS).join();
+  }
+
+  Peer self() {
+    return transport.self();
+  }
+
+  long metric(String name) {
+    MetricsSnapshot metrics = new MetricsSnapshot();
+    engine.metrics(metrics);
+    String full = "kringle.blobs." + name;
+    return metrics.counters().getOrDefault(full, metrics.gauges().get(full)).longValue();
+  }
+
+  void close() {
+    engine.close();
+    await(CompletableFuture.supplyAsync(transport::close, loop).thenCompose(closed -> closed));
+  }
+
+  @Override
+  public void received(Peer from, Message message) {}
+
+  @Override
+  public void unreachable(Peer peer, String reason) {}
+
+  @Override
+  public void contactFailed(Endpoint endpoint, String reason) {}
+}
