@@ -9,6 +9,7 @@ import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelOutboundHandlerAdapter;
 import io.netty.channel.ChannelPromise;
+import io.netty.channel.EventLoop;
 import java.io.IOException;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -142,7 +143,9 @@ final class SideLinks implements ConnectionListener {
 
   private static void move(Connection connection, Slot slot) {
     Channel channel = connection.channel();
-    if (!channel.isOpen()) {
+    EventLoop target = slot.protocol().loop().get();
+    if (!channel.isOpen() || target.isShuttingDown()) {
+      channel.close();
       return;
     }
     ChannelPromise moved = channel.newPromise();
@@ -156,7 +159,7 @@ final class SideLinks implements ConnectionListener {
             channel.pipeline().remove(connection);
           }
         });
-    slot.protocol().loop().get().register(moved);
+    target.register(moved);
   }
 
   /** Drops the read requests that decoders make while they wait for more bytes. */

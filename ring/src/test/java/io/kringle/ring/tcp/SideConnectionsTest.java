@@ -51,7 +51,10 @@ class SideConnectionsTest {
     final SideConnections sides = new SideConnections();
     final SideProtocol protocol = new SideProtocol("test", 3, 2, featureLoop::next, this::accept);
     final List<Peer> accepted = new CopyOnWriteArrayList<>();
+
+    @SuppressWarnings("JdkObsolete") // Justification: two threads use it.
     final StringBuffer received = new StringBuffer();
+
     final String name;
     TestNode node;
 

@@ -66,7 +66,7 @@ public final class SwarmEngine implements BlobEngine {
   private final SideProtocol protocol;
   private final EngineThreads threads = new EngineThreads();
   private final PieceTraffic.Counters counters = new PieceTraffic.Counters();
-  private final Set<CompletableFuture<?>> pending = ConcurrentHashMap.newKeySet();
+  private final Set<Runnable> abortPending = ConcurrentHashMap.newKeySet();
   private final Set<HeldUpload> uploads = ConcurrentHashMap.newKeySet();
   private final Object storeLock = new Object();
   private volatile @Nullable BlobStore store;
@@ -177,10 +177,11 @@ public final class SwarmEngine implements BlobEngine {
   /** Returns a future that {@link #close} fails. */
   private <T> CompletableFuture<T> newPending() {
     CompletableFuture<T> future = new CompletableFuture<>();
-    pending.add(future);
-    future.whenComplete((value, failure) -> pending.remove(future));
+    Runnable abort = () -> future.completeExceptionally(closedFailure());
+    abortPending.add(abort);
+    future.whenComplete((value, failure) -> abortPending.remove(abort));
     if (closed) {
-      future.completeExceptionally(closedFailure());
+      abort.run();
     }
     return future;
   }
@@ -422,7 +423,7 @@ public final class SwarmEngine implements BlobEngine {
   public void close() {
     closed = true;
     sides.unregister(protocol);
-    pending.forEach(future -> future.completeExceptionally(closedFailure()));
+    abortPending.forEach(Runnable::run);
     closeSwarm();
     threads.close();
     synchronized (storeLock) {

@@ -240,7 +240,10 @@ class SwarmEngineTest {
 
   /** A member of the ring that sends whatever the test says. */
   private final class Rogue extends SimpleChannelInboundHandler<ByteBuf> {
+
+    @SuppressWarnings("JdkObsolete") // Justification: two threads use it.
     final StringBuffer received = new StringBuffer();
+
     final Channel channel;
 
     Rogue(EngineNode victim) {
