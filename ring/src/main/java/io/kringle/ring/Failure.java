@@ -41,7 +41,13 @@ public record Failure(Kind kind, String message) {
     /** The lease is not held with this token: it has expired, or was released or revoked. */
     NOT_HELD,
     /** The key has seen a newer fencing token than that of the write. Nothing was written. */
-    FENCED
+    FENCED,
+    /** The ring has no blob with this id or name. */
+    NOT_FOUND,
+    /** Data does not match its hash. */
+    CORRUPT,
+    /** A disk or a quota is full. */
+    NO_SPACE
   }
 
   public static Failure of(Kind kind, String message) {

@@ -61,6 +61,7 @@ public final class NodeStack implements ProtocolStack {
   private final Router router;
   private final Replication replication;
   private final List<Layer> layers;
+  private final LayerHandOver handOver;
   private final HealthCheck health;
   private final List<Consumer<MetricsSnapshot>> metricsSources = new ArrayList<>();
   private boolean recovered;
@@ -106,6 +107,7 @@ public final class NodeStack implements ProtocolStack {
             between.apply(replication.collections()),
             config.features());
     layers = Features.all().stream().map(feature -> feature.layer(context)).toList();
+    handOver = new LayerHandOver(world, layers);
     health = new HealthCheck(ring, replication, remembered);
     ring.listen(health);
     router.onDeliver(
@@ -177,6 +179,7 @@ public final class NodeStack implements ProtocolStack {
 
   @Override
   public void stop(Runnable done) {
+    handOver.cancel();
     stopLayers(() -> replication.prepareRestart(() -> ring.leave(done)));
   }
 
@@ -223,17 +226,20 @@ public final class NodeStack implements ProtocolStack {
       Consumer<Runnable> handedOver,
       Consumer<Result<Integer>> done) {
     members().enter(RingMember.State.LEAVING);
-    replication.leave(
-        forced,
-        within,
+    Consumer<Result<Integer>> ended =
         result -> {
           members().enter(result.isOk() ? RingMember.State.LEFT : RingMember.State.UP);
           if (result.isOk()) {
             handedOver.accept(() -> ring.leavePermanently(() -> done.accept(result)));
           } else {
+            layers.forEach(layer -> layer.setLeaving(false));
             done.accept(result);
           }
-        });
+        };
+    handOver.begin(
+        forced,
+        within,
+        result -> result.proceed(ended, left -> replication.leave(forced, left, ended)));
   }
 
   private MembersLayer members() {
@@ -242,6 +248,7 @@ public final class NodeStack implements ProtocolStack {
 
   @Override
   public void stay() {
+    handOver.cancel();
     replication.cancelLeave();
   }
 

@@ -75,6 +75,8 @@ final class ArchitectureTest {
     layers.put("sagas", List.of("api", "auth", "http", "ring", "replication", "node.spi", "tasks"));
     layers.put(
         "leases", List.of("api", "auth", "http", "ring", "routing", "replication", "node.spi"));
+    layers.put(
+        "blobs", List.of("api", "auth", "http", "ring", "routing", "replication", "node.spi"));
     layers.put("node", List.of("api", "ring", "routing", "replication", "storage", "node.spi"));
     layers.put(
         "testing", List.of("api", "ring", "testkit", "replication", "storage", "node.spi", "node"));
@@ -82,7 +84,7 @@ final class ArchitectureTest {
         "sim",
         allBut(
             layers, "auth", "http", "console", "store", "pubsub", "calls", "tasks", "leases",
-            "sagas"));
+            "sagas", "blobs"));
     layers.put("cli", List.of("api", "ring", "http", "node.spi", "node", "sim", "testkit"));
     layers.put("bench", allBut(layers, "sim", "cli"));
     layers.put("actors", List.of("api"));
@@ -147,9 +149,11 @@ final class ArchitectureTest {
               "io.kringle.calls..",
               "io.kringle.tasks..",
               "io.kringle.sagas..",
-              "io.kringle.leases..")
+              "io.kringle.leases..",
+              "io.kringle.blobs..")
           .and()
-          .resideOutsideOfPackages("io.kringle.ring.tcp..", "io.kringle.*.http..")
+          .resideOutsideOfPackages(
+              "io.kringle.ring.tcp..", "io.kringle.blobs.runtime.net..", "io.kringle.*.http..")
           .should()
           .dependOnClassesThat()
           .resideInAnyPackage("io.netty..", "akka..", "org.rocksdb..");
@@ -203,7 +207,8 @@ final class ArchitectureTest {
       "io.kringle.calls..",
       "io.kringle.tasks..",
       "io.kringle.sagas..",
-      "io.kringle.leases.."
+      "io.kringle.leases..",
+      "io.kringle.blobs.."
     };
     noClasses()
         .that()

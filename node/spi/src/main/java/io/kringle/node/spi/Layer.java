@@ -4,6 +4,7 @@ import io.kringle.ring.Message;
 import io.kringle.ring.Peer;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 /**
  * The protocol code of one feature, such as the store. A layer is deterministic: it is called in
@@ -23,6 +24,17 @@ public interface Layer {
    */
   default void stop(Runnable done) {
     done.run();
+  }
+
+  /** Called when the node begins to leave the ring permanently, and when it stays after all. */
+  default void setLeaving(boolean isLeaving) {}
+
+  /**
+   * Names, in the plural, what the layer stores outside the arcs and has not yet handed over. A
+   * leaving node waits until this is empty.
+   */
+  default Optional<String> pendingHandOver() {
+    return Optional.empty();
   }
 
   /** Returns the warnings that this layer adds to the health of the node. */

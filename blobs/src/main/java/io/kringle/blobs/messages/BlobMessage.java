@@ -1,0 +1,181 @@
+package io.kringle.blobs.messages;
+
+import io.kringle.BlobOptions;
+import io.kringle.KringleBlobs;
+import io.kringle.blobs.content.BlobId;
+import io.kringle.blobs.content.Manifest;
+import io.kringle.ring.Bytes;
+import io.kringle.ring.Failure;
+import io.kringle.ring.Message;
+import io.kringle.ring.Peer;
+import io.kringle.ring.Ranges;
+import java.util.List;
+import java.util.Optional;
+
+/** The messages of the blob catalog and the tracker, and those that ask one node about a blob. */
+public sealed interface BlobMessage extends Message {
+
+  /** The maximum number of peers in a message. */
+  int MAX_PEERS = 64;
+
+  /** The maximum size of each list of {@link Instructions}. */
+  int MAX_INSTRUCTIONS = 1_000;
+
+  /**
+   * Starts or continues a put at the catalog. The response is {@link Pending} or {@link Found}.
+   *
+   * @param manifest present in the first request only
+   * @param expected the id that the name must hold; if empty, the name always moves
+   */
+  record Put(
+      long requestId,
+      Peer origin,
+      BlobId id,
+      Optional<Bytes> manifest,
+      int copies,
+      Optional<String> name,
+      Optional<BlobId> expected)
+      implements BlobMessage {
+    public Put {
+      Ranges.within("copies", copies, 1, BlobOptions.MAX_COPIES);
+      name.ifPresent(CatalogItem::checkName);
+    }
+
+    public Put withManifest(Optional<Bytes> encoded) {
+      return new Put(requestId, origin, id, encoded, copies, name, expected);
+    }
+  }
+
+  /** Responds that the operation continues, and that the sender should ask again. */
+  record Pending() implements BlobMessage {}
+
+  /**
+   * Asks the catalog for the blob with an id or name.
+   *
+   * @param includesUnpublished whether to find a blob whose first put is still running
+   */
+  record Lookup(String blob, boolean wantsManifest, boolean includesUnpublished)
+      implements BlobMessage {}
+
+  /** Describes a blob, and names some nodes that probably have all of its pieces. */
+  record Found(CatalogItem.Entry entry, Optional<Bytes> manifest, List<Peer> sources)
+      implements BlobMessage {
+    public Found {
+      sources = Ranges.atMost("sources", MAX_PEERS, sources);
+    }
+  }
+
+  /** Asks for the blobs whose ids follow {@code after}. */
+  record ListBlobs(Optional<BlobId> after, int limit) implements BlobMessage {
+    public ListBlobs {
+      Ranges.within("the page size", limit, 1, KringleBlobs.MAX_PAGE_SIZE);
+    }
+  }
+
+  /** A page of blobs, without their holders. */
+  record Listing(List<CatalogItem.Entry> entries, boolean hasMore) implements BlobMessage {
+    public Listing {
+      entries = Ranges.atMost("entries", KringleBlobs.MAX_PAGE_SIZE, entries);
+    }
+  }
+
+  /** Moves a name by compare-and-set. An empty id stands for a name that does not exist. */
+  record MoveName(long requestId, String name, Optional<BlobId> expected, Optional<BlobId> target)
+      implements BlobMessage {
+    public MoveName {
+      CatalogItem.checkName(name);
+    }
+  }
+
+  /** Deletes the blob with an id or name. */
+  record Delete(long requestId, String blob) implements BlobMessage {}
+
+  /** Responds whether a request took effect. */
+  record Outcome(boolean isApplied) implements BlobMessage {}
+
+  /** Responds that a request has failed. */
+  record Rejected(Failure.Kind kind, String reason) implements BlobMessage {
+    /** Returns whether the same request may succeed in a moment. */
+    public boolean isTransient() {
+      return kind == Failure.Kind.UNAVAILABLE || kind == Failure.Kind.OVERLOADED;
+    }
+  }
+
+  /** Asks a node to send a {@link Report} now. */
+  record ReportNow() implements BlobMessage {}
+
+  /** Tells the catalog about all copies and assignments of a node. */
+  record Report(Peer node, boolean isLeaving, List<Copy> copies) implements BlobMessage {
+    public Report {
+      copies = Ranges.atMost("copies", CatalogItem.MAX_BLOBS + MAX_INSTRUCTIONS, copies);
+    }
+  }
+
+  /**
+   * One line of a report.
+   *
+   * @param ticket that of the node's assignment; zero for a cached copy
+   */
+  record Copy(BlobId id, long ticket, CopyState state) {}
+
+  /** The condition of a copy. */
+  enum CopyState {
+    PARTIAL,
+    /** All pieces are present; under a ticket, also synced and safe from eviction. */
+    COMPLETE,
+    NO_SPACE,
+    FAILED
+  }
+
+  /**
+   * Responds to a report with what the node must change.
+   *
+   * @param released the copies that become cache
+   * @param deleted the copies of blobs that the catalog does not have
+   */
+  record Instructions(List<Assignment> assigned, List<BlobId> released, List<BlobId> deleted)
+      implements BlobMessage {
+    public Instructions {
+      assigned = Ranges.atMost("assigned", MAX_INSTRUCTIONS, assigned);
+      released = Ranges.atMost("released", MAX_INSTRUCTIONS, released);
+      deleted = Ranges.atMost("deleted", MAX_INSTRUCTIONS, deleted);
+    }
+  }
+
+  /**
+   * Tells a node to keep a durable copy.
+   *
+   * @param isUrgent whether a put is waiting for the copy
+   */
+  record Assignment(BlobId id, long ticket, boolean isUrgent) {}
+
+  /** Announces the sender to the tracker, which responds with a sample of {@link Peers}. */
+  record Announce(BlobId id, boolean isComplete, boolean isDialable) implements BlobMessage {}
+
+  /** Asks the tracker for the peers of a blob, without announcing the sender. */
+  record ListPeers(BlobId id) implements BlobMessage {}
+
+  /** Asks the owner of an id for the nodes that are closest to the id. */
+  record FindCandidates() implements BlobMessage {}
+
+  /** Responds with a list of nodes. */
+  record Peers(List<Peer> peers) implements BlobMessage {
+    public Peers {
+      peers = Ranges.atMost("peers", MAX_PEERS, peers);
+    }
+  }
+
+  /** Makes a node download a blob. It is repeated while the response is {@link Pending}. */
+  record Download(long requestId, BlobId id) implements BlobMessage {}
+
+  /** Asks a node for its copy of a blob. */
+  record Inspect(BlobId id) implements BlobMessage {}
+
+  /** Describes a node's copy; {@code pieces} is a little-endian bit field. */
+  record Inspection(String nodeName, boolean isDurable, boolean isPinned, Bytes pieces)
+      implements BlobMessage {
+    public Inspection {
+      Ranges.atMost("the size of the bit field", Manifest.MAX_PIECES / Byte.SIZE, pieces.size());
+    }
+  }
+}

@@ -1,0 +1,40 @@
+package io.kringle.blobs.messages;
+
+import io.kringle.blobs.content.BlobId;
+import io.kringle.ring.Schema;
+
+/** Assigns the type numbers of the messages and stored items of blobs: 800 to 839. */
+public final class BlobWireNumbers {
+  private BlobWireNumbers() {}
+
+  public static void register(Schema schema) {
+    schema
+        .add(800, BlobId.class)
+        .addCarried(801, CatalogItem.Entry.class)
+        .add(802, CatalogItem.Holder.class)
+        .addCarried(803, CatalogItem.StoredManifest.class)
+        .addCarried(804, CatalogItem.AppliedRequests.class)
+        .addCarried(805, BlobMessage.Put.class)
+        .addCarried(806, BlobMessage.Pending.class)
+        .addCarried(807, BlobMessage.Lookup.class)
+        .addCarried(808, BlobMessage.Found.class)
+        .addCarried(809, BlobMessage.ListBlobs.class)
+        .addCarried(810, BlobMessage.Listing.class)
+        .addCarried(811, BlobMessage.MoveName.class)
+        .addCarried(812, BlobMessage.Delete.class)
+        .addCarried(813, BlobMessage.Outcome.class)
+        .addCarried(814, BlobMessage.Rejected.class)
+        .add(815, BlobMessage.ReportNow.class)
+        .addCarried(816, BlobMessage.Report.class)
+        .add(817, BlobMessage.Copy.class)
+        .addCarried(818, BlobMessage.Instructions.class)
+        .add(819, BlobMessage.Assignment.class)
+        .addCarried(820, BlobMessage.Announce.class)
+        .addCarried(821, BlobMessage.ListPeers.class)
+        .addCarried(822, BlobMessage.FindCandidates.class)
+        .addCarried(823, BlobMessage.Peers.class)
+        .addCarried(824, BlobMessage.Download.class)
+        .addCarried(825, BlobMessage.Inspect.class)
+        .addCarried(826, BlobMessage.Inspection.class);
+  }
+}

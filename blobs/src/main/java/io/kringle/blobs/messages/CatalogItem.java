@@ -1,0 +1,133 @@
+package io.kringle.blobs.messages;
+
+import io.kringle.BlobInfo;
+import io.kringle.BlobOptions;
+import io.kringle.KringleBlobs;
+import io.kringle.Names;
+import io.kringle.blobs.content.BlobId;
+import io.kringle.blobs.content.Manifest;
+import io.kringle.ring.Added;
+import io.kringle.ring.Bytes;
+import io.kringle.ring.Message;
+import io.kringle.ring.Peer;
+import io.kringle.ring.Ranges;
+import io.kringle.ring.UnknownFields;
+import java.time.Instant;
+import java.util.List;
+import java.util.stream.Stream;
+
+/** The data that the blob catalog stores in its replicated collection. */
+public sealed interface CatalogItem extends Message {
+
+  /** The maximum number of blobs, chosen so that a report on all of them fits into one message. */
+  int MAX_BLOBS = 10_000;
+
+  /** The maximum number of names of one blob. */
+  int MAX_NAMES = 32;
+
+  /** The maximum number of characters of a name. */
+  int MAX_NAME_LENGTH = 255;
+
+  /** Leaves room for the silent holders whose replacements are still downloading. */
+  int MAX_HOLDERS = 3 * BlobOptions.MAX_COPIES;
+
+  /**
+   * Returns a valid blob name.
+   *
+   * @throws IllegalArgumentException if it is malformed, too long, or has the form of an id
+   */
+  static String checkName(String name) {
+    Names.check(name);
+    Ranges.atMost("the length of a blob's name", MAX_NAME_LENGTH, name.length());
+    if (BlobId.isValid(name)) {
+      throw new IllegalArgumentException("a blob's name must not have the form of a blob id");
+    }
+    return name;
+  }
+
+  /**
+   * The description of a blob, and the nodes that must keep it.
+   *
+   * @param copies the wanted number of durable copies; zero until the first put has succeeded
+   */
+  record Entry(
+      BlobId id,
+      long length,
+      int copies,
+      long createdMillis,
+      List<String> names,
+      List<Holder> holders,
+      @Added UnknownFields unknown)
+      implements CatalogItem {
+
+    /** The start of the keys of all entries. */
+    public static final String PREFIX = "b/";
+
+    public Entry {
+      Ranges.within("a blob's length", length, 0, KringleBlobs.MAX_LENGTH);
+      Ranges.within("copies", copies, 0, BlobOptions.MAX_COPIES);
+      names = Ranges.atMost("names", MAX_NAMES, names);
+      holders = Ranges.atMost("holders", MAX_HOLDERS, holders);
+    }
+
+    /** Returns whether applications can see the blob. */
+    public boolean isPublished() {
+      return copies > 0;
+    }
+
+    public Entry withCopies(int count) {
+      return new Entry(id, length, count, createdMillis, names, holders, unknown);
+    }
+
+    public Entry withHolders(List<Holder> changed) {
+      return new Entry(id, length, copies, createdMillis, names, changed, unknown);
+    }
+
+    /** Returns this entry with a name added or removed. */
+    public Entry withName(String name, boolean isPresent) {
+      Stream<String> others = names.stream().filter(each -> !each.equals(name));
+      List<String> changed =
+          (isPresent ? Stream.concat(others, Stream.of(name)).sorted() : others).toList();
+      return new Entry(id, length, copies, createdMillis, changed, holders, unknown);
+    }
+
+    public BlobInfo toInfo() {
+      Instant created = Instant.ofEpochMilli(createdMillis);
+      return new BlobInfo(id.hex(), length, Manifest.piecesFor(length), copies, created, names);
+    }
+  }
+
+  /**
+   * A node that must keep a durable copy.
+   *
+   * @param ticket identifies this assignment, so that a report on an earlier one does not count
+   * @param wasComplete whether the node has ever reported all pieces under this ticket
+   */
+  record Holder(Peer node, long ticket, boolean wasComplete) {}
+
+  /** The encoded manifest of a blob. It is an item of its own, because it never changes. */
+  record StoredManifest(Bytes encoded) implements CatalogItem {
+
+    public static String key(BlobId id) {
+      return "m/" + id;
+    }
+  }
+
+  /** The ids of the latest requests that moved a name or deleted a blob, oldest first. */
+  record AppliedRequests(List<Long> ids) implements CatalogItem {
+
+    /** The key of the only item of this type. */
+    public static final String KEY = "r";
+
+    private static final int MAX_SIZE = 512;
+
+    public AppliedRequests {
+      ids = Ranges.atMost("ids", MAX_SIZE, ids);
+    }
+
+    public AppliedRequests with(long id) {
+      Stream<Long> kept = ids.stream().skip(ids.size() == MAX_SIZE ? 1 : 0);
+      return new AppliedRequests(Stream.concat(kept, Stream.of(id)).toList());
+    }
+  }
+}

@@ -1,0 +1,123 @@
+package io.kringle.blobs.protocol;
+
+import io.kringle.blobs.messages.BlobMessage;
+import io.kringle.node.spi.Layer;
+import io.kringle.node.spi.LayerContext;
+import io.kringle.node.spi.MetricsSnapshot;
+import io.kringle.replication.ItemCollections;
+import io.kringle.ring.Message;
+import io.kringle.ring.Peer;
+import io.kringle.ring.Result;
+import io.kringle.ring.RingListener;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+
+/**
+ * Implements the control protocols of blobs on one node: the catalog, the tracker, and the reports
+ * that keep the node's copies in line with the catalog. It moves no pieces.
+ */
+public final class BlobsLayer implements Layer, RingListener {
+  private final LayerContext node;
+  private final CatalogClient catalog;
+  private final CatalogServer server;
+  private final TrackerService tracker;
+  private final RemoteCopies remote;
+
+  /** Empty until {@link #attach}, and always on a simulated node. */
+  private Optional<CopyReporter> reporter = Optional.empty();
+
+  public BlobsLayer(LayerContext node) {
+    this.node = node;
+    catalog = new CatalogClient(node);
+    server = new CatalogServer(node, this::prompt);
+    tracker = new TrackerService(node, catalog);
+    remote = new RemoteCopies(node, catalog, tracker);
+    node.collections().register(ItemCollections.Kind.of(CatalogTable.COLLECTION), server);
+    tracker.listen();
+  }
+
+  /** Connects the layer to the node's disk. Called once. */
+  public void attach(LocalStore store) {
+    reporter = Optional.of(new CopyReporter(node, catalog, store));
+    remote.listen(store);
+    server.enable();
+    node.ring().listen(this);
+    report();
+  }
+
+  public CatalogClient catalog() {
+    return catalog;
+  }
+
+  public TrackerService tracker() {
+    return tracker;
+  }
+
+  public RemoteCopies remote() {
+    return remote;
+  }
+
+  /** Deletes a blob, and frees this node's copy without waiting for the periodic report. */
+  public void delete(String blob, Consumer<Result<Boolean>> done) {
+    catalog.delete(
+        blob,
+        result -> {
+          prompt();
+          done.accept(result);
+        });
+  }
+
+  /** Makes this node compare its copies with the catalog now. */
+  public void prompt() {
+    reporter.ifPresent(CopyReporter::prompt);
+  }
+
+  private void report() {
+    reporter.ifPresent(CopyReporter::report);
+  }
+
+  @Override
+  public void joined() {
+    node.world().after(Duration.ZERO, this::report);
+  }
+
+  @Override
+  public void received(Peer from, Message message) {
+    if (message instanceof BlobMessage.ReportNow) {
+      prompt();
+    }
+  }
+
+  @Override
+  public void setLeaving(boolean isLeaving) {
+    reporter.ifPresent(each -> each.setLeaving(isLeaving));
+  }
+
+  @Override
+  public Optional<String> pendingHandOver() {
+    return reporter
+        .filter(each -> each.isNeeded() && !node.ring().leafSet().peers().isEmpty())
+        .map(each -> "durable copies of blobs");
+  }
+
+  @Override
+  public List<String> health() {
+    return server.warnings();
+  }
+
+  @Override
+  public void metrics(MetricsSnapshot metrics) {
+    server.metrics(metrics);
+    metrics
+        .gauge("blobs.assigned", reporter.map(CopyReporter::assignments).orElse(0))
+        .gauge("blobs.tracker.entries", tracker.table().size());
+  }
+
+  @Override
+  public void checkInvariants() {
+    server.checkInvariants();
+    tracker.table().checkInvariants();
+  }
+}

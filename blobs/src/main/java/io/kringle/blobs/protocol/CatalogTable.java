@@ -1,0 +1,168 @@
+package io.kringle.blobs.protocol;
+
+import io.kringle.blobs.content.BlobId;
+import io.kringle.blobs.content.Manifest;
+import io.kringle.blobs.messages.CatalogItem;
+import io.kringle.blobs.messages.CatalogItem.AppliedRequests;
+import io.kringle.blobs.messages.CatalogItem.Entry;
+import io.kringle.blobs.messages.CatalogItem.StoredManifest;
+import io.kringle.replication.ItemCollections;
+import io.kringle.replication.collection.CollectionContext;
+import io.kringle.replication.collection.CollectionView;
+import io.kringle.ring.Bytes;
+import io.kringle.ring.Failure;
+import io.kringle.ring.Id;
+import io.kringle.ring.Invariant;
+import io.kringle.ring.UnknownFields;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Optional;
+import java.util.TreeMap;
+
+/**
+ * Holds the entries of the blob catalog at its leader, including uncommitted changes. A method that
+ * changes the table returns the failure if the log rejects the change, and then has no effect.
+ */
+final class CatalogTable {
+  /** The collection of the catalog. The number of its kind is persisted. */
+  static final Id COLLECTION = new ItemCollections.Kind(30).collection("blobs");
+
+  private final CollectionView view;
+  private final NavigableMap<BlobId, Entry> entries = new TreeMap<>();
+
+  /** The inverse of the entries' names. */
+  private final Map<String, BlobId> names = new HashMap<>();
+
+  CatalogTable(CollectionContext node) {
+    view = new CollectionView(node, COLLECTION);
+    view.from(Entry.class, Entry.PREFIX, Entry.PREFIX, Integer.MAX_VALUE)
+        .forEach(found -> index(found.item()));
+  }
+
+  /** Returns the entries for reading. */
+  NavigableMap<BlobId, Entry> entries() {
+    return entries;
+  }
+
+  Optional<Entry> get(BlobId id) {
+    return Optional.ofNullable(entries.get(id));
+  }
+
+  /** Finds an entry by id or name. */
+  Optional<Entry> find(String blob) {
+    return BlobId.isValid(blob) ? get(new BlobId(blob)) : resolve(blob).flatMap(this::get);
+  }
+
+  Optional<BlobId> resolve(String name) {
+    return Optional.ofNullable(names.get(name));
+  }
+
+  Optional<Bytes> manifest(BlobId id) {
+    return view.find(StoredManifest.class, StoredManifest.key(id)).map(StoredManifest::encoded);
+  }
+
+  boolean isApplied(long requestId) {
+    return applied().ids().contains(requestId);
+  }
+
+  /** Adds an unpublished entry. */
+  Optional<Failure> add(Manifest manifest, long createdMillis) {
+    if (entries.size() >= CatalogItem.MAX_BLOBS) {
+      String reason = "the ring has the maximum of %d blobs; delete some";
+      return Optional.of(
+          Failure.of(Failure.Kind.NO_SPACE, reason.formatted(CatalogItem.MAX_BLOBS)));
+    }
+    BlobId id = manifest.id();
+    CollectionView.WriteBatch batch = view.draft();
+    batch.markAddsData();
+    batch.put(StoredManifest.key(id), new StoredManifest(Bytes.of(manifest.encode())));
+    Entry entry =
+        new Entry(
+            id, manifest.length(), 0, createdMillis, List.of(), List.of(), UnknownFields.NONE);
+    return write(batch, List.of(entry));
+  }
+
+  Optional<Failure> update(Entry entry) {
+    return write(view.draft(), List.of(entry));
+  }
+
+  /** Takes a name from the entry that has it, and stores the target with the name, atomically. */
+  Optional<Failure> moveName(long requestId, String name, Optional<Entry> target) {
+    List<Entry> changed = new ArrayList<>();
+    find(name).ifPresent(entry -> changed.add(entry.withName(name, false)));
+    if (target.isPresent()) {
+      Entry others = target.get().withName(name, false);
+      if (others.names().size() == CatalogItem.MAX_NAMES) {
+        String reason = "a blob has at most " + CatalogItem.MAX_NAMES + " names; remove one";
+        return Optional.of(Failure.of(Failure.Kind.TOO_LARGE, reason));
+      }
+      changed.add(others.withName(name, true));
+    }
+    return write(remember(requestId), changed);
+  }
+
+  Optional<Failure> delete(long requestId, BlobId id) {
+    return remove(remember(requestId), id);
+  }
+
+  Optional<Failure> remove(BlobId id) {
+    return remove(view.draft(), id);
+  }
+
+  private Optional<Failure> remove(CollectionView.WriteBatch batch, BlobId id) {
+    batch.remove(Entry.PREFIX + id);
+    batch.remove(StoredManifest.key(id));
+    Optional<Failure> failure = view.change(batch);
+    if (failure.isEmpty()) {
+      unindex(id);
+    }
+    return failure;
+  }
+
+  /** Runs an action once all changes so far are committed; never, if the term ends first. */
+  void whenCommitted(Runnable action) {
+    view.whenDecided(action);
+  }
+
+  private AppliedRequests applied() {
+    return view.find(AppliedRequests.class, AppliedRequests.KEY)
+        .orElse(new AppliedRequests(List.of()));
+  }
+
+  private CollectionView.WriteBatch remember(long requestId) {
+    CollectionView.WriteBatch batch = view.draft();
+    batch.put(AppliedRequests.KEY, applied().with(requestId));
+    return batch;
+  }
+
+  private Optional<Failure> write(CollectionView.WriteBatch batch, List<Entry> changed) {
+    changed.forEach(entry -> batch.put(Entry.PREFIX + entry.id(), entry));
+    Optional<Failure> failure = view.change(batch);
+    if (failure.isEmpty()) {
+      changed.forEach(this::index);
+    }
+    return failure;
+  }
+
+  private void index(Entry entry) {
+    unindex(entry.id());
+    entries.put(entry.id(), entry);
+    entry.names().forEach(name -> names.put(name, entry.id()));
+  }
+
+  private void unindex(BlobId id) {
+    Optional.ofNullable(entries.remove(id)).ifPresent(old -> old.names().forEach(names::remove));
+  }
+
+  void checkInvariants() {
+    Invariant.holds(
+        names.size() == entries.values().stream().mapToInt(entry -> entry.names().size()).sum(),
+        "a name belongs to two blobs, or to none");
+    Invariant.holds(
+        entries.values().stream().allMatch(each -> each.isPublished() || each.names().isEmpty()),
+        "an unpublished blob has a name");
+  }
+}

@@ -1,0 +1,274 @@
+package io.kringle.blobs.protocol;
+
+import io.kringle.KringleMembers;
+import io.kringle.blobs.BlobsConfig;
+import io.kringle.blobs.content.BlobId;
+import io.kringle.blobs.messages.BlobMessage;
+import io.kringle.blobs.messages.BlobMessage.Assignment;
+import io.kringle.blobs.messages.BlobMessage.Copy;
+import io.kringle.blobs.messages.BlobMessage.CopyState;
+import io.kringle.blobs.messages.CatalogItem.Entry;
+import io.kringle.blobs.messages.CatalogItem.Holder;
+import io.kringle.node.spi.LayerContext;
+import io.kringle.ring.BoundedMap;
+import io.kringle.ring.Id;
+import io.kringle.ring.Peer;
+import io.kringle.ring.Timer;
+import io.kringle.routing.AskOptions;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Consumer;
+
+/**
+ * Keeps the wanted number of durable copies of every blob, during one term of the catalog's leader.
+ * It changes only the holders in the catalog; nodes learn of that in the responses to their
+ * reports.
+ */
+final class CopySupervisor {
+  private static final Duration TICK = Duration.ofSeconds(1);
+
+  /** How long the candidates that a distant node has named are used. */
+  private static final Duration CANDIDATES_LIFETIME = Duration.ofSeconds(5);
+
+  private final LayerContext node;
+  private final BlobsConfig config;
+  private final CatalogTable table;
+  private final Consumer<BlobId> onReviewed;
+  private final Runnable promptSelf;
+  private final Map<BlobId, Placement> placements = new HashMap<>();
+
+  /** The responses of distant owners; empty while the request is in flight. */
+  private final Map<BlobId, Optional<List<Peer>>> candidates = new HashMap<>();
+
+  private final Set<Id> leaving = BoundedMap.newSet(KringleMembers.MAX_MEMBERS);
+  private final Set<BlobId> underReplicated = new HashSet<>();
+
+  /** The nodes that will be asked to report after this step, each once. */
+  private final Set<Peer> toPrompt = new LinkedHashSet<>();
+
+  private Timer timer = Timer.NONE;
+  private boolean isTicking;
+  private boolean isEnded;
+
+  CopySupervisor(
+      LayerContext node, CatalogTable table, Consumer<BlobId> onReviewed, Runnable promptSelf) {
+    this.promptSelf = promptSelf;
+    this.node = node;
+    this.table = table;
+    this.onReviewed = onReviewed;
+    config = node.settings().get(BlobsConfig.class);
+  }
+
+  /** Reviews all blobs once a second, for as long as there are any. */
+  void start() {
+    if (!isTicking && !table.entries().isEmpty()) {
+      isTicking = true;
+      timer = node.world().after(TICK, this::tick);
+    }
+  }
+
+  void end() {
+    isEnded = true;
+    timer.cancel();
+  }
+
+  private void tick() {
+    isTicking = false;
+    start();
+    for (Entry entry : List.copyOf(table.entries().values())) {
+      if (entry.isPublished() || !placement(entry.id()).isAbandoned()) {
+        review(entry.id());
+        promptHolders(entry.id());
+      } else if (table.remove(entry.id()).isEmpty()) {
+        removed(entry);
+      }
+    }
+  }
+
+  Placement placement(BlobId id) {
+    return placements.computeIfAbsent(
+        id, any -> new Placement(node.world(), config, leaving::contains, node.ring()::isFailed));
+  }
+
+  /** Adds and removes holders of a blob, as its placement decides. */
+  void review(BlobId id) {
+    Entry entry = table.entries().get(id);
+    if (entry == null || isEnded) {
+      return;
+    }
+    Placement placement = placement(id);
+    placement.prune(entry);
+    if (placement.isSettled(entry)) {
+      underReplicated.remove(id);
+      return;
+    }
+    int nodes = Math.max(node.ring().leafSet().peers().size() + 1, entry.holders().size());
+    if (placement.available(entry) < Math.min(entry.copies(), nodes)) {
+      underReplicated.add(id);
+    } else {
+      underReplicated.remove(id);
+    }
+    Optional<List<Peer>> nearby = candidates(id);
+    if (nearby.isPresent()) {
+      List<Holder> planned = placement.plan(entry, nearby.get());
+      if (!planned.equals(entry.holders()) && table.update(entry.withHolders(planned)).isEmpty()) {
+        promptMissing(planned, entry.holders());
+        promptMissing(entry.holders(), planned);
+      }
+      onReviewed.accept(id);
+    }
+  }
+
+  /** Returns the nodes around a blob's id, or empty while they are being looked up. */
+  Optional<List<Peer>> candidates(BlobId id) {
+    Id key = TrackerService.key(id);
+    if (node.ring().leafSet().covers(key)) {
+      return Optional.of(TrackerService.closest(node.ring(), key));
+    }
+    if (candidates.putIfAbsent(id, Optional.empty()) == null) {
+      node.routing()
+          .ask(
+              key,
+              new BlobMessage.FindCandidates(),
+              AskOptions.DEFAULT,
+              response -> {
+                // Without a response, this node's neighbours serve as well.
+                List<Peer> peers =
+                    TrackerService.peers(response)
+                        .orElseGet(() -> TrackerService.closest(node.ring(), key));
+                candidates.put(id, Optional.of(peers));
+                node.world().after(CANDIDATES_LIFETIME, () -> candidates.remove(id));
+                review(id);
+              });
+    }
+    return candidates.getOrDefault(id, Optional.empty());
+  }
+
+  /** Takes in a node's report, and returns how the node's copies differ from the catalog. */
+  BlobMessage.Instructions onReport(BlobMessage.Report report) {
+    Peer sender = report.node();
+    if (report.isLeaving()) {
+      leaving.add(sender.id());
+    } else {
+      leaving.remove(sender.id());
+    }
+    Map<BlobId, Long> tickets = new HashMap<>();
+    List<BlobId> released = new ArrayList<>();
+    List<BlobId> deleted = new ArrayList<>();
+    for (Copy copy : report.copies()) {
+      tickets.put(copy.id(), copy.ticket());
+      table.get(copy.id()).ifPresent(entry -> observe(entry, sender, copy));
+      Optional<Entry> entry = table.get(copy.id());
+      if (entry.isEmpty()) {
+        deleted.add(copy.id());
+      } else if (copy.ticket() != 0 && holder(entry.get(), sender).isEmpty()) {
+        released.add(copy.id());
+      }
+    }
+    List<Assignment> assigned = new ArrayList<>();
+    for (Entry entry : table.entries().values()) {
+      holder(entry, sender)
+          .filter(holder -> holder.ticket() != tickets.getOrDefault(entry.id(), 0L))
+          .map(
+              holder ->
+                  new Assignment(entry.id(), holder.ticket(), placement(entry.id()).isPutting()))
+          .ifPresent(assigned::add);
+    }
+    return new BlobMessage.Instructions(first(assigned), first(released), first(deleted));
+  }
+
+  private void observe(Entry entry, Peer sender, Copy copy) {
+    Placement placement = placement(entry.id());
+    Optional<Holder> holder = holder(entry, sender).filter(each -> each.ticket() == copy.ticket());
+    if (holder.isEmpty()) {
+      if (copy.state() == CopyState.COMPLETE) {
+        placement.foundSource(sender);
+      }
+      return;
+    }
+    if (!holder.get().node().equals(sender)) {
+      // The node has restarted with another address.
+      List<Holder> holders = new ArrayList<>(entry.holders());
+      Holder moved = new Holder(sender, copy.ticket(), holder.get().wasComplete());
+      holders.set(holders.indexOf(holder.get()), moved);
+      var unused = table.update(entry.withHolders(holders));
+    }
+    if (placement.reported(copy.ticket(), copy.state()) || placement.isPutting()) {
+      review(entry.id());
+    }
+  }
+
+  private static Optional<Holder> holder(Entry entry, Peer peer) {
+    return entry.holders().stream().filter(each -> each.node().id().equals(peer.id())).findFirst();
+  }
+
+  private static <T> List<T> first(List<T> all) {
+    return all.subList(0, Math.min(all.size(), BlobMessage.MAX_INSTRUCTIONS));
+  }
+
+  /** Forgets a blob that has left the catalog, and lets its holders free their space. */
+  void removed(Entry entry) {
+    promptMissing(entry.holders(), List.of());
+    placement(entry.id()).sources(entry).forEach(this::prompt);
+    placements.remove(entry.id());
+    underReplicated.remove(entry.id());
+    onReviewed.accept(entry.id());
+  }
+
+  /** Asks the holders for overdue reports. A silent one is asked only if the ring knows it. */
+  void promptHolders(BlobId id) {
+    for (Holder holder : table.get(id).map(Entry::holders).orElse(List.of())) {
+      if (placement(id).awaitsReport(holder)) {
+        node.ring()
+            .leafSet()
+            .find(holder.node().id())
+            .or(() -> Optional.of(holder.node()).filter(any -> !placement(id).isSilent(holder)))
+            .ifPresent(this::prompt);
+      }
+    }
+  }
+
+  private void promptMissing(List<Holder> holders, List<Holder> from) {
+    holders.stream()
+        .filter(holder -> from.stream().noneMatch(other -> other.ticket() == holder.ticket()))
+        .forEach(holder -> prompt(holder.node()));
+  }
+
+  private void prompt(Peer peer) {
+    if (toPrompt.isEmpty()) {
+      node.world().after(Duration.ZERO, this::sendPrompts);
+    }
+    toPrompt.add(peer);
+  }
+
+  private void sendPrompts() {
+    List<Peer> peers = List.copyOf(toPrompt);
+    toPrompt.clear();
+    for (Peer peer : peers) {
+      if (peer.id().equals(node.ring().self().id())) {
+        promptSelf.run();
+      } else {
+        node.world().send(peer, new BlobMessage.ReportNow());
+      }
+    }
+  }
+
+  int underReplicated() {
+    return underReplicated.size();
+  }
+
+  /** Returns the published blobs of which no holder is known to have all pieces. */
+  List<BlobId> unavailable() {
+    return underReplicated.stream()
+        .filter(id -> table.get(id).filter(each -> placement(id).available(each) == 0).isPresent())
+        .sorted()
+        .toList();
+  }
+}

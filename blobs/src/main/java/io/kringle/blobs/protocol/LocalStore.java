@@ -1,0 +1,25 @@
+package io.kringle.blobs.protocol;
+
+import io.kringle.blobs.content.BlobId;
+import io.kringle.blobs.content.Manifest;
+import io.kringle.ring.Result;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+
+/**
+ * Gives the protocol access to the blobs on this node's disk. Each callback runs once, in a later
+ * step of the node.
+ */
+public interface LocalStore {
+
+  void list(Consumer<Result<List<LocalCopy>>> done);
+
+  void find(BlobId id, Consumer<Result<Optional<LocalCopy>>> done);
+
+  /** Downloads the missing pieces. A durable copy is also marked and synced. */
+  void fetch(Manifest manifest, boolean isDurable, Consumer<Result<Boolean>> done);
+
+  /** Turns the durable copies of some blobs into cache, and deletes the copies of others. */
+  void discard(List<BlobId> released, List<BlobId> deleted, Runnable done);
+}

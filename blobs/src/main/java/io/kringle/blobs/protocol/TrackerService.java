@@ -1,0 +1,118 @@
+package io.kringle.blobs.protocol;
+
+import io.kringle.blobs.content.BlobId;
+import io.kringle.blobs.messages.BlobMessage;
+import io.kringle.blobs.swarm.Tracker;
+import io.kringle.node.spi.LayerContext;
+import io.kringle.ring.Id;
+import io.kringle.ring.Message;
+import io.kringle.ring.Peer;
+import io.kringle.ring.Result;
+import io.kringle.ring.RingView;
+import io.kringle.ring.World;
+import io.kringle.routing.AskOptions;
+import io.kringle.routing.Responder;
+import io.kringle.routing.Routing;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+
+/**
+ * Serves as the tracker of the blobs whose ids this node owns, and announces this node to the
+ * trackers of other blobs.
+ */
+public final class TrackerService {
+  private static final int MAX_ENTRIES = 100_000;
+
+  /** A smaller sample may lack a source. A larger one is left alone, to spare the holders. */
+  private static final int SMALL_SAMPLE = 8;
+
+  private static final AskOptions TIMEOUT = AskOptions.within(Duration.ofSeconds(2));
+
+  private final LayerContext node;
+  private final CatalogClient catalog;
+  private final Tracker tracker = new Tracker(MAX_ENTRIES);
+
+  TrackerService(LayerContext node, CatalogClient catalog) {
+    this.node = node;
+    this.catalog = catalog;
+  }
+
+  void listen() {
+    Routing routing = node.routing();
+    routing.onDeliver(
+        BlobMessage.Announce.class,
+        (delivery, request, responder) -> reply(responder, sample(delivery.origin(), request)));
+    routing.onDeliver(
+        BlobMessage.ListPeers.class,
+        (delivery, request, responder) -> {
+          long now = node.world().now();
+          List<Peer> peers = new ArrayList<>(tracker.peers(request.id(), false, now));
+          peers.addAll(tracker.peers(request.id(), true, now));
+          reply(responder, peers);
+        });
+    routing.onDeliver(
+        BlobMessage.FindCandidates.class,
+        (delivery, request, responder) -> reply(responder, closest(node.ring(), delivery.key())));
+  }
+
+  private List<Peer> sample(Peer origin, BlobMessage.Announce request) {
+    World world = node.world();
+    return tracker.announce(
+        request.id(),
+        origin,
+        request.isComplete(),
+        request.isDialable(),
+        world.now(),
+        world.random());
+  }
+
+  private static void reply(Responder responder, List<Peer> peers) {
+    responder.reply(new BlobMessage.Peers(peers.stream().limit(BlobMessage.MAX_PEERS).toList()));
+  }
+
+  /** Announces this node, and returns other peers of the blob. It never fails. */
+  public void announce(BlobId id, boolean isComplete, Consumer<Result<List<Peer>>> done) {
+    ask(
+        id,
+        new BlobMessage.Announce(id, isComplete, true),
+        sample -> {
+          boolean needsSources = !isComplete && sample.size() < SMALL_SAMPLE;
+          List<Peer> sources = needsSources ? catalog.knownSources(id) : List.of();
+          done.accept(
+              Result.ok(
+                  Stream.concat(sample.stream(), sources.stream())
+                      .filter(peer -> !peer.id().equals(node.ring().self().id()))
+                      .distinct()
+                      .toList()));
+        });
+  }
+
+  /** Sends a request to a blob's tracker. Without a response, the list of peers is empty. */
+  void ask(BlobId id, BlobMessage request, Consumer<List<Peer>> done) {
+    node.routing()
+        .ask(key(id), request, TIMEOUT, response -> done.accept(peers(response).orElse(List.of())));
+  }
+
+  static Optional<List<Peer>> peers(Result<Message> response) {
+    return response
+        .then(message -> CatalogClient.as(BlobMessage.Peers.class, message))
+        .fold(list -> Optional.of(list.peers()), failure -> Optional.empty());
+  }
+
+  /** Returns the position of a blob on the ring: the first bytes of its id. */
+  static Id key(BlobId id) {
+    return Id.fromBytes(id.toBytes(), 0);
+  }
+
+  static List<Peer> closest(RingView ring, Id key) {
+    return ring.leafSet().closest(key, BlobMessage.MAX_PEERS);
+  }
+
+  Tracker table() {
+    return tracker;
+  }
+}

@@ -1,0 +1,67 @@
+package io.kringle.blobs.runtime;
+
+import io.kringle.KringleException;
+import io.kringle.blobs.content.BlobId;
+import io.kringle.blobs.content.Manifest;
+import io.kringle.blobs.protocol.LocalCopy;
+import io.kringle.blobs.protocol.LocalStore;
+import io.kringle.node.spi.ApiFailures;
+import io.kringle.ring.Failure;
+import io.kringle.ring.Result;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+
+/** Lets the protocol use a {@link BlobEngine}, by passing each result into a step of the node. */
+record EngineStore(BlobEngine engine, Executor steps) implements LocalStore {
+
+  @Override
+  public void list(Consumer<Result<List<LocalCopy>>> done) {
+    deliver(engine.list(), done);
+  }
+
+  @Override
+  public void find(BlobId id, Consumer<Result<Optional<LocalCopy>>> done) {
+    deliver(engine.find(id), done);
+  }
+
+  @Override
+  public void fetch(Manifest manifest, boolean isDurable, Consumer<Result<Boolean>> done) {
+    BlobEngine.Purpose purpose = isDurable ? BlobEngine.Purpose.DURABLE : BlobEngine.Purpose.CACHE;
+    deliver(engine.fetch(manifest, purpose).thenApply(fetched -> true), done);
+  }
+
+  @Override
+  public void discard(List<BlobId> released, List<BlobId> deleted, Runnable done) {
+    CompletableFuture<?>[] all =
+        Stream.concat(
+                released.stream().map(id -> engine.release(id, BlobEngine.Purpose.DURABLE)),
+                deleted.stream().map(engine::remove))
+            .map(CompletionStage::toCompletableFuture)
+            .toArray(CompletableFuture<?>[]::new);
+    // After a failure, the next report shows the copy again.
+    deliver(CompletableFuture.allOf(all).thenApply(discarded -> true), result -> done.run());
+  }
+
+  private <T> void deliver(CompletionStage<T> stage, Consumer<Result<T>> done) {
+    stage.whenComplete(
+        (value, thrown) -> {
+          Result<T> result = thrown == null ? Result.ok(value) : Result.failed(failure(thrown));
+          steps.execute(() -> done.accept(result));
+        });
+  }
+
+  private static Failure failure(Throwable thrown) {
+    KringleException cause = ApiFailures.of(thrown);
+    Failure.Kind kind =
+        Stream.of(Failure.Kind.values())
+            .filter(each -> each.name().equals(cause.kind().name()))
+            .findFirst()
+            .orElse(Failure.Kind.UNAVAILABLE);
+    return Failure.of(kind, String.valueOf(cause.getMessage()));
+  }
+}

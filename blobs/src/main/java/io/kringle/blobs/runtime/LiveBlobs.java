@@ -1,0 +1,398 @@
+package io.kringle.blobs.runtime;
+
+import io.kringle.BlobDelivery;
+import io.kringle.BlobInfo;
+import io.kringle.BlobOptions;
+import io.kringle.BlobPage;
+import io.kringle.BlobProgress;
+import io.kringle.BlobStatus;
+import io.kringle.KringleBlobs;
+import io.kringle.KringleClock;
+import io.kringle.KringleException;
+import io.kringle.KringleFuture;
+import io.kringle.KringleMembers;
+import io.kringle.MemberList;
+import io.kringle.RingMember;
+import io.kringle.blobs.BlobsConfig;
+import io.kringle.blobs.content.BlobId;
+import io.kringle.blobs.content.Manifest;
+import io.kringle.blobs.messages.BlobMessage;
+import io.kringle.blobs.messages.CatalogItem;
+import io.kringle.blobs.protocol.BlobsLayer;
+import io.kringle.node.spi.ApiFailures;
+import io.kringle.node.spi.CallQueue;
+import io.kringle.node.spi.FeatureRuntime;
+import io.kringle.node.spi.Handlers;
+import io.kringle.node.spi.MetricsSnapshot;
+import io.kringle.node.spi.NodeContext;
+import io.kringle.node.spi.ProtocolStack;
+import io.kringle.ring.Peer;
+import io.kringle.ring.Ranges;
+import io.kringle.ring.Result;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.LongConsumer;
+import java.util.function.Predicate;
+
+/**
+ * Implements {@link KringleBlobs}. An operation asks the {@link BlobsLayer} about the blob, and
+ * lets the {@link BlobEngine} move its bytes.
+ */
+final class LiveBlobs implements KringleBlobs, BlobTracker, FeatureRuntime {
+  private static final long PROGRESS_INTERVAL_NANOS = Duration.ofMillis(100).toNanos();
+
+  private final NodeContext context;
+  private final CallQueue calls;
+
+  /** Empty on a simulated node, which has neither files nor sockets. */
+  private volatile Optional<Parts> parts = Optional.empty();
+
+  private record Parts(BlobEngine engine, Handlers handlers) {}
+
+  /** A blob's description with its verified manifest. */
+  private record Located(BlobInfo info, Manifest manifest) {}
+
+  LiveBlobs(NodeContext context) {
+    this.context = context;
+    calls = context.calls();
+  }
+
+  /** Sets the engine. Called at most once, before the node's first step. */
+  void use(BlobEngine engine) {
+    parts = Optional.of(new Parts(engine, context.handlerPools().get()));
+  }
+
+  @Override
+  public KringleFuture<BlobInfo> put(Path file, BlobOptions options) {
+    Objects.requireNonNull(file, "the file is null");
+    return put(options, engine -> engine.ingest(file));
+  }
+
+  @Override
+  public KringleFuture<BlobInfo> put(InputStream content, BlobOptions options) {
+    Objects.requireNonNull(content, "the stream is null");
+    // The engine closes the stream, unless the put fails before the engine gets it.
+    AtomicBoolean isTaken = new AtomicBoolean();
+    KringleFuture<BlobInfo> result =
+        put(
+            options,
+            engine -> {
+              isTaken.set(true);
+              return engine.ingest(content);
+            });
+    if (!isTaken.get()) {
+      try {
+        content.close();
+      } catch (IOException ignored) {
+        // The result already has the reason for which the put has failed.
+      }
+    }
+    return result;
+  }
+
+  private KringleFuture<BlobInfo> put(
+      BlobOptions options, Function<BlobEngine, CompletionStage<BlobEngine.Upload>> ingest) {
+    return run(
+        engine -> {
+          Optional<String> name = options.name().map(CatalogItem::checkName);
+          Optional<BlobId> expected = options.expectedId().map(BlobId::new);
+          if (expected.isPresent() && name.isEmpty()) {
+            throw new IllegalArgumentException("an expected id requires a name");
+          }
+          int copies = options.copies().orElse(context.settings().get(BlobsConfig.class).copies());
+          return ingest.apply(engine).thenCompose(upload -> store(upload, copies, name, expected));
+        });
+  }
+
+  private CompletionStage<BlobInfo> store(
+      BlobEngine.Upload upload, int copies, Optional<String> name, Optional<BlobId> expected) {
+    return this.<BlobInfo>ask(
+            (layer, done) -> layer.catalog().put(upload.manifest(), copies, name, expected, done))
+        .whenComplete(
+            (info, failure) -> {
+              upload.close();
+              if (failure != null) {
+                // Frees the local copy, unless the catalog still has the blob.
+                var unused =
+                    calls.read(
+                        stack -> {
+                          stack.layer(BlobsLayer.class).prompt();
+                          return true;
+                        });
+              }
+            });
+  }
+
+  @Override
+  public KringleFuture<BlobInfo> get(String blob, Path target, Consumer<BlobProgress> progress) {
+    Objects.requireNonNull(target, "the target is null");
+    Objects.requireNonNull(progress, "the progress listener is null");
+    return run(
+        engine ->
+            locate(engine, blob)
+                .thenCompose(
+                    found ->
+                        engine
+                            .copyTo(found.manifest, target, throttle(progress, found.info.length()))
+                            .thenApply(copied -> found.info)));
+  }
+
+  /** Skips an update that comes too soon or while the listener is busy, unless it is the last. */
+  private LongConsumer throttle(Consumer<BlobProgress> listener, long length) {
+    Executor inOrder = parts.orElseThrow().handlers.inOrder("the progress listener of a blob");
+    KringleClock clock = context.loopClock();
+    AtomicLong lastNanos = new AtomicLong(clock.nanos() - PROGRESS_INTERVAL_NANOS);
+    AtomicBoolean isBusy = new AtomicBoolean();
+    return bytes -> {
+      boolean isDue = clock.nanos() - lastNanos.get() >= PROGRESS_INTERVAL_NANOS;
+      if (bytes == length || (isDue && !isBusy.getAndSet(true))) {
+        lastNanos.set(clock.nanos());
+        inOrder.execute(
+            () -> {
+              isBusy.set(false);
+              listener.accept(new BlobProgress(bytes, length));
+            });
+      }
+    };
+  }
+
+  @Override
+  public KringleFuture<InputStream> read(String blob, long offset, long length) {
+    return run(
+        engine -> {
+          Ranges.notNegative("the offset", offset);
+          Ranges.notNegative("the length", length);
+          return locate(engine, blob)
+              .thenCompose(
+                  found -> {
+                    long left = found.manifest.length() - offset;
+                    if (left < 0) {
+                      throw new KringleException(
+                          KringleException.Kind.INVALID,
+                          "the offset %d is beyond the blob's length of %d bytes"
+                              .formatted(offset, found.manifest.length()));
+                    }
+                    return engine.read(found.manifest, offset, Math.min(length, left));
+                  });
+        });
+  }
+
+  @Override
+  public KringleFuture<List<BlobDelivery>> distribute(String blob) {
+    return distribute(blob, member -> true);
+  }
+
+  @Override
+  public KringleFuture<List<BlobDelivery>> distribute(String blob, String tag) {
+    Objects.requireNonNull(tag, "the tag is null");
+    return distribute(blob, member -> member.tags().contains(tag));
+  }
+
+  private KringleFuture<List<BlobDelivery>> distribute(String blob, Predicate<RingMember> filter) {
+    return info(blob)
+        .thenCompose(
+            info ->
+                context
+                    .node()
+                    .members()
+                    .list()
+                    .thenCompose(list -> distribute(new BlobId(info.id()), list, filter)));
+  }
+
+  private KringleFuture<List<BlobDelivery>> distribute(
+      BlobId id, MemberList list, Predicate<RingMember> filter) {
+    if (list.partial() && list.members().size() < KringleMembers.MAX_MEMBERS) {
+      throw new KringleException(
+          KringleException.Kind.UNAVAILABLE, "not all nodes of the ring could be listed; retry");
+    }
+    List<RingMember> members = list.members().stream().filter(filter).toList();
+    return ask((layer, done) -> layer.remote().distribute(id, members, done));
+  }
+
+  @Override
+  public KringleFuture<BlobInfo> info(String blob) {
+    return run(engine -> lookup(blob));
+  }
+
+  @Override
+  public KringleFuture<BlobStatus> stat(String blob) {
+    return run(
+        engine -> {
+          check(blob);
+          return ask((layer, done) -> layer.remote().stat(blob, done));
+        });
+  }
+
+  @Override
+  public KringleFuture<BlobPage> list(String cursor, int limit) {
+    return run(
+        engine -> {
+          if (!cursor.isEmpty() && !BlobId.isValid(cursor)) {
+            throw new IllegalArgumentException("the cursor is not that of a page of blobs");
+          }
+          Optional<BlobId> after = Optional.of(cursor).filter(BlobId::isValid).map(BlobId::new);
+          BlobMessage.ListBlobs query = new BlobMessage.ListBlobs(after, limit);
+          return ask((layer, done) -> layer.catalog().list(query, done));
+        });
+  }
+
+  @Override
+  public KringleFuture<Void> pin(String blob) {
+    return run(
+        engine ->
+            locate(engine, blob)
+                .thenCompose(found -> engine.fetch(found.manifest, BlobEngine.Purpose.PINNED)));
+  }
+
+  @Override
+  public KringleFuture<Void> unpin(String blob) {
+    return run(
+        engine ->
+            lookup(blob)
+                .thenCompose(
+                    info -> engine.release(new BlobId(info.id()), BlobEngine.Purpose.PINNED)));
+  }
+
+  @Override
+  public KringleFuture<Boolean> delete(String blob) {
+    return run(
+        engine -> {
+          check(blob);
+          return ask((layer, done) -> layer.delete(blob, done));
+        });
+  }
+
+  @Override
+  public KringleFuture<Optional<String>> resolve(String name) {
+    return run(
+        engine ->
+            lookup(CatalogItem.checkName(name))
+                .thenApply(info -> Optional.of(info.id()))
+                .exceptionallyCompose(
+                    thrown ->
+                        ApiFailures.of(thrown).kind() == KringleException.Kind.NOT_FOUND
+                            ? CompletableFuture.completedFuture(Optional.empty())
+                            : CompletableFuture.failedFuture(thrown)));
+  }
+
+  @Override
+  public KringleFuture<Boolean> compareAndSetName(
+      String name, Optional<String> expected, Optional<String> id) {
+    return run(
+        engine -> {
+          CatalogItem.checkName(name);
+          Optional<BlobId> from = expected.map(BlobId::new);
+          Optional<BlobId> to = id.map(BlobId::new);
+          return ask((layer, done) -> layer.catalog().moveName(name, from, to, done));
+        });
+  }
+
+  @Override
+  public CompletionStage<List<Peer>> announce(BlobId id, boolean isComplete) {
+    return ask((layer, done) -> layer.tracker().announce(id, isComplete, done));
+  }
+
+  private static void check(String blob) {
+    if (!BlobId.isValid(blob)) {
+      CatalogItem.checkName(blob);
+    }
+  }
+
+  private KringleFuture<BlobInfo> lookup(String blob) {
+    check(blob);
+    return this.<BlobMessage.Found>ask((layer, done) -> layer.catalog().lookup(blob, done))
+        .thenApply(
+            found -> {
+              if (BlobId.isValid(blob) && !found.entry().id().hex().equals(blob)) {
+                throw new KringleException(
+                    KringleException.Kind.CORRUPT,
+                    "the catalog described another blob than " + blob);
+              }
+              return found.entry().toInfo();
+            });
+  }
+
+  /** Asks the catalog even about a local copy, which may belong to a deleted blob. */
+  private CompletionStage<Located> locate(BlobEngine engine, String blob) {
+    return lookup(blob)
+        .thenCompose(
+            info ->
+                manifest(engine, new BlobId(info.id()))
+                    .thenApply(manifest -> new Located(info, manifest)));
+  }
+
+  private CompletionStage<Manifest> manifest(BlobEngine engine, BlobId id) {
+    return engine
+        .find(id)
+        .thenCompose(
+            local ->
+                local.isPresent()
+                    ? CompletableFuture.completedFuture(local.get().manifest())
+                    : this.<Manifest>ask((layer, done) -> layer.catalog().manifest(id, done)));
+  }
+
+  private <T> KringleFuture<T> ask(BiConsumer<BlobsLayer, Consumer<Result<T>>> request) {
+    return calls.ask((stack, done) -> request.accept(stack.layer(BlobsLayer.class), done));
+  }
+
+  /**
+   * Runs an operation of the API. Its result takes a detour through the call queue, which always
+   * completes, so that the application's callbacks never run on a thread of the engine.
+   */
+  private <T> KringleFuture<T> run(Function<BlobEngine, CompletionStage<T>> operation) {
+    if (parts.isEmpty()) {
+      return calls.failed(
+          new KringleException(
+              KringleException.Kind.REFUSED,
+              "a simulated ring does not support blobs; test them on embedded nodes"));
+    }
+    return calls.validating(
+        () -> {
+          CompletionStage<T> result = operation.apply(parts.orElseThrow().engine);
+          return calls.expose(
+              result
+                  .handle((value, failure) -> calls.probe(stack -> true))
+                  .thenCompose(detour -> detour.handle((value, failure) -> result))
+                  .thenCompose(outcome -> outcome));
+        });
+  }
+
+  @Override
+  public Map<Class<?>, Object> apis() {
+    return Map.of(KringleBlobs.class, this);
+  }
+
+  @Override
+  public void attach(ProtocolStack stack) {
+    if (parts.isPresent()) {
+      Executor steps = task -> calls.enter(stack, task);
+      stack.layer(BlobsLayer.class).attach(new EngineStore(parts.get().engine, steps));
+      // A node that ends by a failure does not close its features.
+      var unused = context.node().ended().whenComplete((ended, failure) -> close());
+    }
+  }
+
+  @Override
+  public void metrics(ProtocolStack stack, MetricsSnapshot metrics) {
+    parts.ifPresent(present -> present.engine.metrics(metrics));
+  }
+
+  @Override
+  public void close() {
+    parts.ifPresent(present -> present.engine.close());
+  }
+}

@@ -1,0 +1,115 @@
+package io.kringle.blobs.runtime;
+
+import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
+
+import io.kringle.BlobOptions;
+import io.kringle.Kringle;
+import io.kringle.KringleBlobs;
+import io.kringle.KringleException;
+import io.kringle.blobs.content.BlobId;
+import io.kringle.blobs.runtime.MemoryEngine.Disk;
+import io.kringle.testing.SimulatedRing;
+import io.kringle.testing.SimulatedRingBuilder;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Predicate;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
+
+/** A simulated ring whose nodes have a {@link MemoryEngine}, and the shortcuts of its tests. */
+abstract class BlobRing {
+  static final Duration LIMIT = Duration.ofMinutes(3);
+
+  SimulatedRing<Kringle> ring;
+  private final Map<String, Disk> disks = new HashMap<>();
+  private final List<String> ids = new ArrayList<>();
+
+  void start(int nodes, long seed) {
+    start(SimulatedRing.builder().nodes(nodes).seed(seed));
+  }
+
+  void start(SimulatedRingBuilder<Kringle> builder) {
+    ring = builder.inlineHandlers().beforeJoin(this::install).start();
+    run(5);
+  }
+
+  private void install(Kringle node) {
+    String id = node.members().self().id();
+    if (disks.putIfAbsent(id, new Disk()) == null) {
+      ids.add(id);
+    }
+    LiveBlobs blobs = (LiveBlobs) node.blobs();
+    blobs.use(
+        new MemoryEngine(
+            node,
+            blobs,
+            disks.get(id),
+            other -> Optional.of(disks.get(other)).filter(any -> ring.isUp(ids.indexOf(other)))));
+  }
+
+  @AfterEach
+  void checkInvariants() {
+    ring.close();
+  }
+
+  void run(int seconds) {
+    ring.run(Duration.ofSeconds(seconds));
+  }
+
+  KringleBlobs at(int node) {
+    return ring.node(node).blobs();
+  }
+
+  Disk disk(int node) {
+    return disks.get(ids.get(node));
+  }
+
+  <T> T get(CompletionStage<T> stage) {
+    return ring.get(stage, LIMIT);
+  }
+
+  BlobId put(int node, String content, BlobOptions options) {
+    return new BlobId(get(at(node).put(Path.of(content), options)).id());
+  }
+
+  BlobId put(int node, String content) {
+    return put(node, content, BlobOptions.DEFAULT);
+  }
+
+  List<Integer> nodes(Predicate<Integer> filter) {
+    return IntStream.range(0, ids.size()).boxed().filter(filter).toList();
+  }
+
+  /** Returns the running nodes that have a complete durable copy. */
+  List<Integer> holders(BlobId id) {
+    return nodes(node -> ring.isUp(node) && disk(node).hasDurable(id));
+  }
+
+  boolean areAllDisksEmpty() {
+    return nodes(node -> !disk(node).files.isEmpty()).isEmpty();
+  }
+
+  int catalogLeader() {
+    int any = nodes(ring::isUp).get(0);
+    return ids.indexOf(get(ring.node(any).locate("blobs")).replica().leader().orElseThrow());
+  }
+
+  List<String> warnings() {
+    return nodes(ring::isUp).stream()
+        .flatMap(node -> get(ring.node(node).health()).warnings().stream())
+        .filter(warning -> warning.startsWith("blobs"))
+        .toList();
+  }
+
+  void assertFails(KringleException.Kind kind, CompletionStage<?> stage) {
+    assertThatExceptionOfType(KringleException.class)
+        .isThrownBy(() -> get(stage))
+        .matches(failure -> failure.kind() == kind, "of kind " + kind);
+  }
+}

@@ -1,0 +1,195 @@
+package io.kringle.blobs.runtime;
+
+import io.kringle.Kringle;
+import io.kringle.KringleException;
+import io.kringle.blobs.content.BlobId;
+import io.kringle.blobs.content.Manifest;
+import io.kringle.blobs.protocol.LocalCopy;
+import io.kringle.node.spi.MetricsSnapshot;
+import io.kringle.ring.Bytes;
+import io.kringle.ring.Peer;
+import java.io.InputStream;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.LongConsumer;
+
+/**
+ * An engine for simulated nodes. It keeps no bytes, and a download takes two seconds once the
+ * tracker or the catalog has named a running node with a complete copy.
+ */
+final class MemoryEngine implements BlobEngine {
+  private static final Duration TRANSFER = Duration.ofSeconds(2);
+  private static final int MAX_ATTEMPTS = 15;
+
+  private final Kringle node;
+  private final BlobTracker tracker;
+  private final Disk disk;
+  private final Function<String, Optional<Disk>> reachableDisks;
+  private final List<BlobId> uploads = new ArrayList<>();
+
+  /** The files of a node, which outlive a crash. */
+  static final class Disk {
+    final Map<BlobId, Stored> files = new TreeMap<>();
+    boolean isFull;
+
+    boolean has(BlobId id) {
+      return files.containsKey(id) && files.get(id).isComplete;
+    }
+
+    boolean hasDurable(BlobId id) {
+      return has(id) && files.get(id).marks.contains(Purpose.DURABLE);
+    }
+  }
+
+  /** One copy. */
+  static final class Stored {
+    final Manifest manifest;
+    final Set<Purpose> marks = new TreeSet<>();
+    boolean isComplete;
+
+    Stored(Manifest manifest) {
+      this.manifest = manifest;
+    }
+
+    LocalCopy snapshot() {
+      BitSet pieces = new BitSet();
+      pieces.set(0, isComplete ? manifest.pieces() : 0);
+      return new LocalCopy(
+          manifest, pieces, marks.contains(Purpose.DURABLE), marks.contains(Purpose.PINNED));
+    }
+  }
+
+  MemoryEngine(
+      Kringle node,
+      BlobTracker tracker,
+      Disk disk,
+      Function<String, Optional<Disk>> reachableDisks) {
+    this.node = node;
+    this.tracker = tracker;
+    this.disk = disk;
+    this.reachableDisks = reachableDisks;
+  }
+
+  /** Returns the manifest of the blob whose content is the given short text. */
+  static Manifest manifest(String content) {
+    byte[] bytes = Bytes.utf8(content).array();
+    return Manifest.of(bytes.length, Manifest.newDigest().digest(bytes));
+  }
+
+  /** The path is the content. */
+  @Override
+  public CompletionStage<Upload> ingest(Path file) {
+    Manifest manifest = manifest(file.toString());
+    disk.files.computeIfAbsent(manifest.id(), id -> new Stored(manifest)).isComplete = true;
+    uploads.add(manifest.id());
+    return CompletableFuture.completedFuture(
+        new Upload() {
+          @Override
+          public Manifest manifest() {
+            return manifest;
+          }
+
+          @Override
+          public void close() {
+            uploads.remove(manifest.id());
+          }
+        });
+  }
+
+  @Override
+  public CompletionStage<Upload> ingest(InputStream content) {
+    throw new UnsupportedOperationException("this engine keeps no bytes");
+  }
+
+  @Override
+  public CompletionStage<Void> fetch(Manifest manifest, Purpose purpose) {
+    if (disk.isFull && !disk.files.containsKey(manifest.id())) {
+      return CompletableFuture.failedFuture(
+          new KringleException(KringleException.Kind.NO_SPACE, "the disk is full"));
+    }
+    Stored file = disk.files.computeIfAbsent(manifest.id(), id -> new Stored(manifest));
+    file.marks.add(purpose);
+    CompletableFuture<Void> done = new CompletableFuture<>();
+    download(file, MAX_ATTEMPTS, done);
+    return done;
+  }
+
+  private void download(Stored file, int attempts, CompletableFuture<Void> done) {
+    BlobId id = file.manifest.id();
+    if (!file.equals(disk.files.get(id))) {
+      done.completeExceptionally(new KringleException(KringleException.Kind.NOT_FOUND, "removed"));
+    } else if (file.isComplete) {
+      done.complete(null);
+    } else if (attempts == 0) {
+      done.completeExceptionally(
+          new KringleException(KringleException.Kind.UNAVAILABLE, "stalled"));
+    } else {
+      Consumer<List<Peer>> transfer =
+          peers -> {
+            file.isComplete |=
+                peers.stream()
+                    .flatMap(peer -> reachableDisks.apply(peer.id().toString()).stream())
+                    .anyMatch(source -> source.has(id));
+            download(file, attempts - 1, done);
+          };
+      var unused =
+          tracker
+              .announce(id, false)
+              .thenAccept(peers -> node.clock().after(TRANSFER, () -> transfer.accept(peers)));
+    }
+  }
+
+  @Override
+  public CompletionStage<Void> release(BlobId id, Purpose purpose) {
+    Optional.ofNullable(disk.files.get(id)).ifPresent(file -> file.marks.remove(purpose));
+    return CompletableFuture.completedFuture(null);
+  }
+
+  @Override
+  public CompletionStage<Void> copyTo(Manifest manifest, Path target, LongConsumer progress) {
+    return fetch(manifest, Purpose.CACHE);
+  }
+
+  @Override
+  public CompletionStage<InputStream> read(Manifest manifest, long offset, long length) {
+    throw new UnsupportedOperationException("this engine keeps no bytes");
+  }
+
+  @Override
+  public CompletionStage<Void> remove(BlobId id) {
+    if (!uploads.contains(id)) {
+      disk.files.remove(id);
+    }
+    return CompletableFuture.completedFuture(null);
+  }
+
+  @Override
+  public CompletionStage<List<LocalCopy>> list() {
+    return CompletableFuture.completedFuture(
+        disk.files.values().stream().map(Stored::snapshot).toList());
+  }
+
+  @Override
+  public CompletionStage<Optional<LocalCopy>> find(BlobId id) {
+    return CompletableFuture.completedFuture(
+        Optional.ofNullable(disk.files.get(id)).map(Stored::snapshot));
+  }
+
+  @Override
+  public void metrics(MetricsSnapshot metrics) {}
+
+  @Override
+  public void close() {}
+}
