@@ -52,9 +52,12 @@ def await_true(condition, what):
     raise Failure(f'waited {TIMEOUT} s for {what}{cause}')
 
 
-def free_ports(count):
-    with contextlib.ExitStack() as sockets:
-        return [sockets.enter_context(socket.create_server(('127.0.0.1', 0))).getsockname()[1] for _ in range(count)]
+def reserve_port(reservations):
+    """Returns a port that a node can listen on, but that the system does not assign while its connection is open."""
+    with socket.create_server(('127.0.0.1', 0)) as server:
+        reservations.enter_context(socket.create_connection(server.getsockname()))
+        reservations.enter_context(server.accept()[0])
+        return server.getsockname()[1]
 
 
 class Node:
@@ -102,7 +105,8 @@ class Ring:
 
     def __init__(self, work):
         self.work = work
-        ports = free_ports(6)
+        self.reservations = contextlib.ExitStack()
+        ports = [reserve_port(self.reservations) for _ in range(6)]
         self.seeds = ','.join(f'127.0.0.1:{port}' for port in ports[:3])
         self.nodes = [Node(f'node-{i + 1}', work, ports[i], ports[i + 3], self.seeds) for i in range(3)]
         self.token = None
@@ -117,6 +121,7 @@ class Ring:
             if node.process:
                 node.process.kill()
                 node.process.wait()
+        self.reservations.close()
 
     def start(self, home):
         for node in self.nodes:

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.kringle.Kringle;
 import io.kringle.KringleException;
 import io.kringle.testkit.Await;
+import io.kringle.testkit.FreeAddresses;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -38,7 +39,8 @@ class CopiedDirectoryTest {
   }
 
   private Kringle start(Path data, String... seeds) {
-    Kringle node = Kringle.builder().data(data).seeds(seeds).startAndWait();
+    Kringle node =
+        Kringle.builder().data(data).listen(FreeAddresses.one()).seeds(seeds).startAndWait();
     nodes.add(node);
     return node;
   }

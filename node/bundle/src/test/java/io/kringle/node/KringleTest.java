@@ -332,16 +332,15 @@ class KringleTest {
 
   @Test
   void aRestartKeepsIdAndData() {
-    KringleBuilder builder = Kringle.builder().data(temporary.resolve("b"));
+    KringleBuilder builder =
+        Kringle.builder().data(temporary.resolve("b")).listen(FreeAddresses.one());
     String id;
-    String endpoint;
     try (Kringle node = builder.startAndWait()) {
       id = node.id();
-      endpoint = node.endpoint();
       join(node.store().put("key", "value"));
     }
 
-    Kringle again = start(builder.listen(endpoint));
+    Kringle again = start(builder);
 
     assertThat(again.id()).isEqualTo(id);
     assertThat(join(again.store().get("key")).text()).contains("value");
@@ -351,13 +350,14 @@ class KringleTest {
   @Test
   void aNodeThatHasNeverMetAnotherWaitsForNoneWhenItReturns() {
     KringleBuilder builder =
-        Kringle.builder().data(temporary.resolve("alone")).set("ring.resume-alone", "365d");
-    String endpoint;
+        Kringle.builder()
+            .data(temporary.resolve("alone"))
+            .listen(FreeAddresses.one())
+            .set("ring.resume-alone", "365d");
     try (Kringle node = builder.startAndWait()) {
-      endpoint = node.endpoint();
       join(node.store().put("key", "value"));
     }
-    Kringle again = start(builder.listen(endpoint));
+    Kringle again = start(builder);
     assertThat(join(again.store().get("key")).text()).contains("value");
   }
 
@@ -377,7 +377,7 @@ class KringleTest {
   /** Long before the time to start is over. */
   @Test
   void aNodeWhoseOnlySeedIsItselfSaysSoAtOnce() {
-    String itself = FreeAddresses.of(1).get(0);
+    String itself = FreeAddresses.one();
     for (String name : List.of(itself, itself.replace("127.0.0.1", "localhost"))) {
       assertCannotStart(
           Kringle.builder().listen(itself).seeds(name).set("start-timeout", "10m"),
@@ -402,7 +402,7 @@ class KringleTest {
 
   @Test
   void aRingOfOneIsGivenUpForThatOfASeedThatAppears() {
-    String address = FreeAddresses.of(1).get(0);
+    String address = FreeAddresses.one();
     Kringle early =
         start(
             Kringle.builder()

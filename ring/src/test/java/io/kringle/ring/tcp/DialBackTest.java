@@ -58,12 +58,6 @@ class DialBackTest {
     return newcomer.cutOff.get(0);
   }
 
-  private static Endpoint isRefused() throws IOException {
-    try (ServerSocket closed = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-      return new Endpoint("127.0.0.1", closed.getLocalPort());
-    }
-  }
-
   @Test
   void aNewcomerIsReachedOnceAndLetInWithoutAnyNoiseAtItsSide() {
     TestNode newcomer = add(TestNode.start(loops.next(), Id.ofKey("b"), Optional.empty(), 1));
@@ -76,13 +70,13 @@ class DialBackTest {
   }
 
   @Test
-  void withoutAListenerThereTheNewcomerHearsSoByName() throws IOException {
-    Endpoint nowhere = isRefused();
-    CutOff verdict = verdict(newcomer("lost", nowhere));
+  void withoutAListenerThereTheNewcomerHearsSoByName() {
+
+    CutOff verdict = verdict(newcomer("lost", TestNode.NOWHERE));
     assertThat(verdict.certain()).isTrue();
     assertThat(verdict.endpoint()).isEqualTo(member.endpoint());
     assertThat(verdict.reason())
-        .contains("cannot reach your advertised address " + nowhere, "Connection refused");
+        .contains("cannot reach your advertised address " + TestNode.NOWHERE, "Connection refused");
   }
 
   @Test
@@ -105,9 +99,9 @@ class DialBackTest {
   }
 
   @Test
-  void anAddressIsTriedOnceHoweverOftenItIsClaimed() throws IOException {
-    Endpoint nowhere = isRefused();
-    TestNode newcomer = newcomer("lost", nowhere);
+  void anAddressIsTriedOnceHoweverOftenItIsClaimed() {
+
+    TestNode newcomer = newcomer("lost", TestNode.NOWHERE);
     for (int i = 1; i < 20; i++) {
       int before = i;
       eventually(() -> newcomer.cutOff.size() == before);

@@ -16,7 +16,6 @@ import io.kringle.ring.wire.KryoCodec;
 import io.kringle.ring.wire.UnknownType;
 import io.netty.channel.EventLoopGroup;
 import java.io.IOException;
-import java.net.ServerSocket;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -172,9 +171,9 @@ class TcpTransportTest {
   }
 
   @Test
-  void aContactToADeadPortFails() throws IOException {
+  void aContactToADeadPortFails() {
     TestNode a = node("a");
-    Endpoint dead = deadPort();
+    Endpoint dead = TestNode.NOWHERE;
     a.on(
         transport -> {
           transport.contact(dead, new Numbered(1));
@@ -197,9 +196,9 @@ class TcpTransportTest {
   }
 
   @Test
-  void aPeerThatCannotBeDialledIsUnreachableOnceForAllMessages() throws IOException {
+  void aPeerThatCannotBeDialledIsUnreachableOnceForAllMessages() {
     TestNode a = node("a");
-    Peer dead = new Peer(Id.ofKey("dead"), deadPort(), 1);
+    Peer dead = new Peer(Id.ofKey("dead"), TestNode.NOWHERE, 1);
     a.on(
         transport -> {
           for (int i = 0; i < 10; i++) {
@@ -211,12 +210,6 @@ class TcpTransportTest {
     assertThat(a.unreachable).hasSize(1);
     assertThat(a.unreachable.get(0).peer()).isEqualTo(dead);
     assertThat(a.stats().queuedBytes()).isZero();
-  }
-
-  static Endpoint deadPort() throws IOException {
-    try (ServerSocket socket = new ServerSocket(0)) {
-      return new Endpoint("127.0.0.1", socket.getLocalPort());
-    }
   }
 
   @Test

@@ -32,6 +32,10 @@ final class TestNode implements Inbound, AutoCloseable {
   static final Duration TIMEOUT = Duration.ofMinutes(2);
 
   static final Id RING = Id.ofKey("ring");
+
+  /** Refuses connections. The system never assigns this port, whereas it may reuse a closed one. */
+  static final Endpoint NOWHERE = new Endpoint("127.0.0.1", 1);
+
   static final Endpoint ANY = new Endpoint("127.0.0.1", 0);
 
   record Numbered(int number) implements Message {}

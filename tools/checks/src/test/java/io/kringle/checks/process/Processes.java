@@ -2,6 +2,7 @@ package io.kringle.checks.process;
 
 import io.kringle.cli.Main;
 import io.kringle.testkit.Await;
+import io.kringle.testkit.FreeAddresses;
 import io.kringle.testkit.JvmNode;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -42,13 +43,16 @@ final class Processes implements AutoCloseable {
     return read(directory.resolve(name + ".log"));
   }
 
-  /** A node with data, on ports that the system chooses unless {@code more} says otherwise. */
+  /**
+   * Starts a node with data. Unless {@code more} names its addresses, they are reserved, so that no
+   * other test gets them while the node is down.
+   */
   JvmNode start(String name, String... more) {
     List<String> arguments = new ArrayList<>(List.of("node", "--data", data(name).toString()));
     List<String> given = List.of(more);
     for (String port : List.of("--listen", "--http")) {
       if (!given.contains(port)) {
-        arguments.addAll(List.of(port, "127.0.0.1:0"));
+        arguments.addAll(List.of(port, FreeAddresses.one()));
       }
     }
     arguments.addAll(given);

@@ -4,10 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kringle.checks.process.Processes.Ended;
 import io.kringle.testkit.Await;
+import io.kringle.testkit.FreeAddresses;
 import io.kringle.testkit.JvmNode;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -127,10 +126,7 @@ class StartUpTest {
 
   @Test
   void anAdvertisedAddressWithoutANodeIsRefused() throws IOException, InterruptedException {
-    String nowhere;
-    try (ServerSocket closed = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-      nowhere = "127.0.0.1:" + closed.getLocalPort();
-    }
+    String nowhere = FreeAddresses.one();
     // Were it to wait for its time to start, it would still run at the end of the test.
     Path patient = directory.resolve("patient.conf");
     for (String alone : List.of("", "kringle.may-start-ring = true")) {
