@@ -3,24 +3,18 @@ package io.kringle.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kringle.cli.support.Exit;
+import io.kringle.testkit.Checkout;
 import io.kringle.testkit.JvmNode;
 import java.io.BufferedReader;
 import java.io.File;
 import java.io.IOException;
-import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
-import java.util.jar.Attributes;
-import java.util.jar.JarOutputStream;
-import java.util.jar.Manifest;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -44,11 +38,13 @@ class ScriptTest {
 
   @TempDir static Path directory;
   private static JvmNode node;
+  private static ScriptHomes homes;
   private static Path script;
 
   @BeforeAll
   static void build() throws IOException {
-    script = home(directory.resolve("home"));
+    homes = new ScriptHomes(directory.resolve("classes.jar"));
+    script = homes.create(directory.resolve("home"));
     node =
         JvmNode.start(
             directory.resolve("node.log"),
@@ -60,40 +56,6 @@ class ScriptTest {
   @AfterAll
   static void kill() {
     node.close();
-  }
-
-  private static Path checkout() {
-    Path folder = Path.of("").toAbsolutePath();
-    while (!Files.exists(folder.resolve("kringle")) || !Files.exists(folder.resolve(".mvn"))) {
-      folder = folder.getParent();
-    }
-    return folder;
-  }
-
-  /** A home that looks as if it had just been built. */
-  private static Path home(Path home) throws IOException {
-    Path target = Files.createDirectories(home.resolve("cli/target/lib")).getParent();
-    for (String module : List.of("cli", "services/tasks")) {
-      Files.createDirectories(home.resolve(module).resolve("src/main"));
-      Files.createFile(home.resolve(module).resolve("pom.xml"));
-    }
-    Files.createFile(home.resolve("pom.xml"));
-    Path launcher = Path.of("cli/src/main/bash/launcher.sh");
-    Files.createDirectories(home.resolve(launcher).getParent());
-    Files.copy(checkout().resolve(launcher), home.resolve(launcher));
-    Manifest manifest = new Manifest();
-    manifest.getMainAttributes().put(Attributes.Name.MANIFEST_VERSION, "1.0");
-    manifest
-        .getMainAttributes()
-        .put(
-            Attributes.Name.CLASS_PATH,
-            Arrays.stream(System.getProperty("java.class.path").split(File.pathSeparator))
-                .map(entry -> Path.of(entry).toUri().toString())
-                .collect(Collectors.joining(" ")));
-    try (OutputStream file = Files.newOutputStream(target.resolve("kringle-cli-test.jar"))) {
-      new JarOutputStream(file, manifest).close();
-    }
-    return Files.copy(checkout().resolve("kringle"), home.resolve("kringle"));
   }
 
   // Justification: a run is looked at, and never compared with another.
@@ -348,7 +310,7 @@ class ScriptTest {
   @Test
   void aChangeInAnyModuleIsBuilt() throws IOException, InterruptedException {
     Path home = directory.resolve("changed");
-    Path changed = home(home);
+    Path changed = homes.create(home);
     maven(home, List.of("exit 1"));
     Path source = Files.createDirectories(home.resolve("a-new-one/src/main")).resolve("A.java");
     Files.createFile(source);
@@ -361,7 +323,7 @@ class ScriptTest {
   @Test
   void aBuildTellsWhatItIsAtAndPassesComplaintsOn() throws IOException, InterruptedException {
     Path home = directory.resolve("unbuilt");
-    Path built = home(home);
+    Path built = homes.create(home);
     List<String> lines = new ArrayList<>();
     lines.add("printf '\\e[0m\\e[0m[INFO] Scanning for projects...\\n'");
     lines.add("echo '[INFO] Building Kringle ring 0.1.0                  [2/8]'");
@@ -388,20 +350,26 @@ class ScriptTest {
   @ValueSource(strings = {"", "no archive"})
   void anArchiveOfClassesThatDoesNotFitIsPassedOver(String archive)
       throws IOException, InterruptedException {
-    Path other = home(directory.resolve("home of " + archive.length()));
-    bash("'" + other + "' --version");
-    try (Stream<Path> files = Files.list(other.resolveSibling("cli/target"))) {
-      Path made = files.filter(file -> file.toString().endsWith(".jsa")).findAny().orElseThrow();
-      Files.writeString(made, archive);
-      // With its checksum, or the script would keep it from Java.
-      bash("cksum <'" + made + "' >'" + made + ".sum'");
-    }
+    Path other = homes.create(directory.resolve("home of " + archive.length()));
+    Path made = ScriptHomes.writeArchive(other, archive);
+    // With its checksum, or the script would keep it from Java.
+    bash("cksum <'" + made + "' >'" + made + ".sum'");
 
     Run run = bash("'" + other + "' --version");
 
     assertThat(run.exit()).isZero();
     assertThat(run.err()).isEmpty();
     assertThat(run.text()).startsWith("Kringle ").hasLineCount(1);
+    assertThat(made).hasContent(archive);
+  }
+
+  @Test
+  void theScriptCreatesAnArchiveOfClassesThatJavaAccepts()
+      throws IOException, InterruptedException {
+    Run run = bash("KRINGLE_JAVA_OPTS=-Xshare:on $K --version");
+
+    assertThat(run.exit()).as(run.err()).isZero();
+    assertThat(ScriptHomes.archive(script)).isNotEmptyFile();
   }
 
   @Test
@@ -412,7 +380,7 @@ class ScriptTest {
   /** Here a Java that writes a small archive, and else tells its options. */
   @Test
   void aDamagedArchiveIsNotShownToJava() throws IOException, InterruptedException {
-    Path other = home(directory.resolve("cut"));
+    Path other = homes.create(directory.resolve("cut"));
     Files.writeString(
         Files.createDirectories(other.resolveSibling("bin")).resolve("java"),
 """
@@ -433,7 +401,7 @@ echo "$@"
 
     assertThat(run.exit()).isZero();
     assertThat(run.text()).startsWith("Kringle ").doesNotContain("unknown", "$").hasLineCount(1);
-    String pom = Files.readString(checkout().resolve("pom.xml"));
+    String pom = Files.readString(Checkout.root().resolve("pom.xml"));
     String version = pom.replaceFirst("(?s).*?<version>([^<]+)</version>.*", "$1");
     assertThat(run.text()).contains(version);
   }

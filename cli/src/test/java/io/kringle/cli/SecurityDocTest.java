@@ -27,12 +27,7 @@ class SecurityDocTest {
   /** The script is that of the command line, without the build. */
   @BeforeEach
   void writeScript() throws IOException {
-    Path java = Path.of(System.getProperty("java.home"), "bin", "java");
-    Path script =
-        Files.writeString(
-            here.resolve("kringle"),
-            "#!/bin/bash\nexec '%s' -XX:TieredStopAtLevel=1 -cp '%s' %s \"$@\"\n"
-                .formatted(java, System.getProperty("java.class.path"), Main.class.getName()));
+    Path script = Files.writeString(here.resolve("kringle"), JvmNode.script(Main.class.getName()));
     assertThat(script.toFile().setExecutable(true)).isTrue();
   }
 

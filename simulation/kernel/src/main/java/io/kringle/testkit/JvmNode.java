@@ -16,6 +16,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 
 /**
  * Runs a real node for a test, in a child JVM with the current class path. Its standard error goes
@@ -90,12 +91,16 @@ public final class JvmNode implements AutoCloseable {
     return launch(log, shared, List.of(), mainClass, arguments);
   }
 
-  private static Process launch(
-      Path log,
-      SharedClasses shared,
-      List<String> options,
-      String mainClass,
-      List<String> arguments) {
+  /** Returns a shell script that starts a JVM like {@link #launch}, and passes its arguments on. */
+  public static String script(String mainClass) {
+    SharedClasses shared = new SharedClasses(JAVA, System.getProperty("java.class.path"));
+    return command(shared, List.of(), mainClass).stream()
+        .map(word -> "'" + word.replace("'", "'\\''") + "'")
+        .collect(Collectors.joining(" ", "#!/bin/sh\nexec ", " \"$@\"\n"));
+  }
+
+  private static List<String> command(
+      SharedClasses shared, List<String> options, String mainClass) {
     List<String> command = new ArrayList<>();
     command.add(JAVA);
     command.addAll(inherited());
@@ -103,6 +108,16 @@ public final class JvmNode implements AutoCloseable {
     command.addAll(shared.options());
     command.addAll(options);
     command.add(mainClass);
+    return command;
+  }
+
+  private static Process launch(
+      Path log,
+      SharedClasses shared,
+      List<String> options,
+      String mainClass,
+      List<String> arguments) {
+    List<String> command = command(shared, options, mainClass);
     command.addAll(arguments);
     try {
       return new ProcessBuilder(command)

@@ -63,13 +63,7 @@ final class SecuredRingTest {
 
   private void bash(List<String> lines) throws IOException, InterruptedException {
     Path script = directory.resolve("kringle");
-    Files.writeString(
-        script,
-        "#!/bin/sh\nexec '%s/bin/java' -XX:TieredStopAtLevel=1 -cp '%s' %s \"$@\"\n"
-            .formatted(
-                System.getProperty("java.home"),
-                System.getProperty("java.class.path"),
-                Main.class.getName()));
+    Files.writeString(script, JvmNode.script(Main.class.getName()));
     assertThat(script.toFile().setExecutable(true)).isTrue();
     Process shell =
         new ProcessBuilder("bash", "-e", "-c", String.join("\n", lines))
