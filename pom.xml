@@ -134,7 +134,10 @@
     <!-- What differs from one JDK to the next: the profiles below fill these in. -->
     <javac.lint.newer/>
     <test.jvm.newer/>
-    <!-- The optimizing compiler takes longer than it saves in a minute of tests; only long simulations need it. -->
+    <!--
+      The optimizing compiler takes longer than it saves in a minute of tests; only long simulations need it. Maven itself
+      does without it too (.mvn/jvm.config).
+    -->
     <test.jvm.compiler>-XX:TieredStopAtLevel=1</test.jvm.compiler>
     <!-- How many classes of tests of a module run at a time: a simulation uses one core, and a test of processes often waits. -->
     <test.forks>2</test.forks>
@@ -764,13 +767,21 @@
       </properties>
     </profile>
     <!--
-      With quick, for a second JDK: what meets the platform, which is sockets, disks, keys and threads. Simulations are the
-      same on each.
+      With quick, for a second JDK: what meets the platform, which is sockets, disks, keys, threads and child
+      processes. Protocols, simulations and most routes and commands are the same on each.
     -->
     <profile>
       <id>another-jdk</id>
       <properties>
-        <test.included>%regex[io/kringle/(ring/(tcp|disk|identity|wire)|storage|auth|http|\w+/http|node|cli)/.*]</test.included>
+        <test.included>
+          io/kringle/ring/tcp/**, io/kringle/ring/disk/**, io/kringle/ring/identity/**, io/kringle/ring/wire/**,
+          io/kringle/storage/**, io/kringle/auth/**, io/kringle/http/server/**, **/runtime/disk/**, **/runtime/net/**,
+          io/kringle/node/files/**, io/kringle/node/process/**, io/kringle/node/spi/**,
+          **/TlsHttpTest.java, **/RecordsHttpTest.java, **/WatchHttpTest.java, **/GoldenBytesTest.java,
+          **/EmbeddedNodeTest.java, **/BlockingHandlersTest.java, **/KringleActorsTest.java, **/PublicRingTest.java,
+          io/kringle/cli/client/**, io/kringle/cli/security/**, io/kringle/cli/worker/**,
+          **/CommandsOnARealNodeTest.java, **/RingKeyCommandTest.java, **/LeaseRunTest.java, **/Utf8ArgumentsTest.java
+        </test.included>
       </properties>
     </profile>
     <!-- Adds the tests of the web console, which need Chromium and download Playwright (200 MB). -->
