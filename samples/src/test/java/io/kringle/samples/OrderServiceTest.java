@@ -9,15 +9,17 @@ import io.kringle.ServiceException;
 import io.kringle.samples.OrderService.Order;
 import io.kringle.samples.OrderService.Request;
 import io.kringle.testing.SimulatedRing;
+import io.kringle.testkit.TestSize;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /** Tests the order service on five simulated nodes. */
 class OrderServiceTest {
@@ -91,8 +93,12 @@ class OrderServiceTest {
     ring.node(node).clock().after(Duration.ZERO, customer);
   }
 
+  static LongStream seeds() {
+    return LongStream.rangeClosed(1, TestSize.of(1, 3));
+  }
+
   @ParameterizedTest
-  @ValueSource(longs = {1, 2, 3})
+  @MethodSource("seeds")
   void noOrderIsLostOrDoubledByACrashAndAPartition(long seed) {
     try (SimulatedRing<OrderService> ring = start(seed)) {
       for (int node = 0; node < CUSTOMERS; node++) {

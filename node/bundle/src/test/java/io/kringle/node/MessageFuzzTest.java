@@ -15,6 +15,7 @@ import io.kringle.ring.wire.GoAway;
 import io.kringle.ring.wire.KryoCodec;
 import io.kringle.testkit.Await;
 import io.kringle.testkit.HostileBytes;
+import io.kringle.testkit.TestSize;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
@@ -41,7 +42,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("long")
 class MessageFuzzTest {
   private static final long SEED = Long.getLong("fuzz.seed", System.nanoTime());
-  private static final long MESSAGES = Long.getLong("fuzz.messages", 20_000);
+  private static final long MESSAGES = Long.getLong("fuzz.messages", TestSize.of(8_000, 20_000));
   private static final int BATCH = 400;
   private static final int STRANGERS = 2;
   private static final Endpoint NOWHERE = new Endpoint("127.0.0.1", 1);

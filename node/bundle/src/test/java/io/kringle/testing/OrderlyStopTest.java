@@ -5,11 +5,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.kringle.Kringle;
 import io.kringle.KringleException;
 import io.kringle.NodeInfo;
+import io.kringle.testkit.TestSize;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A stop is not a farewell: a node that says that it comes back keeps its place. */
@@ -176,8 +179,12 @@ final class OrderlyStopTest {
     }
   }
 
+  static LongStream seeds() {
+    return LongStream.rangeClosed(1, TestSize.of(1, 2));
+  }
+
   @ParameterizedTest
-  @ValueSource(longs = {1, 2})
+  @MethodSource("seeds")
   void aRollingRestartUnderLoadMovesNothingAndPausesNoKeyForLong(long seed) {
     try (SimulatedRing<Kringle> ring = ring(seed, "5m")) {
       List<Writer> writers = new ArrayList<>();

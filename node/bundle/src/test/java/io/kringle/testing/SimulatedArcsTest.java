@@ -7,6 +7,7 @@ import io.kringle.ArcChange;
 import io.kringle.IdRange;
 import io.kringle.Kringle;
 import io.kringle.Registration;
+import io.kringle.testkit.TestSize;
 import java.math.BigInteger;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -62,8 +63,8 @@ class SimulatedArcsTest {
   @Test
   @Tag("long")
   void arcsTileTheRingForManySeeds() {
-    builder(7).forSeeds(5, 24, SimulatedArcsTest::runFaults);
-    builder(20).forSeeds(2, 4, SimulatedArcsTest::runFaults);
+    builder(7).forSeeds(5, TestSize.of(9, 24), SimulatedArcsTest::runFaults);
+    builder(20).forSeeds(2, TestSize.of(2, 4), SimulatedArcsTest::runFaults);
   }
 
   private static SimulatedRingBuilder<Owner> builder(int nodes) {

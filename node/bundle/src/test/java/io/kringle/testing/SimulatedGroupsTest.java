@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.kringle.GroupOptions;
 import io.kringle.Kringle;
 import io.kringle.TopicHandler;
+import io.kringle.testkit.TestSize;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -33,7 +34,7 @@ final class SimulatedGroupsTest {
         .nodes(NODES)
         .forSeeds(
             1,
-            8,
+            TestSize.of(3, 8),
             ring -> {
               SimulatedGroupsTest test = new SimulatedGroupsTest();
               test.run(ring, false);
@@ -46,7 +47,7 @@ final class SimulatedGroupsTest {
   void whateverHappensEachMessageIsHandled() {
     SimulatedRing.builder()
         .nodes(NODES)
-        .forSeeds(20, 27, ring -> new SimulatedGroupsTest().run(ring, true));
+        .forSeeds(20, TestSize.of(22, 27), ring -> new SimulatedGroupsTest().run(ring, true));
   }
 
   private void run(SimulatedRing<Kringle> ring, boolean withCuts) {

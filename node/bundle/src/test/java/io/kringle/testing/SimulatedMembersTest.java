@@ -10,6 +10,7 @@ import io.kringle.MemberList;
 import io.kringle.Registration;
 import io.kringle.RingMember;
 import io.kringle.RingMember.State;
+import io.kringle.testkit.TestSize;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -211,7 +212,9 @@ class SimulatedMembersTest {
   @Test
   @Tag("long")
   void listenersFollowDistantNodesOfALargeRing() {
-    SimulatedRing.builder().nodes(100).forSeeds(2, 2, SimulatedMembersTest::followChurn);
+    SimulatedRing.builder()
+        .nodes(TestSize.of(60, 100))
+        .forSeeds(2, 2, SimulatedMembersTest::followChurn);
   }
 
   private static void followChurn(SimulatedRing<Kringle> ring) {

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kringle.Kringle;
 import io.kringle.TopicMessage;
+import io.kringle.testkit.TestSize;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -31,7 +32,7 @@ final class SimulatedTopicsTest {
   void aLastingSubscriberGetsEachAcknowledgedMessageOnceAndInOrder() {
     SimulatedRing.builder()
         .nodes(NODES)
-        .forSeeds(1, 12, ring -> new SimulatedTopicsTest().withFaults(ring));
+        .forSeeds(1, TestSize.of(4, 12), ring -> new SimulatedTopicsTest().withFaults(ring));
   }
 
   private void withFaults(SimulatedRing<Kringle> ring) {

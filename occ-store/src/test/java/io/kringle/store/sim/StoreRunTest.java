@@ -12,6 +12,7 @@ import io.kringle.sim.workload.RunConfig;
 import io.kringle.sim.workload.RunResult;
 import io.kringle.sim.workload.SeedRuns;
 import io.kringle.testkit.ForwardingWorld;
+import io.kringle.testkit.TestSize;
 import java.util.EnumSet;
 import java.util.Optional;
 import java.util.Set;
@@ -36,12 +37,13 @@ class StoreRunTest {
 
   @Test
   void theStoreKeepsItsWord() {
+    int seeds = TestSize.of(6, 20);
     SeedRuns report =
-        SeedRuns.run(new StoreWorkload()::run, RunConfig.of(1, ALL), 20, 2, result -> {});
+        SeedRuns.run(new StoreWorkload()::run, RunConfig.of(1, ALL), seeds, 2, result -> {});
     assertThat(report.violations()).isEmpty();
     assertThat(report.measurements().count(StoreHistory.LOST_WRITES)).isZero();
     Measurements counts = report.measurements();
-    assertThat(counts.count(StoreHistory.OK)).isGreaterThan(5_000);
+    assertThat(counts.count(StoreHistory.OK)).isGreaterThan(250L * seeds);
     assertThat(counts.count(StoreHistory.CONFLICT)).isPositive();
     assertThat(counts.count(StoreHistory.UNKNOWN)).isPositive();
     assertThat(counts.count(StoreHistory.OPERATIONS))
@@ -50,7 +52,7 @@ class StoreRunTest {
                 + counts.count(StoreHistory.CONFLICT)
                 + counts.count(StoreHistory.UNAVAILABLE)
                 + counts.count(StoreHistory.UNKNOWN));
-    assertThat(counts.count(StoreHistory.WITHIN_REACH)).isGreaterThan(5_000);
+    assertThat(counts.count(StoreHistory.WITHIN_REACH)).isGreaterThan(250L * seeds);
     assertThat(StoreHistory.LATE_SHARE.of(counts)).isLessThan(0.01);
   }
 
@@ -119,11 +121,9 @@ class StoreRunTest {
 
   @Test
   void aSeedIsOneRun() {
-    assertThat(run(5, WorldFilter.NONE))
-        .usingRecursiveComparison()
-        .isEqualTo(run(5, WorldFilter.NONE));
-    assertThat(run(5, WorldFilter.NONE).traceHash())
-        .isNotEqualTo(run(6, WorldFilter.NONE).traceHash());
+    RunResult first = run(5, WorldFilter.NONE);
+    assertThat(first).usingRecursiveComparison().isEqualTo(run(5, WorldFilter.NONE));
+    assertThat(first.traceHash()).isNotEqualTo(run(6, WorldFilter.NONE).traceHash());
   }
 
   @Test

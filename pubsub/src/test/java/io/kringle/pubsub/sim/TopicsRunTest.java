@@ -8,6 +8,7 @@ import io.kringle.sim.workload.RunConfig;
 import io.kringle.sim.workload.RunResult;
 import io.kringle.sim.workload.SeedRuns;
 import io.kringle.sim.workload.WorkloadOption;
+import io.kringle.testkit.TestSize;
 import java.util.EnumSet;
 import java.util.Set;
 import org.junit.jupiter.api.Tag;
@@ -33,19 +34,20 @@ class TopicsRunTest {
 
   @Test
   void aLastingSubscriberGetsEachMessageOnceAndInOrder() {
+    int seeds = TestSize.of(8, 20);
     SeedRuns report =
-        SeedRuns.run(new TopicsWorkload()::run, RunConfig.of(1, ALL), 20, 2, result -> {});
+        SeedRuns.run(new TopicsWorkload()::run, RunConfig.of(1, ALL), seeds, 2, result -> {});
     assertThat(report.violations()).isEmpty();
     Measurements counts = report.measurements();
-    assertThat(counts.count(TopicsChecker.PUBLISHED)).isGreaterThan(1_000);
+    assertThat(counts.count(TopicsChecker.PUBLISHED)).isGreaterThan(50L * seeds);
     assertThat(counts.count(TopicsChecker.DELIVERED))
         .isGreaterThan(4 * counts.count(TopicsChecker.PUBLISHED));
-    assertThat(counts.count(TopicsChecker.ANYCASTS)).isGreaterThan(300);
+    assertThat(counts.count(TopicsChecker.ANYCASTS)).isGreaterThan(15L * seeds);
     assertThat(counts.count(TopicsChecker.NO_ACCEPTOR)).isPositive();
     assertThat(counts.count(TopicsChecker.HANDLED))
         .isGreaterThan(counts.count(TopicsChecker.PUBLISHED) / 4);
     assertThat(counts.count(TopicsChecker.HANDLED_AGAIN)).isPositive();
-    assertThat(counts.count(TopicsChecker.DEAD_LETTERS)).isGreaterThan(40);
+    assertThat(counts.count(TopicsChecker.DEAD_LETTERS)).isGreaterThan(2L * seeds);
     assertThat(counts.count(TopicsChecker.MAX_DEPTH)).isGreaterThan(2);
     assertThat(counts.count(TopicsChecker.MAX_FAN_OUT)).isGreaterThan(2);
     assertThat(TopicsChecker.DELIVERY_P50.of(report.measurements()))

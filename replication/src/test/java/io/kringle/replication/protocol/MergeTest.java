@@ -15,6 +15,7 @@ import io.kringle.replication.messages.SnapshotMessage;
 import io.kringle.ring.Bytes;
 import io.kringle.ring.Codec;
 import io.kringle.ring.Result;
+import io.kringle.testkit.TestSize;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -244,12 +245,14 @@ final class MergeTest {
   /**
    * Writes go on all the while, one after the other for each key, so that no version may be missing
    * or come twice. The trouble comes some steps after the merge has begun, one more for each seed.
+   * In the small size, every second step is skipped.
    */
   @Tag("long")
   @ParameterizedTest
   @EnumSource(Trouble.class)
   void nothingIsLostWhateverHappensMeanwhile(Trouble trouble) {
-    for (int steps = 0; steps < 16; steps++) {
+    int stride = TestSize.of(2, 1);
+    for (int steps = stride - 1; steps < 16; steps += stride) {
       Cluster cluster = aRingThatANodeHasLeft(100 + steps);
       Counting counting = new Counting(cluster);
       for (int i = 0; i < 60_000 && !isMerging(cluster); i++) {

@@ -11,6 +11,7 @@ import io.kringle.replication.WriteOutcome;
 import io.kringle.ring.Bytes;
 import io.kringle.ring.Id;
 import io.kringle.ring.Result;
+import io.kringle.testkit.TestSize;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -29,7 +30,7 @@ import org.junit.jupiter.api.Test;
  */
 @Tag("long")
 final class WatchUnderFaultsTest {
-  private static final int SEEDS = 12;
+  private static final int SEEDS = TestSize.of(5, 12);
   private static final int KEYS = 8;
   private static final int MAX_NODES = 8;
   private static final Duration TIMEOUT = Duration.ofSeconds(5);

@@ -27,7 +27,7 @@ class RingSimulationTest {
   @ParameterizedTest
   @ValueSource(ints = {2, 3, 9, 17, 18, 40})
   void nodesThatJoinOneAfterAnotherFormOneRing(int size) {
-    for (long seed = 1; seed <= 5; seed++) {
+    for (long seed = 1; seed <= TestSize.of(2, 5); seed++) {
       RingFixture ring = RingFixture.of(seed, size);
       assertThat(ring.departures).as("seed %d: no node was found dead", seed).isEmpty();
     }
@@ -69,7 +69,7 @@ class RingSimulationTest {
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
   void severalNeighboursThatDieTogetherAreInheritedOnceEach(boolean connectionsBreak) {
-    for (long seed = 1; seed <= 20; seed++) {
+    for (long seed = 1; seed <= TestSize.of(6, 20); seed++) {
       RingFixture ring = RingFixture.of(seed, 30);
       List<Peer> sorted = new ArrayList<>(ring.live());
       sorted.sort(Comparator.comparing(Peer::id));
@@ -102,7 +102,7 @@ class RingSimulationTest {
 
   @Test
   void aNodeThatVanishesWithoutAWordIsNoticedWithinTwentySeconds() {
-    for (long seed = 1; seed <= 10; seed++) {
+    for (long seed = 1; seed <= TestSize.of(4, 10); seed++) {
       RingFixture ring = RingFixture.of(seed, 40);
       ring.simulation.vanish(ring.peers.get(7).id());
       ring.awaitExact(Duration.ofSeconds(20).plusSeconds(3));
@@ -111,7 +111,7 @@ class RingSimulationTest {
 
   @Test
   void aNodeThatLeavesIsDroppedAtOnceAndNotRaisedByGossip() {
-    for (long seed = 1; seed <= 10; seed++) {
+    for (long seed = 1; seed <= TestSize.of(4, 10); seed++) {
       RingFixture ring = RingFixture.of(seed, 30);
       Peer leaver = ring.peers.get(3);
       List<Peer> gone = new ArrayList<>();
@@ -132,7 +132,7 @@ class RingSimulationTest {
 
   @Test
   void aRestartedNodeWithTheSameIdTakesItsPlaceAgain() {
-    for (long seed = 1; seed <= 10; seed++) {
+    for (long seed = 1; seed <= TestSize.of(4, 10); seed++) {
       RingFixture ring = RingFixture.of(seed, 25);
       Peer old = ring.peers.get(4);
       ring.simulation.kill(old.id());
@@ -146,7 +146,7 @@ class RingSimulationTest {
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
   void aNodeThatComesBackAsAnotherIncarnationReplacesItsOldSelf(boolean elsewhere) {
-    for (long seed = 1; seed <= 10; seed++) {
+    for (long seed = 1; seed <= TestSize.of(4, 10); seed++) {
       RingFixture ring = RingFixture.of(seed, 25);
       Peer old = ring.peers.get(4);
       Endpoint endpoint = elsewhere ? new Endpoint("10.9.9.9", 99) : old.endpoint();
@@ -186,7 +186,7 @@ class RingSimulationTest {
 
   @Test
   void churnOverABadNetworkEndsInAnExactRingOnceItIsQuiet() {
-    for (long seed = 1; seed <= 10; seed++) {
+    for (long seed = 1; seed <= TestSize.of(4, 10); seed++) {
       RingFixture ring = RingFixture.of(seed, 20);
       ring.simulation.network().lose(0.05);
       ring.simulation.network().duplicate(0.05);

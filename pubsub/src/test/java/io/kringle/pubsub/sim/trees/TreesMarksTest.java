@@ -3,6 +3,7 @@ package io.kringle.pubsub.sim.trees;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kringle.sim.Distribution;
+import io.kringle.testkit.TestSize;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -53,8 +54,9 @@ class TreesMarksTest {
 
   @Test
   void manyTopicsShareTheNodesEvenly() throws IOException {
-    TreesReport report = run(NODES / 2, 100, 20);
-    assertThat(report.published()).isEqualTo(100);
+    int topics = TestSize.of(40, 100);
+    TreesReport report = run(topics * 3 / 2, topics, 20);
+    assertThat(report.published()).isEqualTo(topics);
     assertThat(report.missing()).isZero();
     assertThat(report.copies().max()).isBetween(2.0, 16.0);
     assertThat(report.trees().mean()).isGreaterThan(5);

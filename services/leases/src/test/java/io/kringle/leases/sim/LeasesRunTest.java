@@ -6,6 +6,7 @@ import io.kringle.sim.faults.FaultKind;
 import io.kringle.sim.workload.RunConfig;
 import io.kringle.sim.workload.RunResult;
 import io.kringle.sim.workload.SeedRuns;
+import io.kringle.testkit.TestSize;
 import java.util.EnumSet;
 import java.util.Set;
 import org.junit.jupiter.api.Tag;
@@ -22,21 +23,23 @@ class LeasesRunTest {
   @Test
   @Tag("long")
   void theInvariantsHoldUnderAllFaults() {
-    SeedRuns runs = run(ALL, 20);
+    int seeds = TestSize.of(8, 20);
+    SeedRuns runs = run(ALL, seeds);
 
     assertThat(runs.violations()).isEmpty();
-    assertThat(runs.measurements().count(LeaseChecker.GRANTS)).isGreaterThan(400);
+    assertThat(runs.measurements().count(LeaseChecker.GRANTS)).isGreaterThan(20L * seeds);
     assertThat(runs.measurements().count(LeaseChecker.LOST)).isPositive();
   }
 
   @Test
   void withoutFaultsWaitersKeepTheirOrderAndNoLeaseIsLost() {
-    SeedRuns runs = run(Set.of(), 3);
+    int seeds = TestSize.of(2, 3);
+    SeedRuns runs = run(Set.of(), seeds);
 
     assertThat(runs.violations()).isEmpty();
-    assertThat(runs.measurements().count(LeaseChecker.GRANTS)).isGreaterThan(60);
-    assertThat(runs.measurements().count(FenceChecker.GUARDED)).isGreaterThan(100);
-    assertThat(runs.measurements().count(FenceChecker.FENCED)).isGreaterThan(100);
+    assertThat(runs.measurements().count(LeaseChecker.GRANTS)).isGreaterThan(20L * seeds);
+    assertThat(runs.measurements().count(FenceChecker.GUARDED)).isGreaterThan(34L * seeds);
+    assertThat(runs.measurements().count(FenceChecker.FENCED)).isGreaterThan(34L * seeds);
   }
 
   @Test

@@ -9,7 +9,9 @@ import io.kringle.sim.WorldFilter;
 import io.kringle.sim.faults.FaultKind;
 import io.kringle.sim.workload.RunConfig;
 import java.util.EnumSet;
+import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -21,6 +23,9 @@ import org.junit.jupiter.params.provider.CsvSource;
 @Tag("long")
 class PlantedTaskBugsTest {
   private static final int MAX_SEEDS = 2_000;
+
+  /** The results without a bug, by seed. One seed often finds several bugs. */
+  private static final Map<Long, Optional<String>> WITHOUT_BUG = new ConcurrentHashMap<>();
 
   @ParameterizedTest
   @CsvSource({
@@ -55,7 +60,7 @@ class PlantedTaskBugsTest {
     }
     System.out.println(bug + " is found by seed " + seed + ": " + found.orElse("no"));
     assertThat(found).as("seed %d with it", seed).isPresent();
-    assertThat(violation(seed, WorldFilter.NONE))
+    assertThat(WITHOUT_BUG.computeIfAbsent(seed, same -> violation(same, WorldFilter.NONE)))
         .as("seed %d without it, which finds %s with it", seed, found)
         .isEmpty();
   }

@@ -7,6 +7,7 @@ import io.kringle.sim.workload.Measurements;
 import io.kringle.sim.workload.RunConfig;
 import io.kringle.sim.workload.RunResult;
 import io.kringle.sim.workload.SeedRuns;
+import io.kringle.testkit.TestSize;
 import java.util.EnumSet;
 import java.util.Set;
 import org.junit.jupiter.api.Tag;
@@ -23,11 +24,12 @@ class TasksRunTest {
   @Test
   @Tag("long")
   void anAcknowledgedTaskGetsOneOutcome() {
+    int seeds = TestSize.of(6, 14);
     SeedRuns report =
-        SeedRuns.run(new ServicesWorkload()::run, RunConfig.of(1, ALL), 14, 2, result -> {});
+        SeedRuns.run(new ServicesWorkload()::run, RunConfig.of(1, ALL), seeds, 2, result -> {});
     assertThat(report.violations()).isEmpty();
     Measurements counts = report.measurements();
-    assertThat(counts.count(TaskChecker.ADDED)).isGreaterThan(1_500);
+    assertThat(counts.count(TaskChecker.ADDED)).isGreaterThan(108L * seeds);
     assertThat(counts.count(TaskChecker.ATTEMPTS)).isGreaterThan(counts.count(TaskChecker.ADDED));
     assertThat(counts.count(TaskChecker.DEAD)).isPositive();
     assertThat(counts.count(TaskChecker.LOST)).isZero();
@@ -46,11 +48,13 @@ class TasksRunTest {
   @Test
   @Tag("long")
   void withoutFaultsNoAttemptOverlaps() {
+    int seeds = TestSize.of(2, 5);
     SeedRuns report =
-        SeedRuns.run(new ServicesWorkload()::run, RunConfig.of(1, Set.of()), 5, 2, result -> {});
+        SeedRuns.run(
+            new ServicesWorkload()::run, RunConfig.of(1, Set.of()), seeds, 2, result -> {});
     assertThat(report.violations()).isEmpty();
     assertThat(report.measurements().count(TaskChecker.OVERLAPPING)).isZero();
-    assertThat(report.measurements().count(TaskChecker.DONE)).isGreaterThan(500);
+    assertThat(report.measurements().count(TaskChecker.DONE)).isGreaterThan(100L * seeds);
   }
 
   /** A merge set the clock of an arc back, and tasks were due no more. */

@@ -11,6 +11,7 @@ import io.kringle.sim.workload.Figure;
 import io.kringle.sim.workload.RunConfig;
 import io.kringle.sim.workload.RunResult;
 import io.kringle.sim.workload.SeedRuns;
+import io.kringle.testkit.TestSize;
 import java.time.Duration;
 import java.util.EnumSet;
 import java.util.Optional;
@@ -28,9 +29,10 @@ class ExploreTest {
   @Tag("long")
   @Test
   void aRingThatAllFaultsHaveHappenedToIsOneRingAgain() {
-    SeedRuns report = SeedRuns.run(new ExploreWorkload()::run, config(1), 30, 2, result -> {});
+    int seeds = TestSize.of(10, 30);
+    SeedRuns report = SeedRuns.run(new ExploreWorkload()::run, config(1), seeds, 2, result -> {});
     assertThat(report.violations()).isEmpty();
-    assertThat(report.measurements().count(Figure.RUNS)).isEqualTo(30);
+    assertThat(report.measurements().count(Figure.RUNS)).isEqualTo(seeds);
     assertThat(ExploreRun.SLOWEST_AGREEMENT.of(report.measurements())).isBetween(0.0, 120.0);
     assertThat(report.measurements().count(Figure.MESSAGES)).isGreaterThan(10_000);
   }

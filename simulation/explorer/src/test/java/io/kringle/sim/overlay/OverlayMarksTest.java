@@ -2,6 +2,7 @@ package io.kringle.sim.overlay;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.kringle.testkit.TestSize;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.HexFormat;
@@ -60,13 +61,15 @@ class OverlayMarksTest {
 
   @Test
   void withLossOfOneMessageInTwentyNothingIsLost() throws IOException {
-    OverlayReport report = run(400, 5_000, TEN_MINUTES, 0.05, Optional.of(Duration.ofHours(1)));
+    OverlayReport report =
+        run(TestSize.of(150, 400), 5_000, TEN_MINUTES, 0.05, Optional.of(Duration.ofHours(1)));
     assertThat(report.lookups().areFlawless()).isTrue();
   }
 
   @Test
   void withSessionsOfFiveMinutesNextToNothingIsLost() throws IOException {
-    OverlayReport report = run(300, 10_000, TEN_MINUTES, 0, Optional.of(Duration.ofMinutes(5)));
+    OverlayReport report =
+        run(TestSize.of(120, 300), 10_000, TEN_MINUTES, 0, Optional.of(Duration.ofMinutes(5)));
     assertThat(report.lookups().lost()).isLessThanOrEqualTo(1);
     assertThat(report.lookups().misdelivered()).isLessThanOrEqualTo(1);
   }

@@ -9,14 +9,16 @@ import io.kringle.ring.membership.RingMessage;
 import io.kringle.sim.Faulty;
 import io.kringle.sim.WorldFilter;
 import io.kringle.sim.overlay.Lookup;
+import io.kringle.testkit.TestSize;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /** One big fault, how long a small ring takes to recover, and whether it would be seen to fail. */
 @Tag("long")
@@ -43,11 +45,16 @@ class RepairTest {
   }
 
   /**
-   * Two rings were left by the crash of seed 2, each in order, until gaps were searched. That of
-   * seed 7 took more than two minutes to heal while nodes took only those for alive that knew them.
+   * The crash of seed 7 took more than two minutes to heal while nodes took only those for alive
+   * that knew them. That of seed 2 left two rings until gaps were searched, which {@code
+   * GapSearchTest} also covers.
    */
+  static LongStream lateSeeds() {
+    return LongStream.of(7, 2).limit(TestSize.of(1, 2));
+  }
+
   @ParameterizedTest
-  @ValueSource(longs = {2, 7})
+  @MethodSource("lateSeeds")
   void theCrashThatHealedTooLateLeavesOneRingInTime(long seed) throws IOException {
     RepairSimulation simulation =
         new RepairSimulation(

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kringle.testkit.Await;
 import io.kringle.testkit.JvmNode;
+import io.kringle.testkit.TestSize;
 import io.kringle.testkit.history.Operation;
 import io.kringle.testkit.history.Operation.Read;
 import io.kringle.testkit.history.Operation.Unknown;
@@ -24,14 +25,15 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * All nodes die at the same moment while they are written to, time and again, and no acknowledged
- * write is missing when they are back. {@code -Dkringle.test.killed.rounds=20} does it more often,
- * {@code -Dkringle.test.killed.seed=N} asks for the same things again.
+ * All nodes die at the same moment while they are written to, and no acknowledged write is missing
+ * when they are back. {@code -Dkringle.test.killed.rounds=20} does it more often, {@code
+ * -Dkringle.test.killed.seed=N} asks for the same things again.
  */
 @Tag("long")
 class KilledAtOnceTest {
   private static final List<String> NAMES = List.of("a", "b", "c");
-  private static final int ROUNDS = Integer.getInteger("kringle.test.killed.rounds", 2);
+  private static final int ROUNDS =
+      Integer.getInteger("kringle.test.killed.rounds", TestSize.of(1, 2));
   private static final int CLIENTS = 16;
   private static final int KEYS = 40;
   private static final int MIN_WRITES = 50;

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.kringle.checks.process.WorkingNode.Attempt;
 import io.kringle.testkit.Await;
+import io.kringle.testkit.TestSize;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -20,11 +21,12 @@ import org.junit.jupiter.api.io.TempDir;
 /** Nodes that are restarted one after the other while each of them runs tasks. */
 @Tag("long")
 final class RestartOfWorkersTest {
-  private static final List<String> NAMES = List.of("a", "b", "c", "d", "e");
+  private static final List<String> NAMES =
+      List.of("a", "b", "c", "d", "e").subList(0, TestSize.of(3, 5));
 
   /**
    * Half of the time that a queue waits for a node that has gone without a word, so that such a
-   * wait shows. Less is not safe: a task may go to a JVM that has just started, beside four others.
+   * wait shows. Less is not safe: a task may go to a JVM that has just started, beside the others.
    */
   private static final long MARGIN_MILLIS = 2_000;
 

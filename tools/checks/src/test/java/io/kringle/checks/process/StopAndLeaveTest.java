@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kringle.testkit.Await;
 import io.kringle.testkit.JvmNode;
+import io.kringle.testkit.TestSize;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -46,14 +47,14 @@ final class StopAndLeaveTest {
     }
   }
 
-  /** Each node in turn is stopped and started again, while every key is written to. */
+  /** Nodes are stopped and started again in turn, while every key is written to. */
   private void restartAll() {
     PatientWriter writer =
         new PatientWriter(
             ring.bases(),
             (node, number) -> Web.put(node, "/v1/kv/key" + number % KEYS, "value " + number));
     CompletableFuture<PatientWriter> writing = writer.start();
-    for (String name : NAMES) {
+    for (String name : NAMES.subList(0, TestSize.of(2, 4))) {
       List<String> others = NAMES.stream().filter(other -> !other.equals(name)).toList();
       List<Long> before = others.stream().map(this::snapshots).toList();
       assertThat(ring.node(name).stop()).isZero();

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.kringle.checks.process.TopicReader.Heard;
 import io.kringle.testkit.Await;
+import io.kringle.testkit.TestSize;
 import java.io.IOException;
 import java.net.http.HttpRequest.BodyPublishers;
 import java.nio.file.Path;
@@ -28,7 +29,8 @@ import org.junit.jupiter.api.io.TempDir;
 class TopicThroughKillsTest {
   private static final List<String> NAMES = List.of("a", "b", "c", "d", "e");
   private static final String TOPIC = "news";
-  private static final int MESSAGES = Integer.getInteger("kringle.test.topic.messages", 5_000);
+  private static final int MESSAGES =
+      Integer.getInteger("kringle.test.topic.messages", TestSize.of(2_000, 5_000));
   private static final int PUBLISHERS = 32;
 
   @TempDir Path directory;
