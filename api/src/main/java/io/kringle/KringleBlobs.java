@@ -20,7 +20,9 @@ import java.util.function.Consumer;
  * piece before anyone can read it.
  *
  * <p>A parameter named {@code blob} is an id or a name. The operation fails with {@code NOT_FOUND}
- * if the ring has no such blob. All methods are thread-safe.
+ * if the ring has no such blob. A name has 1 to 255 characters, and must not have the form of an
+ * id. A ring has at most 10 000 blobs, each with at most 32 names. All methods are thread-safe. In
+ * a simulated ring, they fail with {@code REFUSED}.
  */
 public interface KringleBlobs {
   /** The maximum length of a blob in bytes: 64 GiB. */
@@ -35,11 +37,13 @@ public interface KringleBlobs {
   }
 
   /**
-   * Stores a file. Storing the same content again returns the same id.
+   * Stores a file. Storing the same content again returns the same id, and can raise the number of
+   * copies but not lower it.
    *
-   * @return completes when the requested number of nodes have all pieces on disk. Fails with {@code
-   *     INVALID} if the file cannot be read, {@code CORRUPT} if it changes while it is read, {@code
-   *     TOO_LARGE}, {@code NO_SPACE}, or {@code REFUSED} if the name does not hold the expected id
+   * @return completes when the requested number of nodes have all pieces on disk, or all nodes of a
+   *     smaller ring. Fails with {@code INVALID} if the file cannot be read, {@code CORRUPT} if it
+   *     changes while it is read, {@code TOO_LARGE}, {@code NO_SPACE}, or {@code REFUSED} if the
+   *     name does not hold the expected id
    */
   KringleFuture<BlobInfo> put(Path file, BlobOptions options);
 
@@ -74,7 +78,10 @@ public interface KringleBlobs {
    */
   KringleFuture<InputStream> read(String blob, long offset, long length);
 
-  /** Makes every node of the ring download a blob, and returns the result of each node. */
+  /**
+   * Makes every node of the ring download a blob, and returns the result of each node. It reaches
+   * at most {@link KringleMembers#MAX_MEMBERS} nodes.
+   */
   KringleFuture<List<BlobDelivery>> distribute(String blob);
 
   /** Makes every node with a {@linkplain RingMember#tags tag} download a blob. */

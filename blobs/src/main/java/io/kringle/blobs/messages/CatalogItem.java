@@ -102,8 +102,10 @@ public sealed interface CatalogItem extends Message {
    *
    * @param ticket identifies this assignment, so that a report on an earlier one does not count
    * @param wasComplete whether the node has ever reported all pieces under this ticket
+   * @param isSilent whether the node has stopped reporting, which the next leader need not find out
+   *     again
    */
-  record Holder(Peer node, long ticket, boolean wasComplete) {}
+  record Holder(Peer node, long ticket, boolean wasComplete, boolean isSilent) {}
 
   /** The encoded manifest of a blob. It is an item of its own, because it never changes. */
   record StoredManifest(Bytes encoded) implements CatalogItem {

@@ -85,10 +85,14 @@ final class CopyReporter {
 
   /** Starts a round, unless one is running. A node without copies sends nothing. */
   void report() {
-    if (isBusy || !node.ring().isActive()) {
+    if (isBusy) {
       return;
     }
     timer.cancel();
+    if (!node.ring().isActive()) {
+      timer = node.world().after(interval, this::report);
+      return;
+    }
     isBusy = true;
     boolean isForced = isPrompted || reportedLeaving;
     isPrompted = false;

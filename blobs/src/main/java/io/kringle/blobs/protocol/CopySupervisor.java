@@ -196,7 +196,7 @@ final class CopySupervisor {
     if (!holder.get().node().equals(sender)) {
       // The node has restarted with another address.
       List<Holder> holders = new ArrayList<>(entry.holders());
-      Holder moved = new Holder(sender, copy.ticket(), holder.get().wasComplete());
+      Holder moved = new Holder(sender, copy.ticket(), holder.get().wasComplete(), false);
       holders.set(holders.indexOf(holder.get()), moved);
       var unused = table.update(entry.withHolders(holders));
     }

@@ -107,8 +107,8 @@ final class Placement {
   boolean isSettled(Entry entry) {
     return !isPutting()
         && entry.holders().size() == entry.copies()
-        && entry.holders().stream()
-            .allMatch(holder -> holder.wasComplete() && isAvailable(holder) && isExpected(holder));
+        && entry.holders().stream().allMatch(each -> each.wasComplete() && !each.isSilent())
+        && entry.holders().stream().allMatch(each -> isAvailable(each) && isExpected(each));
   }
 
   /**
@@ -130,7 +130,7 @@ final class Placement {
         complete.size() >= wanted ? complete.subList(0, wanted) : entry.holders()) {
       if (observation(holder).is(CopyState.COMPLETE) || holder.wasComplete()) {
         if (!mayLeave || !isLeaving.test(holder.node().id())) {
-          holders.add(new Holder(holder.node(), holder.ticket(), true));
+          holders.add(new Holder(holder.node(), holder.ticket(), true, isSilent(holder)));
         }
       } else if (isExpected(holder)) {
         holders.add(holder);
@@ -150,7 +150,7 @@ final class Placement {
       if (holders.size() == CatalogItem.MAX_HOLDERS) {
         holders.stream().filter(each -> !isExpected(each)).findFirst().ifPresent(holders::remove);
       }
-      holders.add(new Holder(node, world.random().nextLong(1, Long.MAX_VALUE), false));
+      holders.add(new Holder(node, world.random().nextLong(1, Long.MAX_VALUE), false, false));
     }
   }
 
@@ -240,9 +240,13 @@ final class Placement {
   }
 
   boolean isSilent(Holder holder) {
-    long silence = age(observation(holder));
+    Observation last = observation(holder);
+    long silence = age(last);
+    if (silence > config.repairDelay().toNanos() || (holder.isSilent() && last.state.isEmpty())) {
+      return true;
+    }
     if (holder.wasComplete() && !isPutting()) {
-      return silence > config.repairDelay().toNanos();
+      return false;
     }
     long sincePut = isPutting() ? world.now() - putStartedAt : silence;
     return Math.min(silence, sincePut) > RESPONSE_TIMEOUT || isFailed.test(holder.node().id());

@@ -14,6 +14,7 @@ import io.kringle.BlobStatus;
 import io.kringle.KringleFuture;
 import io.kringle.blobs.content.BlobId;
 import io.kringle.testing.SimulatedRing;
+import io.kringle.testkit.TestSize;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -140,7 +141,7 @@ class BlobCatalogTest extends BlobRing {
   @Test
   void aPutThatRacesWithADeletionEndsWithAllCopiesOrNone() {
     start(5, 8);
-    for (int delay = 0; delay < 40; delay += 2) {
+    for (int delay = 0; delay < 40; delay += TestSize.of(4, 1)) {
       BlobId id = put(0, "a");
       KringleFuture<BlobInfo> put = at(1).put(Path.of("a"));
       ring.run(Duration.ofMillis((long) delay * delay / 4));

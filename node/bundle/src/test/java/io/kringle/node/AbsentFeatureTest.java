@@ -29,7 +29,10 @@ public final class AbsentFeatureTest {
         assertThat(Await.join(node.metrics())).contains("kringle_topics_");
         for (String feature : absent) {
           assertThat(Await.join(node.metrics())).doesNotContain("kringle_" + feature + "_");
-          assertThatThrownBy(feature.equals("tasks") ? node::tasks : node::sagas)
+          assertThatThrownBy(
+                  feature.equals("blobs")
+                      ? node::blobs
+                      : feature.equals("tasks") ? node::tasks : node::sagas)
               .isInstanceOf(IllegalStateException.class)
               .hasMessageMatching(
                   "(?i)no feature provides io.kringle.Kringle" + feature + ": add its module.*");
@@ -49,6 +52,7 @@ public final class AbsentFeatureTest {
             .noneMatch(
                 feature ->
                     entry.contains("services" + File.separator + feature)
+                        || entry.contains(File.separator + feature + File.separator + "target")
                         || entry.contains("kringle-" + feature))) {
           addURL(Path.of(entry).toUri().toURL());
         }
@@ -65,7 +69,7 @@ public final class AbsentFeatureTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"sagas", "sagas tasks"})
+  @ValueSource(strings = {"sagas", "sagas tasks blobs"})
   void theOtherFeaturesWork(String features) throws IOException, ReflectiveOperationException {
     List<String> absent = List.of(features.split(" "));
     Thread thread = Thread.currentThread();

@@ -21,11 +21,17 @@ import java.util.Set;
  * among the alternatives of each boolean, enum, optional and sealed interface.
  */
 public final class SampleRecords {
-  /** The candidates, which are tried in order until a constructor accepts one. */
-  private static final List<Numbers> NUMBERS =
-      List.of(new Numbers(300, 70_000, 1.5), new Numbers(20, 70_000, 1.5), new Numbers(1, 1, 1));
+  private static final String TEXT = "snow \u2603";
 
-  private record Numbers(int ofInts, long ofLongs, double ofDoubles) {}
+  /** The candidates, which are tried in order until a constructor accepts one. */
+  private static final List<Scalars> CANDIDATES =
+      List.of(
+          new Scalars(300, 70_000, 1.5, TEXT),
+          new Scalars(20, 70_000, 1.5, TEXT),
+          new Scalars(1, 1, 1, TEXT),
+          new Scalars(1, 1, 1, "0123456789abcdef".repeat(4)));
+
+  private record Scalars(int ofInts, long ofLongs, double ofDoubles, String text) {}
 
   private final int turn;
   private final Set<Class<?>> made = new LinkedHashSet<>();
@@ -47,9 +53,9 @@ public final class SampleRecords {
     Class<?>[] types =
         Arrays.stream(components).map(RecordComponent::getType).toArray(Class<?>[]::new);
     List<String> refusals = new ArrayList<>();
-    for (Numbers numbers : NUMBERS) {
+    for (Scalars scalars : CANDIDATES) {
       Object[] values =
-          Arrays.stream(components).map(each -> value(each.getGenericType(), numbers)).toArray();
+          Arrays.stream(components).map(each -> value(each.getGenericType(), scalars)).toArray();
       try {
         Constructor<R> canonical = type.getDeclaredConstructor(types);
         canonical.setAccessible(true);
@@ -61,18 +67,18 @@ public final class SampleRecords {
     throw new IllegalStateException(type + " of " + refusals);
   }
 
-  private Object value(Type type, Numbers numbers) {
+  private Object value(Type type, Scalars scalars) {
     if (type instanceof ParameterizedType of) {
-      Object element = value(of.getActualTypeArguments()[0], numbers);
+      Object element = value(of.getActualTypeArguments()[0], scalars);
       if (of.getRawType() == List.class) {
         return List.of(element);
       }
       return turn % 2 == 0 ? Optional.of(element) : Optional.empty();
     }
-    return value((Class<?>) type, numbers);
+    return value((Class<?>) type, scalars);
   }
 
-  private Object value(Class<?> type, Numbers numbers) {
+  private Object value(Class<?> type, Scalars scalars) {
     if (type.isEnum()) {
       return pick(Arrays.asList(type.getEnumConstants()));
     } else if (type.isSealed()) {
@@ -84,13 +90,13 @@ public final class SampleRecords {
     } else if (type == boolean.class) {
       return turn % 2 == 0;
     } else if (type == int.class) {
-      return numbers.ofInts();
+      return scalars.ofInts();
     } else if (type == long.class || type == Long.class) {
-      return numbers.ofLongs();
+      return scalars.ofLongs();
     } else if (type == double.class) {
-      return numbers.ofDoubles();
+      return scalars.ofDoubles();
     } else if (type == String.class) {
-      return "snow \u2603";
+      return scalars.text();
     } else if (type == Id.class) {
       return Id.ofHex("00112233445566778899aabbccddeeff01234567");
     } else if (type == Bytes.class) {

@@ -1,0 +1,62 @@
+package io.kringle.blobs.protocol;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.kringle.blobs.content.Manifest;
+import io.kringle.blobs.messages.BlobMessage;
+import io.kringle.blobs.messages.CatalogItem;
+import io.kringle.node.spi.LayerContext;
+import io.kringle.replication.ItemCollections;
+import io.kringle.ring.Bytes;
+import io.kringle.ring.Failure;
+import io.kringle.ring.Message;
+import io.kringle.ring.Result;
+import io.kringle.ring.UnknownFields;
+import io.kringle.ring.World;
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.Proxy;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+import org.junit.jupiter.api.Test;
+
+class CatalogClientTest {
+
+  @Test
+  void aManifestThatDoesNotMatchTheIdIsRejected() {
+    Manifest genuine = Manifest.of(1, Manifest.newDigest().digest(new byte[] {1}));
+    Manifest forged = Manifest.of(1, Manifest.newDigest().digest(new byte[] {2}));
+    List<Result<Manifest>> results = new ArrayList<>();
+
+    clientOfCatalogWith(genuine).manifest(genuine.id(), results::add);
+    clientOfCatalogWith(forged).manifest(genuine.id(), results::add);
+
+    assertThat(results)
+        .map(result -> result.<Object>fold(Manifest::id, Failure::kind))
+        .containsExactly(genuine.id(), Failure.Kind.CORRUPT);
+  }
+
+  /** Returns a client whose catalog responds to every request with the given manifest. */
+  // Justification: the last parameter of ItemCollections.request has this type.
+  @SuppressWarnings("unchecked")
+  private static CatalogClient clientOfCatalogWith(Manifest manifest) {
+    CatalogItem.Entry entry =
+        new CatalogItem.Entry(manifest.id(), 1, 1, 0, List.of(), List.of(), UnknownFields.NONE);
+    Message found =
+        new BlobMessage.Found(entry, Optional.of(Bytes.of(manifest.encode())), List.of());
+    ItemCollections catalog =
+        proxy(
+            ItemCollections.class,
+            (self, method, arguments) -> {
+              ((Consumer<Result<Message>>) arguments[3]).accept(Result.ok(found));
+              return null;
+            });
+    World world = proxy(World.class, (self, now, none) -> 0L);
+    return new CatalogClient(new LayerContext(world, null, null, null, null, null, catalog, null));
+  }
+
+  private static <T> T proxy(Class<T> type, InvocationHandler handler) {
+    return type.cast(Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] {type}, handler));
+  }
+}
