@@ -5,6 +5,7 @@ import io.kringle.blobs.content.BlobId;
 import io.kringle.blobs.content.Manifest;
 import io.kringle.blobs.protocol.LocalCopy;
 import io.kringle.blobs.protocol.LocalStore;
+import io.kringle.blobs.runtime.net.BlobEngine;
 import io.kringle.node.spi.ApiFailures;
 import io.kringle.ring.Failure;
 import io.kringle.ring.Result;

@@ -19,6 +19,8 @@ import io.kringle.blobs.content.Manifest;
 import io.kringle.blobs.messages.BlobMessage;
 import io.kringle.blobs.messages.CatalogItem;
 import io.kringle.blobs.protocol.BlobsLayer;
+import io.kringle.blobs.runtime.net.BlobEngine;
+import io.kringle.blobs.runtime.net.BlobTracker;
 import io.kringle.node.spi.ApiFailures;
 import io.kringle.node.spi.CallQueue;
 import io.kringle.node.spi.FeatureRuntime;

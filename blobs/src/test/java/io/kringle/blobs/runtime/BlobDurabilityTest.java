@@ -8,6 +8,7 @@ import io.kringle.BlobInfo;
 import io.kringle.BlobOptions;
 import io.kringle.KringleFuture;
 import io.kringle.blobs.content.BlobId;
+import io.kringle.blobs.runtime.net.BlobEngine;
 import io.kringle.testing.SimulatedRing;
 import io.kringle.testkit.TestSize;
 import java.nio.file.Path;

@@ -5,6 +5,8 @@ import io.kringle.KringleException;
 import io.kringle.blobs.content.BlobId;
 import io.kringle.blobs.content.Manifest;
 import io.kringle.blobs.protocol.LocalCopy;
+import io.kringle.blobs.runtime.net.BlobEngine;
+import io.kringle.blobs.runtime.net.BlobTracker;
 import io.kringle.node.spi.MetricsSnapshot;
 import io.kringle.ring.Bytes;
 import io.kringle.ring.Peer;

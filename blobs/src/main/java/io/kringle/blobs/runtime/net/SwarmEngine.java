@@ -8,8 +8,6 @@ import io.kringle.blobs.BlobsConfig;
 import io.kringle.blobs.content.BlobId;
 import io.kringle.blobs.content.Manifest;
 import io.kringle.blobs.protocol.LocalCopy;
-import io.kringle.blobs.runtime.BlobEngine;
-import io.kringle.blobs.runtime.BlobTracker;
 import io.kringle.blobs.runtime.disk.BlobFile;
 import io.kringle.blobs.runtime.disk.BlobFile.Hold;
 import io.kringle.blobs.runtime.disk.BlobStore;

@@ -4,7 +4,6 @@ import io.kringle.KringleException;
 import io.kringle.KringleException.Kind;
 import io.kringle.blobs.content.BlobId;
 import io.kringle.blobs.content.Manifest;
-import io.kringle.blobs.runtime.BlobTracker;
 import io.kringle.blobs.runtime.disk.BlobFile;
 import io.kringle.blobs.swarm.PeerSession;
 import io.kringle.blobs.swarm.SwarmConfig;

@@ -1,4 +1,4 @@
-package io.kringle.blobs.runtime;
+package io.kringle.blobs.runtime.net;
 
 import io.kringle.blobs.content.BlobId;
 import io.kringle.ring.Peer;

@@ -1,4 +1,4 @@
-package io.kringle.blobs.runtime;
+package io.kringle.blobs.runtime.net;
 
 import io.kringle.blobs.content.BlobId;
 import io.kringle.blobs.content.Manifest;
@@ -12,8 +12,8 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.LongConsumer;
 
 /**
- * Stores the blobs of one node on disk, and exchanges their pieces with other nodes. It serves every
- * copy that it has to any peer that asks.
+ * Stores the blobs of one node on disk, and exchanges their pieces with other nodes. It serves
+ * every copy that it has to any peer that asks.
  *
  * <p>All methods are thread-safe, and neither block nor throw. Each stage completes once, on any
  * thread, and fails only with a {@link io.kringle.KringleException}. Downloads of the same blob
