@@ -53,12 +53,14 @@ final class WorkloadCommand extends SimulationCommand<RunConfig> {
 
   @Option(
       names = "--seeds",
-      required = true,
       paramLabel = "A..B",
       description =
           "The range of random seeds to run, such as 1..100, including both ends. Each seed is an"
               + " independent run.")
-  private String seeds = "";
+  private @Nullable String seeds;
+
+  @Option(names = "--seed", paramLabel = "S", description = "Short for --seeds S..S.")
+  private @Nullable Long singleSeed;
 
   @Option(
       names = "--faults",
@@ -99,16 +101,18 @@ final class WorkloadCommand extends SimulationCommand<RunConfig> {
     for (WorkloadOption option : workload.options()) {
       int preset = option.defaultValue();
       String help =
-          "%s, %d to %d. Default: %s."
+          "%s, %s to %s. Default: %s."
               .formatted(
                   option.description(),
-                  option.min(),
-                  option.max(),
-                  preset == WorkloadOption.RANDOM ? "chosen at random for each seed" : preset);
+                  option.unit().format(option.min()),
+                  option.unit().format(option.max()),
+                  preset == WorkloadOption.RANDOM
+                      ? "chosen at random for each seed"
+                      : option.unit().format(preset));
       spec.addOption(
           OptionSpec.builder(option.name())
-              .paramLabel("N")
-              .type(Integer.class)
+              .paramLabel(option.unit().label())
+              .type(String.class)
               .description(help)
               .build());
     }
@@ -127,7 +131,13 @@ final class WorkloadCommand extends SimulationCommand<RunConfig> {
 
   @Override
   RunConfig prepare() {
-    Matcher range = RANGE.matcher(seeds);
+    if ((seeds == null) == (singleSeed == null)) {
+      throw CommandFailure.usage("specify either --seeds A..B or --seed S");
+    }
+    if (singleSeed != null && singleSeed < 0) {
+      throw CommandFailure.usage("--seed must not be negative, was " + singleSeed);
+    }
+    Matcher range = RANGE.matcher(seeds == null ? singleSeed + ".." + singleSeed : seeds);
     if (!range.matches()) {
       throw CommandFailure.usage("--seeds must be two numbers such as 1..100, was " + seeds);
     }
@@ -149,7 +159,7 @@ final class WorkloadCommand extends SimulationCommand<RunConfig> {
     CountLimits.check("--threads", threads, MAX_THREADS);
     Map<WorkloadOption, Integer> options = new LinkedHashMap<>();
     for (WorkloadOption option : workload.options()) {
-      value(option.name(), Integer.class).ifPresent(value -> options.put(option, value));
+      value(option.name(), String.class).ifPresent(text -> options.put(option, option.parse(text)));
     }
     return new RunConfig(
         first,
@@ -184,7 +194,12 @@ final class WorkloadCommand extends SimulationCommand<RunConfig> {
         .forEach(
             (seed, violation) ->
                 failed.add(
-                    new Failed(seed, violation, commandLine("--seeds", seed + ".." + seed))));
+                    new Failed(
+                        seed,
+                        violation,
+                        seeds == null
+                            ? commandLine()
+                            : commandLine("--seeds", seed + ".." + seed))));
     if (json) {
       report.add("first_failing_seed", failed.isEmpty() ? null : failed.get(0).seed(), "");
       report.add("failed", failed, "");

@@ -1,5 +1,7 @@
 package io.kringle.sim.workload;
 
+import java.math.BigDecimal;
+
 /**
  * An integer command-line option of a simulation test.
  *
@@ -8,8 +10,10 @@ package io.kringle.sim.workload;
  * @param min the minimum value
  * @param max the maximum value
  * @param defaultValue the default, or {@link #RANDOM}
+ * @param unit the unit of the three numbers
  */
-public record WorkloadOption(String name, String description, int min, int max, int defaultValue) {
+public record WorkloadOption(
+    String name, String description, int min, int max, int defaultValue, OptionUnit unit) {
   /** The default of an option whose value each run draws from its seed. */
   public static final int RANDOM = -1;
 
@@ -21,4 +25,24 @@ public record WorkloadOption(String name, String description, int min, int max, 
   public static final WorkloadOption SECONDS =
       new WorkloadOption(
           "--seconds", "The duration of the faults in virtual seconds", 1, 3_600, 40);
+
+  /** Creates an option whose value is a plain integer. */
+  public WorkloadOption(String name, String description, int min, int max, int defaultValue) {
+    this(name, description, min, max, defaultValue, OptionUnit.COUNT);
+  }
+
+  /**
+   * Parses a value from the command line.
+   *
+   * @throws IllegalArgumentException if the value is malformed or out of range
+   */
+  public int parse(String text) {
+    BigDecimal value = unit.parse(name, text);
+    if (value.doubleValue() < min || value.doubleValue() > max) {
+      throw new IllegalArgumentException(
+          "%s must be between %s and %s, was %s"
+              .formatted(name, unit.format(min), unit.format(max), text));
+    }
+    return value.intValue();
+  }
 }
