@@ -1,6 +1,7 @@
 package io.kringle.blobs.sim;
 
 import io.kringle.blobs.content.BlobId;
+import io.kringle.blobs.content.Manifest;
 import io.kringle.blobs.sim.ModelNode.Copy;
 import io.kringle.blobs.swarm.Tracker;
 import io.kringle.ring.Endpoint;
@@ -30,7 +31,7 @@ final class BlobsRun {
   /** How long the ring needs to replace a dead tracker. */
   private static final Duration TRACKER_OUTAGE = Duration.ofSeconds(3);
 
-  /** The number of events for each node between two checks of a node's invariants. */
+  /** The number of events for each piece between two checks of a node's invariants. */
   private static final int CHECK_INTERVAL = 8;
 
   final LinkModel network = new LinkModel();
@@ -70,9 +71,11 @@ final class BlobsRun {
     try {
       long limitNanos = 100 * plan.copyNanos() + Duration.ofMinutes(10).toNanos();
       network.after(limitNanos, () -> Invariant.holds(false, pending + " downloads never end"));
+      int checkInterval =
+          CHECK_INTERVAL * plan.lengths().stream().mapToInt(Manifest::piecesFor).sum();
       for (long events = 1; pending > 0; events++) {
         network.step();
-        if (events % (CHECK_INTERVAL * nodes.size()) == 0) {
+        if (events % checkInterval == 0) {
           check(anyNode());
         }
       }

@@ -42,6 +42,9 @@ final class Link implements PeerSession {
   /** The pieces that the peer has reported or requested. No piece is sent twice on a link. */
   final BitSet theirs = new BitSet();
 
+  /** How many of its pieces the peer has not passed on to another peer of this node. */
+  int exclusivePieces;
+
   private final Swarms node;
   private final Swarm swarm;
   private final List<Transfer> uploads = new ArrayList<>(2);
@@ -152,7 +155,7 @@ final class Link implements PeerSession {
   private void peerHas(int piece) {
     if (!theirs.get(piece)) {
       theirs.set(piece);
-      swarm.pieces.peerGained(piece);
+      swarm.pieces.peerGained(this, piece);
       lacking -= swarm.pieces.verified.get(piece) ? 1 : 0;
     }
   }

@@ -5,6 +5,7 @@ import io.kringle.ring.Invariant;
 import java.util.BitSet;
 import java.util.List;
 import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
 
 /** Records which pieces of a blob a node and its peers have, and chooses the next to transfer. */
 final class Pieces {
@@ -27,6 +28,9 @@ final class Pieces {
   /** The pieces whose availability is zero. */
   private final BitSet unshared = new BitSet();
 
+  /** For each piece, the peer that was the first to get it, until a second peer gets it too. */
+  private final @Nullable Link[] soleHolders;
+
   private final BitSet candidates = new BitSet();
   private int missing;
   private int nextSuggestion;
@@ -35,6 +39,7 @@ final class Pieces {
     this.count = count;
     this.verified = verified.get(0, count);
     this.availability = new int[count];
+    this.soleHolders = new Link[count];
     this.missing = count - this.verified.cardinality();
     // Several sources start at different pieces.
     this.nextSuggestion = random.nextInt(Math.max(1, count));
@@ -59,9 +64,15 @@ final class Pieces {
     return true;
   }
 
-  void peerGained(int piece) {
+  void peerGained(Link peer, int piece) {
+    Link soleHolder = soleHolders[piece];
     if (availability[piece]++ == 0) {
       unshared.clear(piece);
+      soleHolders[piece] = peer;
+      peer.exclusivePieces++;
+    } else if (soleHolder != null) {
+      soleHolders[piece] = null;
+      soleHolder.exclusivePieces--;
     }
   }
 
@@ -69,6 +80,7 @@ final class Pieces {
     for (int piece = itsPieces.nextSetBit(0); piece >= 0; piece = itsPieces.nextSetBit(piece + 1)) {
       if (--availability[piece] == 0) {
         unshared.set(piece);
+        soleHolders[piece] = null;
       }
     }
   }

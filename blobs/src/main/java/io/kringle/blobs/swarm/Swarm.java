@@ -26,7 +26,7 @@ final class Swarm {
   private static final int MAX_BANS = 1_024;
 
   /** One offer in this many ignores need, so that no peer starves. */
-  private static final int FAIR_OFFER_INTERVAL = 8;
+  private static final int FAIR_OFFER_INTERVAL = 4;
 
   final BlobId blob;
   final Pieces pieces;
@@ -112,24 +112,14 @@ final class Swarm {
     }
   }
 
-  /**
-   * Offers a share of the free upload slots to the peer that lacks the most, because the slowest
-   * node decides when a distribution ends. Returns false if no peer can take an offer.
-   */
+  /** Offers a share of the free upload slots to a peer. Returns false if none can take an offer. */
   boolean offer(int room) {
-    boolean fair = offers % FAIR_OFFER_INTERVAL == 0;
     Link best = null;
-    double bestScore = -1;
     int ready = 0;
     for (Link link : links) {
-      double need = link.need();
-      if (need > 0) {
+      if (link.need() > 0) {
         ready++;
-        double score = fair ? (double) (node.host.now() - link.offeredNanos()) : need;
-        if (score > bestScore) {
-          best = link;
-          bestScore = score;
-        }
+        best = best == null || precedes(link, best) ? link : best;
       }
     }
     if (best == null) {
@@ -138,6 +128,21 @@ final class Swarm {
     offers++;
     best.offer(Math.max(1, room / ready));
     return true;
+  }
+
+  /**
+   * Ranks two peers for an offer. A source prefers the peer that passes its pieces on, as in
+   * BitTorrent's super-seeding: nodes that all others have banned gather at the source, and would
+   * get the only copy of most pieces. Other nodes prefer the peer that lacks the most, because the
+   * slowest node decides when a distribution ends.
+   */
+  private boolean precedes(Link one, Link other) {
+    if (isComplete() && one.exclusivePieces != other.exclusivePieces) {
+      return one.exclusivePieces < other.exclusivePieces;
+    } else if (isComplete() || offers % FAIR_OFFER_INTERVAL == 0) {
+      return one.offeredNanos() - other.offeredNanos() < 0;
+    }
+    return one.need() > other.need();
   }
 
   Optional<Link> linkTo(Peer peer) {

@@ -28,11 +28,11 @@ import java.util.Set;
  * the node's connections and its upload and download windows equally.
  */
 public final class Swarms {
-  /** Four large pieces, or 16 small ones. */
-  private static final int UPLOAD_WINDOW = 16;
+  /** Six large pieces, or 24 small ones. With four, the uplink is often idle. */
+  private static final int UPLOAD_WINDOW = 24;
 
-  /** Larger, so that few offers are declined, and so that hashing overlaps with receiving. */
-  private static final int DOWNLOAD_WINDOW = 32;
+  /** Only slightly larger, or a node that lags ties up the upload slots of all its peers. */
+  private static final int DOWNLOAD_WINDOW = 28;
 
   /** The maximum number of accepted connections that have not named a blob yet. */
   private static final int MAX_HANDSHAKES = 128;
