@@ -3,12 +3,15 @@ package io.kringle.bench;
 import io.kringle.BlobDelivery;
 import io.kringle.BlobInfo;
 import io.kringle.BlobOptions;
+import io.kringle.Kringle;
 import io.kringle.KringleBlobs;
 import io.kringle.blobs.content.Manifest;
 import io.kringle.testkit.Pause;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.io.RandomAccessFile;
+import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -93,6 +96,7 @@ final class BlobBenchmark {
       ring.awaitReplicated();
       for (int round = 0; round < options.number("rounds"); round++) {
         Path file = randomFile(ring, options.number("mb"));
+        placeOn(ring.node(), file);
         add(results, "kringle", withKringle(ring.node().blobs(), file));
         for (String mode : List.of("default", "super-seeding")) {
           withLibtorrent(file, rate, mode)
@@ -109,6 +113,30 @@ final class BlobBenchmark {
     System.out.printf(
         Locale.ROOT, "%s: %.2f s, %.2f s of CPU%n", system, round.seconds(), round.cpuSeconds());
     results.computeIfAbsent(system, unused -> new ArrayList<>()).add(round);
+  }
+
+  /**
+   * Changes the last piece of a file until the node owns the blob's id. The only durable copy is
+   * then the source's own, so the swarm starts from one node.
+   */
+  private void placeOn(Kringle node, Path file) throws IOException {
+    long length = Files.size(file);
+    ByteBuffer hashes = ByteBuffer.allocate(Manifest.piecesFor(length) * Manifest.HASH_BYTES);
+    byte[] piece = {};
+    try (InputStream in = Files.newInputStream(file)) {
+      while (hashes.hasRemaining()) {
+        piece = in.readNBytes(Manifest.pieceSizeFor(length));
+        hashes.put(Manifest.newDigest().digest(piece));
+      }
+    }
+    while (!Manifest.of(length, hashes.array()).id().hex().regionMatches(0, node.id(), 0, 2)) {
+      random.nextBytes(piece);
+      hashes.put(hashes.limit() - Manifest.HASH_BYTES, Manifest.newDigest().digest(piece));
+    }
+    try (RandomAccessFile out = new RandomAccessFile(file.toFile(), "rw")) {
+      out.seek(length - piece.length);
+      out.write(piece);
+    }
   }
 
   private static Round withKringle(KringleBlobs blobs, Path file) {
