@@ -98,7 +98,8 @@ final class BlobBenchmark {
         Path file = randomFile(ring, options.number("mb"));
         placeOn(ring.node(), file);
         add(results, "kringle", withKringle(ring.node().blobs(), file));
-        for (String mode : List.of("default", "super-seeding")) {
+        // Super seeding saves the source's bandwidth, and without a limit it only adds delays.
+for (String mode : rate == 0 ? List.of("default") : List.of("default", "super-seeding")) {
           withLibtorrent(file, rate, mode)
               .ifPresent(result -> add(results, "libtorrent-" + mode, result));
         }
@@ -192,7 +193,7 @@ final class BlobBenchmark {
     double seconds = Percentiles.median(rounds, Round::seconds);
     ResultLine line =
         new ResultLine()
-            .add("system=%s seconds=%.2f mb-per-second=%.0f", system, seconds, received / seconds)
+            .add("system=%s rounds=%d", system, rounds.size()).add("seconds=%.2f mb-per-second=%.0f", seconds, received / seconds)
             .add(
                 "mb-per-core-second=%.0f",
                 received / Percentiles.median(rounds, Round::cpuSeconds));

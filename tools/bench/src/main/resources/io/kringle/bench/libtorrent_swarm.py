@@ -30,10 +30,10 @@ def start(directory):
 
 
 def wait_until(condition):
-    deadline = time.monotonic() + 600
+    deadline = time.monotonic() + 20 + 3 * os.path.getsize(source) / (rate or 50e6)
     while not condition():
         if time.monotonic() > deadline:
-            raise TimeoutError('libtorrent did not finish')
+            sys.exit(f'libtorrent ({mode}) did not finish in time')
         time.sleep(0.02)
 
 
@@ -43,7 +43,7 @@ torrent = lt.create_torrent(files, piece_size, lt.create_torrent.v1_only)
 lt.set_piece_hashes(torrent, os.path.dirname(source))
 metadata = torrent.generate()
 
-with tempfile.TemporaryDirectory() as targets:
+with tempfile.TemporaryDirectory(dir=os.path.dirname(source)) as targets:
     peers = [start(os.path.dirname(source))] + [start(f'{targets}/{n}') for n in range(receivers)]
     ready = (lt.torrent_status.downloading, lt.torrent_status.seeding)
     wait_until(lambda: all(handle.status().state in ready for _, handle in peers))
