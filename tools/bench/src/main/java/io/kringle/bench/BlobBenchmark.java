@@ -99,7 +99,7 @@ final class BlobBenchmark {
         placeOn(ring.node(), file);
         add(results, "kringle", withKringle(ring.node().blobs(), file));
         // Super seeding saves the source's bandwidth, and without a limit it only adds delays.
-for (String mode : rate == 0 ? List.of("default") : List.of("default", "super-seeding")) {
+        for (String mode : rate == 0 ? List.of("default") : List.of("default", "super-seeding")) {
           withLibtorrent(file, rate, mode)
               .ifPresent(result -> add(results, "libtorrent-" + mode, result));
         }
@@ -193,7 +193,8 @@ for (String mode : rate == 0 ? List.of("default") : List.of("default", "super-se
     double seconds = Percentiles.median(rounds, Round::seconds);
     ResultLine line =
         new ResultLine()
-            .add("system=%s rounds=%d", system, rounds.size()).add("seconds=%.2f mb-per-second=%.0f", seconds, received / seconds)
+            .add("system=%s rounds=%d", system, rounds.size())
+            .add("seconds=%.2f mb-per-second=%.0f", seconds, received / seconds)
             .add(
                 "mb-per-core-second=%.0f",
                 received / Percentiles.median(rounds, Round::cpuSeconds));
