@@ -231,7 +231,7 @@ final class BlobBenchmark {
           .add("large-mb=%d seconds=%.1f equal=%b", blob.length() / MB, seconds, equal)
           .add("quiet-p99-ms=%.2f busy-p99-ms=%.2f", quiet.p99Millis(), busy.p99Millis())
           .add("p99-ratio=%.2f failed-puts=%d", ratio, busy.failed())
-          .printVerdict(equal && busy.failed() == 0 && ratio <= MAX_P99_RATIO);
+          .printVerdict(equal && quiet.failed() + busy.failed() == 0 && ratio <= MAX_P99_RATIO);
     }
   }
 }

@@ -56,7 +56,7 @@ class BlobThroughKillsTest {
 
       CompletableFuture<?> aborted = Web.sendAsync(ring.web("receiver").at(path));
       double before =
-          Await.await().until(() -> metric(ring, "cache_bytes"), bytes -> bytes > LENGTH / 3);
+          Await.await().until(() -> metric(ring, "cache_bytes"), bytes -> bytes > LENGTH / 3.0);
       ring.node("receiver").kill();
       Await.await().until(aborted::isDone);
       ring.startAll(List.of("receiver"), "--config", slow);
