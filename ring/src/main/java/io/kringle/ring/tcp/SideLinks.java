@@ -103,7 +103,10 @@ final class SideLinks implements ConnectionListener {
   }
 
   private Optional<String> refusal(SideProtocol protocol, Id peer) {
-    List<Slot> used = slots.values().stream().filter(slot -> slot.protocol() == protocol).toList();
+    List<Slot> used =
+        slots.values().stream()
+            .filter(slot -> slot.protocol().name().equals(protocol.name()))
+            .toList();
     String limit = "limit of %d '" + protocol.name() + "' connections %s reached";
     if (closed) {
       return Optional.of("shutting down");

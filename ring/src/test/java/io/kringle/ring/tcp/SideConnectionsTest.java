@@ -83,7 +83,7 @@ class SideConnectionsTest {
       return new SimpleChannelInboundHandler<ByteBuf>() {
         @Override
         public void handlerAdded(ChannelHandlerContext ctx) {
-          ctx.writeAndFlush(Unpooled.copiedBuffer(name, UTF_8), ctx.voidPromise());
+          var unused = ctx.writeAndFlush(Unpooled.copiedBuffer(name, UTF_8));
         }
 
         @Override
@@ -149,7 +149,7 @@ class SideConnectionsTest {
 
     Channel channel = a.dial(b);
     String large = "x".repeat(1 << 20);
-    channel.writeAndFlush(Unpooled.copiedBuffer(large, UTF_8), channel.voidPromise());
+    var unused = channel.writeAndFlush(Unpooled.copiedBuffer(large, UTF_8));
 
     eventually(() -> b.received.length() > large.length() && a.received.length() > 0);
     assertThat(a.received).hasToString("b");
