@@ -102,7 +102,7 @@ public final class BlobRoutes implements RouteProvider {
             .to(BlobHandlers::resolve),
         put("setBlobName", NAME, WRITE, "creates a name, or moves it to another blob")
             .parameters(text("id").required(), text("expected"))
-            .statuses(204, 404, 409)
+            .statuses(204, 404, 409, 413)
             .to(BlobHandlers::setName),
         delete("deleteBlobName", NAME, WRITE, "removes a name, but not its blob")
             .parameters(text("expected"))

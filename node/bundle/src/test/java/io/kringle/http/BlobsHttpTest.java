@@ -161,6 +161,16 @@ final class BlobsHttpTest extends GatewayTest {
   }
 
   @Test
+  void aBlobHasALimitedNumberOfNames() {
+    String id = upload("", "popular");
+    for (int i = 0; i < 32; i++) {
+      assertThat(put("/v1/blob-names/alias" + i + "?id=" + id, "").statusCode()).isEqualTo(204);
+    }
+
+    assertProblem(put("/v1/blob-names/alias?id=" + id, ""), 413);
+  }
+
+  @Test
   void theStatusShowsPiecesAndPins() {
     String path = "/v1/blobs/" + upload("", "pinned");
     assertThat(put(path + "/pin", "").statusCode()).isEqualTo(204);
