@@ -42,8 +42,7 @@ final class Link implements PeerSession {
   /** The pieces that the peer has reported or requested. No piece is sent twice on a link. */
   final BitSet theirs = new BitSet();
 
-  /** How many of its pieces the peer has not passed on to another peer of this node. */
-  int exclusivePieces;
+  final Pieces.Holder holder = new Pieces.Holder();
 
   private final Swarms node;
   private final Swarm swarm;
@@ -155,7 +154,7 @@ final class Link implements PeerSession {
   private void peerHas(int piece) {
     if (!theirs.get(piece)) {
       theirs.set(piece);
-      swarm.pieces.peerGained(this, piece);
+      swarm.pieces.peerGained(holder, piece);
       lacking -= swarm.pieces.verified.get(piece) ? 1 : 0;
     }
   }
@@ -171,7 +170,7 @@ final class Link implements PeerSession {
       }
       chosen.add(piece);
       swarm.pieces.requested.set(piece);
-      downloads.add(node.downloads.start(this, piece, swarm.cost));
+      downloads.add(node.downloads.start(piece, swarm.cost, () -> downloadOverdue(piece)));
     }
     report();
     send(new Request(chosen));
@@ -180,6 +179,12 @@ final class Link implements PeerSession {
       node.awaitRoom(this);
     }
     return true;
+  }
+
+  /** The end game: a piece that is overdue may be requested from another peer as well. */
+  private void downloadOverdue(int piece) {
+    swarm.requestAgain(piece);
+    node.schedule();
   }
 
   private boolean onRequest(Request request) {
@@ -300,7 +305,7 @@ final class Link implements PeerSession {
     int slots = Math.min(Math.min(maxSlots, lacking), SwarmMessage.MAX_SLOTS - uploads.size());
     Offer offer = swarm.pieces.offer(slots);
     for (int i = 0; i < offer.slots(); i++) {
-      uploads.add(node.uploads.start(this, Transfer.OFFERED, swarm.cost));
+      uploads.add(node.uploads.start(Transfer.OFFERED, swarm.cost, node::schedule));
     }
     offerPending = true;
     offeredNanos = node.host.now();
@@ -320,11 +325,6 @@ final class Link implements PeerSession {
     if (swarm.isComplete() && reportedByPeer == swarm.pieces.count) {
       close();
     }
-  }
-
-  /** Lets a download that is overdue be requested from another peer as well. */
-  void downloadOverdue(int piece) {
-    swarm.requestAgain(piece);
   }
 
   /** Asks for offers again if the last one was declined, and returns whether it was. */

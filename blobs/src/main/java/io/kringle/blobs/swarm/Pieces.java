@@ -29,17 +29,22 @@ final class Pieces {
   private final BitSet unshared = new BitSet();
 
   /** For each piece, the peer that was the first to get it, until a second peer gets it too. */
-  private final @Nullable Link[] soleHolders;
+  private final @Nullable Holder[] soleHolders;
 
   private final BitSet candidates = new BitSet();
   private int missing;
   private int nextSuggestion;
 
+  /** Counts the pieces that a peer has not passed on to another peer of this node. */
+  static final class Holder {
+    int exclusivePieces;
+  }
+
   Pieces(int count, BitSet verified, RandomGenerator random) {
     this.count = count;
     this.verified = verified.get(0, count);
     this.availability = new int[count];
-    this.soleHolders = new Link[count];
+    this.soleHolders = new Holder[count];
     this.missing = count - this.verified.cardinality();
     // Several sources start at different pieces.
     this.nextSuggestion = random.nextInt(Math.max(1, count));
@@ -64,8 +69,8 @@ final class Pieces {
     return true;
   }
 
-  void peerGained(Link peer, int piece) {
-    Link soleHolder = soleHolders[piece];
+  void peerGained(Holder peer, int piece) {
+    Holder soleHolder = soleHolders[piece];
     if (availability[piece]++ == 0) {
       unshared.clear(piece);
       soleHolders[piece] = peer;

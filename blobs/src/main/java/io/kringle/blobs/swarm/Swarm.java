@@ -14,9 +14,6 @@ import java.util.Optional;
 
 /** One node's part in the distribution of one blob: its pieces, its links and its banned peers. */
 final class Swarm {
-  /** Shorter than the default stall timeout, so that a repaired source gets a second chance. */
-  static final Duration BAN = Duration.ofSeconds(30);
-
   /** After this time without a piece, a link gives way to a newcomer. */
   static final Duration GRACE = Duration.ofSeconds(1);
 
@@ -137,8 +134,8 @@ final class Swarm {
    * slowest node decides when a distribution ends.
    */
   private boolean precedes(Link one, Link other) {
-    if (isComplete() && one.exclusivePieces != other.exclusivePieces) {
-      return one.exclusivePieces < other.exclusivePieces;
+    if (isComplete() && one.holder.exclusivePieces != other.holder.exclusivePieces) {
+      return one.holder.exclusivePieces < other.holder.exclusivePieces;
     } else if (isComplete() || offers % FAIR_OFFER_INTERVAL == 0) {
       return one.offeredNanos() - other.offeredNanos() < 0;
     }
@@ -171,16 +168,14 @@ final class Swarm {
   }
 
   void ban(Peer peer) {
-    if (!isBanned(peer.id())) {
-      node.countBan();
-    }
     bannedAtNanos.putNewest(peer.id(), node.host.now());
     linkTo(peer).ifPresent(Link::close);
   }
 
+  /** A ban lasts half the stall timeout, so that a repaired source gets a second chance. */
   boolean isBanned(Id peer) {
     Long since = bannedAtNanos.get(peer);
-    return since != null && node.host.now() - since < BAN.toNanos();
+    return since != null && node.host.now() - since < node.config.stallTimeout().toNanos() / 2;
   }
 
   void tick() {

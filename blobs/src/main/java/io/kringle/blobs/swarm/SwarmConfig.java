@@ -9,7 +9,8 @@ import java.time.Duration;
  * @param maxPeers the maximum number of connections for one blob, at least 2. A node dials until it
  *     has two thirds of them, and leaves the rest to nodes that dial it
  * @param maxConnections the maximum number of connections for all blobs, at least 2
- * @param stallTimeout how long a download may receive nothing before the host is told
+ * @param stallTimeout how long a download may receive nothing before the host is told. A ban lasts
+ *     half as long
  */
 public record SwarmConfig(int maxPeers, int maxConnections, Duration stallTimeout) {
   /** The limits with which the published figures were measured. */

@@ -59,22 +59,14 @@ public final class Swarms {
 
   private Timer tick = Timer.NONE;
   private int connections;
-  private long bans;
 
   /** Creates the piece exchange of the node {@code self}, without blobs. */
   public Swarms(Id self, SwarmConfig config, SwarmHost host) {
     this.self = self;
     this.config = config;
     this.host = host;
-    this.uploads = new Window(host, UPLOAD_WINDOW, late -> schedule());
-    this.downloads =
-        new Window(
-            host,
-            DOWNLOAD_WINDOW,
-            late -> {
-              late.link.downloadOverdue(late.piece);
-              schedule();
-            });
+    this.uploads = new Window(host, UPLOAD_WINDOW);
+    this.downloads = new Window(host, DOWNLOAD_WINDOW);
   }
 
   /**
@@ -169,16 +161,6 @@ public final class Swarms {
         .orElse(0);
   }
 
-  /** Returns the number of connections of all blobs, including those that are being dialled. */
-  public int connections() {
-    return connections;
-  }
-
-  /** Returns how often a peer has been banned for a corrupt piece or a protocol violation. */
-  public long bans() {
-    return bans;
-  }
-
   /** Throws {@link IllegalStateException} if the state is inconsistent or exceeds a bound. */
   public void checkInvariants() {
     swarms.values().forEach(Swarm::checkInvariants);
@@ -253,10 +235,6 @@ public final class Swarms {
   void linkClosed(Link link) {
     connections--;
     awaitingRoom.remove(link);
-  }
-
-  void countBan() {
-    bans++;
   }
 
   void mayUpload(Swarm swarm) {

@@ -19,7 +19,7 @@ import java.util.random.RandomGenerator;
  *
  * <p>The table is soft state: an entry expires unless its node announces itself again, so a new
  * tracker can start empty. A full table drops the entry that was announced longest ago. The tracker
- * needs no timer, and every operation but {@link #forget} takes amortized constant time.
+ * needs no timer, and an announcement takes amortized constant time.
  */
 public final class Tracker {
   /** The maximum number of peers in a response. */
@@ -97,8 +97,7 @@ public final class Tracker {
     return sample;
   }
 
-  /** Removes a node that no longer has a blob. */
-  public void withdraw(BlobId blob, Id node) {
+  private void withdraw(BlobId blob, Id node) {
     Entry entry = entries.remove(new Key(blob, node));
     if (entry != null) {
       List<Entry> members = members(blob, entry.group.complete());
@@ -108,12 +107,6 @@ public final class Tracker {
         groups.remove(entry.group);
       }
     }
-  }
-
-  /** Removes all entries of a blob. */
-  public void forget(BlobId blob) {
-    List.copyOf(members(blob, false)).forEach(this::remove);
-    List.copyOf(members(blob, true)).forEach(this::remove);
   }
 
   /** Returns the dialable peers of a blob that have all pieces, or those that do not. */

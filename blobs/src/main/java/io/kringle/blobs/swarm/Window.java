@@ -5,7 +5,6 @@ import io.kringle.ring.Timer;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.Consumer;
 
 /**
  * Limits how many pieces a node transfers at once in one direction, over all blobs. Few concurrent
@@ -26,7 +25,6 @@ final class Window {
 
   private final SwarmHost host;
   private final int capacity;
-  private final Consumer<Transfer> onOverdue;
 
   /** The transfers that are not overdue, oldest first. Their costs add up to {@code used}. */
   private final List<Transfer> transfers = new ArrayList<>();
@@ -45,25 +43,24 @@ final class Window {
   static final class Transfer {
     static final int OFFERED = -1;
 
-    final Link link;
+    final Runnable onOverdue;
     final int cost;
     final long startNanos;
     int piece;
     boolean arriving;
     boolean overdue;
 
-    private Transfer(Link link, int piece, int cost, long startNanos) {
-      this.link = link;
+    private Transfer(int piece, int cost, long startNanos, Runnable onOverdue) {
+      this.onOverdue = onOverdue;
       this.piece = piece;
       this.cost = cost;
       this.startNanos = startNanos;
     }
   }
 
-  Window(SwarmHost host, int capacity, Consumer<Transfer> onOverdue) {
+  Window(SwarmHost host, int capacity) {
     this.host = host;
     this.capacity = capacity;
-    this.onOverdue = onOverdue;
   }
 
   static int costOf(int pieceSize) {
@@ -79,8 +76,8 @@ final class Window {
     return used == 0;
   }
 
-  Transfer start(Link link, int piece, int cost) {
-    Transfer transfer = new Transfer(link, piece, cost, host.now());
+  Transfer start(int piece, int cost, Runnable onOverdue) {
+    Transfer transfer = new Transfer(piece, cost, host.now(), onOverdue);
     transfers.add(transfer);
     used += cost;
     setTimer();
@@ -134,7 +131,7 @@ final class Window {
       late.overdue = true;
       // If this node's own link is the slow one, further transfers would only make it worse.
       setPatience(patienceNanos + patienceNanos / 8);
-      onOverdue.accept(late);
+      late.onOverdue.run();
     }
     setTimer();
   }
@@ -144,8 +141,5 @@ final class Window {
     Invariant.holds(
         transfers.stream().mapToInt(transfer -> transfer.cost).sum() == used,
         "a window has miscounted its transfers");
-    Invariant.holds(
-        transfers.stream().allMatch(transfer -> transfer.link.isEstablished()),
-        "a closed link occupies a window");
   }
 }

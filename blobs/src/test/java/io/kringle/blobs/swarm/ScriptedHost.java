@@ -1,5 +1,7 @@
 package io.kringle.blobs.swarm;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.kringle.blobs.content.BlobId;
 import io.kringle.blobs.swarm.SwarmMessage.Hello;
 import io.kringle.blobs.swarm.SwarmMessage.Offer;
@@ -144,7 +146,7 @@ final class ScriptedHost implements SwarmHost {
     }
 
     void deliver(int piece, boolean valid) {
-      session.pieceStarted(piece).orElseThrow();
+      assertThat(session.pieceStarted(piece)).isPresent();
       session.pieceReceived(piece, valid);
       swarms.checkInvariants();
     }

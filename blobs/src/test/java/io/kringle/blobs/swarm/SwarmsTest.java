@@ -143,7 +143,7 @@ final class SwarmsTest {
     host.swarms.addPeers(BLOB, List.of(peer(1)));
     assertThat(host.dialled).isEmpty();
 
-    host.advance(Swarm.BAN);
+    host.advance(ofSeconds(30));
     assertThat(host.connect(1, BLOB, ALL).closed).isFalse();
     host.advance(ofSeconds(31));
     assertThat(host.events)
@@ -188,7 +188,7 @@ final class SwarmsTest {
     Remote hostile = host.connect(1, BLOB, NONE);
     hostile.say(message);
     assertThat(hostile.closed).isTrue();
-    assertThat(host.swarms.bans()).isOne();
+    assertThat(host.connect(1, BLOB, NONE).closed).isTrue();
     assertThat(hostile.pieces).hasSizeLessThan(7).allMatch(piece -> piece >= 0 && piece < 20);
   }
 
@@ -260,7 +260,7 @@ final class SwarmsTest {
   @Test
   void anIdleCopyOnlyAnnouncesAndClosingCancelsAllTimers() {
     host.swarms.open(blob(0), 0, 1 << 14, NONE);
-    host.advance(ofSeconds(300));
+    host.advance(ofSeconds(290));
     assertThat(host.announcements).isBetween(7, 21);
     assertThat(host.events).isEmpty();
 

@@ -62,14 +62,4 @@ final class TrackerTest {
     }
     assertThat(tracker.peers(blob(1), false, now)).hasSize(200).doesNotContain(peer(0));
   }
-
-  @Test
-  void forgettingABlobKeepsTheOthers() {
-    announce(1, true);
-    announce(2, false);
-    tracker.announce(blob(2), peer(1), true, true, now, random);
-    tracker.forget(blob(1));
-    assertThat(announce(3, false)).isEmpty();
-    assertThat(tracker.peers(blob(2), true, now)).containsExactly(peer(1));
-  }
 }
