@@ -25,6 +25,7 @@ public sealed interface BlobMessage extends Message {
    * Starts or continues a put at the catalog. The response is {@link Pending} or {@link Found}.
    *
    * @param manifest present in the first request only
+   * @param createdMillis the time of day at the origin, which is only displayed
    * @param expected the id that the name must hold; if empty, the name always moves
    */
   record Put(
@@ -32,6 +33,7 @@ public sealed interface BlobMessage extends Message {
       Peer origin,
       BlobId id,
       Optional<Bytes> manifest,
+      long createdMillis,
       int copies,
       Optional<String> name,
       Optional<BlobId> expected)
@@ -42,7 +44,7 @@ public sealed interface BlobMessage extends Message {
     }
 
     public Put withManifest(Optional<Bytes> encoded) {
-      return new Put(requestId, origin, id, encoded, copies, name, expected);
+      return new Put(requestId, origin, id, encoded, createdMillis, copies, name, expected);
     }
   }
 

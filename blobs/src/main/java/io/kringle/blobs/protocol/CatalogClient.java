@@ -17,6 +17,7 @@ import io.kringle.ring.Message;
 import io.kringle.ring.Peer;
 import io.kringle.ring.Result;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -43,13 +44,22 @@ public final class CatalogClient {
   /** Stores a blob of which this node has all pieces, and waits for its durable copies. */
   public void put(
       Manifest manifest,
+      Instant created,
       int copies,
       Optional<String> name,
       Optional<BlobId> expected,
       Consumer<Result<BlobInfo>> done) {
     Optional<Bytes> encoded = Optional.of(Bytes.of(manifest.encode()));
     Put first =
-        new Put(newId(), node.ring().self(), manifest.id(), encoded, copies, name, expected);
+        new Put(
+            newId(),
+            node.ring().self(),
+            manifest.id(),
+            encoded,
+            created.toEpochMilli(),
+            copies,
+            name,
+            expected);
     poll(first, first, done);
   }
 

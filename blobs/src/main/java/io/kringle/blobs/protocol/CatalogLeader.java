@@ -109,7 +109,7 @@ final class CatalogLeader implements LedCollections.Led {
             () ->
                 table.get(put.id()).isPresent()
                     ? Optional.empty()
-                    : table.add(manifest, node.world().wallClock()));
+                    : table.add(manifest, put.createdMillis()));
   }
 
   private Optional<Failure> nameConflict(Put put) {

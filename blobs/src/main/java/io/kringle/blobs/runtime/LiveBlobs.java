@@ -35,6 +35,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -122,8 +123,10 @@ final class LiveBlobs implements KringleBlobs, BlobTracker, FeatureRuntime {
 
   private CompletionStage<BlobInfo> store(
       BlobEngine.Upload upload, int copies, Optional<String> name, Optional<BlobId> expected) {
+    Instant now = context.loopClock().now();
     return this.<BlobInfo>ask(
-            (layer, done) -> layer.catalog().put(upload.manifest(), copies, name, expected, done))
+            (layer, done) ->
+                layer.catalog().put(upload.manifest(), now, copies, name, expected, done))
         .whenComplete(
             (info, failure) -> {
               upload.close();
