@@ -51,8 +51,9 @@ public final class AbsentFeatureTest {
         if (absent.stream()
             .noneMatch(
                 feature ->
-                    entry.contains("services" + File.separator + feature)
-                        || entry.contains(File.separator + feature + File.separator + "target")
+                    entry
+                            .replace(File.separatorChar, '/')
+                            .matches(".*/" + feature + "/(src|target)/.*")
                         || entry.contains("kringle-" + feature))) {
           addURL(Path.of(entry).toUri().toURL());
         }

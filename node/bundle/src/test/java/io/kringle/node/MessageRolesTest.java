@@ -3,6 +3,7 @@ package io.kringle.node;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.kringle.blobs.messages.BlobMessage;
 import io.kringle.leases.messages.LeaseMessage;
 import io.kringle.pubsub.messages.RingWideMessage;
 import io.kringle.pubsub.messages.TreeMessage;
@@ -34,6 +35,7 @@ class MessageRolesTest {
           TreeMessage.class,
           RingWideMessage.class,
           LeaseMessage.Granted.class,
+          BlobMessage.ReportNow.class,
           LivenessProbe.class,
           LivenessReply.class,
           RevocationsKnown.class,
