@@ -1,6 +1,5 @@
 package io.kringle.cli.backup;
 
-import io.kringle.blobs.content.BlobId;
 import io.kringle.cli.blobs.BlobClient;
 import io.kringle.cli.client.NodeClient;
 import io.kringle.cli.support.CommandFailure;
@@ -34,7 +33,7 @@ final class BlobBackup {
   void writeAll(BackupFormat.FrameWriter file, LongConsumer progress) throws IOException {
     ring.forEach(
         blob -> {
-          var header = new BlobFrames.Header(new BlobId(blob.id()), blob.length(), blob.copies());
+          var header = new BlobFrames.Header(blob.id(), blob.length(), blob.copies());
           try (InputStream content = ring.open(blob.id())) {
             BlobFrames.write(file, header, content, progress);
             copied++;
@@ -52,10 +51,20 @@ final class BlobBackup {
   /** Stores a blob if the restored ring lists it without content, so that it can be repeated. */
   void restore(BlobFrames.Header blob, InputStream content) {
     try {
-      BlobJson.Status status = ring.status(blob.id().hex());
+      BlobJson.Status status = ring.status(blob.id());
       if (status.nodes().stream()
           .noneMatch(copy -> copy.durable() && copy.pieces() == status.blob().pieces())) {
-        ring.put(content, blob.length(), Optional.empty(), Optional.of(blob.copies()), sent -> {});
+        String id =
+            ring.put(
+                    content,
+                    blob.length(),
+                    Optional.empty(),
+                    Optional.of(blob.copies()),
+                    sent -> {})
+                .id();
+        if (!id.equals(blob.id())) {
+          throw CommandFailure.failed("its content in the file has another id, " + id);
+        }
         copied++;
       }
     } catch (CommandFailure failure) {

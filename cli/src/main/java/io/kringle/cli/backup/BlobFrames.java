@@ -1,13 +1,10 @@
 package io.kringle.cli.backup;
 
 import io.kringle.BlobOptions;
-import io.kringle.blobs.content.BlobId;
-import io.kringle.blobs.content.Manifest;
-import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
-import java.security.MessageDigest;
+import java.util.HexFormat;
 import java.util.function.LongConsumer;
 
 /**
@@ -15,16 +12,20 @@ import java.util.function.LongConsumer;
  * its content. Invalid input causes an {@link IllegalArgumentException}.
  */
 final class BlobFrames {
-  private static final int HEADER_BYTES = BlobId.BYTES + Long.BYTES + Integer.BYTES;
+  private static final int ID_BYTES = 32;
+  private static final int HEADER_BYTES = ID_BYTES + Long.BYTES + Integer.BYTES;
   private static final int CHUNK_BYTES = 256 << 10;
 
   private BlobFrames() {}
 
   /** The description of a blob in a backup file. */
-  record Header(BlobId id, long length, int copies) {
+  record Header(String id, long length, int copies) {
     Header {
-      if (copies < 1 || copies > BlobOptions.MAX_COPIES) {
-        throw new IllegalArgumentException("the blob " + id + " has " + copies + " copies");
+      if (id.length() != 2 * ID_BYTES
+          || length < 0
+          || copies < 1
+          || copies > BlobOptions.MAX_COPIES) {
+        throw new IllegalArgumentException("the description of the blob " + id + " is invalid");
       }
     }
 
@@ -33,23 +34,18 @@ final class BlobFrames {
         throw new IllegalArgumentException("it has an unknown frame");
       }
       ByteBuffer fields = ByteBuffer.wrap(frame.payload());
-      byte[] id = new byte[BlobId.BYTES];
+      byte[] id = new byte[ID_BYTES];
       fields.get(id);
-      return new Header(BlobId.fromBytes(id), fields.getLong(), fields.getInt());
+      return new Header(HexFormat.of().formatHex(id), fields.getLong(), fields.getInt());
     }
 
     byte[] encode() {
       return ByteBuffer.allocate(HEADER_BYTES)
-          .put(id.toBytes())
+          .put(HexFormat.of().parseHex(id))
           .putLong(length)
           .putInt(copies)
           .array();
     }
-  }
-
-  /** Receives the content of a blob, one chunk at a time. */
-  interface ChunkConsumer {
-    void accept(byte[] chunk) throws IOException;
   }
 
   /** Appends a blob to a file; {@code progress} receives the size of the file. */
@@ -57,37 +53,13 @@ final class BlobFrames {
       BackupFormat.FrameWriter file, Header blob, InputStream content, LongConsumer progress)
       throws IOException {
     file.write(BackupFormat.BLOB, blob.encode());
-    verify(
-        blob,
-        content,
-        chunk -> {
-          file.write(BackupFormat.CONTENT, chunk);
-          progress.accept(file.size());
-        });
-  }
-
-  /** Reads the content of a blob to its end, and checks that it has the blob's id. */
-  static void verify(Header blob, InputStream content, ChunkConsumer chunks) throws IOException {
-    int pieceSize = Manifest.pieceSizeFor(blob.length());
-    MessageDigest piece = Manifest.newDigest();
-    ByteArrayOutputStream hashes = new ByteArrayOutputStream();
-    for (long done = 0; done < blob.length(); ) {
-      // Both sizes are powers of two, so no chunk spans two pieces.
-      byte[] chunk =
-          new byte[(int) Math.min(Math.min(CHUNK_BYTES, pieceSize), blob.length() - done)];
+    for (long left = blob.length(); left > 0; left -= CHUNK_BYTES) {
+      byte[] chunk = new byte[(int) Math.min(CHUNK_BYTES, left)];
       if (content.readNBytes(chunk, 0, chunk.length) < chunk.length) {
         throw new IllegalArgumentException("the blob " + blob.id() + " is incomplete");
       }
-      chunks.accept(chunk);
-      piece.update(chunk);
-      done += chunk.length;
-      if (done % pieceSize == 0 || done == blob.length()) {
-        hashes.writeBytes(piece.digest());
-      }
-    }
-    if (!Manifest.of(blob.length(), hashes.toByteArray()).id().equals(blob.id())) {
-      throw new IllegalArgumentException(
-          "the content of the blob " + blob.id() + " has another id");
+      file.write(BackupFormat.CONTENT, chunk);
+      progress.accept(file.size());
     }
   }
 

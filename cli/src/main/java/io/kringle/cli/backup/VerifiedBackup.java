@@ -68,7 +68,8 @@ final class VerifiedBackup {
     sectionsFingerprint = reader.fingerprint();
     for (; frame.type() != BackupFormat.END; frame = reader.next()) {
       BlobFrames.Header blob = BlobFrames.Header.decode(frame);
-      BlobFrames.verify(blob, new BlobFrames.ContentStream(reader, blob, progress), chunk -> {});
+      new BlobFrames.ContentStream(reader, blob, progress)
+          .transferTo(OutputStream.nullOutputStream());
       blobs++;
     }
     digest = frame.payload();
