@@ -23,6 +23,10 @@ public record Endpoint(String host, int port) {
   /** Any spelling of the wildcard address: 0.0.0.0, 0, [::], [::ffff:0.0.0.0]. */
   private static final Pattern WILDCARD = Pattern.compile("(::ffff:)?[0.:]+(%\\w+)?");
 
+  // Names below "invalid" never resolve (RFC 6761, section 6.4).
+  private static final String CLIENT_DOMAIN = ".client.invalid";
+  private static final String UNREACHABLE_MEMBER_DOMAIN = ".member.invalid";
+
   public Endpoint {
     if (host.isBlank() || host.length() > MAX_HOST) {
       throw new IllegalArgumentException(
@@ -57,6 +61,26 @@ public record Endpoint(String host, int port) {
       throw new IllegalArgumentException(
           "expected a port number after the colon, was '" + text + "'", notANumber);
     }
+  }
+
+  /** Returns the placeholder that a client advertises instead of an address. */
+  public static Endpoint ofClient(Id id) {
+    return new Endpoint(id + CLIENT_DOMAIN, 1);
+  }
+
+  /** Returns the placeholder of a member that accepts no connections, such as one behind a NAT. */
+  public static Endpoint ofUnreachableMember(Id id) {
+    return new Endpoint(id + UNREACHABLE_MEMBER_DOMAIN, 1);
+  }
+
+  /** Whether this is the placeholder of a client. */
+  public boolean isClient() {
+    return host.endsWith(CLIENT_DOMAIN);
+  }
+
+  /** Whether this is a real address, and not a placeholder. */
+  public boolean isDialable() {
+    return !isClient() && !host.endsWith(UNREACHABLE_MEMBER_DOMAIN);
   }
 
   /** Whether the host is an IP address, which needs no name lookup. */

@@ -11,6 +11,11 @@ package io.kringle.ring;
  */
 public record Peer(Id id, Endpoint endpoint, long incarnation) {
 
+  /** Whether this node is a client, which uses the ring but owns no arc. */
+  public boolean isClient() {
+    return endpoint.isClient();
+  }
+
   @Override
   public String toString() {
     return id.brief() + "@" + endpoint;
