@@ -33,6 +33,7 @@ final class BlobDirectory {
 
   private final Optional<Path> configured;
   private @Nullable Path path;
+  private @Nullable TemporaryDirectory temporary;
   private boolean closed;
 
   BlobDirectory(Optional<Path> configured) {
@@ -46,10 +47,12 @@ final class BlobDirectory {
     }
     if (path == null) {
       try {
-        path =
-            configured.isPresent()
-                ? Files.createDirectories(configured.get())
-                : Files.createTempDirectory("kringle-blobs");
+        if (configured.isPresent()) {
+          path = Files.createDirectories(configured.get());
+        } else {
+          temporary = new TemporaryDirectory(Path.of(System.getProperty("java.io.tmpdir")));
+          path = temporary.path();
+        }
       } catch (IOException e) {
         throw FileIo.failure("cannot create", configured.orElse(Path.of("kringle-blobs")), e);
       }
@@ -108,9 +111,8 @@ final class BlobDirectory {
   /** Deletes the directory if it is temporary. */
   synchronized void close() {
     closed = true;
-    if (configured.isEmpty() && path != null) {
-      files().forEach(FileIo::delete);
-      FileIo.delete(path);
+    if (temporary != null) {
+      temporary.close();
     }
   }
 }

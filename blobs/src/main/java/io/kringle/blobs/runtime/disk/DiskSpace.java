@@ -2,6 +2,8 @@ package io.kringle.blobs.runtime.disk;
 
 import io.kringle.KringleException;
 import io.kringle.KringleException.Kind;
+import java.nio.file.Path;
+import java.util.function.LongFunction;
 import java.util.function.LongPredicate;
 import java.util.function.LongSupplier;
 
@@ -16,13 +18,33 @@ final class DiskSpace {
   private final LongSupplier usableBytes;
   private final long storeReserveBytes;
   private final LongPredicate evict;
+
+  /** The message of a failure, given the missing MiB. */
+  private final LongFunction<String> describe;
+
   private long reservedBytes;
 
   /** {@code evict} frees at least the given number of bytes, or returns false. */
   DiskSpace(LongSupplier usableBytes, long storeReserveBytes, LongPredicate evict) {
+    this(
+        usableBytes,
+        storeReserveBytes,
+        evict,
+        "the disk lacks %d MiB for the blob, which must leave twice store.reserve free: delete or unpin blobs, or enlarge the disk"
+            ::formatted);
+  }
+
+  private DiskSpace(LongSupplier usableBytes, long storeReserveBytes, LongPredicate evict, LongFunction<String> describe) {
+    this.describe = describe;
     this.usableBytes = usableBytes;
     this.storeReserveBytes = Math.min(storeReserveBytes, Long.MAX_VALUE / 4);
     this.evict = evict;
+  }
+
+  /** Returns the space for a file on another disk than the node's, where no reserve applies. */
+  static DiskSpace ofTarget(Path target, LongSupplier usableBytes) {
+    return new DiskSpace(usableBytes, 0, bytes -> false,
+        missing -> "cannot write %s: its disk lacks %d MiB; free space there, or choose another target".formatted(target, missing));
   }
 
   /** Blocks, and throws {@code NO_SPACE} if others have filled the disk since the reservation. */
@@ -33,11 +55,10 @@ final class DiskSpace {
     }
   }
 
-  private static KringleException full(long shortage) {
+  private KringleException full(long shortage) {
     return new KringleException(
         Kind.NO_SPACE,
-        "the disk lacks %d MiB for the blob, which must leave twice store.reserve free: delete or unpin blobs, or enlarge the disk"
-            .formatted((shortage >> 20) + 1));
+describe.apply((shortage >> 20) + 1));
   }
 
   /** The space for bytes that one operation has yet to write. It starts empty. */

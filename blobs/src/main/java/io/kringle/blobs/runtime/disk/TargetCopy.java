@@ -37,7 +37,7 @@ final class TargetCopy {
       DiskSpace space =
           Files.getFileStore(parent).equals(Files.getFileStore(pointer))
               ? context.space()
-              : new DiskSpace(parent.toFile()::getUsableSpace, 0, bytes -> false);
+              : DiskSpace.ofTarget(target, parent.toFile()::getUsableSpace);
       copy(hold, space, temporary, stallTimeout, progress);
       FileIo.rename(temporary, target);
     } catch (IOException e) {

@@ -1,6 +1,7 @@
 package io.kringle.blobs.runtime.disk;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.kringle.KringleBlobs;
 import io.kringle.KringleException.Kind;
@@ -10,8 +11,10 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.SequenceInputStream;
 import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.IntStream;
@@ -148,6 +151,43 @@ class BlobStoreTest extends DiskFixture {
 
     assertThat(directory().resolve(file.manifest().id() + ".state"))
         .hasBinaryContent(new byte[] {1, 0, 1, 0, 0, 1, 0});
+  }
+
+  @Test
+  void aFullDiskOfATargetIsNotBlamedOnTheNode() {
+    DiskSpace space = DiskSpace.ofTarget(Path.of("model.bin"), () -> 0);
+
+    assertThatThrownBy(() -> space.check(1))
+        .hasMessageContaining("model.bin: its disk lacks 1 MiB")
+        .hasMessageNotContaining("store.reserve");
+  }
+
+  @Test
+  void onlyTheTemporaryDirectoriesOfDeadProcessesAreDeleted() throws IOException {
+    Path killed = directoryWith("kringle-blobs-killed", "lock");
+    Path running = directoryWith("kringle-blobs-running", "lock");
+    Path starting = directoryWith("kringle-blobs-starting", "lock.tmp");
+    Path unrelated = directoryWith("unrelated", "lock");
+    Files.createSymbolicLink(root.resolve("kringle-blobs-link"), unrelated);
+
+    try (FileChannel owner = FileChannel.open(running.resolve("lock"), StandardOpenOption.WRITE)) {
+      assertThat(owner.tryLock()).isNotNull();
+      TemporaryDirectory first = new TemporaryDirectory(root);
+      new TemporaryDirectory(root).close();
+      assertThat(first.path().resolve("lock")).exists();
+      first.close();
+    }
+
+    assertThat(killed).doesNotExist();
+    assertThat(List.of(running, starting, unrelated))
+        .allSatisfy(kept -> assertThat(list(kept)).hasSize(2));
+  }
+
+  private Path directoryWith(String name, String lock) throws IOException {
+    Path directory = Files.createDirectory(root.resolve(name));
+    Files.createFile(directory.resolve(lock));
+    Files.createFile(directory.resolve("blob.data"));
+    return directory;
   }
 
   @Test
