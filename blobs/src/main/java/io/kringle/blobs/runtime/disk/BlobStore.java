@@ -137,28 +137,34 @@ public final class BlobStore implements AutoCloseable {
    * be read, {@code CORRUPT} if it changes meanwhile, {@code TOO_LARGE} or {@code NO_SPACE}.
    *
    * @param progress receives the total number of bytes read
+   * @param hashed receives the id before the store creates or changes its copy of the blob
    */
-  public BlobFile.Hold ingest(Path source, LongConsumer progress) {
+  public BlobFile.Hold ingest(Path source, LongConsumer progress, Consumer<BlobId> hashed) {
     try (Ingest ingest = new Ingest(context, progress)) {
       ingest.copy(source);
-      return adopt(ingest);
+      return adopt(ingest, hashed);
     }
   }
 
-  /** Like {@link #ingest(Path, LongConsumer)}, for the rest of a stream, which stays open. */
-  public BlobFile.Hold ingest(InputStream source, LongConsumer progress) {
-    return ingest(source, KringleBlobs.MAX_LENGTH, progress);
+  /**
+   * Like {@link #ingest(Path, LongConsumer, Consumer)}, for the rest of a stream, which stays open.
+   */
+  public BlobFile.Hold ingest(InputStream source, LongConsumer progress, Consumer<BlobId> hashed) {
+    return ingest(source, KringleBlobs.MAX_LENGTH, progress, hashed);
   }
 
-  BlobFile.Hold ingest(InputStream source, long maxLength, LongConsumer progress) {
+  BlobFile.Hold ingest(
+      InputStream source, long maxLength, LongConsumer progress, Consumer<BlobId> hashed) {
     try (Ingest ingest = new Ingest(context, progress)) {
       ingest.copy(source, maxLength);
-      return adopt(ingest);
+      return adopt(ingest, hashed);
     }
   }
 
-  private BlobFile.Hold adopt(Ingest ingest) {
-    BlobFile.Hold hold = findOrCreate(ingest.hash(), file -> {});
+  private BlobFile.Hold adopt(Ingest ingest, Consumer<BlobId> hashed) {
+    Manifest manifest = ingest.hash();
+    hashed.accept(manifest.id());
+    BlobFile.Hold hold = findOrCreate(manifest, file -> {});
     try {
       hold.file().replaceData(ingest.file());
       hold.file().sync();

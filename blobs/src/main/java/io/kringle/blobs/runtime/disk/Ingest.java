@@ -86,7 +86,7 @@ final class Ingest implements AutoCloseable {
     byte[] buffer = new byte[BUFFER_BYTES];
     int count;
     do {
-      count = source.readNBytes(buffer, 0, buffer.length);
+      count = read(source, buffer);
       if (length + count > maxLength) {
         return false;
       }
@@ -101,6 +101,15 @@ final class Ingest implements AutoCloseable {
       progress.accept(length);
     } while (count == buffer.length);
     return true;
+  }
+
+  /** The stream is the application's, so any exception means that the source has failed. */
+  private static int read(InputStream source, byte[] buffer) throws IOException {
+    try {
+      return source.readNBytes(buffer, 0, buffer.length);
+    } catch (RuntimeException e) {
+      throw new IOException(e);
+    }
   }
 
   Manifest hash() {

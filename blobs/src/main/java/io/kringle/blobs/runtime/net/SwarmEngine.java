@@ -65,7 +65,7 @@ public final class SwarmEngine implements BlobEngine {
   private final EngineThreads threads = new EngineThreads();
   private final PieceTraffic.Counters counters = new PieceTraffic.Counters();
   private final Set<Runnable> abortPending = ConcurrentHashMap.newKeySet();
-  private final Set<HeldUpload> uploads = ConcurrentHashMap.newKeySet();
+  private final Set<Protection> uploads = ConcurrentHashMap.newKeySet();
   private final Object storeLock = new Object();
   private volatile @Nullable BlobStore store;
   private volatile @Nullable SwarmLoop swarm;
@@ -215,12 +215,12 @@ public final class SwarmEngine implements BlobEngine {
 
   @Override
   public CompletionStage<Upload> ingest(Path file) {
-    return run(threads.copies, () -> upload(store().ingest(file, bytes -> {})));
+    return run(threads.copies, () -> upload(hashed -> store().ingest(file, bytes -> {}, hashed)));
   }
 
   @Override
   public CompletionStage<Upload> ingest(InputStream content) {
-    return run(threads.copies, () -> upload(store().ingest(content, bytes -> {})))
+    return run(threads.copies, () -> upload(hashed -> store().ingest(content, bytes -> {}, hashed)))
         .whenComplete((upload, failure) -> closeQuietly(content));
   }
 
@@ -232,28 +232,39 @@ public final class SwarmEngine implements BlobEngine {
     }
   }
 
-  private Upload upload(Hold hold) {
-    HeldUpload upload = new HeldUpload(hold);
-    BlobId id = upload.manifest().id();
-    synchronized (uploads) {
-      if (file(id).orElse(null) != hold.file()) {
-        hold.close();
-        throw new KringleException(
-            Kind.UNAVAILABLE, "blob " + id + " was deleted while it was stored; store it again");
-      }
-      uploads.add(upload);
+  /**
+   * Protects the copy before the store adopts it, because the removal that follows an earlier
+   * deletion of the same content may still be under way.
+   */
+  private Upload upload(Function<Consumer<BlobId>, Hold> ingest) {
+    Protection protection = new Protection();
+    try {
+      Hold hold = ingest.apply(protection::start);
+      inSwarm(loop -> loop.ingested(hold.file().manifest().id()));
+      return new HeldUpload(hold, protection);
+    } catch (RuntimeException failure) {
+      protection.end();
+      throw failure;
     }
-    inSwarm(loop -> loop.ingested(id));
-    return upload;
   }
 
-  private final class HeldUpload implements Upload {
-    private final Hold hold;
+  /** Makes {@link #remove} spare the blob of an upload. */
+  private final class Protection {
+    private volatile @Nullable BlobId id;
 
-    HeldUpload(Hold hold) {
-      this.hold = hold;
+    void start(BlobId hashed) {
+      synchronized (uploads) {
+        id = hashed;
+        uploads.add(this);
+      }
     }
 
+    void end() {
+      uploads.remove(this);
+    }
+  }
+
+  private record HeldUpload(Hold hold, Protection protection) implements Upload {
     @Override
     public Manifest manifest() {
       return hold.file().manifest();
@@ -261,7 +272,7 @@ public final class SwarmEngine implements BlobEngine {
 
     @Override
     public void close() {
-      uploads.remove(this);
+      protection.end();
       hold.close();
     }
   }
@@ -363,8 +374,7 @@ public final class SwarmEngine implements BlobEngine {
     return change(
         () -> {
           synchronized (uploads) {
-            if (uploads.stream().noneMatch(upload -> upload.manifest().id().equals(id))
-                && store().delete(id)) {
+            if (uploads.stream().noneMatch(upload -> id.equals(upload.id)) && store().delete(id)) {
               removed(id);
             }
           }

@@ -27,7 +27,7 @@ class BlobStoreTest extends DiskFixture {
     for (int length : new int[] {0, 1, PIECE, 16 * PIECE, 20 * PIECE + 7}) {
       byte[] content = content(1, length);
       BlobFile file =
-          store.ingest(Files.write(root.resolve("source"), content), bytes -> {}).file();
+          store.ingest(Files.write(root.resolve("source"), content), bytes -> {}, id -> {}).file();
 
       assertThat(file.manifest().id()).isEqualTo(manifest(content).id());
       assertThat(put(content)).isSameAs(file);
@@ -50,21 +50,24 @@ class BlobStoreTest extends DiskFixture {
     InputStream aborted = new SequenceInputStream(new ByteArrayInputStream(content), broken);
 
     assertFails(
-        Kind.CORRUPT, () -> store.ingest(source, bytes -> source.toFile().setLastModified(bytes)));
+        Kind.CORRUPT,
+        () -> store.ingest(source, bytes -> source.toFile().setLastModified(bytes), id -> {}));
     assertFails(
         Kind.CORRUPT,
         () ->
             store.ingest(
-                source, bytes -> FileIo.write(source, content.length, ByteBuffer.allocate(1))));
-    assertFails(Kind.NO_SPACE, () -> store.ingest(source, bytes -> {}));
+                source,
+                bytes -> FileIo.write(source, content.length, ByteBuffer.allocate(1)),
+                id -> {}));
+    assertFails(Kind.NO_SPACE, () -> store.ingest(source, bytes -> {}, id -> {}));
     assertFails(Kind.NO_SPACE, () -> put(content(1, content.length + 1)));
-    assertFails(Kind.INVALID, () -> store.ingest(aborted, bytes -> {}));
-    assertFails(Kind.INVALID, () -> store.ingest(root.resolve("absent"), bytes -> {}));
-    assertFails(Kind.INVALID, () -> store.ingest(root, bytes -> {}));
-    assertFails(Kind.TOO_LARGE, () -> store.ingest(huge, bytes -> {}));
+    assertFails(Kind.INVALID, () -> store.ingest(aborted, bytes -> {}, id -> {}));
+    assertFails(Kind.INVALID, () -> store.ingest(root.resolve("absent"), bytes -> {}, id -> {}));
+    assertFails(Kind.INVALID, () -> store.ingest(root, bytes -> {}, id -> {}));
+    assertFails(Kind.TOO_LARGE, () -> store.ingest(huge, bytes -> {}, id -> {}));
     assertFails(
         Kind.TOO_LARGE,
-        () -> store.ingest(new ByteArrayInputStream(content), 30 * PIECE, bytes -> {}));
+        () -> store.ingest(new ByteArrayInputStream(content), 30 * PIECE, bytes -> {}, id -> {}));
 
     assertThat(directory()).isEmptyDirectory();
     assertThat(put(content).isComplete()).isTrue();

@@ -110,7 +110,8 @@ abstract class DiskFixture implements BlobStore.Listener {
   }
 
   BlobFile put(byte[] content) {
-    try (BlobFile.Hold hold = store.ingest(new ByteArrayInputStream(content), bytes -> {})) {
+    try (BlobFile.Hold hold =
+        store.ingest(new ByteArrayInputStream(content), bytes -> {}, id -> {})) {
       return hold.file();
     }
   }

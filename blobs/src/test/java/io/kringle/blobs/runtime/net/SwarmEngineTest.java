@@ -238,6 +238,35 @@ class SwarmEngineTest {
     assertThat(await(node.engine.list())).isEmpty();
   }
 
+  @Test
+  void aPutSurvivesTheRemovalOfAnEarlierCopyOfItsContent() {
+    EngineNode node = node(UNLIMITED);
+    Manifest blob = put(node, 1);
+    for (int round = 0; round < 10; round++) {
+      var ingest = node.engine.ingest(new ByteArrayInputStream(content)).toCompletableFuture();
+      do {
+        await(node.engine.remove(blob.id()));
+      } while (!ingest.isDone());
+
+      Upload upload = await(ingest);
+      assertGets(node, blob);
+      upload.close();
+    }
+  }
+
+  @Test
+  void aSourceThatThrowsAnUncheckedExceptionIsInvalid() {
+    InputStream broken =
+        new ByteArrayInputStream(new byte[1]) {
+          @Override
+          public int readNBytes(byte[] into, int offset, int length) {
+            throw new IllegalStateException("broken");
+          }
+        };
+
+    assertFails(node(UNLIMITED).engine.ingest(broken), Kind.INVALID);
+  }
+
   /** A member of the ring that sends whatever the test says. */
   private final class Rogue extends SimpleChannelInboundHandler<ByteBuf> {
 
