@@ -1,5 +1,8 @@
 package io.kringle.ring;
 
+import java.util.function.BiPredicate;
+import java.util.Optional;
+import java.util.LinkedHashMap;
 import java.util.Collections;
 import java.util.LinkedHashSet;
 import java.util.Map;
@@ -10,10 +13,15 @@ import java.util.TreeMap;
  * Maps message types to the numbers that identify them on the wire. Numbers are never used again
  * for something else. Each layer adds its own: the ring 1–49, routing 50–99, replication 100–199
  * and 300–349, topics 200–249, the node 250–299; tests and applications from 1 000 on.
+ *
+ * <p>The schema also lists what a client node may send. A node refuses every other message from a
+ * client, on its own or inside another message.
  */
 public final class Schema {
   private final TreeMap<Integer, Class<? extends Record>> types = new TreeMap<>();
   private final Set<Class<? extends Record>> carried = new LinkedHashSet<>();
+  private final Set<Class<?>> fromClients = new LinkedHashSet<>();
+  private final Map<Class<?>, BiPredicate<Peer, Message>> conditions = new LinkedHashMap<>();
 
   /**
    * Registers a message, or a record that messages contain.
@@ -41,6 +49,42 @@ public final class Schema {
     add(number, type);
     carried.add(type);
     return this;
+  }
+
+  /**
+   * Lets clients send these registered messages. None of them may name a node or an address, which
+   * a client could forge; such a message needs {@link #allowFromClientsIf}.
+   */
+  public Schema allowFromClients(Class<?>... messages) {
+    for (Class<?> type : messages) {
+      if (!types.containsValue(type)) {
+        throw new IllegalArgumentException("register " + type.getName() + " before allowing it");
+      }
+      fromClients.add(type);
+    }
+    return this;
+  }
+
+  /**
+   * Lets a client send a registered message that meets a condition, usually that the node which the
+   * message names is the client itself.
+   *
+   * @param condition receives the client and its message
+   */
+  public <M extends Message> Schema allowFromClientsIf(
+      Class<M> type, BiPredicate<Peer, M> condition) {
+    conditions.put(type, (client, message) -> condition.test(client, type.cast(message)));
+    return allowFromClients(type);
+  }
+
+  /** Whether clients may send this type, provided that its {@link #clientCondition} holds. */
+  public boolean isAllowedFromClients(Class<?> type) {
+    return fromClients.contains(type);
+  }
+
+  /** Returns the condition of {@link #allowFromClientsIf}, if the type has one. */
+  public Optional<BiPredicate<Peer, Message>> clientCondition(Class<?> type) {
+    return Optional.ofNullable(conditions.get(type));
   }
 
   public boolean isCarried(Class<?> type) {
