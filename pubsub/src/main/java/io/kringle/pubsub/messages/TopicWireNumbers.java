@@ -30,6 +30,7 @@ public final class TopicWireNumbers {
         .add(218, NumberedMessage.class)
         .add(219, TreeMessage.TakenOver.class)
         .addCarried(220, TreeMessage.RootRedirect.class)
+        .addCarried(221, TreeMessage.AskClient.class)
         .add(229, TreeMessage.Branch.class)
         .addCarried(230, RingWideMessage.BroadcastRequest.class)
         .addCarried(231, RingWideMessage.BroadcastResponse.class)
@@ -47,5 +48,6 @@ public final class TopicWireNumbers {
         .addCarried(243, IndexMessage.IndexPage.class)
         .addCarried(244, IndexMessage.CountMembers.class)
         .addCarried(245, IndexMessage.MemberCount.class);
+    schema.allowFromClients(TreeMessage.AskClient.class);
   }
 }

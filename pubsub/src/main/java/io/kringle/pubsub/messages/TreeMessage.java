@@ -9,6 +9,7 @@ import io.kringle.ring.Peer;
 import io.kringle.ring.Ranges;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 
 /** The network messages between the nodes of a topic's multicast tree. */
 public sealed interface TreeMessage extends Message {
@@ -206,6 +207,14 @@ public sealed interface TreeMessage extends Message {
       Ranges.within("timeoutMillis", timeoutMillis, 0, AnycastOptions.MAX_TIMEOUT.toMillis());
     }
   }
+
+  /**
+   * Asks a node to pass a request on to a client among its children, because only the parent is
+   * sure to be connected to the client.
+   *
+   * @param offer the request; a {@link ProbeRequest} if empty
+   */
+  record AskClient(String topic, Id client, Optional<Offer> offer) implements TreeMessage {}
 
   /** The reply of the accepting subscriber, and the number that declined before it. */
   record Accepted(String topic, Bytes reply, int refused) implements TreeMessage {

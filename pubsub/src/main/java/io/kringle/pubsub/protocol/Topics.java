@@ -74,6 +74,9 @@ import java.util.function.Function;
  * one-way messages that are resent until confirmed, so intercepting one leaves no request open. A
  * parent with {@link TopicsConfig.Tree#fanOut} children pushes further joins down (section 3.3.3).
  *
+ * <p>A client is always a leaf, and talks only to its parent and to the leaders of ledgers. It
+ * joins at the owner of its own id, which spreads the clients over the members.
+ *
  * <p>Each node accepts messages in order and once. It detects a gap from the next message or the
  * parent's heartbeat, and fetches the missing messages from its ancestors. The root reads them from
  * the ledger if they are no longer in memory.
@@ -373,7 +376,7 @@ public final class Topics implements TopicOperations {
     for (TopicNode topic : topics.all()) {
       subscribers += topic.subscribers().size();
       children += topic.children().size();
-      maxChildren = Math.max(maxChildren, topic.children().size());
+      maxChildren = Math.max(maxChildren, topic.children().members().size());
       depth = Math.max(depth, topic.depth());
     }
     return new TopicsStats(

@@ -30,7 +30,11 @@ class TopicWireNumbersTest {
 
   /** Those that are routed or asked for, and so come by the routing's upcalls. */
   private static final List<Class<? extends TreeMessage>> ROUTED =
-      List.of(TreeMessage.JoinTree.class, TreeMessage.ProbeRequest.class, TreeMessage.Offer.class);
+      List.of(
+          TreeMessage.JoinTree.class,
+          TreeMessage.ProbeRequest.class,
+          TreeMessage.Offer.class,
+          TreeMessage.AskClient.class);
 
   private static List<TreeMessage> sent(String topic, Peer peer) {
     return List.of(

@@ -4,6 +4,8 @@ import io.kringle.AnycastOptions;
 import io.kringle.pubsub.internal.TopicsContext;
 import io.kringle.pubsub.messages.MessageId;
 import io.kringle.pubsub.messages.TreeMessage.Accepted;
+import io.kringle.pubsub.messages.TreeMessage.AskClient;
+import io.kringle.pubsub.messages.TreeMessage.Branch;
 import io.kringle.pubsub.messages.TreeMessage.Declined;
 import io.kringle.pubsub.messages.TreeMessage.Offer;
 import io.kringle.pubsub.messages.TreeMessage.ProbeRequest;
@@ -18,6 +20,8 @@ import io.kringle.ring.Peer;
 import io.kringle.ring.Result;
 import io.kringle.routing.AskOptions;
 import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
 
@@ -54,6 +58,10 @@ public final class Anycast {
   private final AnycastOutcome outcome;
   private final Consumer<AnycastOutcome> done;
   private final BackOff backOff;
+
+  /** The parents of the clients that the probes have found, except for this node. */
+  private final Map<Id, Peer> parents = new HashMap<>();
+
   private boolean rootDue = true;
 
   /** Whether the probed nodes lead to every subscriber in the tree. */
@@ -205,9 +213,9 @@ public final class Anycast {
   private void probe(Peer peer) {
     probing++;
     long begun = context.world().now();
-    requester.ask(
+    ask(
         peer,
-        new ProbeRequest(request.topic()),
+        Optional.empty(),
         timeout(),
         answer -> {
           if (!answer.isOk()) {
@@ -215,6 +223,30 @@ public final class Anycast {
           }
           onProbed(answer, begun);
         });
+  }
+
+  /** Sends an offer, or else a probe. A client gets it through its parent. */
+  private void ask(
+      Peer peer, Optional<Offer> offer, AskOptions timeout, Consumer<Result<Message>> answered) {
+    Peer parent = parents.get(peer.id());
+    if (parent == null) {
+      requester.ask(
+          peer,
+          offer.isPresent() ? offer.get() : new ProbeRequest(request.topic()),
+          timeout,
+          answered);
+    } else {
+      requester.ask(parent, new AskClient(request.topic(), peer.id(), offer), timeout, answered);
+    }
+  }
+
+  private void noteClients(ProbeResponse response) {
+    for (Branch child : response.children()) {
+      Id id = child.node().id();
+      if (child.node().isClient() && !context.isSelf(id) && !context.isSelf(response.node().id())) {
+        parents.put(id, response.node());
+      }
+    }
   }
 
   private static Duration shorter(Duration some, Duration other) {
@@ -226,6 +258,7 @@ public final class Anycast {
     if (answer instanceof Result.Ok<Message> ok && ok.value() instanceof ProbeResponse below) {
       long settled = context.config().tree().joinRetry().toMillis() * JOINS_TO_A_NEW_ROOT;
       isWhole |= below.rootMillis() >= settled;
+      noteClients(below);
       walk.onProbed(below, context.world().now() - begun);
     }
     next();
@@ -243,9 +276,9 @@ public final class Anycast {
             candidate.bootId(),
             timeout.toMillis(),
             request.payload());
-    requester.ask(
+    ask(
         candidate.node(),
-        offer,
+        Optional.of(offer),
         AskOptions.within(timeout),
         answer -> offered(candidate.node(), answer));
   }

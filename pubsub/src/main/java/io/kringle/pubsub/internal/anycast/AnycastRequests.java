@@ -4,6 +4,7 @@ import io.kringle.pubsub.internal.TopicsContext;
 import io.kringle.pubsub.internal.tree.TopicNode;
 import io.kringle.pubsub.internal.tree.TopicTable;
 import io.kringle.pubsub.messages.TreeMessage;
+import io.kringle.pubsub.messages.TreeMessage.AskClient;
 import io.kringle.pubsub.messages.TreeMessage.Offer;
 import io.kringle.pubsub.messages.TreeMessage.ProbeRequest;
 import io.kringle.ring.Failure;
@@ -11,9 +12,11 @@ import io.kringle.ring.Id;
 import io.kringle.ring.Message;
 import io.kringle.ring.Peer;
 import io.kringle.ring.Result;
+import io.kringle.routing.AskOptions;
 import io.kringle.routing.Delivery;
 import io.kringle.routing.Responder;
 import io.kringle.routing.Routing;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -35,6 +38,31 @@ public final class AnycastRequests {
     routing.onDeliver(
         Offer.class,
         (delivery, offer, responder) -> offer(offer, result -> answer(responder, result)));
+    routing.onDeliver(
+        AskClient.class, (delivery, request, responder) -> askClient(request, responder));
+  }
+
+  private void askClient(AskClient request, Responder responder) {
+    Optional<Peer> client =
+        Optional.ofNullable(topics.find(request.topic()))
+            .flatMap(topic -> topic.children().client(request.client()));
+    if (client.isEmpty()) {
+      responder.fail(
+          Failure.of(
+              Failure.Kind.UNAVAILABLE,
+              "the subscribing client is no longer attached to " + context.self()));
+      return;
+    }
+    Message body =
+        request.offer().map(Message.class::cast).orElseGet(() -> new ProbeRequest(request.topic()));
+    Duration timeout =
+        request
+            .offer()
+            .map(offer -> Duration.ofMillis(Math.max(1, offer.timeoutMillis())))
+            .orElse(context.config().timeouts().offer());
+    context
+        .routing()
+        .ask(client.get(), body, AskOptions.within(timeout), result -> answer(responder, result));
   }
 
   /**

@@ -8,14 +8,19 @@ import io.kringle.ring.Peer;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 /**
- * The child nodes to which this node forwards a topic's messages, with their subscriber counts.
- * There are at most {@link TopicsConfig.Tree#fanOut} children.
+ * The child nodes to which this node forwards a topic's messages, with their subscriber counts. At
+ * most {@link TopicsConfig.Tree#fanOut} children are members of the ring. Clients are leaves of the
+ * tree, and cannot relieve a full parent, so they have a limit of their own.
  */
 public final class Children {
   private static final int SILENT_REFRESHES = 3;
   private static final int STRIKES = 3;
+
+  /** Keeps a {@link TreeMessage.ProbeResponse}, which lists all children, within one message. */
+  private static final int MAX_CLIENTS = 4_096;
 
   private final TopicsContext context;
   private final Map<Id, Child> children = new LinkedHashMap<>();
@@ -36,8 +41,22 @@ public final class Children {
     return children.containsKey(id);
   }
 
-  boolean isFull() {
-    return children.size() >= context.config().tree().fanOut();
+  boolean hasRoomFor(Peer peer) {
+    int members = members().size();
+    return contains(peer.id())
+        || (peer.isClient()
+            ? size() - members < MAX_CLIENTS
+            : members < context.config().tree().fanOut());
+  }
+
+  /** Returns the children that are not clients. */
+  public List<Peer> members() {
+    return peers().stream().filter(peer -> !peer.isClient()).toList();
+  }
+
+  /** Returns the child with this id, if it is a client. */
+  public Optional<Peer> client(Id id) {
+    return Optional.ofNullable(children.get(id)).map(child -> child.peer).filter(Peer::isClient);
   }
 
   List<Peer> peers() {
@@ -89,7 +108,7 @@ public final class Children {
   }
 
   void checkInvariants() {
-    if (children.size() > context.config().tree().fanOut() || contains(context.self().id())) {
+    if (members().size() > context.config().tree().fanOut() || contains(context.self().id())) {
       throw new IllegalStateException(
           "this node's children in a topic's delivery tree must be within the fan-out limit and"
               + " exclude the node itself, but are "

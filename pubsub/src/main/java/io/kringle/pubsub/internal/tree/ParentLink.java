@@ -63,12 +63,15 @@ final class ParentLink {
     attempts++;
     depth = 0;
     retry = context.after(context.config().tree().joinRetry(), this::send);
-    context.routing().route(key, request());
+    boolean triesHome = context.self().isClient() && attempts <= JOINS_ON_THE_WAY;
+    context.routing().route(triesHome ? context.self().id() : key, request());
   }
 
   private JoinTree request() {
     reportedBelow = below.getAsInt();
-    return new JoinTree(topic, context.self(), reportedBelow, attempts > JOINS_ON_THE_WAY);
+    // No node waits for a client, so the first member on the route may always adopt it.
+    boolean rootOnly = attempts > JOINS_ON_THE_WAY && !context.self().isClient();
+    return new JoinTree(topic, context.self(), reportedBelow, rootOnly);
   }
 
   /** Handles an invitation from a child of a full parent. The first one of each depth wins. */

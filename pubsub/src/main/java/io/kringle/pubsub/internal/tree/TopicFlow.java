@@ -10,6 +10,7 @@ import io.kringle.pubsub.messages.TreeMessage.FetchResponse;
 import io.kringle.replication.Ledgers;
 import io.kringle.ring.Id;
 import io.kringle.ring.Peer;
+import io.kringle.ring.Result;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -40,6 +41,7 @@ final class TopicFlow {
   private final ParentLink up;
   private long usedAt;
   private long pulledAt;
+  private boolean isReadingLedger;
 
   /** The last sequence number that the parent is known to have. */
   private long target;
@@ -154,8 +156,22 @@ final class TopicFlow {
 
   private void pull(Peer parent) {
     pulledAt = context.world().now();
-    context.counters().pulled++;
-    context.world().send(parent, new FetchRequest(name, log.last(), context.self(), 0));
+    if (!context.self().isClient()) {
+      context.counters().pulled++;
+      context.world().send(parent, new FetchRequest(name, log.last(), context.self(), 0));
+    } else if (log.hasBegun() && !isReadingLedger) {
+      // An ancestor would have to dial the client to respond, so the client asks the root itself.
+      context.counters().pulled++;
+      isReadingLedger = true;
+      context.pages().read(key, log.last(), this::onPage);
+    }
+  }
+
+  private void onPage(Result<Ledgers.Page> result) {
+    isReadingLedger = false;
+    if (result instanceof Result.Ok<Ledgers.Page> page) {
+      caughtUp(toResponse(page.value()));
+    }
   }
 
   /** Serves a fetch request from memory or, at the root, from the ledger; otherwise forwards it. */
@@ -169,7 +185,10 @@ final class TopicFlow {
       boolean more = found.get(found.size() - 1).sequence() < log.last();
       context.world().send(pull.requester(), new FetchResponse(name, pull.after(), found, more));
     } else if (isRoot) {
-      context.ledgers().readLocal(key, pull.after()).ifPresent(page -> answer(pull, page));
+      context
+          .ledgers()
+          .readLocal(key, pull.after())
+          .ifPresent(page -> context.world().send(pull.requester(), toResponse(page)));
     } else if (parent != null && pull.hops() < MAX_HOPS) {
       context
           .world()
@@ -177,10 +196,10 @@ final class TopicFlow {
     }
   }
 
-  private void answer(FetchRequest pull, Ledgers.Page page) {
+  private FetchResponse toResponse(Ledgers.Page page) {
     List<NumberedMessage> found = page.items().stream().map(TopicFlow::numbered).toList();
     boolean more = !found.isEmpty() && found.get(found.size() - 1).sequence() < page.last();
-    context.world().send(pull.requester(), new FetchResponse(name, page.first() - 1, found, more));
+    return new FetchResponse(name, page.first() - 1, found, more);
   }
 
   void caughtUp(FetchResponse pulled) {

@@ -182,10 +182,10 @@ public final class TopicNode {
    */
   void adopt(JoinTree join, int depth) {
     Peer child = join.child();
-    if (!children.contains(child.id()) && children.isFull()) {
+    if (!children.hasRoomFor(child)) {
       if (depth < MAX_DEPTH) {
         Invite invite = new Invite(join, depth + 1);
-        children.peers().forEach(peer -> context.world().send(peer, invite));
+        children.members().forEach(peer -> context.world().send(peer, invite));
       }
       return;
     }

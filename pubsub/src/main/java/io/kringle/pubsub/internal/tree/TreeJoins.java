@@ -51,7 +51,7 @@ public final class TreeJoins {
     TopicNode known = topics.find(join.topic());
     boolean passes =
         join.rootOnly() && depth == 0 && !leads || known != null && known.hangsBelow(join.child());
-    if (passes || context.isSelf(join.child().id())) {
+    if (passes || context.isSelf(join.child().id()) || context.self().isClient()) {
       return false;
     }
     TopicNode topic = topics.findOrCreate(join.topic());
