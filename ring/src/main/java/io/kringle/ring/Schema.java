@@ -1,13 +1,13 @@
 package io.kringle.ring;
 
-import java.util.function.BiPredicate;
-import java.util.Optional;
-import java.util.LinkedHashMap;
 import java.util.Collections;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.BiPredicate;
 
 /**
  * Maps message types to the numbers that identify them on the wire. Numbers are never used again

@@ -47,6 +47,11 @@ public final class BlobsLayer implements Layer, RingListener {
     report();
   }
 
+  /** Returns whether other nodes can open connections to this one, to fetch its pieces. */
+  public boolean isDialable() {
+    return node.ring().self().endpoint().isDialable();
+  }
+
   public CatalogClient catalog() {
     return catalog;
   }

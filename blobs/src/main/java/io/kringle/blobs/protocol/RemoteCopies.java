@@ -144,7 +144,10 @@ public final class RemoteCopies {
             });
   }
 
-  /** Describes the copies of a blob. Nodes that have none or do not respond are left out. */
+  /**
+   * Describes the copies of a blob. Other clients, and nodes that have none or do not respond, are
+   * left out.
+   */
   public void stat(String blob, Consumer<Result<BlobStatus>> done) {
     catalog.lookup(blob, result -> result.proceed(done, found -> stat(found, done)));
   }
@@ -157,8 +160,10 @@ public final class RemoteCopies {
         tracked -> {
           Map<Id, Peer> peers = new LinkedHashMap<>();
           entry.holders().forEach(holder -> peers.put(holder.node().id(), holder.node()));
-          Stream.of(List.of(node.ring().self()), found.sources(), tracked)
+          Peer self = node.ring().self();
+          Stream.of(List.of(self), found.sources(), tracked)
               .flatMap(List::stream)
+              .filter(peer -> !peer.isClient() || peer.equals(self))
               .forEach(peer -> peers.putIfAbsent(peer.id(), peer));
           RemoteCopies.<Peer, List<BlobStatus.Copy>>gather(
               List.copyOf(peers.values()),

@@ -65,7 +65,7 @@ public final class TrackerService {
         request.id(),
         origin,
         request.isComplete(),
-        request.isDialable(),
+        request.isDialable() && !origin.isClient(),
         world.now(),
         world.random());
   }
@@ -78,14 +78,15 @@ public final class TrackerService {
   public void announce(BlobId id, boolean isComplete, Consumer<Result<List<Peer>>> done) {
     ask(
         id,
-        new BlobMessage.Announce(id, isComplete, true),
+        new BlobMessage.Announce(id, isComplete, node.ring().self().endpoint().isDialable()),
         sample -> {
           boolean needsSources = !isComplete && sample.size() < SMALL_SAMPLE;
           List<Peer> sources = needsSources ? catalog.knownSources(id) : List.of();
           done.accept(
               Result.ok(
                   Stream.concat(sample.stream(), sources.stream())
-                      .filter(peer -> !peer.id().equals(node.ring().self().id()))
+                      .filter(
+                          peer -> !peer.isClient() && !peer.id().equals(node.ring().self().id()))
                       .distinct()
                       .toList()));
         });

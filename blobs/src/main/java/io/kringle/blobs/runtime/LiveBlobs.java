@@ -125,8 +125,12 @@ final class LiveBlobs implements KringleBlobs, BlobTracker, FeatureRuntime {
       BlobEngine.Upload upload, int copies, Optional<String> name, Optional<BlobId> expected) {
     Instant now = context.loopClock().now();
     return this.<BlobInfo>ask(
-            (layer, done) ->
-                layer.catalog().put(upload.manifest(), now, copies, name, expected, done))
+            (layer, done) -> {
+              if (!layer.isDialable()) {
+                upload.push();
+              }
+              layer.catalog().put(upload.manifest(), now, copies, name, expected, done);
+            })
         .whenComplete(
             (info, failure) -> {
               upload.close();

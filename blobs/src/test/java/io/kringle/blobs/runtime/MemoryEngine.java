@@ -99,6 +99,9 @@ final class MemoryEngine implements BlobEngine {
     return CompletableFuture.completedFuture(
         new Upload() {
           @Override
+          public void push() {}
+
+          @Override
           public Manifest manifest() {
             return manifest;
           }

@@ -36,6 +36,9 @@ public interface BlobEngine {
   interface Upload {
     Manifest manifest();
 
+    /** Dials the nodes that want this blob until it is closed, for a node that they cannot dial. */
+    void push();
+
     void close();
   }
 

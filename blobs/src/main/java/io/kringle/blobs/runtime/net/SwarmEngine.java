@@ -259,6 +259,10 @@ public final class SwarmEngine implements BlobEngine {
       }
     }
 
+    void push(BlobId blob) {
+      inSwarm(loop -> loop.push(blob, () -> uploads.contains(this)));
+    }
+
     void end() {
       uploads.remove(this);
     }
@@ -268,6 +272,11 @@ public final class SwarmEngine implements BlobEngine {
     @Override
     public Manifest manifest() {
       return hold.file().manifest();
+    }
+
+    @Override
+    public void push() {
+      protection.push(manifest().id());
     }
 
     @Override

@@ -10,6 +10,7 @@ import io.kringle.blobs.swarm.SwarmConfig;
 import io.kringle.blobs.swarm.SwarmHost;
 import io.kringle.blobs.swarm.Swarms;
 import io.kringle.node.spi.ApiFailures;
+import io.kringle.ring.BackOff;
 import io.kringle.ring.Id;
 import io.kringle.ring.Peer;
 import io.kringle.ring.Timer;
@@ -29,6 +30,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiFunction;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
@@ -46,6 +48,8 @@ import org.slf4j.LoggerFactory;
 final class SwarmLoop implements SwarmHost, SwarmChannel.Copies {
   private static final Logger LOG = LoggerFactory.getLogger(SwarmLoop.class);
   private static final Duration IDLE = Duration.ofMinutes(5);
+  private static final Duration FIRST_PUSH_DELAY = Duration.ofMillis(20);
+  private static final Duration MAX_PUSH_DELAY = Duration.ofMillis(500);
 
   final PieceTraffic traffic;
   private final BlobTracker tracker;
@@ -122,6 +126,18 @@ final class SwarmLoop implements SwarmHost, SwarmChannel.Copies {
       close(id, null);
     }
     open(id);
+  }
+
+  /** Announces a complete copy often, so that this node soon dials the nodes that download it. */
+  void push(BlobId id, BooleanSupplier isWanted) {
+    push(id, isWanted, new BackOff(FIRST_PUSH_DELAY, MAX_PUSH_DELAY, random));
+  }
+
+  private void push(BlobId id, BooleanSupplier isWanted, BackOff delays) {
+    if (isWanted.getAsBoolean() && open(id) != null) {
+      announce(id, true);
+      after(delays.next(), () -> push(id, isWanted, delays));
+    }
   }
 
   void prioritize(BlobId id, int from, int toExclusive) {
