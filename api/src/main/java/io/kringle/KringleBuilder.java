@@ -130,6 +130,19 @@ public interface KringleBuilder {
   }
 
   /**
+   * Makes the node a client of the ring of its seeds. A client offers the whole API, but owns no
+   * arc and keeps no replica, so its start and stop move no data. It needs no address that other
+   * nodes can reach. The start fails without seeds, or if the data directory holds replicas.
+   *
+   * <pre>{@code
+   * KringleBuilder client = Kringle.builder().client().seeds("10.0.0.1:7400", "10.0.0.2:7400");
+   * }</pre>
+   */
+  default KringleBuilder client() {
+    return set("client", true);
+  }
+
+  /**
    * Sets a setting by name.
    *
    * @param name the path in {@code reference.conf} without the prefix {@code kringle}, such as

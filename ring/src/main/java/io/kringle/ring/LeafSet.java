@@ -16,7 +16,8 @@ import java.util.stream.Stream;
  *
  * <p>Invariants: each side is sorted nearest first, has at most l/2 peers, and excludes the node
  * itself. In a ring of up to l/2 other nodes, both sides hold all of them, in opposite order. A
- * {@link LeafLimit} may exclude some peers.
+ * {@link LeafLimit} may exclude some peers. A client is never a leaf. In its own leaf set it owns
+ * no id: {@link #closest} returns it only if it has no leaves.
  */
 public final class LeafSet {
   private static final Comparator<Peer> BY_ID = Comparator.comparing(Peer::id);
@@ -28,7 +29,7 @@ public final class LeafSet {
   private final List<Peer> counterClockwise;
   private final List<Peer> peers;
 
-  /** The peers and the node itself, sorted by id. */
+  /** The peers and the node itself, unless it is a client with leaves; sorted by id. */
   private final List<Peer> circle;
 
   private final Arc arc;
@@ -46,7 +47,8 @@ public final class LeafSet {
     this.clockwise = List.copyOf(clockwise);
     this.counterClockwise = List.copyOf(counterClockwise);
     this.peers = union(this.clockwise, this.counterClockwise);
-    this.circle = Stream.concat(Stream.of(self), peers.stream()).sorted(BY_ID).toList();
+    Stream<Peer> own = self.isClient() && !peers.isEmpty() ? Stream.empty() : Stream.of(self);
+    this.circle = Stream.concat(own, peers.stream()).sorted(BY_ID).toList();
     this.arc = Arc.owned(predecessor().id(), self.id(), successor().id());
     this.first = end(this.counterClockwise, peer -> self.id().minus(peer.id()));
     this.last = end(this.clockwise, peer -> peer.id().minus(self.id()));
@@ -142,7 +144,8 @@ public final class LeafSet {
 
   /** Whether a peer would become a leaf if it were offered. */
   public boolean wants(Peer peer) {
-    return !contains(peer.id())
+    return !peer.isClient()
+        && !contains(peer.id())
         && isNear(peer.id())
         && (!isLimited() || with(peer).contains(peer.id()));
   }
@@ -184,7 +187,7 @@ public final class LeafSet {
   public LeafSet with(Collection<Peer> more) {
     Map<Id, Peer> all = new LinkedHashMap<>();
     peers.forEach(peer -> all.put(peer.id(), peer));
-    more.forEach(peer -> all.put(peer.id(), peer));
+    more.stream().filter(peer -> !peer.isClient()).forEach(peer -> all.put(peer.id(), peer));
     all.remove(self.id());
     return of(all.values());
   }
@@ -236,6 +239,9 @@ public final class LeafSet {
    * has probably just lost a leaf.
    */
   public boolean covers(Id id) {
+    if (peers.isEmpty() && self.isClient()) {
+      return false;
+    }
     return id.isBetween(first, last.next()) || (isWholeRing() && !isDense());
   }
 
@@ -262,12 +268,18 @@ public final class LeafSet {
     return digestWithoutEnd(counterClockwise, clockwise);
   }
 
-  /** Omits a full side's farthest leaf, which the neighbour lacks, unless both sides have it. */
-  private long digestWithoutEnd(List<Peer> side, List<Peer> otherSide) {
+  /** Returns a digest of this node and all its leaves. */
+  public long digestOfAll() {
     long digest = 0;
     for (Peer peer : circle) {
       digest += digest(peer);
     }
+    return digest;
+  }
+
+  /** Omits a full side's farthest leaf, which the neighbour lacks, unless both sides have it. */
+  private long digestWithoutEnd(List<Peer> side, List<Peer> otherSide) {
+    long digest = digestOfAll();
     boolean isBeyond = side.size() == perSide && !otherSide.contains(last(side));
     return isBeyond ? digest - digest(last(side)) : digest;
   }
@@ -323,8 +335,7 @@ public final class LeafSet {
    * Returns the {@code count} closest to {@code key} among the leaves and this node, closest first.
    */
   public List<Peer> closest(Id key, int count) {
-    List<Peer> all = new ArrayList<>(peers);
-    all.add(self);
+    List<Peer> all = new ArrayList<>(circle);
     all.sort((a, b) -> a.id().equals(b.id()) ? 0 : key.isCloserTo(a.id(), b.id()) ? -1 : 1);
     return List.copyOf(all.subList(0, Math.min(count, all.size())));
   }

@@ -2,6 +2,7 @@ package io.kringle.ring;
 
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
 
 /** Tells higher layers about this node's ring neighbours. Called only on its event loop. */
 public interface RingView {
@@ -11,6 +12,7 @@ public interface RingView {
   /** Whether the node has joined its ring and may serve its arc. */
   boolean isActive();
 
+  /** The live members around this node. On a client they do not define an arc. */
   LeafSet leafSet();
 
   /** The node with this id, if it is a leaf or a remembered peer. */
@@ -29,6 +31,24 @@ public interface RingView {
 
   /** Probes the given peers if they would be leaves. */
   default void discovered(List<Peer> peers) {}
+
+  /**
+   * Returns the usable known member that is closest to {@code key}, among the other nodes that can
+   * be dialled. A member knows its leaves; a client also knows the members that it has used.
+   */
+  default Optional<Peer> closestMember(Id key, Predicate<Peer> usable) {
+    return leafSet().peers().stream()
+        .filter(leaf -> leaf.endpoint().isDialable() && usable.test(leaf))
+        .reduce((best, leaf) -> key.isCloserTo(leaf.id(), best.id()) ? leaf : best);
+  }
+
+  /**
+   * Returns the member that owns this node's id: on a member, the node itself. Empty while a client
+   * knows no live member. It changes only with the leaves.
+   */
+  default Optional<Peer> home() {
+    return Optional.of(leafSet().closest(self().id())).filter(owner -> !owner.isClient());
+  }
 
   /** Adds a listener, which cannot be removed. */
   void listen(RingListener listener);

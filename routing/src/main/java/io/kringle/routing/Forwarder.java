@@ -4,6 +4,7 @@ import io.kringle.ring.Deadline;
 import io.kringle.ring.Deadlines;
 import io.kringle.ring.DeferredCalls;
 import io.kringle.ring.Failure;
+import io.kringle.ring.Id;
 import io.kringle.ring.Invariant;
 import io.kringle.ring.LeafSet;
 import io.kringle.ring.Message;
@@ -14,6 +15,7 @@ import io.kringle.ring.World;
 import io.kringle.routing.messages.RoutingMessage.Hop;
 import io.kringle.routing.messages.RoutingMessage.Kind;
 import io.kringle.routing.messages.RoutingMessage.Nack;
+import io.kringle.routing.messages.RoutingMessage.Referral;
 import io.kringle.routing.table.NextHop;
 import java.time.Duration;
 import java.util.LinkedHashSet;
@@ -142,9 +144,16 @@ final class Forwarder {
       return;
     }
     Optional<Peer> next = nextHop.towards(hop.key(), routed.avoided());
-    if (!ring.isActive() || (next.isEmpty() && !ring.owns(hop.key()))) {
+    if (!ring.isActive() || ring.self().isClient() || (next.isEmpty() && !ring.owns(hop.key()))) {
       world.send(from, new Nack(hop.sequence()));
       return;
+    }
+    if (from.isClient() && next.isPresent()) {
+      List<Peer> closer = nextHop.referral(hop.key(), next.get());
+      if (!closer.isEmpty()) {
+        world.send(from, new Referral(hop.sequence(), closer));
+        return;
+      }
     }
     if (next.isEmpty()) {
       oweAtTheEnd(from, hop);
@@ -171,6 +180,24 @@ final class Forwarder {
   /** Reroutes after a {@link Nack}. */
   void refused(RoutedMessage routed, Peer peer) {
     detour(routed, peer, false);
+  }
+
+  /**
+   * Reroutes a client's message after a {@link Referral}, which proves that its sender has not
+   * handled the message. Each step gets closer to the key, so referrals cannot loop.
+   */
+  void referred(RoutedMessage routed, Peer by) {
+    routed.await(null);
+    if (routed.isOver() || routed.kind == Kind.DIRECT) {
+      return;
+    }
+    if (routed.holder().filter(by::equals).isPresent()) {
+      routed.release();
+    }
+    Id key = routed.key();
+    next(routed)
+        .filter(peer -> !peer.id().equals(by.id()) && key.isCloserTo(peer.id(), by.id()))
+        .ifPresentOrElse(peer -> send(routed, peer), () -> parkUnlessLost(routed));
   }
 
   private void detour(RoutedMessage routed, Peer peer, boolean mayHaveBeenLost) {

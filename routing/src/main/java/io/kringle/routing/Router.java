@@ -20,6 +20,7 @@ import io.kringle.routing.messages.RoutingMessage.InProgress;
 import io.kringle.routing.messages.RoutingMessage.Kind;
 import io.kringle.routing.messages.RoutingMessage.Nack;
 import io.kringle.routing.messages.RoutingMessage.Ping;
+import io.kringle.routing.messages.RoutingMessage.Referral;
 import io.kringle.routing.messages.RoutingMessage.Refusal;
 import io.kringle.routing.messages.RoutingMessage.Reply;
 import io.kringle.routing.messages.RoutingMessage.Stuck;
@@ -125,7 +126,9 @@ public final class Router implements Routing {
             config);
     searches = new OwnerSearches(world, ring, security, table, trips, deadlines, sequences);
     outbound = new OutboundRouting(trust, ring, upcalls, searches, forwarder);
-    ring.listen(maintenance);
+    if (!self.isClient()) {
+      ring.listen(maintenance);
+    }
     ring.listen(
         new RingListener() {
           @Override
@@ -219,8 +222,11 @@ public final class Router implements Routing {
 
   /** Handles a message of the routing layer, as one step. */
   public void received(Peer from, RoutingMessage message) {
-    maintenance.heard(from);
-    searches.heard(from);
+    boolean isBetweenMembers = !from.isClient() && !self.isClient();
+    if (isBetweenMembers) {
+      maintenance.heard(from);
+      searches.heard(from);
+    }
     if (message instanceof Hop hop) {
       maintenance.heardOf(hop.origin());
       forwarder.received(from, hop);
@@ -233,6 +239,8 @@ public final class Router implements Routing {
       unacknowledged
           .refused(from, nack.sequence())
           .ifPresent(routed -> forwarder.refused(routed, from));
+    } else if (message instanceof Referral referral) {
+      referred(from, referral);
     } else if (message instanceof Stuck stuck) {
       retransmitter.returned(stuck);
     } else if (message instanceof InProgress inProgress) {
@@ -244,8 +252,22 @@ public final class Router implements Routing {
       answered(from, refusal.request(), Result.failed(refusal.kind(), refusal.text()));
     } else if (message instanceof Ping ping) {
       acknowledgements.owe(from, ping.sequence());
-    } else if (!maintenance.received(from, message) && !searches.received(from, message)) {
+    } else if (isBetweenMembers
+        && !maintenance.received(from, message)
+        && !searches.received(from, message)) {
       throw new IllegalStateException("unexpected message type: " + message);
+    }
+  }
+
+  private void referred(Peer from, Referral referral) {
+    if (self.isClient()) {
+      unacknowledged
+          .refused(from, referral.sequence())
+          .ifPresent(
+              routed -> {
+                ring.discovered(referral.members());
+                forwarder.referred(routed, from);
+              });
     }
   }
 

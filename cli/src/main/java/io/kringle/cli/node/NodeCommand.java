@@ -45,6 +45,13 @@ final class NodeCommand implements Callable<Integer> {
   private List<String> seeds = List.of();
 
   @Option(
+      names = "--client",
+      description =
+          "Use the ring without storing any of its data. Needs --seeds, but no address that other"
+              + " nodes can reach.")
+  private boolean client;
+
+  @Option(
       names = "--expect",
       paramLabel = "N",
       description =
@@ -128,6 +135,9 @@ final class NodeCommand implements Callable<Integer> {
     advertise.ifPresent(text -> settings.put("advertise", text));
     if (!seeds.isEmpty()) {
       settings.put("seeds", seeds);
+    }
+    if (client) {
+      settings.put("client", true);
     }
     expect.ifPresent(nodes -> settings.put("expect", nodes));
     data.ifPresent(path -> settings.put("data", path.toString()));

@@ -7,6 +7,8 @@ import io.kringle.replication.UnavailableArc;
 import io.kringle.replication.protocol.Replication;
 import io.kringle.ring.Peer;
 import io.kringle.ring.RingListener;
+import io.kringle.ring.membership.ClientRing;
+import io.kringle.ring.membership.Membership;
 import io.kringle.ring.membership.RememberedPeers;
 import io.kringle.ring.membership.Ring;
 import java.util.ArrayList;
@@ -17,13 +19,13 @@ import java.util.stream.Collectors;
 /**
  * Determines the health of a node. A node is ready when it has joined its ring, and each of its
  * arcs has an established leader with a majority. After that, an arc may be leaderless for the
- * duration of an election. Used in steps of the node.
+ * duration of an election. A client is ready while it reaches a member. Used in steps of the node.
  */
 public final class HealthCheck implements RingListener {
   /** The maximum number of peers that one message names. */
   private static final int NAMED = 8;
 
-  private final Ring ring;
+  private final Membership ring;
   private final Replication replication;
   private final RememberedPeers remembered;
 
@@ -33,7 +35,7 @@ public final class HealthCheck implements RingListener {
   /** Whether all arcs have been served at one time since the start. */
   private boolean hasSettled;
 
-  HealthCheck(Ring ring, Replication replication, RememberedPeers remembered) {
+  HealthCheck(Membership ring, Replication replication, RememberedPeers remembered) {
     this.ring = ring;
     this.replication = replication;
     this.remembered = remembered;
@@ -61,6 +63,14 @@ public final class HealthCheck implements RingListener {
     if (!ring.isActive()) {
       problems.add("the node is not part of a ring");
     }
+    if (ring instanceof Ring member) {
+      return check(member, problems);
+    }
+    ((ClientRing) ring).problem().ifPresent(problems::add);
+    return new Health(true, problems.isEmpty(), problems, List.of());
+  }
+
+  private Health check(Ring member, List<String> problems) {
     checkArcs(problems);
     boolean isReady = problems.isEmpty();
     hasSettled |= isReady;
@@ -68,8 +78,8 @@ public final class HealthCheck implements RingListener {
     missed().ifPresent(problems::add);
     StorageSpace space = replication.stats().space();
     SpaceHealth.problem(space).ifPresent(problems::add);
-    problems.addAll(ring.otherRings());
-    List<String> warnings = lostRedundancy();
+    problems.addAll(member.otherRings());
+    List<String> warnings = lostRedundancy(member);
     SpaceHealth.warning(space).ifPresent(warnings::add);
     if (replication.stats().restoring() > 0) {
       // Not a reason to be unready: the restore itself must reach the node.
@@ -79,9 +89,9 @@ public final class HealthCheck implements RingListener {
   }
 
   /** Warns of failures that the ring tolerates, but after which it may not tolerate another. */
-  private List<String> lostRedundancy() {
+  private List<String> lostRedundancy(Ring member) {
     List<String> warnings = new ArrayList<>();
-    for (Peer dead : ring.recentlyDead()) {
+    for (Peer dead : member.recentlyDead()) {
       warnings.add("node %s at %s is dead".formatted(dead.id().brief(), dead.endpoint()));
     }
     List<ArcHealth> arcs = replication.arcHealth();

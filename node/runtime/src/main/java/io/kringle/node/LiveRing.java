@@ -76,7 +76,10 @@ final class LiveRing implements KringleRing, ChangeListeners.Source<Optional<Arc
   }
 
   private void update(RingView ring) {
-    Optional<Arc> arc = ring.isActive() ? Optional.of(ring.leafSet().arc()) : Optional.empty();
+    Optional<Arc> arc =
+        ring.isActive() && !ring.self().isClient()
+            ? Optional.of(ring.leafSet().arc())
+            : Optional.empty();
     if (!arc.equals(owned)) {
       owned = arc;
       listeners.publish(arc);

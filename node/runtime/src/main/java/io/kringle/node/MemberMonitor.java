@@ -109,7 +109,11 @@ final class MemberMonitor {
     if (!node.ring().leafSet().isWholeRing()) {
       scan = advance(scan, own.clockwise().size());
     }
-    accept(own);
+    if (own.self().isClient()) {
+      compare(own);
+    } else {
+      accept(own);
+    }
     queryDoubtful();
   }
 

@@ -92,9 +92,12 @@ final class MembersLayer implements Layer, RingListener {
         .start(describe(stack), timeout);
   }
 
-  /** Asks each new leaf for its name from now on, so that it can be named once it is dead. */
+  /**
+   * Asks each new leaf for its name from now on, so that it can be named once it is dead. A client
+   * does not, since it would have to dial them all.
+   */
   void learnNames() {
-    isLearningNames = true;
+    isLearningNames = !context.ring().self().isClient();
   }
 
   private void queryName(Peer leaf) {

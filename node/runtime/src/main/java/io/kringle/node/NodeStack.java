@@ -15,9 +15,6 @@ import io.kringle.replication.Backups;
 import io.kringle.replication.ItemCollections;
 import io.kringle.replication.Records;
 import io.kringle.replication.Recovery;
-import io.kringle.replication.ReplicationStats;
-import io.kringle.replication.SpaceLevel;
-import io.kringle.replication.StorageSpace;
 import io.kringle.replication.UnavailableArc;
 import io.kringle.replication.messages.ReplicationMessage;
 import io.kringle.replication.protocol.Replication;
@@ -31,11 +28,12 @@ import io.kringle.ring.Peer;
 import io.kringle.ring.Result;
 import io.kringle.ring.RingView;
 import io.kringle.ring.World;
+import io.kringle.ring.membership.ClientRing;
+import io.kringle.ring.membership.Membership;
 import io.kringle.ring.membership.RememberedPeers;
 import io.kringle.ring.membership.Ring;
 import io.kringle.ring.membership.RingMessage;
 import io.kringle.routing.Router;
-import io.kringle.routing.RouterStats;
 import io.kringle.routing.Routing;
 import io.kringle.routing.messages.RoutingMessage;
 import java.time.Duration;
@@ -52,12 +50,12 @@ import java.util.function.UnaryOperator;
 
 /**
  * Connects the protocol layers of a node, and dispatches each message to its layer. Simulated and
- * real nodes run the same stack.
+ * real nodes run the same stack. The stack is that of a client if its own {@link Peer#isClient}.
  */
 public final class NodeStack implements ProtocolStack {
 
   private final World world;
-  private final Ring ring;
+  private final Membership ring;
   private final Router router;
   private final Replication replication;
   private final List<Layer> layers;
@@ -92,9 +90,15 @@ public final class NodeStack implements ProtocolStack {
       RememberedPeers remembered,
       UnaryOperator<ItemCollections> between) {
     this.world = world;
-    ring = new Ring(world, config.ring(), self, remembered, config.defence().maxLeavesPerSubnet());
+    ring =
+        self.isClient()
+            ? new ClientRing(world, config.ring(), self, remembered)
+            : new Ring(
+                world, config.ring(), self, remembered, config.defence().maxLeavesPerSubnet());
     router = new Router(world, codec, ring, config.routing(), config.defence());
-    ring.nextHopFinder(router::towards);
+    if (ring instanceof Ring member) {
+      member.nextHopFinder(router::towards);
+    }
     replication = new Replication(world, codec, ring, router, config.replication(), storage);
     LayerContext context =
         new LayerContext(
@@ -121,8 +125,12 @@ public final class NodeStack implements ProtocolStack {
 
   @Override
   public void create(Id ringId, List<Endpoint> seeds, Consumer<Result<Id>> done) {
+    if (!(ring instanceof Ring member)) {
+      join(seeds, done);
+      return;
+    }
     recover();
-    ring.create(ringId, seeds);
+    member.create(ringId, seeds);
     bootstrap();
     done.accept(Result.ok(ringId));
   }
@@ -137,9 +145,9 @@ public final class NodeStack implements ProtocolStack {
     }
   }
 
-  /** Loads the stored replicas once, even if joining is retried. */
+  /** Loads the stored replicas once, even if joining is retried. A client serves no replicas. */
   private void recover() {
-    if (!recovered) {
+    if (!recovered && ring instanceof Ring) {
       recovered = true;
       replication.start();
     }
@@ -164,8 +172,12 @@ public final class NodeStack implements ProtocolStack {
 
   @Override
   public void found(Id newRingId, List<Endpoint> seeds, int expected, Consumer<Result<Id>> done) {
+    if (!(ring instanceof Ring member)) {
+      join(seeds, done);
+      return;
+    }
     recover();
-    ring.found(
+    member.found(
         newRingId,
         seeds,
         expected,
@@ -180,7 +192,8 @@ public final class NodeStack implements ProtocolStack {
   @Override
   public void stop(Runnable done) {
     handOver.cancel();
-    stopLayers(() -> replication.prepareRestart(() -> ring.leave(done)));
+    Runnable leave = () -> ring.leave(done);
+    stopLayers(ring instanceof Ring ? () -> replication.prepareRestart(leave) : leave);
   }
 
   @Override
@@ -225,12 +238,18 @@ public final class NodeStack implements ProtocolStack {
       Duration within,
       Consumer<Runnable> handedOver,
       Consumer<Result<Integer>> done) {
+    if (!(ring instanceof Ring member)) {
+      // A client has nothing to hand over.
+      members().enter(RingMember.State.LEFT);
+      handedOver.accept(() -> ring.leave(() -> done.accept(Result.ok(0))));
+      return;
+    }
     members().enter(RingMember.State.LEAVING);
     Consumer<Result<Integer>> ended =
         result -> {
           members().enter(result.isOk() ? RingMember.State.LEFT : RingMember.State.UP);
           if (result.isOk()) {
-            handedOver.accept(() -> ring.leavePermanently(() -> done.accept(result)));
+            handedOver.accept(() -> member.leavePermanently(() -> done.accept(result)));
           } else {
             layers.forEach(layer -> layer.setLeaving(false));
             done.accept(result);
@@ -254,11 +273,12 @@ public final class NodeStack implements ProtocolStack {
 
   @Override
   public List<String> obstaclesToLeaving() {
-    return replication.obstaclesToLeaving();
+    return ring instanceof Ring ? replication.obstaclesToLeaving() : List.of();
   }
 
   @Override
   public void received(Peer from, Message message) {
+    ring.heard(from);
     if (message instanceof RoutingMessage routed) {
       router.received(from, routed);
     } else if (message instanceof ReplicationMessage replicated) {
@@ -364,7 +384,8 @@ public final class NodeStack implements ProtocolStack {
   }
 
   /**
-   * Returns the peers whose connections are pinned: the leaves and fellow replica group members.
+   * Returns the peers whose connections are pinned: the leaves and fellow replica group members. A
+   * client pins none.
    */
   public Collection<Peer> pinnedPeers() {
     Map<Id, Peer> pinnedPeers = new LinkedHashMap<>();
@@ -372,7 +393,9 @@ public final class NodeStack implements ProtocolStack {
       arc.members().forEach(member -> pinnedPeers.put(member.id(), member));
       arc.learners().forEach(learner -> pinnedPeers.put(learner.id(), learner));
     }
-    ring.leafSet().peers().forEach(leaf -> pinnedPeers.put(leaf.id(), leaf));
+    if (ring instanceof Ring) {
+      ring.leafSet().peers().forEach(leaf -> pinnedPeers.put(leaf.id(), leaf));
+    }
     pinnedPeers.remove(ring.self().id());
     return pinnedPeers.values();
   }
@@ -415,53 +438,13 @@ public final class NodeStack implements ProtocolStack {
   @Override
   public MetricsSnapshot metrics() {
     MetricsSnapshot metrics = new MetricsSnapshot();
-    metrics
-        .gauge("ring.active", ring.isActive() ? 1 : 0)
-        .gauge("ring.leaves", ring.leafSet().peers().size())
-        .gauge("ring.probing", ring.probing())
-        .gauge("ring.failed", ring.failed());
-    add(router.stats(), metrics);
-    add(replication.stats(), metrics);
+    StackMetrics.add(ring, metrics);
+    StackMetrics.add(router.stats(), metrics);
+    StackMetrics.add(replication.stats(), metrics);
     ArcMetrics.add(replication, metrics);
     layers.forEach(layer -> layer.metrics(metrics));
     metricsSources.forEach(source -> source.accept(metrics));
     return metrics;
-  }
-
-  private static void add(RouterStats stats, MetricsSnapshot metrics) {
-    metrics
-        .counter("routing.routed", stats.routed())
-        .counter("routing.delivered", stats.delivered())
-        .counter("routing.forwarded", stats.forwarded())
-        .counter("routing.rerouted", stats.rerouted())
-        .counter("routing.lost", stats.lost())
-        .counter("routing.replies.from.cache", stats.repliesFromCache())
-        .gauge("routing.in.flight", stats.inFlight())
-        .gauge("routing.table.size", stats.tableSize());
-  }
-
-  private static void add(ReplicationStats stats, MetricsSnapshot metrics) {
-    metrics
-        .gauge("replication.arcs", stats.arcs())
-        .gauge("replication.leading", stats.leading())
-        .gauge("replication.broken", stats.broken())
-        .gauge("replication.pending", stats.pending())
-        .gauge("replication.backups", stats.backupSnapshots())
-        .gauge("replication.restoring", stats.restoring())
-        .counter("replication.elections", stats.elections())
-        .counter("replication.applied", stats.applied())
-        .counter("replication.snapshots", stats.snapshots())
-        .counter("replication.sent", stats.sent())
-        .counter("replication.damaged", stats.damaged())
-        .counter("replication.recovered", stats.recovered())
-        .gauge("replication.writable", stats.space().level() == SpaceLevel.OK ? 1 : 0);
-    double used = 0;
-    double limit = 0;
-    if (stats.space() instanceof StorageSpace.Memory memory) {
-      used = (double) memory.usedBytes();
-      limit = (double) memory.limitBytes();
-    }
-    metrics.gauge("storage.memory.used.bytes", used).gauge("storage.memory.limit.bytes", limit);
   }
 
   /**

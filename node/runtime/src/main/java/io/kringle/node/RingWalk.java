@@ -70,6 +70,9 @@ final class RingWalk {
     origin = self.self().id();
     deadline = world.after(timeout, () -> finish(true));
     accept(self);
+    if (self.self().isClient()) {
+      responses.remove(origin);
+    }
     proceed();
   }
 
@@ -104,7 +107,10 @@ final class RingWalk {
       }
     }
     if (inFlight == 0) {
-      finish(!waiting.isEmpty() || responses.values().stream().anyMatch(this::isBeforeGap));
+      finish(
+          responses.isEmpty()
+              || !waiting.isEmpty()
+              || responses.values().stream().anyMatch(this::isBeforeGap));
     }
   }
 

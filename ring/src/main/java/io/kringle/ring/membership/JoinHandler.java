@@ -131,6 +131,21 @@ final class JoinHandler {
     }
   }
 
+  /** Tells a client about the members around this node. Keeps nothing about the client. */
+  void answer(Peer client, RingMessage.LeavesRequest request, Id ringId) {
+    long digest = leafSet.leaves().digestOfAll();
+    List<Peer> members = new ArrayList<>();
+    if (digest != request.digest()) {
+      members.add(self);
+      members.addAll(leafSet.leaves().peers());
+      nextHopFinder
+          .towards(client.id(), any -> true)
+          .filter(next -> !members.contains(next))
+          .ifPresent(members::add);
+    }
+    traffic.send(client, new RingMessage.LeavesReply(ringId, digest, members));
+  }
+
   private RingMessage.JoinRequest step(RingMessage.JoinRequest request) {
     List<Peer> path = new ArrayList<>(request.path());
     if (path.size() < MAX_PATH) {

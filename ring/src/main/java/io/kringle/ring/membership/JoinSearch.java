@@ -30,7 +30,7 @@ final class JoinSearch {
   private static final int MAX_OTHERS = 16;
 
   private final World world;
-  private final RingMessage.JoinRequest request;
+  private final RingMessage request;
   private final Strategy strategy;
   private final List<Endpoint> contactPoints;
 
@@ -57,11 +57,7 @@ final class JoinSearch {
    */
   record Strategy(boolean shuffled, int concurrency, Duration timeout) {}
 
-  JoinSearch(
-      World world,
-      RingMessage.JoinRequest request,
-      Strategy strategy,
-      List<Endpoint> contactPoints) {
+  JoinSearch(World world, RingMessage request, Strategy strategy, List<Endpoint> contactPoints) {
     this.world = world;
     this.request = request;
     this.strategy = strategy;

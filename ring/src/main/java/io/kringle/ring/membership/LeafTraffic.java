@@ -23,7 +23,9 @@ final class LeafTraffic {
   }
 
   void send(Peer to, RingMessage message) {
-    sent.put(to, world.now());
+    if (!to.isClient()) {
+      sent.put(to, world.now());
+    }
     world.send(to, message);
   }
 

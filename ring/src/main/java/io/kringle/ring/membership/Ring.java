@@ -7,7 +7,6 @@ import io.kringle.ring.OtherRing;
 import io.kringle.ring.Peer;
 import io.kringle.ring.Result;
 import io.kringle.ring.RingListener;
-import io.kringle.ring.RingView;
 import io.kringle.ring.SubnetCounter;
 import io.kringle.ring.World;
 import java.util.List;
@@ -22,7 +21,7 @@ import java.util.function.Consumer;
  * <p>A node enters a ring once, by {@link #create}, {@link #join} or {@link #resume}. A node that
  * has lost all its neighbours stays active, and keeps searching for them.
  */
-public final class Ring implements RingView {
+public final class Ring implements Membership {
   private final Peer self;
   private final RememberedPeers remembered;
   private final LeafTraffic traffic;
@@ -128,6 +127,7 @@ public final class Ring implements RingView {
    * @param done receives the ring id once the node is active, or a failure that names the seeds and
    *     the last reason
    */
+  @Override
   public void join(List<Endpoint> seeds, Consumer<Result<Id>> done) {
     membership.join(seeds, done);
   }
@@ -153,6 +153,7 @@ public final class Ring implements RingView {
    * @param seeds tried in addition to the remembered peers
    * @param done receives the ring id once the node is active, or the reason of a refusal
    */
+  @Override
   public void resume(Id knownRingId, List<Endpoint> seeds, Consumer<Result<Id>> done) {
     membership.resume(knownRingId, seeds, done);
   }
@@ -163,6 +164,7 @@ public final class Ring implements RingView {
    *
    * @param whenDone called after the last messages have had time to be sent
    */
+  @Override
   public void leave(Runnable whenDone) {
     membership.leave(false, whenDone);
   }
@@ -173,8 +175,13 @@ public final class Ring implements RingView {
   }
 
   /** Handles a message from a member of this ring, or from a joining node. */
+  @Override
   public void received(Peer from, RingMessage message) {
     if (membership.hasLeft() || isFromDuplicate(from, message)) {
+      return;
+    }
+    if (from.isClient()) {
+      receivedFromClient(from, message);
       return;
     }
     if (membership.isMember()) {
@@ -190,6 +197,18 @@ public final class Ring implements RingView {
     boolean aboutJoining =
         message instanceof RingMessage.JoinRequest || message instanceof RingMessage.JoinRefused;
     return from.id().equals(self.id()) && !aboutJoining;
+  }
+
+  private void receivedFromClient(Peer client, RingMessage message) {
+    if (message instanceof RingMessage.LeavesRequest request) {
+      ringId()
+          .filter(known -> isActive())
+          .ifPresentOrElse(
+              known -> joinHandler.answer(client, request, known),
+              () -> joinHandler.refuse(client, self + " is still joining the ring"));
+    } else if (message instanceof RingMessage.Suspected doubted && leafSet.isLeaf(doubted.peer())) {
+      suspect(doubted.peer());
+    }
   }
 
   private void receivedInside(Peer from, RingMessage message) {
@@ -211,8 +230,11 @@ public final class Ring implements RingView {
     } else if (message instanceof RingMessage.Leaving leaving) {
       updater.left(from, leaving);
     } else if (!(message instanceof RingMessage.JoinRefused
-        || message instanceof RingMessage.AwaitingQuorum)) {
-      // A late refusal, or one in response to a partition search, changes nothing.
+        || message instanceof RingMessage.AwaitingQuorum
+        || message instanceof RingMessage.LeavesRequest
+        || message instanceof RingMessage.LeavesReply)) {
+      // A late refusal, one in response to a partition search, or a message that concerns
+      // clients changes nothing.
       throw new IllegalStateException("unexpected message type: " + message);
     }
   }
@@ -247,6 +269,7 @@ public final class Ring implements RingView {
   }
 
   /** See {@link io.kringle.ring.Inbound} for this and the following network events. */
+  @Override
   public void unreachable(Peer peer, String reason) {
     if (membership.isMember()) {
       if (probes.isInFlight(peer)) {
@@ -257,16 +280,19 @@ public final class Ring implements RingView {
     }
   }
 
+  @Override
   public void contactFailed(Endpoint endpoint, String reason) {
     membership.contactFailed(endpoint, reason);
     searchFailed(endpoint);
   }
 
+  @Override
   public void contactIsSelf(Endpoint endpoint) {
     membership.contactIsSelf(endpoint);
     searchFailed(endpoint);
   }
 
+  @Override
   public void dialBackFailed(Endpoint endpoint, boolean certain, String reason) {
     membership.dialBackFailed(endpoint, certain, reason);
     searchFailed(endpoint);
@@ -276,10 +302,12 @@ public final class Ring implements RingView {
    * A permanent refusal by a seed is a configuration error, and ends the join. Any other node may
    * simply have taken over the address of a remembered peer.
    */
+  @Override
   public void contactRefused(Endpoint endpoint, String reason) {
     refused(endpoint, Optional.empty(), reason);
   }
 
+  @Override
   public void otherRing(Endpoint endpoint, OtherRing ring, String reason) {
     refused(endpoint, Optional.of(ring), reason);
   }
@@ -321,6 +349,7 @@ public final class Ring implements RingView {
    * leaves notifies its listeners, and must stop. A node with leaves continues: the ring knows this
    * process, and refuses the other.
    */
+  @Override
   public void duplicateDetected(String reason) {
     membership.duplicateDetected(reason);
     if (isActive() && leafSet().peers().isEmpty()) {
@@ -334,6 +363,7 @@ public final class Ring implements RingView {
   }
 
   /** Returns the id of this node's ring; empty until it is known. */
+  @Override
   public Optional<Id> ringId() {
     return membership.ringId();
   }
@@ -366,7 +396,7 @@ public final class Ring implements RingView {
   @Override
   public void suspect(Peer peer) {
     boolean unseen = !failedPeers.contains(peer) && !probes.isInFlight(peer);
-    if (membership.isMember() && unseen && !leafSet.isSelf(peer)) {
+    if (membership.isMember() && unseen && !leafSet.isSelf(peer) && !peer.isClient()) {
       probes.begin(peer);
       leafSet
           .neighboursOf(peer)
@@ -391,10 +421,12 @@ public final class Ring implements RingView {
     leafSet.listen(listener);
   }
 
+  @Override
   public int probing() {
     return probes.size();
   }
 
+  @Override
   public int failed() {
     return failedPeers.size();
   }
@@ -402,6 +434,7 @@ public final class Ring implements RingView {
   /**
    * Throws an {@link IllegalStateException} if an invariant is violated. Holds after every step.
    */
+  @Override
   public void checkInvariants() {
     probes.checkInvariants(self);
     for (Peer leaf : leafSet().peers()) {

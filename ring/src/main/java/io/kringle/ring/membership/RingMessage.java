@@ -121,4 +121,24 @@ public sealed interface RingMessage extends Message {
       leaves = Ranges.atMost("leaves", MAX_PEERS, leaves);
     }
   }
+
+  /**
+   * A client's request for the receiver's leaves, which also checks that the receiver is alive. A
+   * node that is not active replies with {@link JoinRefused}.
+   *
+   * @param digest that of the receiver's previous reply, or 0
+   */
+  record LeavesRequest(long digest) implements RingMessage {}
+
+  /**
+   * The reply to a {@link LeavesRequest}.
+   *
+   * @param members the sender, its leaves, and its next hop towards the client's id; empty if the
+   *     request had the current digest
+   */
+  record LeavesReply(Id ringId, long digest, List<Peer> members) implements RingMessage {
+    public LeavesReply {
+      members = Ranges.atMost("members", MAX_PEERS, members);
+    }
+  }
 }

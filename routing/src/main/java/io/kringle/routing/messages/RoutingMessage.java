@@ -17,6 +17,9 @@ public sealed interface RoutingMessage extends Message {
   /** The maximum number of peers per message; more than a row with a leaf set, or 512 holders. */
   int MAX_PEERS = 1_024;
 
+  /** The maximum number of members per referral; a sender names two. */
+  int MAX_REFERRED = 16;
+
   /** The kind of message in a hop. */
   enum Kind {
     /** A one-way message to the owner of a key. */
@@ -52,6 +55,17 @@ public sealed interface RoutingMessage extends Message {
 
   /** Refuses a hop: the sender has not joined, or is not the owner and knows no closer node. */
   record Nack(long sequence) implements RoutingMessage {}
+
+  /**
+   * Refuses a client's hop that a member would forward, so that the client dials the owner itself.
+   *
+   * @param members at least one member that is closer to the key than the sender
+   */
+  record Referral(long sequence, List<Peer> members) implements RoutingMessage {
+    public Referral {
+      members = Ranges.atMost("members", MAX_REFERRED, members);
+    }
+  }
 
   /** Returns a copy of a message that waits for a silent owner, in case the sender dies too. */
   record Stuck(long request, Id key, Bytes body) implements RoutingMessage {}

@@ -14,7 +14,8 @@ import java.util.stream.Stream;
  * figure 1.
  *
  * <p>The next hop is the closest leaf, or shares more digits with the key than this node, or shares
- * as many and is closer. So messages do not loop while leaf sets are consistent.
+ * as many and is closer. So messages do not loop while leaf sets are consistent. A client has no
+ * routing table, and chooses the closest member that it knows.
  */
 public final class NextHop {
   private final RingView ring;
@@ -37,6 +38,9 @@ public final class NextHop {
    * closer, which does not imply that this node is the owner.
    */
   public Optional<Peer> towards(Id key, List<Id> avoided) {
+    if (ring.self().isClient()) {
+      return ring.closestMember(key, member -> !avoided.contains(member.id()));
+    }
     refresh();
     if (own.contains(key)) {
       return Optional.empty();
@@ -54,6 +58,17 @@ public final class NextHop {
       }
     }
     return anyCloser(key, avoided);
+  }
+
+  /**
+   * Returns the members that a client should ask instead of this node: the next hop, and the best
+   * leaf in case that one is dead. Only members that are closer and can be dialled qualify.
+   */
+  public List<Peer> referral(Id key, Peer next) {
+    return Stream.concat(Stream.of(next), ring.closestMember(key, any -> true).stream())
+        .filter(peer -> peer.endpoint().isDialable() && key.isCloserTo(peer.id(), ring.self().id()))
+        .distinct()
+        .toList();
   }
 
   /** Whether {@code peer} owns {@code key} according to the leaves, and so has no substitute. */

@@ -74,7 +74,9 @@ public final class Pings {
   void askForRow(Peer peer, int row) {
     Target request = new Target(peer, row);
     boolean isSelf = peer.id().equals(ring.self().id());
-    boolean isPossible = !isSelf && !ring.isFailed(peer.id()) && asked.size() < MAX_PINGS;
+    boolean isBetweenMembers = !peer.isClient() && !ring.self().isClient();
+    boolean isPossible =
+        isBetweenMembers && !isSelf && !ring.isFailed(peer.id()) && asked.size() < MAX_PINGS;
     if (isPossible && !asked.contains(request)) {
       ask(request, 1);
     }

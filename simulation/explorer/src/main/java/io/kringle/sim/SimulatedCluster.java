@@ -32,6 +32,7 @@ public final class SimulatedCluster<N extends NodeUnderTest> {
   private final int max;
   private final int founders;
   private final List<SimulatedProcess<N>> processes = new ArrayList<>();
+  private final List<SimulatedProcess<N>> clients = new ArrayList<>();
   private boolean faultless = true;
 
   /** Creates an empty cluster that grows to at most {@code max} processes. */
@@ -60,16 +61,35 @@ public final class SimulatedCluster<N extends NodeUnderTest> {
     }
   }
 
-  private SimulatedProcess<N> newProcess() {
-    List<Endpoint> seeds =
-        IntStream.range(0, founders).mapToObj(SimulatedProcess::endpoint).toList();
+  /**
+   * Starts a client. It is not among the {@link #processes}, so no fault chooses it and no check of
+   * the ring counts it.
+   */
+  public SimulatedProcess<N> addClient() {
     SimulatedProcess<N> added =
-        new SimulatedProcess<>(context, factory, processes.size(), seeds, this::joined);
+        new SimulatedProcess<>(context, factory, max + clients.size(), true, seeds(), client -> {});
+    clients.add(added);
+    added.start();
+    return added;
+  }
+
+  /** Returns all clients ever created. */
+  public List<SimulatedProcess<N>> clients() {
+    return List.copyOf(clients);
+  }
+
+  private List<Endpoint> seeds() {
+    return IntStream.range(0, founders).mapToObj(SimulatedProcess::endpoint).toList();
+  }
+
+  private SimulatedProcess<N> newProcess() {
+    SimulatedProcess<N> added =
+        new SimulatedProcess<>(context, factory, processes.size(), false, seeds(), this::joined);
     processes.add(added);
     return added;
   }
 
-  /** Returns all processes ever created. */
+  /** Returns the processes of all members ever created. */
   public List<SimulatedProcess<N>> processes() {
     return List.copyOf(processes);
   }

@@ -63,16 +63,19 @@ public final class SimulatedProcess<N extends NodeUnderTest> {
       RunContext context,
       NodeFactory<N> factory,
       int number,
+      boolean isClient,
       List<Endpoint> seeds,
       Consumer<SimulatedProcess<N>> joined) {
     this.context = context;
     this.factory = factory;
     this.number = number;
-    this.endpoint = endpoint(number);
+
     this.seeds = List.copyOf(seeds);
     this.joined = joined;
     this.keepsRecords = factory.keepsRecords();
-    this.self = new Peer(context.random().id(), endpoint, context.random().word());
+    Id id = context.random().id();
+    this.endpoint = isClient ? Endpoint.ofClient(id) : endpoint(number);
+    this.self = new Peer(id, endpoint, context.random().word());
     this.chance = new SplittableRandom(self.incarnation());
   }
 
@@ -90,7 +93,7 @@ public final class SimulatedProcess<N extends NodeUnderTest> {
     if (disk.isLogDamaged()) {
       damagedLogFound();
     }
-    if (!keepsRecords) {
+    if (!keepsRecords || self.isClient()) {
       self = new Peer(self.id(), endpoint, context.random().word());
     }
     remembered = new RememberedPeers(remembered.snapshot());
@@ -339,7 +342,7 @@ public final class SimulatedProcess<N extends NodeUnderTest> {
 
   @Override
   public String toString() {
-    return "node " + number + " (" + self.id().brief() + ")";
+    return (self.isClient() ? "client " : "node ") + number + " (" + self.id().brief() + ")";
   }
 
   /** One start of the process. Checks the node's invariants after its steps. */

@@ -9,11 +9,11 @@ import java.util.List;
 final class ExpectedRing {
   private ExpectedRing() {}
 
-  /** Returns whether each running node is in the ring, and knows both of its neighbours. */
+  /** Returns whether each running member is in the ring, and knows both of its neighbours. */
   static <S> boolean isWhole(Collection<SimulatedMember<S>> members) {
     List<SimulatedMember<S>> circle =
         members.stream()
-            .filter(SimulatedMember::isUp)
+            .filter(member -> member.isUp() && !member.isClient())
             .sorted(Comparator.comparing(SimulatedMember::id))
             .toList();
     for (int i = 0; i < circle.size(); i++) {

@@ -8,6 +8,7 @@ import io.kringle.ring.Endpoint;
 import io.kringle.ring.Message;
 import io.kringle.ring.wire.KryoCodec;
 import io.kringle.testkit.Simulation;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -21,7 +22,7 @@ import java.util.function.Consumer;
 final class SimulatedHost {
   private final KryoCodec codec = new KryoCodec(Schemas.all());
   private final Map<String, Object> settings;
-  private final NodeConfig shared;
+  private final Map<Map<String, Object>, NodeConfig> configs = new HashMap<>();
   private final Consumer<Kringle> beforeJoin;
   private final PayloadTypes payloadTypes;
   private final Simulation simulation;
@@ -38,7 +39,7 @@ final class SimulatedHost {
     this.payloadTypes = payloadTypes;
     this.beforeJoin = beforeJoin;
     this.settings = new LinkedHashMap<>(settings);
-    shared = NodeConfig.load(Optional.empty(), settings);
+    configs.put(this.settings, NodeConfig.load(Optional.empty(), settings));
     simulation = new Simulation(seed, this::throughBytes);
     lockstep = new Lockstep(simulation, options, this::toString);
   }
@@ -56,7 +57,7 @@ final class SimulatedHost {
   NodeConfig config(Map<String, ?> own) {
     Map<String, Object> merged = new LinkedHashMap<>(settings);
     merged.putAll(own);
-    return own.isEmpty() ? shared : NodeConfig.load(Optional.empty(), merged);
+    return configs.computeIfAbsent(merged, all -> NodeConfig.load(Optional.empty(), all));
   }
 
   Lockstep lockstep() {

@@ -11,6 +11,7 @@ import io.kringle.node.spi.NodeFuture;
 import io.kringle.node.spi.Step;
 import io.kringle.node.spi.json.PayloadTypes;
 import io.kringle.replication.ArcStorage;
+import io.kringle.replication.NoStorage;
 import io.kringle.ring.Codec;
 import io.kringle.ring.Endpoint;
 import io.kringle.ring.Id;
@@ -63,14 +64,17 @@ final class SimulatedInstance {
     this.directory = directory;
     this.seeds = List.copyOf(seeds);
     Identity identity = directory.identity();
-    Peer self = new Peer(identity.id(), at, identity.incarnation());
+    // A client keeps no records, so each of its starts is a new incarnation.
+    long incarnation = identity.incarnation() + (at.isClient() ? simulation.now() : 0);
+    Peer self = new Peer(identity.id(), at, incarnation);
     CompletableFuture<Parts> assembled = new CompletableFuture<>();
     node =
         simulation.start(
             self,
             bare -> {
               World world = log.watching(bare);
-              ArcStorage records = directory.records().open(world);
+              ArcStorage records =
+                  self.isClient() ? new NoStorage() : directory.records().open(world);
               NodeStack stack =
                   new NodeStack(
                       world, codec, self, StackConfig.of(config), records, directory.peers());

@@ -29,7 +29,7 @@ final class SimulatedMember<S> {
       SimulatedHost host,
       List<Endpoint> seeds,
       Function<Kringle, S> application) {
-    at = new Endpoint("node" + number, PORT);
+    at = config.client() ? Endpoint.ofClient(directory.id()) : new Endpoint("node" + number, PORT);
     this.config = config;
     this.directory = directory;
     log = new NodeLog(host.simulation()::now);
@@ -64,6 +64,10 @@ final class SimulatedMember<S> {
 
   NodeLog log() {
     return log;
+  }
+
+  boolean isClient() {
+    return at.isClient();
   }
 
   boolean isUp() {

@@ -159,6 +159,14 @@ public final class SimulatedRing<S> implements AutoCloseable {
     return members.size() - 1;
   }
 
+  /**
+   * Starts a new {@linkplain io.kringle.KringleBuilder#client client}, and returns its number. Its
+   * seeds are the first three running members. All faults apply to it as to any node.
+   */
+  public int addClient() {
+    return add(Map.of("client", true));
+  }
+
   /** Kills a node as {@code kill -9} does. Its peers notice, and its durable data survives. */
   public void crash(int node) {
     up(node).end("crashes", simulation::kill);
@@ -340,7 +348,7 @@ public final class SimulatedRing<S> implements AutoCloseable {
     return Duration.ofNanos(simulation.now());
   }
 
-  /** Returns whether all running nodes are in one ring, and each knows both of its neighbours. */
+  /** Returns whether all running members are in one ring, and each knows both of its neighbours. */
   public boolean isWhole() {
     return ExpectedRing.isWhole(members);
   }
@@ -389,7 +397,7 @@ public final class SimulatedRing<S> implements AutoCloseable {
 
   private List<Endpoint> seeds() {
     return members.stream()
-        .filter(SimulatedMember::isActive)
+        .filter(member -> member.isActive() && !member.isClient())
         .limit(SEEDS)
         .map(SimulatedMember::endpoint)
         .toList();

@@ -47,6 +47,7 @@ public record NodeConfig(
     Optional<Id> id,
     int expect,
     boolean mayStartRing,
+    boolean client,
     int replicas,
     Durability durability,
     Duration startTimeout,
@@ -92,13 +93,18 @@ public record NodeConfig(
         "keep-place",
         "must be between 1s and 24h",
         keepPlace);
-    if (advertise.isEmpty() && listen.isWildcard()) {
+    if (!client && advertise.isEmpty() && listen.isWildcard()) {
       throw new IllegalArgumentException(
           ("kringle.listen is the wildcard address %s, which other nodes cannot connect to: set"
                   + " kringle.advertise (--advertise HOST:PORT)")
               .formatted(listen));
     }
-    if (storageProvider(storage, data).isPersistent() && data.isEmpty()) {
+    require(
+        !client || !security.mode().equals(Optional.of(PeerAuthenticator.Mode.PUBLIC)),
+        "client",
+        "must be false in a public ring, whose defences protect only members",
+        client);
+    if (!client && storageProvider(storage, data).isPersistent() && data.isEmpty()) {
       throw new IllegalArgumentException(
           "the storage engine %s (kringle.store.engine) needs a directory: set kringle.data"
               .formatted(storage.engine().orElseThrow()));
@@ -109,7 +115,10 @@ public record NodeConfig(
 
   /** Returns whether records survive a restart. */
   public boolean persistsRecords() {
-    return data.isPresent() && durability != Durability.MEMORY && storageProvider().isPersistent();
+    return !client
+        && data.isPresent()
+        && durability != Durability.MEMORY
+        && storageProvider().isPersistent();
   }
 
   /** Returns the limits of gateway requests and key lookups: a feature's, or else the widest. */
@@ -241,6 +250,7 @@ public record NodeConfig(
         text(config, "id").map(NodeConfig::id),
         config.getInt("expect"),
         config.getBoolean("may-start-ring"),
+        config.getBoolean("client"),
         config.getInt("replicas"),
         durability(config.getString("durability")),
         config.getDuration("start-timeout"),

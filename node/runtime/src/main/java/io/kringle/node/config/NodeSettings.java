@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Properties;
+import java.util.regex.Pattern;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -21,6 +22,8 @@ import org.slf4j.LoggerFactory;
  */
 public final class NodeSettings {
   private static final Logger LOG = LoggerFactory.getLogger(NodeSettings.class);
+
+  private static final Pattern LOOPBACK = Pattern.compile("(localhost|127[.\\d]+|\\[::1]):\\d+");
 
   private final KnownSettings known;
   private final Config settings;
@@ -72,15 +75,29 @@ public final class NodeSettings {
               sources
                   .file()
                   .map(file -> SettingsFile.read(file, known))
-                  .orElseGet(ConfigFactory::empty),
-              parsed(sources.defaults(), "default of " + sources.caller()))) {
+                  .orElseGet(ConfigFactory::empty))) {
         known.rejectUnknown(source);
         merged = merged.withFallback(source);
       }
-      return new NodeSettings(known, merged.withFallback(known.defaults()).resolve());
+      Config own = parsed(sources.defaults(), "default of " + sources.caller());
+      known.rejectUnknown(own);
+      Config defaults = own.withFallback(known.defaults());
+      Config all = merged.withFallback(defaults).resolve();
+      if (all.getBoolean("client")) {
+        all = merged.withFallback(clientDefaults(all)).withFallback(defaults).resolve();
+      }
+      return new NodeSettings(known, all);
     } catch (ConfigException invalid) {
       throw new IllegalArgumentException(firstLine(invalid), invalid);
     }
+  }
+
+  /**
+   * A client listens on any free port, and on all interfaces only if its ring is on other hosts.
+   */
+  private static Config clientDefaults(Config all) {
+    boolean isLocal = all.getStringList("seeds").stream().allMatch(LOOPBACK.asMatchPredicate());
+    return parsed(Map.of("listen", isLocal ? "127.0.0.1:0" : "0.0.0.0:0"), "default of a client");
   }
 
   private static Config parsed(Map<String, ?> settings, String origin) {

@@ -121,7 +121,9 @@ final class ProcessNode implements NodeInstance {
             new TcpIdentity(
                 identity.id(),
                 identity.incarnation(),
-                config.advertise(),
+                config.client()
+                    ? Optional.of(Endpoint.ofClient(identity.id()))
+                    : config.advertise(),
                 security.identification()));
     periodicTasks =
         List.of(
@@ -290,7 +292,7 @@ final class ProcessNode implements NodeInstance {
     } else {
       entered = ask((target, done) -> target.join(config.seeds(), done));
       entered =
-          config.mayStartRing()
+          config.mayStartRing() && !self().isClient()
               ? entered.handle(this::orCreate).thenCompose(Function.identity())
               : entered;
     }
@@ -344,7 +346,7 @@ final class ProcessNode implements NodeInstance {
   /** Probes the previous address for this identity, to detect a start from a copied directory. */
   private void checkPreviousAddress() {
     endpointBefore
-        .filter(before -> !before.equals(self().endpoint()))
+        .filter(before -> !self().isClient() && !before.equals(self().endpoint()))
         .ifPresent(before -> inStep(() -> transport.probePreviousAddress(before)));
   }
 
@@ -352,7 +354,7 @@ final class ProcessNode implements NodeInstance {
     data.ifPresent(
         directory -> {
           directory.joinedRing(ring);
-          directory.servesAt(self().endpoint());
+          directory.servesAt(self().isClient() ? transport.listening() : self().endpoint());
         });
     return ring;
   }

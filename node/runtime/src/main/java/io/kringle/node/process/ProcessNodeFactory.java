@@ -1,5 +1,6 @@
 package io.kringle.node.process;
 
+import io.kringle.KringleException;
 import io.kringle.node.config.NodeConfig;
 import io.kringle.node.files.DataDirectory;
 import io.kringle.node.files.Identity;
@@ -16,6 +17,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -87,10 +89,25 @@ final class ProcessNodeFactory implements NodeInstance.Factory {
                 () ->
                     new Identity(
                         security().idWithoutData(drawnId), random.nextLong(), Optional.empty()));
+    Function<Endpoint, ProcessNode> startAt =
+        at -> new ProcessNode(config, at, identity, security(), runtime, data, disk, broken);
     ProcessNode instance =
-        new ProcessNode(config, listen, identity, security(), runtime, data, disk, broken);
+        startAtPreviousPort(data, startAt).orElseGet(() -> startAt.apply(listen));
     listen = new Endpoint(listen.host(), instance.listeningPort());
     return instance;
+  }
+
+  /** Starts a client at the port of its last run, where its peers look for it, if that is free. */
+  private Optional<ProcessNode> startAtPreviousPort(
+      Optional<DataDirectory> data, Function<Endpoint, ProcessNode> startAt) {
+    try {
+      return data.filter(any -> config.client() && listen.port() == 0)
+          .flatMap(DataDirectory::endpointBefore)
+          .map(before -> startAt.apply(new Endpoint(listen.host(), before.port())));
+    } catch (KringleException portTaken) {
+      // Any other cause also fails the next attempt, which reports it.
+      return Optional.empty();
+    }
   }
 
   private DataDirectory open() {

@@ -49,7 +49,8 @@ final class ProvisionalRing implements RingListener {
 
   /** Returns whether this ring would be given up for another. */
   boolean isProvisional() {
-    return (config.mayStartRing() || config.expect() > 0)
+    return !config.client()
+        && (config.mayStartRing() || config.expect() > 0)
         && node.ring().leafSet().isWholeRing()
         && node.ring().leafSet().peers().size() < config.replicas()
         && node.holdsNoData();

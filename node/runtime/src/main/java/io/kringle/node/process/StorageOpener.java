@@ -5,6 +5,7 @@ import io.kringle.node.files.DamagedRecords;
 import io.kringle.node.files.DataDirectory;
 import io.kringle.node.spi.ApiFailures;
 import io.kringle.replication.ArcStorage;
+import io.kringle.replication.NoStorage;
 import io.kringle.ring.membership.RememberedPeers;
 import io.kringle.ring.wire.KryoCodec;
 import io.kringle.storage.DamagedStorageException;
@@ -17,6 +18,10 @@ import java.util.concurrent.Executor;
 record StorageOpener(NodeConfig config, KryoCodec codec, RememberedPeers remembered) {
   /** Opens the storage; {@code steps} runs its callbacks in steps of the node. */
   ArcStorage open(Optional<DataDirectory> data, Executor steps) {
+    if (config.client()) {
+      data.filter(DataDirectory::holdsRecords).ifPresent(StorageOpener::refuseReplicas);
+      return new NoStorage();
+    }
     NodeConfig.Storage settings = config.storage();
     StorageOptions options =
         new StorageOptions(
@@ -30,6 +35,13 @@ record StorageOpener(NodeConfig config, KryoCodec codec, RememberedPeers remembe
     } catch (IOException unreadable) {
       throw ApiFailures.cannotStart(String.valueOf(unreadable.getMessage()), unreadable);
     }
+  }
+
+  /** The replica groups count on these records, and a client would never serve them. */
+  private static void refuseReplicas(DataDirectory directory) {
+    throw ApiFailures.cannotStart(
+        "a client cannot use a data directory that holds replicas (%s): start the node without --client (kringle.client) and run 'kringle leave' first, or give the client another directory"
+            .formatted(directory.records()));
   }
 
   private ArcStorage open(Optional<DataDirectory> data, StorageOptions options) throws IOException {

@@ -3,6 +3,7 @@ package io.kringle.sim.stack;
 import io.kringle.node.config.StackConfig;
 import io.kringle.replication.ArcStatus;
 import io.kringle.replication.ArcStorage;
+import io.kringle.replication.NoStorage;
 import io.kringle.replication.protocol.Redundancy;
 import io.kringle.ring.Codec;
 import io.kringle.ring.Endpoint;
@@ -62,7 +63,7 @@ public final class StackNodeFactory implements NodeFactory<StackNode> {
       Optional.ofNullable(latest.get(self.endpoint()))
           .ifPresent(last -> outlived.addAll(last.arcs()));
     }
-    ArcStorage storage = filter.around(disk.open(world));
+    ArcStorage storage = self.isClient() ? new NoStorage() : filter.around(disk.open(world));
     StackNode node = new StackNode(world, codec, self, config, remembered, storage, filter);
     latest.put(self.endpoint(), node);
     observer.accept(node);

@@ -1,0 +1,58 @@
+package io.kringle.node;
+
+import io.kringle.node.spi.MetricsSnapshot;
+import io.kringle.replication.ReplicationStats;
+import io.kringle.replication.SpaceLevel;
+import io.kringle.replication.StorageSpace;
+import io.kringle.ring.membership.Membership;
+import io.kringle.routing.RouterStats;
+
+/** Converts the statistics of the ring, routing and replication to metrics. */
+final class StackMetrics {
+
+  private StackMetrics() {}
+
+  static void add(Membership ring, MetricsSnapshot metrics) {
+    metrics
+        .gauge("ring.active", ring.isActive() ? 1 : 0)
+        .gauge("ring.leaves", ring.leafSet().peers().size())
+        .gauge("ring.probing", ring.probing())
+        .gauge("ring.failed", ring.failed());
+  }
+
+  static void add(RouterStats stats, MetricsSnapshot metrics) {
+    metrics
+        .counter("routing.routed", stats.routed())
+        .counter("routing.delivered", stats.delivered())
+        .counter("routing.forwarded", stats.forwarded())
+        .counter("routing.rerouted", stats.rerouted())
+        .counter("routing.lost", stats.lost())
+        .counter("routing.replies.from.cache", stats.repliesFromCache())
+        .gauge("routing.in.flight", stats.inFlight())
+        .gauge("routing.table.size", stats.tableSize());
+  }
+
+  static void add(ReplicationStats stats, MetricsSnapshot metrics) {
+    metrics
+        .gauge("replication.arcs", stats.arcs())
+        .gauge("replication.leading", stats.leading())
+        .gauge("replication.broken", stats.broken())
+        .gauge("replication.pending", stats.pending())
+        .gauge("replication.backups", stats.backupSnapshots())
+        .gauge("replication.restoring", stats.restoring())
+        .counter("replication.elections", stats.elections())
+        .counter("replication.applied", stats.applied())
+        .counter("replication.snapshots", stats.snapshots())
+        .counter("replication.sent", stats.sent())
+        .counter("replication.damaged", stats.damaged())
+        .counter("replication.recovered", stats.recovered())
+        .gauge("replication.writable", stats.space().level() == SpaceLevel.OK ? 1 : 0);
+    double used = 0;
+    double limit = 0;
+    if (stats.space() instanceof StorageSpace.Memory memory) {
+      used = (double) memory.usedBytes();
+      limit = (double) memory.limitBytes();
+    }
+    metrics.gauge("storage.memory.used.bytes", used).gauge("storage.memory.limit.bytes", limit);
+  }
+}
