@@ -49,4 +49,9 @@ public interface World {
    * world limits the rate to about one line a second of each kind.
    */
   default void report(Event event) {}
+
+  /** Returns the node's connections. */
+  default Links links() {
+    return Links.NONE;
+  }
 }

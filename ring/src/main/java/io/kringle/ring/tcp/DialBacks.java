@@ -89,7 +89,7 @@ final class DialBacks {
 
   /** Starts a dial-back if one is needed; returns whether the newcomer must wait for it. */
   boolean begin(Connection newcomer, Hello hello) {
-    if ((hello.features() & Handshake.WANTS_DIAL_BACK) == 0) {
+    if ((hello.features() & Handshake.WANTS_DIAL_BACK) == 0 || !hello.advertised().isDialable()) {
       return false;
     }
     long now = System.nanoTime();

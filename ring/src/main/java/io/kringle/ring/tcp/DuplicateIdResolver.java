@@ -64,6 +64,7 @@ final class DuplicateIdResolver {
 
   private boolean conflicts(Peer known, Hello hello) {
     return known.incarnation() == hello.incarnation()
+        && known.endpoint().isDialable()
         && !known.endpoint().equals(hello.advertised())
         && !hello.advertised().equals(moved.get(hello.id()));
   }

@@ -94,7 +94,10 @@ final class Sockets {
 
   /** Connects, and reports a failure to {@code failed}. */
   void connect(Endpoint to, ChannelHandler handler, Consumer<ConnectFailure> failed) {
-    if (NetUtil.isValidIpV4Address(to.host()) || NetUtil.isValidIpV6Address(to.host())) {
+    if (!to.isDialable()) {
+      loop.execute(
+          () -> failed.accept(new ConnectFailure(false, "the node accepts no connections")));
+    } else if (NetUtil.isValidIpV4Address(to.host()) || NetUtil.isValidIpV6Address(to.host())) {
       connect(new InetSocketAddress(to.host(), to.port()), to, handler, failed);
     } else {
       resolve(to).thenAcceptAsync(address -> connect(address, to, handler, failed), loop);

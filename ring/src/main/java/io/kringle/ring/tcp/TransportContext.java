@@ -1,5 +1,6 @@
 package io.kringle.ring.tcp;
 
+import io.kringle.ring.Endpoint;
 import io.kringle.ring.Id;
 import io.kringle.ring.Inbound;
 import io.kringle.ring.LogThrottle;
@@ -38,7 +39,7 @@ record TransportContext(
   static final String NOT_MEANT = "this is node ";
 
   Hello hello(int dial, Optional<Id> wanted) {
-    boolean isNewcomer = wanted.isEmpty() && ring.isJoining();
+    boolean isNewcomer = wanted.isEmpty() && ring.isJoining() && self.endpoint().isDialable();
     return greeting(false, dial, wanted, isNewcomer ? Handshake.WANTS_DIAL_BACK : 0);
   }
 
@@ -88,6 +89,14 @@ record TransportContext(
       throw HandshakeException.permanent(
           "node %s advertises the unreachable address %s: %s"
               .formatted(hello.id().brief(), hello.advertised(), unreachable.get()));
+    }
+    Endpoint at = hello.advertised();
+    if (!at.isDialable()
+        && !at.equals(Endpoint.ofClient(hello.id()))
+        && !at.equals(Endpoint.ofUnreachableMember(hello.id()))) {
+      throw HandshakeException.permanent(
+          "node %s advertises the placeholder of another node, %s"
+              .formatted(hello.id().brief(), at));
     }
     Optional<Id> own = ring.ringId();
     if (own.isPresent() && hello.ring().isPresent() && !own.equals(hello.ring())) {

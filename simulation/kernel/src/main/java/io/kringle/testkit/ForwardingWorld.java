@@ -2,6 +2,7 @@ package io.kringle.testkit;
 
 import io.kringle.ring.Endpoint;
 import io.kringle.ring.Event;
+import io.kringle.ring.Links;
 import io.kringle.ring.Message;
 import io.kringle.ring.Peer;
 import io.kringle.ring.Timer;
@@ -58,5 +59,10 @@ public class ForwardingWorld implements World {
   @Override
   public void report(Event event) {
     world.report(event);
+  }
+
+  @Override
+  public Links links() {
+    return world.links();
   }
 }

@@ -1,0 +1,66 @@
+package io.kringle.ring;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Shows a protocol the connections of its node, and takes addresses at which peers may be found.
+ * The default methods describe a network without connections, in which every message is secure.
+ */
+public interface Links {
+  /** The links of a simulated node. */
+  Links NONE = new Links() {};
+
+  /**
+   * A message that travels only on an encrypted connection on which the other side has proved its
+   * id. {@link World#send} opens one if necessary, and the receiver drops a message that arrives on
+   * any other. Such messages keep their order among themselves only.
+   */
+  interface SecureMessage extends Message {}
+
+  /** How a connection reaches its peer. */
+  enum Path {
+    DIRECT,
+    /** Direct, after both sides have dialled at once to open their NATs. */
+    PUNCHED,
+    RELAYED
+  }
+
+  /**
+   * An open connection.
+   *
+   * @param addresses where the peer probably accepts connections; empty if unknown
+   * @param roundTrip empty until it has been measured
+   */
+  record Link(Peer peer, Path path, List<Endpoint> addresses, Optional<Duration> roundTrip) {}
+
+  /** Returns the open connection to a node. */
+  default Optional<Link> to(Id peer) {
+    return Optional.empty();
+  }
+
+  /** Returns all open connections. */
+  default List<Link> all() {
+    return List.of();
+  }
+
+  /**
+   * Offers addresses of a node that advertises none. They are dialled whenever a message needs a
+   * connection to it. A wrong address is harmless, because the handshake verifies the id.
+   */
+  default void hint(Id peer, List<Endpoint> addresses) {}
+
+  /** Returns the addresses at which this node listens, for others to use as hints. */
+  default List<Endpoint> ownAddresses() {
+    return List.of();
+  }
+
+  /**
+   * Returns why {@link SecureMessage}s for a peer are being dropped: it, or this node, cannot prove
+   * its id. The peer's part is known only after an attempt to send one.
+   */
+  default Optional<String> insecureReason(Id peer) {
+    return Optional.empty();
+  }
+}
