@@ -14,7 +14,7 @@ import java.util.function.Consumer;
  *
  * <p>A node receives a broadcast at most once, unless it restarts in between. Broadcasts are not
  * stored, so a node that is disconnected or is just joining may miss one. For reliable delivery,
- * publish to a topic.
+ * publish to a topic. A client can send broadcasts, but receives none.
  */
 public interface KringleBroadcasts {
   /** The maximum timeout of a broadcast. */
@@ -37,6 +37,7 @@ public interface KringleBroadcasts {
    *
    * @return a registration that removes the listener when closed
    * @throws IllegalStateException if this node already has {@link #MAX_LISTENERS} listeners
+   * @throws KringleException of kind {@code INVALID} if this node is a client
    */
   Registration listen(Consumer<BroadcastMessage> handler);
 

@@ -48,6 +48,7 @@ public interface KringleService<Q, A> {
    *     If it throws anything else or returns null, the call fails with {@code REFUSED}
    * @return a registration that removes the service from this node when closed
    * @throws IllegalArgumentException if this node already has a service with this name
+   * @throws KringleException of kind {@code INVALID} if this node is a client, which owns no keys
    */
   default Registration handle(Function<Q, A> handler) {
     return handle((request, call) -> handler.apply(request));
@@ -65,6 +66,7 @@ public interface KringleService<Q, A> {
    * @param handler as for {@link #handle(Function)}. A failed stage counts like a thrown exception
    * @return a registration that removes the service from this node when closed
    * @throws IllegalArgumentException if this node already has a service with this name
+   * @throws KringleException of kind {@code INVALID} if this node is a client, which owns no keys
    */
   Registration handleAsync(BiFunction<Q, CallContext, CompletionStage<A>> handler);
 

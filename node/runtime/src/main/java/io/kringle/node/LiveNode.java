@@ -100,7 +100,8 @@ public final class LiveNode implements Kringle {
             payloadTypes,
             platform.sideConnections(),
             platform.dataDirectory(),
-            config.storage().reserveBytes());
+            config.storage().reserveBytes(),
+            config.client());
     features = Features.all().stream().map(feature -> feature.runtime(context)).toList();
     features.forEach(feature -> apis.putAll(feature.apis()));
     leaving = new LeaveOperation(calls, platform, this::finishWorkToLeave, this::endLeft);

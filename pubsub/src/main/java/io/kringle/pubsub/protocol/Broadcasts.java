@@ -13,10 +13,12 @@ import io.kringle.pubsub.messages.RingWideMessage.Flood;
 import io.kringle.ring.Bytes;
 import io.kringle.ring.Failure;
 import io.kringle.ring.Id;
+import io.kringle.ring.Message;
 import io.kringle.ring.Peer;
 import io.kringle.ring.Result;
 import io.kringle.ring.RingView;
 import io.kringle.ring.World;
+import io.kringle.routing.AskOptions;
 import io.kringle.routing.Responder;
 import io.kringle.routing.Routing;
 import java.time.Duration;
@@ -31,7 +33,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Sends messages to every node of the ring, independently of topics. Messages are not stored, so a
- * node that is disconnected or joins during a broadcast may miss it.
+ * node that is disconnected or joins during a broadcast may miss it. A client receives nothing, and
+ * hands its own messages to the owner of its id.
  *
  * <p>Invariant: the listener receives a message at most once. Its id is remembered for as long as a
  * copy is expected. While 65 536 ids are remembered, a new broadcast is forwarded but not
@@ -109,17 +112,27 @@ public final class Broadcasts {
       return;
     }
     Peer self = ring.self();
+    // A client leaves time for the response to come back.
+    long millis = timeout.toMillis() - (self.isClient() ? timeout.toMillis() / 4 : 0);
     BroadcastRequest all =
-        new BroadcastRequest(nextId(), self, self.id(), self.id(), 0, timeout.toMillis(), payload);
-    later(
-        () ->
-            spread(
-                all,
-                reached ->
-                    done.accept(
-                        Result.ok(
-                            new BroadcastReach(
-                                reached.nodes(), reached.exact(), reached.depth())))));
+        new BroadcastRequest(nextId(), self, self.id(), self.id(), 0, millis, payload);
+    if (self.isClient()) {
+      routing.ask(
+          self.id(),
+          all,
+          AskOptions.within(timeout),
+          result -> done.accept(Result.ok(reach(result))));
+    } else {
+      later(() -> spread(all, reached -> done.accept(Result.ok(reach(Result.ok(reached))))));
+    }
+  }
+
+  /** Without a response, any number of nodes may have received the message. */
+  private static BroadcastReach reach(Result<Message> result) {
+    return result instanceof Result.Ok<Message> ok
+            && ok.value() instanceof BroadcastResponse reached
+        ? new BroadcastReach(reached.nodes(), reached.exact(), reached.depth())
+        : new BroadcastReach(0, false, 0);
   }
 
   /**
@@ -145,8 +158,15 @@ public final class Broadcasts {
       later(() -> done.accept(Result.failed(refusal.get())));
       return;
     }
-    Flood flood = new Flood(nextId(), ring.self(), hops, payload);
-    later(() -> done.accept(Result.ok(forward(flood, ring.self()))));
+    Peer self = ring.self();
+    if (self.isClient()) {
+      Flood flood = new Flood(nextId(), self, hops - 1, payload);
+      boolean isSent = ring.home().filter(home -> world.send(home, flood)).isPresent();
+      later(() -> done.accept(Result.ok(isSent ? 1 : 0)));
+    } else {
+      Flood flood = new Flood(nextId(), self, hops, payload);
+      later(() -> done.accept(Result.ok(forward(flood, self))));
+    }
   }
 
   private Optional<Failure> refusal(Bytes payload) {

@@ -3,6 +3,7 @@ package io.kringle.pubsub.runtime;
 import io.kringle.BroadcastMessage;
 import io.kringle.BroadcastReach;
 import io.kringle.KringleBroadcasts;
+import io.kringle.KringleException;
 import io.kringle.KringleFuture;
 import io.kringle.Registration;
 import io.kringle.node.spi.Arguments;
@@ -35,8 +36,9 @@ final class LiveBroadcasts implements KringleBroadcasts {
   private final Handlers where;
   private final Listeners listeners;
 
-  LiveBroadcasts(CallQueue calls, Handlers where) {
+  LiveBroadcasts(CallQueue calls, Handlers where, boolean isClient) {
     this(calls, where, new Listeners());
+    listeners.isClient = isClient;
   }
 
   private LiveBroadcasts(CallQueue calls, Handlers where, Listeners listeners) {
@@ -49,6 +51,7 @@ final class LiveBroadcasts implements KringleBroadcasts {
     private final AtomicInteger count = new AtomicInteger();
     private final List<Handler> all = new CopyOnWriteArrayList<>();
     private final AtomicLong dropped = new AtomicLong();
+    private volatile boolean isClient;
   }
 
   @Override
@@ -59,6 +62,11 @@ final class LiveBroadcasts implements KringleBroadcasts {
   @Override
   public Registration listen(Consumer<BroadcastMessage> handler) {
     Handler added = new Handler(Objects.requireNonNull(handler, "the handler is null"), where);
+    if (listeners.isClient) {
+      throw new KringleException(
+          KringleException.Kind.INVALID,
+          "a client receives no broadcasts; subscribe to a topic instead");
+    }
     if (listeners.count.incrementAndGet() > MAX_LISTENERS) {
       listeners.count.decrementAndGet();
       throw new IllegalStateException(
@@ -91,6 +99,7 @@ final class LiveBroadcasts implements KringleBroadcasts {
   }
 
   void attach(ProtocolStack stack) {
+    listeners.isClient = stack.ring().self().isClient();
     TopicsLayer.broadcasts(stack).listen(this::heard);
   }
 

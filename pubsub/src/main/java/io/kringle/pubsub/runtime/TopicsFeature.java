@@ -51,7 +51,7 @@ public final class TopicsFeature implements Feature {
   public FeatureRuntime runtime(NodeContext context) {
     return new Api(
         new LiveTopics(context.calls(), context.handlerPools().get(), context.payloadTypes()),
-        new LiveBroadcasts(context.calls(), context.handlerPools().get()));
+        new LiveBroadcasts(context.calls(), context.handlerPools().get(), context.isClient()));
   }
 
   private record Api(LiveTopics topics, LiveBroadcasts broadcasts) implements FeatureRuntime {

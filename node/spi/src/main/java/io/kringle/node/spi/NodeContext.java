@@ -24,6 +24,8 @@ import java.util.function.Supplier;
  *     own name from {@link FeatureRuntime#attach} on, when the directory is locked; empty if the
  *     node has none, and in a simulation
  * @param diskReserveBytes the free disk space below which the node rejects writes
+ * @param isClient whether the node is configured as a client. A node that no other can reach may
+ *     also become one later; the stack that {@link FeatureRuntime#attach} gets tells that
  */
 public record NodeContext(
     Kringle node,
@@ -36,7 +38,8 @@ public record NodeContext(
     PayloadTypes payloadTypes,
     Optional<SideConnections> sideConnections,
     Optional<Path> dataDirectory,
-    long diskReserveBytes) {
+    long diskReserveBytes,
+    boolean isClient) {
 
   /**
    * Returns the configured name and tags of the node. Unlike {@code node().members().self()}, this

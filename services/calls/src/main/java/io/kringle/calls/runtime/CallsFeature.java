@@ -60,7 +60,8 @@ public final class CallsFeature implements Feature {
             context.settings().get(CallsConfig.class),
             context.admission(),
             clock::nanos,
-            new HandlerResults(context.meters(), context.payloadTypes()));
+            new HandlerResults(context.meters(), context.payloadTypes()),
+            context.isClient());
     ServiceCalls outgoing = new ServiceCalls(clock::nanos, context.meters());
     return new Api(
         new LiveServices(

@@ -2,6 +2,7 @@ package io.kringle.calls.runtime;
 
 import io.kringle.CallContext;
 import io.kringle.CallOptions;
+import io.kringle.KringleException;
 import io.kringle.calls.IdempotencyStore;
 import io.kringle.calls.ServiceResponse;
 import io.kringle.node.spi.CallQueue;
@@ -29,6 +30,8 @@ import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Dispatches incoming requests to the application's services, and sends the responses.
@@ -37,6 +40,8 @@ import org.jspecify.annotations.Nullable;
  * Further requests are rejected.
  */
 final class ServiceDispatcher {
+  private static final Logger LOG = LoggerFactory.getLogger(ServiceDispatcher.class);
+
   /** The maximum number of substitutes that a rejection names. */
   private static final int OTHERS = 3;
 
@@ -63,6 +68,8 @@ final class ServiceDispatcher {
   /** The boot id of the current instance, drawn on first use. */
   private long bootId = BootIds.UNKNOWN;
 
+  private volatile boolean isClient;
+
   /** The handler of one service, on serialized requests. */
   @FunctionalInterface
   interface Handler {
@@ -87,7 +94,9 @@ final class ServiceDispatcher {
       CallsConfig limits,
       AdmissionController admission,
       LongSupplier nanos,
-      HandlerResults results) {
+      HandlerResults results,
+      boolean isClient) {
+    this.isClient = isClient;
     this.calls = calls;
     this.limits = limits;
     this.admission = admission;
@@ -97,6 +106,13 @@ final class ServiceDispatcher {
 
   /** Adds a service, or returns false if its name is taken. */
   boolean add(String service, Handler answering, ServiceOptions options, Handlers where) {
+    if (isClient) {
+      throw new KringleException(
+          KringleException.Kind.INVALID,
+          "a client owns no keys, so it cannot serve '"
+              + service
+              + "'; register the service on the members, or accept anycasts or tasks instead");
+    }
     String name = "service '" + service + "'";
     Service added =
         new Service(
@@ -118,6 +134,11 @@ final class ServiceDispatcher {
   }
 
   void attach(ProtocolStack stack) {
+    isClient = stack.ring().self().isClient();
+    if (isClient && !services.isEmpty()) {
+      LOG.warn(
+          "this node has become a client, so no calls reach its services {}", services.keySet());
+    }
     asking.forEach(Answer::release);
     asking.clear();
     inFlight.forget();
