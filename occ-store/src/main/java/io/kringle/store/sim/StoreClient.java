@@ -62,7 +62,7 @@ final class StoreClient {
 
   private void turn() {
     if (!stopped) {
-      List<SimulatedProcess<StackNode>> awake = ring.awake();
+      List<SimulatedProcess<StackNode>> awake = ring.callers();
       if (asked.filter(Request::isOpen).isEmpty() && !awake.isEmpty()) {
         asked = Optional.of(ask(node(awake), context.random().pick(keys)));
       }

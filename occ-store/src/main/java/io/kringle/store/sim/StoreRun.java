@@ -112,6 +112,7 @@ final class StoreRun {
     Optional<String> unhealed =
         harness
             .grow(config.nodes())
+            .or(() -> harness.addClients(config.clientNodes()))
             .or(this::serveUnderFaults)
             .or(this::readAll)
             .or(() -> harness.within(MAX_HEALING, this::checkWatcher));

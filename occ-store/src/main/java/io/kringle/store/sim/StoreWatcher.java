@@ -35,7 +35,7 @@ final class StoreWatcher {
   }
 
   void begin() {
-    List<SimulatedProcess<StackNode>> awake = ring.awake();
+    List<SimulatedProcess<StackNode>> awake = ring.callers();
     if (instance.filter(Session::duration).isEmpty() && !awake.isEmpty()) {
       instance = Optional.of(new Session(context.random().pick(awake)));
     }

@@ -31,6 +31,7 @@ public final class StoreWorkload implements Workload {
   public List<WorkloadOption> options() {
     return List.of(
         WorkloadOption.NODES,
+        WorkloadOption.CLIENT_NODES,
         WorkloadOption.SECONDS,
         StoreRun.CLIENTS,
         StoreRun.KEYS,

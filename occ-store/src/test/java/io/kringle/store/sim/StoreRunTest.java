@@ -11,6 +11,7 @@ import io.kringle.sim.workload.Measurements;
 import io.kringle.sim.workload.RunConfig;
 import io.kringle.sim.workload.RunResult;
 import io.kringle.sim.workload.SeedRuns;
+import io.kringle.sim.workload.WorkloadOption;
 import io.kringle.testkit.ForwardingWorld;
 import io.kringle.testkit.TestSize;
 import java.util.EnumSet;
@@ -32,7 +33,8 @@ class StoreRunTest {
           "crash,disk-loss,join,leave,pause,suspension,drift,loss,duplication,reordering,partition,slow-disk,full-disk,bit-rot");
 
   private static RunResult run(long seed, WorldFilter filter) {
-    return new StoreRun(RunConfig.of(seed, ALL).with(filter)).run();
+    return new StoreRun(RunConfig.of(seed, ALL).with(WorkloadOption.CLIENT_NODES, 0).with(filter))
+        .run();
   }
 
   @Test
@@ -103,9 +105,16 @@ class StoreRunTest {
     assertThat(runWithoutCounter(seed, ALL).violation()).as(bug).isEmpty();
   }
 
-  /** These seeds were found without counting clients, which would make them different runs. */
+  /**
+   * These seeds were found without counting clients and client nodes, which would make them
+   * different runs.
+   */
   private static RunResult runWithoutCounter(long seed, Set<FaultKind> faults) {
-    return new StoreRun(RunConfig.of(seed, faults).with(StoreRun.COUNTING_CLIENTS, 0)).run();
+    return new StoreRun(
+            RunConfig.of(seed, faults)
+                .with(WorkloadOption.CLIENT_NODES, 0)
+                .with(StoreRun.COUNTING_CLIENTS, 0))
+        .run();
   }
 
   /** Found with fewer kinds of faults, in merges of arcs. */

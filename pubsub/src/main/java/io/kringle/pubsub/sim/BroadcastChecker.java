@@ -70,7 +70,7 @@ final class BroadcastChecker {
         context.random().about(MEAN),
         () -> {
           if (!stopped) {
-            turn(ring.awake());
+            turn(ring.callers());
             begin(ring);
           }
         });

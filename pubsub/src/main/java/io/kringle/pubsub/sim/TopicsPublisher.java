@@ -71,7 +71,7 @@ final class TopicsPublisher {
   }
 
   private void turn() {
-    List<SimulatedProcess<StackNode>> awake = ring.awake();
+    List<SimulatedProcess<StackNode>> awake = ring.callers();
     if (!awake.isEmpty()) {
       SimulatedProcess<StackNode> at = context.random().pick(awake);
       String topic = context.random().pick(topics);
@@ -104,7 +104,7 @@ final class TopicsPublisher {
   }
 
   private void again(Publication publication) {
-    List<SimulatedProcess<StackNode>> awake = ring.awake();
+    List<SimulatedProcess<StackNode>> awake = ring.callers();
     if (!awake.isEmpty() && !stopped) {
       publish(context.random().pick(awake), publication);
     }

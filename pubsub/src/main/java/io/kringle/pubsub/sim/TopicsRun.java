@@ -109,6 +109,7 @@ final class TopicsRun {
     Optional<String> unhealed =
         harness
             .grow(config.nodes())
+            .or(() -> harness.addClients(config.clientNodes()))
             .or(this::limit)
             .or(this::publishUnderFaults)
             .or(this::readAll)

@@ -82,10 +82,19 @@ final class TopicsSubscriber {
   }
 
   private Optional<SimulatedProcess<StackNode>> home() {
-    List<SimulatedProcess<StackNode>> awake = ring.awake();
+    List<SimulatedProcess<StackNode>> awake = ring.callers();
     return place.isDurable()
         ? Optional.of(awake).filter(all -> !all.isEmpty()).map(context.random()::pick)
-        : awake.stream().filter(each -> each.number() == number % ring.founded()).findFirst();
+        : Optional.of(fixedHome()).filter(awake::contains);
+  }
+
+  /** Half of the subscribers run on a client node, if there are any. */
+  private SimulatedProcess<StackNode> fixedHome() {
+    List<SimulatedProcess<StackNode>> clients = ring.clients();
+    boolean isOnClient = !clients.isEmpty() && number / 2 % 2 == 0;
+    return isOnClient
+        ? clients.get(number / 3 % clients.size())
+        : ring.processes().get(number % ring.founded());
   }
 
   private void subscribe(SimulatedProcess<StackNode> at) {

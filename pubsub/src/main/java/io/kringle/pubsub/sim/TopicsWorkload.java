@@ -33,6 +33,7 @@ public final class TopicsWorkload implements Workload {
   public List<WorkloadOption> options() {
     return List.of(
         WorkloadOption.NODES,
+        WorkloadOption.CLIENT_NODES,
         WorkloadOption.SECONDS,
         TopicsRun.SUBSCRIBERS,
         TopicsRun.TOPICS,

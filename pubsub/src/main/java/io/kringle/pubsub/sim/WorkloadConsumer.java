@@ -79,7 +79,7 @@ final class WorkloadConsumer {
   }
 
   private void poll() {
-    List<SimulatedProcess<StackNode>> awake = ring.awake();
+    List<SimulatedProcess<StackNode>> awake = ring.callers();
     if (present.filter(Session::isAlive).isPresent()) {
       if (!settled && context.random().chance(LEAVES)) {
         present.get().leave();

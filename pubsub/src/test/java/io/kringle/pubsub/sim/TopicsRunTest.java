@@ -25,7 +25,7 @@ class TopicsRunTest {
       EnumSet.complementOf(EnumSet.of(FaultKind.POISON));
 
   private static RunResult run(long seed) {
-    return run(RunConfig.of(seed, WITHOUT_POISON));
+    return run(RunConfig.of(seed, WITHOUT_POISON).with(WorkloadOption.CLIENT_NODES, 0));
   }
 
   private static RunResult run(RunConfig config) {
@@ -84,7 +84,9 @@ class TopicsRunTest {
     "12008051, a node that was paused for half a minute heard a flood again",
   })
   void aSeedThatHasFoundABugUnderAllFaultsDoesSoNoMore(long seed, String bug) {
-    assertThat(run(RunConfig.of(seed, ALL)).violation()).as(bug).isEmpty();
+    assertThat(run(RunConfig.of(seed, ALL).with(WorkloadOption.CLIENT_NODES, 0)).violation())
+        .as(bug)
+        .isEmpty();
   }
 
   /** Its broadcast was to reach a node that the others were just about to miss. */

@@ -10,6 +10,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /**
  * Manages the node processes of one simulation run.
@@ -108,9 +109,16 @@ public final class SimulatedCluster<N extends NodeUnderTest> {
     return active().stream().filter(SimulatedProcess::isAwake).toList();
   }
 
-  /** Returns the node of a random awake process. There must be one. */
+  /** Returns the processes on which an application can run now: awake members and clients. */
+  public List<SimulatedProcess<N>> callers() {
+    return Stream.concat(
+            awake().stream(), clients.stream().filter(each -> each.isActive() && each.isAwake()))
+        .toList();
+  }
+
+  /** Returns the node of a random one of the {@link #callers}. There must be one. */
   public N anyAwakeNode() {
-    return context.random().pick(awake()).runningNode();
+    return context.random().pick(callers()).runningNode();
   }
 
   /** Returns the number of failed join attempts. */

@@ -11,6 +11,7 @@ import io.kringle.sim.WorldFilter;
 import io.kringle.sim.faults.FaultKind;
 import io.kringle.sim.workload.RunConfig;
 import io.kringle.sim.workload.RunResult;
+import io.kringle.sim.workload.WorkloadOption;
 import java.util.EnumSet;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -60,7 +61,9 @@ class PlantedTopicBugsTest {
 
   private static RunResult run(long seed, WorldFilter filter) {
     return new TopicsRun(
-            RunConfig.of(seed, EnumSet.complementOf(EnumSet.of(FaultKind.POISON))).with(filter))
+            RunConfig.of(seed, EnumSet.complementOf(EnumSet.of(FaultKind.POISON)))
+                .with(WorkloadOption.CLIENT_NODES, 0)
+                .with(filter))
         .run();
   }
 

@@ -99,13 +99,18 @@ class PlantedBugsTest {
       case WRONG_CLOCK -> ofLeases(seed, 40, 4, 3);
       case OLD_DISK -> withoutCounter(seed, OF_DISKS);
       case DOUBLED_INCREMENT ->
-          RunConfig.of(seed, FAULTS).with(StoreRun.CLIENTS, 1).with(StoreRun.COUNTING_CLIENTS, 8);
+          RunConfig.of(seed, FAULTS)
+              .with(WorkloadOption.CLIENT_NODES, 0)
+              .with(StoreRun.CLIENTS, 1)
+              .with(StoreRun.COUNTING_CLIENTS, 8);
       default -> withoutCounter(seed, FAULTS);
     };
   }
 
   private static RunConfig withoutCounter(long seed, Set<FaultKind> faults) {
-    return RunConfig.of(seed, faults).with(StoreRun.COUNTING_CLIENTS, 0);
+    return RunConfig.of(seed, faults)
+        .with(WorkloadOption.CLIENT_NODES, 0)
+        .with(StoreRun.COUNTING_CLIENTS, 0);
   }
 
   private static RunConfig ofLeases(long seed, int seconds, int clients, int keys) {

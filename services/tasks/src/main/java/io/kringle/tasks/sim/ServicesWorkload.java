@@ -27,7 +27,8 @@ public final class ServicesWorkload implements Workload {
 
   @Override
   public List<WorkloadOption> options() {
-    return List.of(WorkloadOption.NODES, WorkloadOption.SECONDS, TasksRun.TASKS);
+    return List.of(
+        WorkloadOption.NODES, WorkloadOption.CLIENT_NODES, WorkloadOption.SECONDS, TasksRun.TASKS);
   }
 
   @Override

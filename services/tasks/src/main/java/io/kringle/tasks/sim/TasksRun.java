@@ -150,6 +150,7 @@ final class TasksRun {
     Optional<String> unhealed =
         harness
             .grow(config.nodes())
+            .or(() -> harness.addClients(config.clientNodes()))
             .or(this::createQueue)
             .or(this::setRetryPolicy)
             .or(this::workUnderFaults)
@@ -228,7 +229,9 @@ final class TasksRun {
   }
 
   private void startWorkers() {
-    for (SimulatedProcess<StackNode> process : ring.active()) {
+    List<SimulatedProcess<StackNode>> hosts = new ArrayList<>(ring.active());
+    ring.clients().stream().filter(SimulatedProcess::isActive).forEach(hosts::add);
+    for (SimulatedProcess<StackNode> process : hosts) {
       StackNode node = process.runningNode();
       if (working.add(node)) {
         node.layer(TasksLayer.class)

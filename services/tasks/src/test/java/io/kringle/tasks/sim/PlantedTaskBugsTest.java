@@ -8,6 +8,7 @@ import io.kringle.ring.wire.KryoCodec;
 import io.kringle.sim.WorldFilter;
 import io.kringle.sim.faults.FaultKind;
 import io.kringle.sim.workload.RunConfig;
+import io.kringle.sim.workload.WorkloadOption;
 import java.util.EnumSet;
 import java.util.Map;
 import java.util.Optional;
@@ -66,7 +67,10 @@ class PlantedTaskBugsTest {
   }
 
   private static Optional<String> violation(long seed, WorldFilter filter) {
-    return new TasksRun(RunConfig.of(seed, EnumSet.allOf(FaultKind.class)).with(filter))
+    return new TasksRun(
+            RunConfig.of(seed, EnumSet.allOf(FaultKind.class))
+                .with(WorkloadOption.CLIENT_NODES, 0)
+                .with(filter))
         .run()
         .violation();
   }

@@ -7,6 +7,7 @@ import io.kringle.sim.workload.Measurements;
 import io.kringle.sim.workload.RunConfig;
 import io.kringle.sim.workload.RunResult;
 import io.kringle.sim.workload.SeedRuns;
+import io.kringle.sim.workload.WorkloadOption;
 import io.kringle.testkit.TestSize;
 import java.util.EnumSet;
 import java.util.Set;
@@ -18,7 +19,7 @@ class TasksRunTest {
   private static final Set<FaultKind> ALL = EnumSet.allOf(FaultKind.class);
 
   private static RunResult run(long seed) {
-    return new TasksRun(RunConfig.of(seed, ALL)).run();
+    return new TasksRun(RunConfig.of(seed, ALL).with(WorkloadOption.CLIENT_NODES, 0)).run();
   }
 
   @Test

@@ -9,6 +9,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.DoubleConsumer;
+import java.util.stream.Stream;
 
 /** Injects network faults into a simulation: loss, duplication, reordering and partitions. */
 final class LinkFaults {
@@ -74,7 +75,9 @@ final class LinkFaults {
   }
 
   private List<Id> ids() {
-    return ring.processes().stream().map(process -> process.self().id()).toList();
+    return Stream.concat(ring.processes().stream(), ring.clients().stream())
+        .map(process -> process.self().id())
+        .toList();
   }
 
   private void cutSomeLinks() {

@@ -53,7 +53,8 @@ final class ReplicaChecker {
     ring.awake().forEach(process -> awake.put(process.self(), process));
     List<ArcStatus> arcs = newest(of(ring.up()));
     return asker ->
-        awake.containsKey(asker.self())
+        asker.isActive()
+            && asker.isAwake()
             && arcs.stream().allMatch(arc -> isWithinReach(asker.self(), arc, awake));
   }
 

@@ -75,6 +75,22 @@ public final class StackHarness {
         : Optional.of("the simulated nodes did not all join one ring in time");
   }
 
+  /** Starts client nodes without faults, and returns a violation if they do not connect. */
+  public Optional<String> addClients(int count) {
+    for (int i = 0; i < count; i++) {
+      ring.addClient();
+    }
+    return within(MAX_GROWTH, this::absentClient);
+  }
+
+  /** Describes a client node that is not connected to the ring, if there is one. */
+  private Optional<String> absentClient() {
+    return ring.clients().stream()
+        .filter(client -> client.node().flatMap(node -> node.ring().home()).isEmpty())
+        .findFirst()
+        .map(client -> client + " is not connected to the ring");
+  }
+
   /** Injects faults for the given time, and then starts a {@link SimulatedOperator}. */
   public void injectFaults(Set<FaultKind> faults, Duration duration) {
     RandomFaults<StackNode> all = new RandomFaults<>(context, ring, faults);
@@ -84,6 +100,7 @@ public final class StackHarness {
     all.add(forgetful.kinds());
     all.add(new SuspensionFaults(context, ring).kinds());
     all.add(new RestartFaults(context, ring).kinds());
+    new ClientFaults(context, ring.clients(), faults, duration).begin();
     all.run(duration, node -> {});
     forgetful.end();
     disks.restore();
@@ -92,7 +109,7 @@ public final class StackHarness {
 
   /** Describes why the nodes are not one ring with equal replicas, or returns empty if they are. */
   public Optional<String> unhealed() {
-    return ring.disagreement().or(replicas::disagreement);
+    return ring.disagreement().or(replicas::disagreement).or(this::absentClient);
   }
 
   /**

@@ -63,6 +63,14 @@ public record RunConfig(
     return get(WorkloadOption.NODES);
   }
 
+  /**
+   * Returns the value of {@link WorkloadOption#CLIENT_NODES}; by default 4 for every third seed.
+   */
+  public int clientNodes() {
+    int value = get(WorkloadOption.CLIENT_NODES);
+    return value != WorkloadOption.RANDOM ? value : seed % 3 == 0 ? 4 : 0;
+  }
+
   /** Returns the value of {@link WorkloadOption#SECONDS}. */
   public Duration duration() {
     return Duration.ofSeconds(get(WorkloadOption.SECONDS));

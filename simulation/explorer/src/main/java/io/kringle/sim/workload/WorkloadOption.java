@@ -21,6 +21,15 @@ public record WorkloadOption(
   public static final WorkloadOption NODES =
       new WorkloadOption("--nodes", "The initial number of nodes", 1, 50, 6);
 
+  /** The number of nodes that store nothing; see {@link RunConfig#clientNodes}. */
+  public static final WorkloadOption CLIENT_NODES =
+      new WorkloadOption(
+          "--client-nodes",
+          "The number of client nodes, on which some of the callers run",
+          0,
+          50,
+          RANDOM);
+
   /** The duration of the fault phase. */
   public static final WorkloadOption SECONDS =
       new WorkloadOption(
