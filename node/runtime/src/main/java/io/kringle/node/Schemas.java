@@ -4,6 +4,7 @@ import io.kringle.node.spi.Features;
 import io.kringle.replication.messages.ReplicationWireNumbers;
 import io.kringle.ring.Schema;
 import io.kringle.ring.membership.RingWireNumbers;
+import io.kringle.ring.nat.NatWireNumbers;
 import io.kringle.ring.wire.WireMessages;
 import io.kringle.routing.messages.RoutingWireNumbers;
 
@@ -16,6 +17,7 @@ public final class Schemas {
     Schema schema = new Schema();
     WireMessages.register(schema);
     RingWireNumbers.register(schema);
+    NatWireNumbers.register(schema);
     RoutingWireNumbers.register(schema);
     ReplicationWireNumbers.register(schema);
     // The node's own messages share the range 250 to 299 with service calls.

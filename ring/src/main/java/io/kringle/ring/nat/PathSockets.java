@@ -49,9 +49,6 @@ public interface PathSockets {
   /** Checks, on a new connection from any port, whether a node answers at an address. */
   void dialBack(Id peer, Endpoint address, Consumer<Boolean> reached);
 
-  /** Closes the connection to a peer that does not respond, so that the next message dials. */
-  void disconnect(Id peer, String reason);
-
   /** Returns a random id that nobody can predict. */
   Id newTicket();
 }

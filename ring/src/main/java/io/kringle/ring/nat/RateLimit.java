@@ -22,12 +22,12 @@ final class RateLimit {
     return Math.max(0, paidUntil - now - burstNanos);
   }
 
-  /** Takes one unit, unless the limit is exceeded. */
-  boolean tryTake(long now) {
+  /** Takes units, unless the limit is exceeded. */
+  boolean tryTake(int units, long now) {
     if (used && paidUntil - now >= burstNanos) {
       return false;
     }
-    take(1, now);
+    take(units, now);
     return true;
   }
 }

@@ -3,6 +3,8 @@ package io.kringle.node.config;
 import io.kringle.node.spi.FeatureSettings;
 import io.kringle.replication.ReplicationConfig;
 import io.kringle.ring.membership.RingConfig;
+import io.kringle.ring.nat.NatConfig;
+import io.kringle.ring.nat.RelayConfig;
 import io.kringle.ring.settings.SettingsReader;
 import io.kringle.routing.RouterConfig;
 import io.kringle.routing.secure.SecureRoutingConfig;
@@ -18,7 +20,9 @@ public record StackConfig(
     RouterConfig routing,
     ReplicationConfig replication,
     FeatureSettings features,
-    SecureRoutingConfig defence) {
+    SecureRoutingConfig defence,
+    NatConfig nat,
+    RelayConfig relay) {
   /** The defaults of {@code reference.conf}. */
   public static final StackConfig DEFAULT = read(new SettingsReader(SettingsReader.REFERENCE));
 
@@ -28,17 +32,19 @@ public record StackConfig(
         reader.read("routing.", RouterConfig.DEFAULT),
         reader.read("replication.", ReplicationConfig.DEFAULT),
         FeatureSettings.read(reader),
-        SecureRoutingConfig.NONE);
+        SecureRoutingConfig.NONE,
+        reader.read("nat.", NatConfig.DEFAULT),
+        reader.read("relay.", RelayConfig.DEFAULT));
   }
 
   /** Returns a copy with other settings of replication. */
   public StackConfig withReplication(ReplicationConfig changed) {
-    return new StackConfig(ring, routing, changed, features, defence);
+    return new StackConfig(ring, routing, changed, features, defence, nat, relay);
   }
 
   /** Returns a copy in which {@code changed} replaces a feature's settings of the same type. */
   public StackConfig withFeature(Record changed) {
-    return new StackConfig(ring, routing, replication, features.with(changed), defence);
+    return new StackConfig(ring, routing, replication, features.with(changed), defence, nat, relay);
   }
 
   /** Returns the layers' settings with the node-wide settings applied. */
@@ -49,17 +55,20 @@ public record StackConfig(
         layers.routing,
         layers.replication.with(node.replicas(), stop(node)),
         layers.features,
-        layers.defence);
+        layers.defence,
+        layers.nat,
+        layers.relay);
   }
 
   /** Returns a copy with another {@code ring.resume-alone}. */
   public StackConfig withResumeAlone(Duration time) {
-    return new StackConfig(ring.withResumeAlone(time), routing, replication, features, defence);
+    return new StackConfig(
+        ring.withResumeAlone(time), routing, replication, features, defence, nat, relay);
   }
 
   /** Returns a copy with another protection against hostile nodes. */
   public StackConfig withDefence(SecureRoutingConfig chosen) {
-    return new StackConfig(ring, routing, replication, features, chosen);
+    return new StackConfig(ring, routing, replication, features, chosen, nat, relay);
   }
 
   /** Leaves a fifth of the stop timeout for the final messages. */

@@ -1,0 +1,33 @@
+package io.kringle.ring.nat;
+
+import static io.kringle.ring.SettingRules.require;
+import static io.kringle.ring.SettingRules.requireTime;
+
+import io.kringle.ring.settings.SettingsReader;
+import java.time.Duration;
+
+/**
+ * Settings for reaching nodes that cannot be dialled.
+ *
+ * @param renewal the interval at which such a node renews its reservations
+ * @param requestTimeout how long a node waits for a member's response
+ * @param connectTimeout how long a node looks for a path to a peer
+ * @param punchAttempts the attempts to replace a relayed path; 0 to 10
+ */
+public record NatConfig(
+    Duration renewal, Duration requestTimeout, Duration connectTimeout, int punchAttempts) {
+
+  /** The defaults of {@code reference.conf}. */
+  public static final NatConfig DEFAULT = SettingsReader.defaults("nat.", NatConfig.class);
+
+  public NatConfig {
+    requireTime("renewal", renewal);
+    requireTime("request-timeout", requestTimeout);
+    requireTime("connect-timeout", connectTimeout);
+    require(
+        punchAttempts >= 0 && punchAttempts <= 10,
+        "punch-attempts",
+        "must be between 0 and 10",
+        punchAttempts);
+  }
+}
