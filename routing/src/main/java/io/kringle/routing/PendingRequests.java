@@ -69,7 +69,9 @@ final class PendingRequests {
   /** Whether this peer may answer the request. Other nodes can guess the sequential request ids. */
   boolean isAnsweredBy(Peer peer, long request) {
     PendingRequest ask = requests.get(request);
-    return ask != null && ask.routed.mayBeAnsweredBy(peer);
+    return ask != null
+        && ask.routed.mayBeAnsweredBy(peer)
+        && (!peer.isClient() || ask.isOnlyFor(peer.id()));
   }
 
   /** Directs further attempts to the node whose handler has the request. */

@@ -278,7 +278,7 @@ public final class Router implements Routing {
   }
 
   private boolean isBelieved(Peer from, long request) {
-    return trust == Trust.EVERY_NODE || pending.isAnsweredBy(from, request);
+    return (trust == Trust.EVERY_NODE && !from.isClient()) || pending.isAnsweredBy(from, request);
   }
 
   /** Reroutes the unacknowledged messages of a peer whose connection was lost. */

@@ -36,5 +36,20 @@ public final class BlobWireNumbers {
         .addCarried(824, BlobMessage.Download.class)
         .addCarried(825, BlobMessage.Inspect.class)
         .addCarried(826, BlobMessage.Inspection.class);
+    schema
+        .allowFromClients(
+            BlobMessage.Lookup.class,
+            BlobMessage.ListBlobs.class,
+            BlobMessage.MoveName.class,
+            BlobMessage.Delete.class,
+            BlobMessage.Announce.class,
+            BlobMessage.ListPeers.class,
+            BlobMessage.Download.class,
+            BlobMessage.Inspect.class,
+            BlobMessage.Pending.class,
+            BlobMessage.Outcome.class,
+            BlobMessage.Rejected.class,
+            BlobMessage.Inspection.class)
+        .allowFromClientsIf(BlobMessage.Put.class, (client, put) -> put.origin().equals(client));
   }
 }

@@ -39,12 +39,19 @@ final class AdmissionOptions {
               + " HTTPS.")
   private List<String> hosts = List.of();
 
+  @Option(
+      names = "--client",
+      description =
+          "Admit a client, which can use the ring but cannot become a member. A renewed certificate"
+              + " keeps this role.")
+  private boolean client;
+
   /**
    * Signs a certificate and records it next to the ring key. By default, a node that was admitted
-   * before keeps its id and name, and a new node gets a random id and is named after its key.
+   * before keeps its id, name and role, and a new node gets a random id and is named after its key.
    *
    * @throws IllegalArgumentException if a name or tag is malformed, another node has the name, or
-   *     the node's key was revoked
+   *     the node's key was revoked, or a member's key is to become a client's
    */
   Admitted admit(
       RingKeyFile file, RingKey key, PublicKey node, Optional<String> name, Optional<Id> keptId) {
@@ -62,11 +69,31 @@ final class AdmissionOptions {
             .orElse(text.substring(0, DEFAULT_NAME_LENGTH));
     requireUniqueName(file, all, nodeName, text);
     Optional<Id> nodeId = keptId.or(() -> previous.map(issued -> Id.ofHex(issued.id())));
+    if (client && previous.filter(issued -> !issued.isClient()).isPresent()) {
+      throw new IllegalArgumentException(
+          ("key %s has a member's certificate, which would stay valid: revoke it, delete node.key"
+                  + " on its machine, and admit the new key")
+              .formatted(text));
+    }
+    Optional<String> idText = nodeId.map(Id::toString);
+    boolean wasClient =
+        all.stream()
+            .anyMatch(
+                issued ->
+                    issued.isClient()
+                        && (issued.node().equals(text) || idText.equals(Optional.of(issued.id()))));
+    Admission admission = new Admission(node, nodeId, nodeName, expires, tags, hosts);
+    Instant now = Instant.now();
     Admitted admitted =
-        key.admit(new Admission(node, nodeId, nodeName, expires, tags, hosts), Instant.now());
+        client || wasClient ? key.admitClient(admission, now) : key.admit(admission, now);
     file.record(
         new RingKeyFile.Issued(
-            admitted.serial(), admitted.id().toString(), text, nodeName, admitted.until()));
+            admitted.serial(),
+            admitted.id().toString(),
+            text,
+            nodeName,
+            admitted.until(),
+            admitted.isClient()));
     return admitted;
   }
 

@@ -100,7 +100,10 @@ final class RingKeyCommand {
     file.revoke(key, matching.stream()).forEach(System.out::println);
   }
 
-  @Command(description = "List the issued certificates: serial number, id, key, name, expiry.")
+  @Command(
+      description =
+          "List the issued certificates: serial number, id, key, name, expiry, and 'client' for a"
+              + " client's.")
   void list(@Mixin RingKeyFile file) {
     for (RingKeyFile.Issued issued : file.allIssued()) {
       System.out.println(issued + (file.isRevoked(issued) ? "\trevoked" : ""));

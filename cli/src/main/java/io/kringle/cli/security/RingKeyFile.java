@@ -23,6 +23,7 @@ import picocli.CommandLine.Option;
 final class RingKeyFile {
   private static final int HEXADECIMAL = 16;
   private static final String TAB = "\t";
+  private static final String CLIENT = "client";
 
   @Option(
       names = "--key",
@@ -31,7 +32,8 @@ final class RingKeyFile {
   private Path file = Path.of("ring.key");
 
   /** An issued certificate; {@code node} is the node's public key and {@code until} the expiry. */
-  record Issued(BigInteger serial, String id, String node, String name, Instant until) {
+  record Issued(
+      BigInteger serial, String id, String node, String name, Instant until, boolean isClient) {
     private static Issued parse(String line) {
       String[] parts = line.split(TAB, -1);
       return new Issued(
@@ -39,7 +41,8 @@ final class RingKeyFile {
           parts[1],
           parts[2],
           parts[3],
-          Instant.parse(parts[4]));
+          Instant.parse(parts[4]),
+          line.endsWith(TAB + CLIENT));
     }
 
     /** Returns whether the text is this certificate's name, id, key or serial number. */
@@ -49,7 +52,8 @@ final class RingKeyFile {
 
     @Override
     public String toString() {
-      return String.join(TAB, serial.toString(HEXADECIMAL), id, node, name, until.toString());
+      return String.join(TAB, serial.toString(HEXADECIMAL), id, node, name, until.toString())
+          + (isClient ? TAB + CLIENT : "");
     }
   }
 

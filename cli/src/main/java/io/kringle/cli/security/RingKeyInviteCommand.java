@@ -80,7 +80,11 @@ final class RingKeyInviteCommand implements Runnable {
 
   private String admit(RingKey key, PublicKey node, Optional<String> name) {
     Admitted admitted = options.admit(file, key, node, name, Optional.empty());
-    System.err.println("admitted " + admitted.name() + " as node " + admitted.id());
+    System.err.println(
+        "admitted "
+            + admitted.name()
+            + (admitted.isClient() ? " as client " : " as node ")
+            + admitted.id());
     return admitted.pem();
   }
 }

@@ -34,6 +34,7 @@ public final class MembersFeature implements Feature {
         .add(290, NodeMessage.Profile.class)
         .addCarried(291, NodeMessage.MemberQuery.class)
         .addCarried(292, NodeMessage.MemberReply.class);
+    schema.allowFromClients(NodeMessage.MemberQuery.class);
   }
 
   @Override

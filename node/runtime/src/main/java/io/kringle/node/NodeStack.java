@@ -61,6 +61,7 @@ public final class NodeStack implements ProtocolStack {
   private final List<Layer> layers;
   private final LayerHandOver handOver;
   private final HealthCheck health;
+  private final ClientGate gate;
   private final List<Consumer<MetricsSnapshot>> metricsSources = new ArrayList<>();
   private boolean recovered;
 
@@ -90,6 +91,7 @@ public final class NodeStack implements ProtocolStack {
       RememberedPeers remembered,
       UnaryOperator<ItemCollections> between) {
     this.world = world;
+    gate = new ClientGate(world, codec);
     ring =
         self.isClient()
             ? new ClientRing(world, config.ring(), self, remembered)
@@ -278,6 +280,9 @@ public final class NodeStack implements ProtocolStack {
 
   @Override
   public void received(Peer from, Message message) {
+    if (!gate.admits(from, message)) {
+      return;
+    }
     ring.heard(from);
     if (message instanceof RoutingMessage routed) {
       router.received(from, routed);
@@ -441,6 +446,7 @@ public final class NodeStack implements ProtocolStack {
     StackMetrics.add(ring, metrics);
     StackMetrics.add(router.stats(), metrics);
     StackMetrics.add(replication.stats(), metrics);
+    metrics.counter("clients.refused.messages", gate.refused());
     ArcMetrics.add(replication, metrics);
     layers.forEach(layer -> layer.metrics(metrics));
     metricsSources.forEach(source -> source.accept(metrics));
@@ -453,6 +459,7 @@ public final class NodeStack implements ProtocolStack {
    * @throws IllegalStateException if one does not hold; the message names it
    */
   public void checkInvariants() {
+    gate.checkInvariants();
     ring.checkInvariants();
     router.checkInvariants();
     replication.checkInvariants();

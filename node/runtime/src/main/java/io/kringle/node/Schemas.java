@@ -27,7 +27,8 @@ public final class Schemas {
         .addCarried(255, NodeMessage.CountHops.class)
         .addCarried(256, NodeMessage.HopCount.class)
         .add(270, NodeMessage.Resources.class)
-        .add(271, NodeMessage.NodeVitals.class);
+        .add(271, NodeMessage.NodeVitals.class)
+        .allowFromClients(NodeMessage.DescribeNode.class, NodeMessage.CountHops.class);
     Features.all().forEach(feature -> feature.messages(schema));
     return schema;
   }

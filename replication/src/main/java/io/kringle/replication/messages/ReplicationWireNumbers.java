@@ -162,5 +162,19 @@ public final class ReplicationWireNumbers {
         .addCarried(340, LedgerMessage.DescribeLedger.class)
         .addCarried(341, LedgerMessage.LedgerSummary.class)
         .add(342, Ledgers.Summary.class);
+    schema.allowFromClients(
+        ClientMessage.Locate.class,
+        WatchMessage.WatchRequest.class,
+        CollectionMessage.CollectionRequest.class,
+        RecordMessage.Read.class,
+        RecordMessage.ReadAll.class,
+        RecordMessage.ReadStale.class,
+        RecordMessage.ScanRequest.class,
+        RecordMessage.WriteRequest.class,
+        RecordMessage.WriteAll.class,
+        LedgerMessage.Add.class,
+        LedgerMessage.ReadLedger.class,
+        LedgerMessage.Retain.class,
+        LedgerMessage.DescribeLedger.class);
   }
 }

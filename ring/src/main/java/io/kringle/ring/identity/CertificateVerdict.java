@@ -15,8 +15,15 @@ public sealed interface CertificateVerdict {
    * @param key its public key, in the form of {@link SigningKey#text}
    * @param issuer the trust anchor of its chain; empty if the ring has no issuers
    * @param until when the certificate expires
+   * @param isClient whether the peer may only be a client
    */
-  record Proven(Id id, String name, String key, Optional<X509Certificate> issuer, Instant until)
+  record Proven(
+      Id id,
+      String name,
+      String key,
+      Optional<X509Certificate> issuer,
+      Instant until,
+      boolean isClient)
       implements CertificateVerdict {}
 
   /** The certificate is rejected, for a reason that both sides log. */

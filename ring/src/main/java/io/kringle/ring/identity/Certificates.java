@@ -28,6 +28,14 @@ import java.util.stream.Stream;
  */
 final class Certificates {
   static final String NODE = "kringle:node:";
+
+  /**
+   * Marks a client; a colon and the id may follow. Releases without roles read it as a malformed
+   * node id and reject the certificate. Under another prefix they would derive an id from a DNS
+   * name instead, and admit a member.
+   */
+  static final String CLIENT = NODE + "client";
+
   static final String TAG = "kringle:tag:";
 
   /** "No well-defined expiration date" (RFC 5280, section 4.1.2.5). */
@@ -213,15 +221,24 @@ final class Certificates {
    * renewal.
    */
   static Optional<Id> admittedId(X509Certificate certificate) {
+    List<String> uris = names(certificate, URI).filter(uri -> uri.startsWith(NODE)).toList();
+    boolean isClient = isClient(certificate);
     try {
-      return names(certificate, URI)
-          .filter(uri -> uri.startsWith(NODE))
-          .map(uri -> Id.ofHex(uri.substring(NODE.length())))
-          .findFirst()
-          .or(() -> names(certificate, DNS).findFirst().map(dns -> idOf(dns.getBytes(US_ASCII))));
+      if (isClient && uris.size() > 1) {
+        return Optional.empty();
+      } else if (uris.isEmpty() || uris.get(0).equals(CLIENT)) {
+        return names(certificate, DNS).findFirst().map(dns -> idOf(dns.getBytes(US_ASCII)));
+      }
+      return Optional.of(
+          Id.ofHex(uris.get(0).substring((isClient ? CLIENT + ":" : NODE).length())));
     } catch (IllegalArgumentException malformed) {
       return Optional.empty();
     }
+  }
+
+  /** Whether a certificate admits its holder as a client only. */
+  static boolean isClient(X509Certificate certificate) {
+    return names(certificate, URI).anyMatch(uri -> uri.startsWith(CLIENT));
   }
 
   private static Stream<String> names(X509Certificate certificate, int kind) {

@@ -170,6 +170,11 @@ public final class Credentials {
     return id;
   }
 
+  /** Whether the certificate admits this node as a client only. */
+  public boolean isClient() {
+    return Certificates.isClient(chain.get(0));
+  }
+
   /** Returns when the certificate expires; a self-signed one never does. */
   public Instant until() {
     return chain.get(0).getNotAfter().toInstant();

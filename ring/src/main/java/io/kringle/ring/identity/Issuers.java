@@ -94,7 +94,8 @@ final class Issuers {
         Certificates.subject(node),
         SigningKey.text(node.getPublicKey()),
         issuer,
-        node.getNotAfter().toInstant());
+        node.getNotAfter().toInstant(),
+        Certificates.isClient(node));
   }
 
   private static Unproven unproven(X509Certificate node, String problem) {

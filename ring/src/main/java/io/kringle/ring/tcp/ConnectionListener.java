@@ -1,6 +1,5 @@
 package io.kringle.ring.tcp;
 
-import io.kringle.ring.Id;
 import io.kringle.ring.Message;
 import io.kringle.ring.Peer;
 import io.kringle.ring.tcp.Greeting.Hello;
@@ -18,7 +17,7 @@ interface ConnectionListener {
   boolean beginVerification(Connection connection, Hello hello);
 
   /** Returns why there is no capacity for an accepted connection, if there is none. */
-  Optional<String> refusal(Connection connection, Id id);
+  Optional<String> refusal(Connection connection, Peer peer);
 
   /** Gives up an accepted connection that asks for a side protocol; returns its new listener. */
   ConnectionListener divertToSide(Connection connection);

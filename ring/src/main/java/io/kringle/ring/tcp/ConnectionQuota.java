@@ -3,6 +3,7 @@ package io.kringle.ring.tcp;
 import static java.util.stream.Collectors.groupingBy;
 import static java.util.stream.Collectors.toList;
 
+import io.kringle.ring.Endpoint;
 import io.kringle.ring.Id;
 import io.kringle.ring.Peer;
 import java.net.InetAddress;
@@ -19,7 +20,8 @@ import java.util.function.Predicate;
  * quarter of the connections is reserved for them, and theirs are never closed for an unpinned
  * peer. Among unpinned peers the longest idle connection is evicted; if none is idle, the new one
  * is refused. A gracefully closing connection counts until it is closed, and is aborted if its slot
- * is needed. Connections in their handshake have a separate limit.
+ * is needed. Connections in their handshake have a separate limit, and so have those of clients:
+ * members and clients never displace each other.
  */
 final class ConnectionQuota {
   private static final int RESERVED_PART = 4;
@@ -98,22 +100,47 @@ final class ConnectionQuota {
     if (isUnpinned && from.filter(this::isCrowded).isPresent()) {
       return Optional.of("limit of " + limits.maxPerAddress() + " connections per address reached");
     }
-    if (count(connection -> !isHalfOpen(connection)) >= limits.maxConnections()) {
-      abortOldestRetiring();
+    if (count(ConnectionQuota::isOfMember) >= limits.maxConnections()) {
+      abortOldestRetiring(ConnectionQuota::isOfMember);
     }
     int max = limits.maxConnections();
     max -= isUnpinned ? max / RESERVED_PART : 0;
-    boolean isFull = count(connection -> !isHalfOpen(connection)) >= max;
+    boolean isFull = count(ConnectionQuota::isOfMember) >= max;
     if (isFull && !closeIdle(unpinned()) && (isUnpinned || !closeAny())) {
       return Optional.of("connection limit reached");
     }
     return Optional.empty();
   }
 
+  /**
+   * Like {@link #refusal}, for a client. There is no limit per address, since many clients share
+   * the address of a NAT.
+   */
+  Optional<String> clientRefusal() {
+    int max = config.limits().maxClients();
+    if (count(ConnectionQuota::isOfClient) >= max) {
+      abortOldestRetiring(ConnectionQuota::isOfClient);
+    }
+    return count(ConnectionQuota::isOfClient) < max || closeIdle(ConnectionQuota::isOfClient)
+        ? Optional.empty()
+        : Optional.of("limit of " + max + " clients reached (kringle.transport.max-clients)");
+  }
+
+  private static boolean isOfClient(Connection connection) {
+    return connection.isHandshakeComplete()
+        ? connection.peer().isClient()
+        : connection.dialledEndpoint().filter(Endpoint::isClient).isPresent();
+  }
+
+  /** An accepted connection that is in its handshake, or has failed it, is of neither kind. */
+  private static boolean isOfMember(Connection connection) {
+    return (connection.isHandshakeComplete() || connection.isDialled()) && !isOfClient(connection);
+  }
+
   /** Aborts the oldest gracefully closing connection, so that a slow peer cannot hold its slot. */
-  private void abortOldestRetiring() {
+  private void abortOldestRetiring(Predicate<Connection> which) {
     for (Connection connection : connections) {
-      if (connection.isRetiring()) {
+      if (connection.isRetiring() && which.test(connection)) {
         connection.fail("too many connections: closed a connection that was still shutting down");
         return;
       }
@@ -137,7 +164,8 @@ final class ConnectionQuota {
   }
 
   private Predicate<Connection> unpinned() {
-    return connection -> connection.isOpen() && isUnpinned(connection.peer().id());
+    return connection ->
+        connection.isOpen() && isOfMember(connection) && isUnpinned(connection.peer().id());
   }
 
   private int count(Predicate<Connection> which) {
@@ -171,6 +199,6 @@ final class ConnectionQuota {
         return true;
       }
     }
-    return closeIdle(Connection::isOpen);
+    return closeIdle(ConnectionQuota::isOfMember);
   }
 }

@@ -18,7 +18,7 @@ import java.util.Optional;
  * instead, with a reason.
  *
  * <p>Invariant: a failed handshake can stop a node, or make it leave its ring, only if the node
- * dialled the connection and, with TLS, the peer is authenticated ({@link #fail}).
+ * dialled the connection and, with TLS, the peer is an authenticated member ({@link #fail}).
  */
 // Justification: a failed write or close closes the channel, and the close is handled.
 @SuppressWarnings("FutureReturnValueIgnored")
@@ -172,7 +172,7 @@ final class HandshakeHandler {
       connection.open(hello, dial, hello.dial());
       return;
     }
-    Optional<String> full = connection.listener().refusal(connection, hello.id());
+    Optional<String> full = connection.listener().refusal(connection, hello.peer());
     if (full.isPresent()) {
       refuse(full.get());
     } else {
@@ -225,7 +225,7 @@ final class HandshakeHandler {
   }
 
   private boolean isTrusted(ConnectionEnd end) {
-    if (!connection.isDialled()) {
+    if (!connection.isDialled() || proof.isClient()) {
       return false;
     }
     Mode mode = context.authenticator().mode();

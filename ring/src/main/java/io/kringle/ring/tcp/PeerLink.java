@@ -12,6 +12,9 @@ import org.jspecify.annotations.Nullable;
  * messages wait until the peer has read it to the end. So messages are neither reordered nor lost.
  */
 final class PeerLink {
+  /** A client with a longer queue cannot use the part of the budget that is kept for the others. */
+  private static final int CLIENT_BACKLOG_BYTES = 64 * 1024;
+
   private final FrameQueue queue;
   private final List<Connection> retired = new ArrayList<>();
   private final SendBudget budget;
@@ -24,8 +27,8 @@ final class PeerLink {
 
   PeerLink(Peer peer, SendBudget budget, int maxQueuedBytes) {
     this.peer = peer;
-    this.budget = budget;
-    this.queue = new FrameQueue(budget);
+    this.budget = peer.isClient() ? budget.ofClients() : budget;
+    this.queue = new FrameQueue(this.budget);
     this.maxQueuedBytes = maxQueuedBytes;
   }
 
@@ -36,7 +39,8 @@ final class PeerLink {
   /** Whether a frame with {@code length} bytes of payload fits. */
   boolean hasCapacity(int length, boolean isUnpinned) {
     long bytes = FrameQueue.HEADER + (long) length;
-    return queuedBytes() + bytes <= maxQueuedBytes && budget.hasCapacity(bytes, isUnpinned);
+    boolean getsHalf = peer.isClient() ? queuedBytes() > CLIENT_BACKLOG_BYTES : isUnpinned;
+    return queuedBytes() + bytes <= maxQueuedBytes && budget.hasCapacity(bytes, getsHalf);
   }
 
   long queuedBytes() {

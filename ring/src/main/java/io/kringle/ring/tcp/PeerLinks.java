@@ -171,7 +171,7 @@ final class PeerLinks implements ConnectionListener {
     } else if (message instanceof RevocationsKnown known) {
       revocations.compare(known, reply -> sendOwn(from, reply));
     } else if (message instanceof CertificatesRevoked revoked) {
-      revocations.learn(revoked);
+      revocations.learn(from, revoked);
     } else if (message instanceof UnknownMessage unknown) {
       sentUnknown(from, unknown.number());
     } else {
@@ -228,7 +228,8 @@ final class PeerLinks implements ConnectionListener {
       closed(connection);
       return;
     }
-    Optional<String> full = quota.refusal(wanted, Optional.empty());
+    Optional<String> full =
+        to.isClient() ? quota.clientRefusal() : quota.refusal(wanted, Optional.empty());
     connections.add(connection);
     if (closed || full.isPresent()) {
       connection.fail(closed ? "shutting down" : full.get());
@@ -268,8 +269,10 @@ final class PeerLinks implements ConnectionListener {
   }
 
   @Override
-  public Optional<String> refusal(Connection connection, Id id) {
-    return quota.refusal(Optional.of(id), connection.remote());
+  public Optional<String> refusal(Connection connection, Peer peer) {
+    return peer.isClient()
+        ? quota.clientRefusal()
+        : quota.refusal(Optional.of(peer.id()), connection.remote());
   }
 
   @Override

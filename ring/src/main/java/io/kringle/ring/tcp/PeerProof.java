@@ -1,5 +1,6 @@
 package io.kringle.ring.tcp;
 
+import io.kringle.ring.Endpoint;
 import io.kringle.ring.Id;
 import io.kringle.ring.identity.CertificateVerdict;
 import io.kringle.ring.identity.CertificateVerdict.Proven;
@@ -43,6 +44,11 @@ final class PeerProof {
     return verdict instanceof Proven proven ? Optional.of(proven.id()) : Optional.empty();
   }
 
+  /** Whether the other side has presented a client's certificate. */
+  boolean isClient() {
+    return verdict instanceof Proven proven && proven.isClient();
+  }
+
   /** Returns why the peer must be refused, if authentication is required and has failed. */
   Optional<String> objection() {
     return isRequired() && verdict instanceof Unproven unproven
@@ -60,6 +66,14 @@ final class PeerProof {
       throw HandshakeException.permanent(
           "the peer claims to be node %s, but its certificate '%s' belongs to node %s"
               .formatted(hello.id(), proven.name(), proven.id()));
+    }
+    boolean mustBeClient = isClient() || hello.advertised().isClient();
+    if (mustBeClient && !hello.advertised().equals(Endpoint.ofClient(hello.id()))) {
+      throw HandshakeException.permanent(
+          isClient()
+              ? "node %s has a client's certificate and cannot be a member: start it with --client"
+                  .formatted(hello.id().brief())
+              : "client %s advertises the address of another client".formatted(hello.id().brief()));
     }
     if (authenticator.mode() == Mode.PUBLIC && at.isPresent()) {
       AddressCheck.check(hello, at.get());

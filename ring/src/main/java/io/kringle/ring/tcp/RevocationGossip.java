@@ -1,6 +1,7 @@
 package io.kringle.ring.tcp;
 
 import io.kringle.ring.Message;
+import io.kringle.ring.Peer;
 import io.kringle.ring.identity.PeerAuthenticator;
 import io.kringle.ring.identity.Revocation;
 import io.kringle.ring.wire.CertificatesRevoked;
@@ -48,8 +49,14 @@ final class RevocationGossip {
     }
   }
 
-  /** Adds a peer's revocations, and forwards the new ones. */
-  void learn(CertificatesRevoked received) {
+  /**
+   * Adds a member's revocations, and forwards the new ones. A client's are ignored, since it could
+   * keep the event loop busy with verifying signatures.
+   */
+  void learn(Peer from, CertificatesRevoked received) {
+    if (from.isClient()) {
+      return;
+    }
     List<Revocation> read = new ArrayList<>();
     try {
       received.revocations().stream()

@@ -88,7 +88,8 @@ final class SideLinks implements ConnectionListener {
   }
 
   @Override
-  public Optional<String> refusal(Connection connection, Id id) {
+  public Optional<String> refusal(Connection connection, Peer peer) {
+    Id id = peer.id();
     String name = connection.handshake().side().orElseThrow();
     SideProtocol protocol = protocols.get(name);
     if (protocol == null) {

@@ -28,8 +28,9 @@ public record TcpConfig(Endpoint listen, Limits limits, Timeouts timeouts) {
    *     The longest idle one is evicted; if none has been idle for a ping interval, the new one is
    *     rejected
    * @param maxPerAddress the maximum of unpinned connections per address, enforced in the same way
+   * @param maxClients the maximum of connections with clients, which count towards neither of these
    * @param exemptsLoopback whether loopback addresses, which many nodes may share, are exempt from
-   *     that
+   *     {@code maxPerAddress}
    */
   public record Limits(
       int maxFrameBytes,
@@ -38,6 +39,7 @@ public record TcpConfig(Endpoint listen, Limits limits, Timeouts timeouts) {
       int maxHandshakes,
       int maxConnections,
       int maxPerAddress,
+      int maxClients,
       boolean exemptsLoopback) {
 
     /** The defaults of {@code reference.conf}. */

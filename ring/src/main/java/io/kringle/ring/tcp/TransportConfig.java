@@ -9,6 +9,7 @@ public record TransportConfig(
     int maxHandshakes,
     int maxConnections,
     int maxConnectionsPerAddress,
+    int maxClients,
     TcpConfig.Timeouts timeouts) {
   private static final int MAX_FRAME_BYTES = 1 << 20;
   private static final double MAX_SHARE = 0.5;
@@ -31,6 +32,7 @@ public record TransportConfig(
         "must be at least " + MIN_CONNECTIONS,
         maxConnections);
     SettingRules.requirePositive("max-connections-per-address", maxConnectionsPerAddress);
+    SettingRules.requirePositive("max-clients", maxClients);
   }
 
   /** Returns the limits for a JVM with this heap. The total always allows two full queues. */
@@ -42,6 +44,7 @@ public record TransportConfig(
         maxHandshakes,
         maxConnections,
         maxConnectionsPerAddress,
+        maxClients,
         true);
   }
 }

@@ -66,7 +66,8 @@ class CredentialsTest {
                 "oven-1",
                 node.publicText(),
                 Optional.of(ring.certificate()),
-                NOW.plus(Duration.ofDays(90))));
+                NOW.plus(Duration.ofDays(90)),
+                false));
   }
 
   @Test

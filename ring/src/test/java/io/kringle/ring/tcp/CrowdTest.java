@@ -60,7 +60,7 @@ class CrowdTest {
 
   private static TcpConfig.Limits atMost(int connections, int perAddress, boolean sparesLoopback) {
     return new TcpConfig.Limits(
-        FRAME_BYTES, 2 * FRAME_BYTES, 8 * MIB, 64, connections, perAddress, sparesLoopback);
+        FRAME_BYTES, 2 * FRAME_BYTES, 8 * MIB, 64, connections, perAddress, 1, sparesLoopback);
   }
 
   /** A connection that has said hello, and was answered: taken in, or turned away. */
@@ -112,7 +112,7 @@ class CrowdTest {
   @Test
   void thoseThatDoNotReadShareHalfOfAllQueuesAndAreClosed() throws IOException {
     TcpConfig.Limits limits =
-        new TcpConfig.Limits(MIB, 2 * MIB, 8 * MIB, 64, CONNECTIONS, 128, true);
+        new TcpConfig.Limits(MIB, 2 * MIB, 8 * MIB, 64, CONNECTIONS, 128, 1, true);
     TestNode node = node("node", limits);
     TestNode friend = node("friend", limits);
     node.keep(friend.self());

@@ -74,6 +74,7 @@ class FloodTest {
             usual.maxHandshakes(),
             usual.maxConnections(),
             usual.maxPerAddress(),
+            1,
             false);
     Credentials credentials = Credentials.of(SigningKey.create());
     return TestNode.start(

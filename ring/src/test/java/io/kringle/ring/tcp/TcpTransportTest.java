@@ -392,7 +392,7 @@ class TcpTransportTest {
     TcpConfig narrow =
         new TcpConfig(
             TestNode.ANY,
-            new TcpConfig.Limits(1000, 10_000, 20_000, 2, 2, 2, true),
+            new TcpConfig.Limits(1000, 10_000, 20_000, 2, 2, 2, 1, true),
             TestNode.impatientOnceConnected().timeouts());
     TestNode hub = node("hub", narrow);
     TestNode a = node("a", TestNode.impatientOnceConnected());

@@ -31,5 +31,14 @@ public final class RoutingWireNumbers {
         .add(66, RoutingMessage.SignedNearestRequest.class)
         .add(67, RoutingMessage.SignedNearestReply.class)
         .add(842, RoutingMessage.Referral.class);
+    schema
+        .allowFromClients(
+            RoutingMessage.Acks.class,
+            RoutingMessage.Nack.class,
+            RoutingMessage.Reply.class,
+            RoutingMessage.Refusal.class,
+            RoutingMessage.Ping.class,
+            RoutingMessage.InProgress.class)
+        .allowFromClientsIf(RoutingMessage.Hop.class, (client, hop) -> hop.origin().equals(client));
   }
 }

@@ -34,7 +34,9 @@ final class EventLog {
           "replica-half-discarded",
           "disk-full",
           "memory-full",
-          "connection-refused");
+          "connection-refused",
+          "client-message-refused",
+          "message-refused-by-peer");
 
   private static final Logger LOG = LoggerFactory.getLogger(EventLine.LOGGER);
 

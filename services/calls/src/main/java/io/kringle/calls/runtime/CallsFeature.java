@@ -34,6 +34,7 @@ public final class CallsFeature implements Feature {
         .addCarried(258, CallMessage.Misdirected.class)
         .addCarried(259, CallMessage.ServiceStopping.class);
     CallWireNumbers.register(schema);
+    schema.allowFromClients(CallMessage.ServiceRequest.class);
   }
 
   @Override

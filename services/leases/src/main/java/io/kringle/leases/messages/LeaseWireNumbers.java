@@ -34,5 +34,17 @@ public final class LeaseWireNumbers {
         .add(622, LeaseMessage.Bid.class)
         .addCarried(623, LeaseMessage.ListSingletons.class)
         .addCarried(624, LeaseMessage.ListSlots.class);
+    schema
+        .allowFromClients(
+            LeaseMessage.Renew.class,
+            LeaseMessage.Withdraw.class,
+            LeaseMessage.ByToken.class,
+            LeaseMessage.ChangePool.class,
+            LeaseMessage.ListNames.class,
+            LeaseMessage.ListResources.class,
+            LeaseMessage.ListSingletons.class,
+            LeaseMessage.ListSlots.class)
+        .allowFromClientsIf(
+            LeaseMessage.Acquire.class, (client, acquire) -> acquire.node().equals(client));
   }
 }

@@ -26,5 +26,14 @@ public final class SagaWireNumbers {
         .add(715, SagaMessage.SagaView.class)
         .addCarried(716, SagaMessage.SagaAck.class)
         .addCarried(717, SagaMessage.SagaRejected.class);
+    schema.allowFromClients(
+        SagaMessage.StartSaga.class,
+        SagaMessage.SupplyPlan.class,
+        SagaMessage.BeginAction.class,
+        SagaMessage.ActionSucceeded.class,
+        SagaMessage.ActionFailed.class,
+        SagaMessage.ResolveSaga.class,
+        SagaMessage.FindSaga.class,
+        SagaMessage.ListSagas.class);
   }
 }

@@ -62,5 +62,28 @@ public final class TaskWireNumbers {
         .addCarried(415, TaskItem.Job.class)
         .addCarried(416, TaskItem.Retries.class)
         .addCarried(417, TaskMessage.SetRetries.class);
+    schema
+        .allowFromClients(
+            TaskMessage.Enqueue.class,
+            TaskMessage.ReportResults.class,
+            TaskMessage.FindTask.class,
+            TaskMessage.CancelOrRetry.class,
+            TaskMessage.CountTasks.class,
+            TaskMessage.SetPaused.class,
+            TaskMessage.PutSchedule.class,
+            TaskMessage.FindSchedule.class,
+            TaskMessage.UpdateSchedule.class,
+            TaskMessage.ListTasks.class,
+            TaskMessage.SetLimits.class,
+            TaskMessage.CreateQueue.class,
+            TaskMessage.GetLayout.class,
+            TaskMessage.ListSchedules.class,
+            TaskMessage.RemoveDead.class,
+            TaskMessage.GetJob.class,
+            TaskMessage.StartJob.class,
+            TaskMessage.DeletePartition.class,
+            TaskMessage.SetRetries.class)
+        .allowFromClientsIf(
+            TaskMessage.PollRequest.class, (client, poll) -> poll.node().equals(client.id()));
   }
 }
