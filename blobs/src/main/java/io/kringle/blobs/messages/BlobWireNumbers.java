@@ -50,6 +50,8 @@ public final class BlobWireNumbers {
             BlobMessage.Outcome.class,
             BlobMessage.Rejected.class,
             BlobMessage.Inspection.class)
-        .allowFromClientsIf(BlobMessage.Put.class, (client, put) -> put.origin().equals(client));
+        .allowFromClientsIf(BlobMessage.Put.class, (client, put) -> put.origin().equals(client))
+        .allowFromClientsIf(
+            BlobMessage.Report.class, (client, report) -> report.node().equals(client));
   }
 }

@@ -40,6 +40,7 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -258,7 +259,14 @@ class FeaturesOnAClientTest {
     assertThat(client.blobs().distribute(id).await(LIMIT))
         .hasSize(3)
         .allMatch(delivery -> delivery.failure().isEmpty());
-    assertThat(other.blobs().delete(id).await(LIMIT)).isTrue();
+    assertThat(isCached(id)).isTrue();
+    assertThat(client.blobs().delete(id).await(LIMIT)).isTrue();
+    Await.await().until(() -> !isCached(id));
+  }
+
+  private static boolean isCached(String blob) {
+    return Stream.of(directory.resolve("client/blobs").toFile().list())
+        .anyMatch(name -> name.contains(blob));
   }
 
   @Test

@@ -68,8 +68,6 @@ public final class TopicWireNumbers {
         .allowFromClientsIf(
             TreeMessage.Adopt.class, (client, adopt) -> adopt.join().child().equals(client))
         .allowFromClientsIf(
-            TreeMessage.FetchRequest.class, (client, fetch) -> fetch.requester().equals(client))
-        .allowFromClientsIf(
             TreeMessage.ProbeResponse.class,
             (client, probed) -> probed.node().equals(client) && probed.children().isEmpty())
         .allowFromClientsIf(
