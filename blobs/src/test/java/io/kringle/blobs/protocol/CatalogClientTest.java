@@ -53,7 +53,8 @@ class CatalogClientTest {
               return null;
             });
     World world = proxy(World.class, (self, now, none) -> 0L);
-    return new CatalogClient(new LayerContext(world, null, null, null, null, null, catalog, null));
+    return new CatalogClient(
+        new LayerContext(world, null, null, null, null, null, catalog, null, null));
   }
 
   private static <T> T proxy(Class<T> type, InvocationHandler handler) {

@@ -33,6 +33,8 @@ import io.kringle.ring.membership.Membership;
 import io.kringle.ring.membership.RememberedPeers;
 import io.kringle.ring.membership.Ring;
 import io.kringle.ring.membership.RingMessage;
+import io.kringle.ring.nat.NatMessage;
+import io.kringle.ring.nat.NatTraversal;
 import io.kringle.routing.Router;
 import io.kringle.routing.Routing;
 import io.kringle.routing.messages.RoutingMessage;
@@ -47,6 +49,7 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 
 /**
  * Connects the protocol layers of a node, and dispatches each message to its layer. Simulated and
@@ -57,6 +60,7 @@ public final class NodeStack implements ProtocolStack {
   private final World world;
   private final Membership ring;
   private final Router router;
+  private final NatTraversal nat;
   private final Replication replication;
   private final List<Layer> layers;
   private final LayerHandOver handOver;
@@ -101,6 +105,7 @@ public final class NodeStack implements ProtocolStack {
     if (ring instanceof Ring member) {
       member.nextHopFinder(router::towards);
     }
+    nat = new NatTraversal(world, ring, this::knownMembers, config.nat(), config.relay());
     replication = new Replication(world, codec, ring, router, config.replication(), storage);
     LayerContext context =
         new LayerContext(
@@ -111,7 +116,8 @@ public final class NodeStack implements ProtocolStack {
             replication.records(),
             replication.ledgers(),
             between.apply(replication.collections()),
-            config.features());
+            config.features(),
+            nat);
     layers = Features.all().stream().map(feature -> feature.layer(context)).toList();
     handOver = new LayerHandOver(world, layers);
     health = new HealthCheck(ring, replication, remembered);
@@ -123,6 +129,15 @@ public final class NodeStack implements ProtocolStack {
         NodeMessage.CountHops.class,
         (delivery, request, responder) ->
             responder.reply(new NodeMessage.HopCount(delivery.hops())));
+  }
+
+  private List<Peer> knownMembers() {
+    return Stream.concat(ring.leafSet().peers().stream(), router.contacts().stream()).toList();
+  }
+
+  /** Returns the NAT traversal, to which a real node attaches its sockets. */
+  public NatTraversal nat() {
+    return nat;
   }
 
   @Override
@@ -293,6 +308,8 @@ public final class NodeStack implements ProtocolStack {
         members().farewell(from, leaving.permanent());
       }
       ring.received(from, maintained);
+    } else if (message instanceof NatMessage signal) {
+      nat.received(from, signal);
     } else {
       layers.forEach(layer -> layer.received(from, message));
     }
@@ -301,6 +318,7 @@ public final class NodeStack implements ProtocolStack {
   @Override
   public void unreachable(Peer peer, String reason) {
     ring.unreachable(peer, reason);
+    nat.unreachable(peer, reason);
     router.unreachable(peer, reason);
     replication.unreachable(peer, reason);
     layers.forEach(layer -> layer.unreachable(peer, reason));
@@ -389,8 +407,8 @@ public final class NodeStack implements ProtocolStack {
   }
 
   /**
-   * Returns the peers whose connections are pinned: the leaves and fellow replica group members. A
-   * client pins none.
+   * Returns the peers whose connections are pinned: the leaves and fellow replica group members,
+   * and * the relays of a node that cannot be dialled.
    */
   public Collection<Peer> pinnedPeers() {
     Map<Id, Peer> pinnedPeers = new LinkedHashMap<>();
@@ -401,6 +419,7 @@ public final class NodeStack implements ProtocolStack {
     if (ring instanceof Ring) {
       ring.leafSet().peers().forEach(leaf -> pinnedPeers.put(leaf.id(), leaf));
     }
+    nat.relays().forEach(relay -> pinnedPeers.put(relay.id(), relay));
     pinnedPeers.remove(ring.self().id());
     return pinnedPeers.values();
   }
@@ -445,6 +464,7 @@ public final class NodeStack implements ProtocolStack {
     MetricsSnapshot metrics = new MetricsSnapshot();
     StackMetrics.add(ring, metrics);
     StackMetrics.add(router.stats(), metrics);
+    StackMetrics.add(nat.stats(), metrics);
     StackMetrics.add(replication.stats(), metrics);
     metrics.counter("clients.refused.messages", gate.refused());
     ArcMetrics.add(replication, metrics);
@@ -462,6 +482,7 @@ public final class NodeStack implements ProtocolStack {
     gate.checkInvariants();
     ring.checkInvariants();
     router.checkInvariants();
+    nat.checkInvariants();
     replication.checkInvariants();
     layers.forEach(Layer::checkInvariants);
   }

@@ -5,6 +5,7 @@ import io.kringle.replication.ReplicationStats;
 import io.kringle.replication.SpaceLevel;
 import io.kringle.replication.StorageSpace;
 import io.kringle.ring.membership.Membership;
+import io.kringle.ring.nat.NatStats;
 import io.kringle.routing.RouterStats;
 
 /** Converts the statistics of the ring, routing and replication to metrics. */
@@ -30,6 +31,18 @@ final class StackMetrics {
         .counter("routing.replies.from.cache", stats.repliesFromCache())
         .gauge("routing.in.flight", stats.inFlight())
         .gauge("routing.table.size", stats.tableSize());
+  }
+
+  static void add(NatStats stats, MetricsSnapshot metrics) {
+    metrics
+        .gauge("nat.relays", stats.relays())
+        .counter("nat.paths.relayed", stats.relayedPaths())
+        .counter("nat.paths.punched", stats.punchedPaths())
+        .counter("nat.punches", stats.punchAttempts())
+        .counter("nat.connects.failed", stats.failedConnects())
+        .gauge("relay.reservations", stats.reservations())
+        .gauge("relay.circuits", stats.circuits())
+        .counter("relay.refusals", stats.refusals());
   }
 
   static void add(ReplicationStats stats, MetricsSnapshot metrics) {

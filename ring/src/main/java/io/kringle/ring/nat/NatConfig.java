@@ -12,16 +12,30 @@ import java.time.Duration;
  * @param renewal the interval at which such a node renews its reservations
  * @param requestTimeout how long a node waits for a member's response
  * @param connectTimeout how long a node looks for a path to a peer
+ * @param pathTimeout the silence after which a connection of such a node is given up
+ * @param whenUnreachable what a node does if the members cannot dial its address
  * @param punchAttempts the attempts to replace a relayed path; 0 to 10
  */
 public record NatConfig(
-    Duration renewal, Duration requestTimeout, Duration connectTimeout, int punchAttempts) {
+    Duration renewal,
+    Duration requestTimeout,
+    Duration connectTimeout,
+    Duration pathTimeout,
+    String whenUnreachable,
+    int punchAttempts) {
 
   /** The defaults of {@code reference.conf}. */
   public static final NatConfig DEFAULT = SettingsReader.defaults("nat.", NatConfig.class);
 
   public NatConfig {
     requireTime("renewal", renewal);
+    requireTime("path-timeout", pathTimeout);
+    require(pathTimeout.toSeconds() >= 1, "path-timeout", "must be at least 1s", pathTimeout);
+    require(
+        whenUnreachable.matches("auto|client|member|fail"),
+        "when-unreachable",
+        "must be auto, client, member or fail",
+        whenUnreachable);
     requireTime("request-timeout", requestTimeout);
     requireTime("connect-timeout", connectTimeout);
     require(

@@ -8,6 +8,8 @@ import io.kringle.ring.Result;
 import io.kringle.ring.RingListener;
 import io.kringle.ring.RingView;
 import io.kringle.ring.World;
+import io.kringle.ring.nat.NatMessage.Accepted;
+import io.kringle.ring.nat.NatMessage.Call;
 import io.kringle.ring.nat.NatMessage.Incoming;
 import io.kringle.ring.nat.NatMessage.PunchAnswer;
 import io.kringle.ring.nat.NatMessage.PunchOffer;
@@ -123,6 +125,10 @@ public final class NatTraversal implements NodeLookup {
     PathSearch search = new PathSearch(context, address, candidates, peer, hints, failed);
     attempts.put(
         peer.id(), new Attempt(search, earlier == null ? done : earlier.done.andThen(done)));
+    if (context.self().endpoint().isDialable() && context.path(peer.id()).isPresent()) {
+      // The transport wants a second connection, with TLS. The first one can carry the call.
+      context.world.send(peer, new Incoming(context.self(), Optional.empty(), List.of()));
+    }
     search.start();
   }
 
@@ -198,6 +204,31 @@ public final class NatTraversal implements NodeLookup {
     address.unreachable(peer);
     context.unreachable(peer, reason);
     reservations.unreachable(peer);
+  }
+
+  /** The permission to open one end of a circuit at a relay. */
+  public record Ticket(Endpoint relay, Id id) {}
+
+  /** Calls a peer for a circuit beside its link. {@code done} runs once, in a later step. */
+  public void requestCircuit(Id peer, Consumer<Result<Ticket>> done) {
+    Consumer<Result<NodeSearch.Location>> located =
+        result -> {
+          if (result instanceof Result.Ok<NodeSearch.Location> ok) {
+            Peer member = ok.value().relay();
+            context.ask(
+                member,
+                number -> new Call(number, peer, true, List.of()),
+                Accepted.class,
+                // A response without a ticket fails when the relay refuses this one.
+                accepted ->
+                    done.accept(
+                        accepted.map(
+                            it -> new Ticket(member.endpoint(), it.ticket().orElse(Id.ZERO)))));
+          } else if (result instanceof Result.Failed<NodeSearch.Location> error) {
+            done.accept(Result.failed(error.failure()));
+          }
+        };
+    later(new NodeSearch(context, peer, Optional.empty(), located)::advance);
   }
 
   /** Uses up a ticket at this relay; empty if it is unknown, used or expired. */

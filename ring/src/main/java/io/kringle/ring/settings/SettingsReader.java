@@ -138,6 +138,9 @@ public final class SettingsReader {
     if (type == Duration.class) {
       return config.getDuration(key);
     }
+    if (type == String.class) {
+      return config.getString(key);
+    }
     if (type == Optional.class) {
       return Optional.of(config.getString(key)).filter(text -> !text.isBlank());
     }

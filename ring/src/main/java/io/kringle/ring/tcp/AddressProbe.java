@@ -1,5 +1,6 @@
 package io.kringle.ring.tcp;
 
+import io.kringle.ring.Endpoint;
 import io.kringle.ring.tcp.Greeting.Hello;
 import io.kringle.ring.tcp.Greeting.Refusal;
 import io.kringle.ring.tcp.Greeting.Unreachable;
@@ -9,6 +10,7 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.handler.codec.ByteToMessageDecoder;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -27,11 +29,23 @@ final class AddressProbe extends ByteToMessageDecoder {
   private @Nullable ChannelHandlerContext open;
   private boolean over;
 
-  /** {@code outcome} is called once, with empty if the node listens there. */
-  AddressProbe(Hello hello, PeerProof proof, Consumer<Optional<Unreachable>> outcome) {
+  private AddressProbe(Hello hello, PeerProof proof, Consumer<Optional<Unreachable>> outcome) {
     this.proof = proof;
     this.hello = hello;
     this.outcome = outcome;
+  }
+
+  /** Probes an address. {@code outcome} is called once, with empty if the node listens there. */
+  static void start(
+      TransportContext context,
+      Sockets sockets,
+      Hello hello,
+      Endpoint to,
+      Consumer<Optional<Unreachable>> outcome) {
+    AddressProbe probe = new AddressProbe(hello, new PeerProof(context.authenticator()), outcome);
+    long timeout = context.config().timeouts().duplicateCheck().toMillis();
+    context.loop().schedule(() -> probe.failed(false, "timed out"), timeout, TimeUnit.MILLISECONDS);
+    sockets.connect(to, probe, reason -> probe.end(Optional.of(reason.asVerdict())));
   }
 
   @Override
@@ -91,7 +105,7 @@ final class AddressProbe extends ByteToMessageDecoder {
   }
 
   /** Ends the check; only the first outcome counts. */
-  void end(Optional<Unreachable> found) {
+  private void end(Optional<Unreachable> found) {
     if (!over) {
       over = true;
       outcome.accept(found);

@@ -2,20 +2,25 @@ package io.kringle.ring.tcp;
 
 import io.kringle.ring.Endpoint;
 import io.kringle.ring.Id;
+import io.kringle.ring.Links.SecureMessage;
 import io.kringle.ring.MalformedMessageException;
 import io.kringle.ring.Message;
 import io.kringle.ring.Peer;
 import io.kringle.ring.tcp.Greeting.Hello;
+import io.kringle.ring.tcp.path.PathMonitor;
 import io.kringle.ring.wire.GoAway;
+import io.kringle.ring.wire.LivenessReply;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelOption;
 import io.netty.channel.socket.DuplexChannel;
 import io.netty.handler.codec.ByteToMessageDecoder;
 import io.netty.handler.ssl.SslHandshakeCompletionEvent;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -46,6 +51,8 @@ final class Connection extends ByteToMessageDecoder {
   private final HandshakeHandler handshake;
   private final long begun = System.nanoTime();
   private final ConnectionActivity activity = new ConnectionActivity(begun);
+
+  private final PathMonitor path = new PathMonitor();
 
   private ConnectionListener listener;
   private Phase phase = Phase.GREETING;
@@ -129,9 +136,9 @@ final class Connection extends ByteToMessageDecoder {
     return peer;
   }
 
-  /** The address of the dialling node; empty if this node dialled, or the channel is closed. */
+  /** The address of the dialling node; empty if that is this node, is hidden, or is gone. */
   Optional<InetAddress> remote() {
-    return isDialled() ? Optional.empty() : otherEnd();
+    return isDialled() || path.isRelayed() ? Optional.empty() : otherEnd();
   }
 
   /** Returns the remote address; empty if the channel is closed. */
@@ -145,7 +152,7 @@ final class Connection extends ByteToMessageDecoder {
     return hello().session();
   }
 
-  private Hello hello() {
+  Hello hello() {
     if (remote == null) {
       throw new IllegalStateException("the peer's handshake has not arrived yet");
     }
@@ -172,12 +179,14 @@ final class Connection extends ByteToMessageDecoder {
 
   /**
    * Whether to keep this connection rather than {@code other} between the same two nodes. Both
-   * nodes decide alike. Of two connections dialled by the same node, the newer wins. Of two that
-   * crossed, the one dialled by the lower id wins, unless the other node dialled after accepting
-   * it, and so must have lost it.
+   * nodes decide alike. A relayed one loses. Of two connections dialled by the same node, the newer
+   * wins. Of two that crossed, the one dialled by the lower id wins, unless the other node dialled
+   * after accepting it, and so must have lost it.
    */
   boolean isPreferredTo(Connection other) {
-    if (isDialledByLower() == other.isDialledByLower()) {
+    if (path.isRelayed() != other.path.isRelayed()) {
+      return !path.isRelayed();
+    } else if (isDialledByLower() == other.isDialledByLower()) {
       return dial - other.dial > 0;
     }
     return isDialledByLower() ? !other.wasBegunAfter(this) : wasBegunAfter(other);
@@ -204,6 +213,15 @@ final class Connection extends ByteToMessageDecoder {
 
   void divertToSide() {
     listener = listener.divertToSide(this);
+  }
+
+  PathMonitor path() {
+    return path;
+  }
+
+  /** Whether {@link SecureMessage}s may use this connection. */
+  boolean isSecure() {
+    return handshake.hasProved(hello().id());
   }
 
   HandshakeHandler handshake() {
@@ -255,26 +273,16 @@ final class Connection extends ByteToMessageDecoder {
     answererDials = answering;
     phase = handshake.side().isPresent() ? Phase.HANDED_OVER : Phase.OPEN;
     activity.opened();
+    if (isOpen()
+        && context.mayCrossNat(peer())
+        && (hello.features() & Handshake.KEEPS_ALIVE) != 0) {
+      path.watch();
+    }
     listener.opened(this);
     if (wasVerifying) {
       channel().config().setAutoRead(true);
       Encryption.readAgain(channel());
     }
-  }
-
-  /** Records that either side has rejected the handshake. */
-  void handshakeFailed(ConnectionEnd cause) {
-    String reason = cause.reason();
-    String line = "handshake with " + remoteAddress() + " failed: " + reason;
-    // A permanent refusal is usually a configuration error.
-    if (cause.isPermanent() || cause instanceof ConnectionEnd.Untrusted) {
-      context.warnings().log(System.nanoTime(), line);
-    } else {
-      log.debug(line);
-    }
-    context.counters().refused(reason);
-    context.inbound().connectionRejected(remoteAddress(), reason);
-    markEnded(cause);
   }
 
   /** Stops reading. The channel closes by itself, or at the handshake timeout. */
@@ -283,7 +291,7 @@ final class Connection extends ByteToMessageDecoder {
     end = cause;
   }
 
-  private String remoteAddress() {
+  String remoteAddress() {
     return dialled
         .map(Endpoint::toString)
         .orElseGet(() -> String.valueOf(channel().remoteAddress()));
@@ -334,13 +342,17 @@ final class Connection extends ByteToMessageDecoder {
   private void received(Message message) {
     if (message instanceof GoAway) {
       onGoAway();
-    } else {
+    } else if (!(message instanceof SecureMessage) || isSecure()) {
+      if (message instanceof LivenessReply) {
+        path.probeAnswered(System.nanoTime());
+      }
       listener.received(peer(), message);
     }
   }
 
   @Override
   public void channelReadComplete(ChannelHandlerContext ctx) throws Exception {
+    path.read();
     activity.readComplete(actualReadableBytes() > 0);
     super.channelReadComplete(ctx);
   }
@@ -371,13 +383,21 @@ final class Connection extends ByteToMessageDecoder {
     }
   }
 
-  /** The side that sent its GoAway first closes, since it has now read everything. */
+  /**
+   * The side that sent its GoAway first closes, since it has now read everything. When a watched
+   * path is replaced, both send at once, so each confirms with a second GoAway that it has read
+   * all.
+   */
   private void onGoAway() {
+    boolean isFirst = !closedGracefully;
     closedGracefully = true;
     if (phase == Phase.OPEN) {
       listener.goAwayReceived(this);
-    } else {
+    } else if (!isFirst || !path.isWatched()) {
       fail("closed gracefully");
+    }
+    if (isFirst && path.isWatched()) {
+      channel().writeAndFlush(goAwayFrame(), channel().voidPromise());
     }
   }
 
@@ -392,6 +412,10 @@ final class Connection extends ByteToMessageDecoder {
       end = new ConnectionEnd.Broken(cause);
     }
     if (channel != null) {
+      if (path.isWatched() && channel.isOpen()) {
+        // A reset frees the four-tuple at once, for the next dial from the listening port.
+        channel.config().setOption(ChannelOption.SO_LINGER, 0);
+      }
       channel.close();
     }
   }
@@ -436,7 +460,8 @@ final class Connection extends ByteToMessageDecoder {
       handshake.refuse("no handshake within " + timeouts.handshake().toMillis() + " ms");
       fail(end.reason());
     } else if (phase == Phase.RETIRING
-        && ConnectionActivity.isOver(retiredAt, timeouts.handshake(), now)) {
+        && ConnectionActivity.isOver(
+            retiredAt, path.isWatched() ? timeouts.stalled() : timeouts.handshake(), now)) {
       fail("the connection did not close gracefully in time");
     } else if (phase == Phase.OPEN) {
       tickOpen(timeouts, now);
@@ -449,7 +474,19 @@ final class Connection extends ByteToMessageDecoder {
       fail("its certificate has expired, was revoked, or is no longer trusted");
     } else if (failure.isPresent()) {
       fail(failure.get());
-    } else if (activity.needsPing(timeouts, now)) {
+    } else if (activity.needsPing(timeouts.ping(), now)) {
+      ping();
+    }
+  }
+
+  /** Keeps a watched path alive, or gives it up; called every {@link PathMonitor#TICK}. */
+  void watchPath(Duration timeout, long now) {
+    if (!path.isWatched() || phase == Phase.FAILED) {
+      return;
+    }
+    if (path.isSilentAfterTick(timeout)) {
+      fail("the path is dead: nothing has arrived for " + timeout.toMillis() + " ms");
+    } else if (activity.needsPing(PathMonitor.PING, now)) {
       ping();
     }
   }

@@ -78,8 +78,8 @@ final class ConnectionActivity {
     return Optional.empty();
   }
 
-  boolean needsPing(TcpConfig.Timeouts timeouts, long now) {
-    return isOver(lastWrite, timeouts.ping(), now);
+  boolean needsPing(Duration interval, long now) {
+    return isOver(lastWrite, interval, now);
   }
 
   static boolean isOver(long start, Duration timeout, long now) {

@@ -3,7 +3,9 @@ package io.kringle.ring.tcp;
 import io.kringle.ring.Message;
 import io.kringle.ring.Peer;
 import io.kringle.ring.tcp.Greeting.Hello;
+import io.netty.channel.Channel;
 import java.util.Optional;
+import java.util.function.Consumer;
 
 /** Reports the events of one TCP connection to the transport. Called on the event loop. */
 interface ConnectionListener {
@@ -33,4 +35,18 @@ interface ConnectionListener {
 
   /** Handles any message but a GoAway. */
   void received(Peer from, Message message);
+
+  /** Finds paths to the peers that cannot be dialled. */
+  interface PathFinder {
+    /** Opens a connection; {@code failed} runs in a later turn if there is no path. */
+    void search(Peer peer, Consumer<String> failed);
+
+    /** Prepares an accepted channel for a preamble. */
+    void accepted(Channel channel, Connection connection);
+
+    /** Reports a link's new current connection. */
+    void opened(Connection connection);
+
+    void close();
+  }
 }

@@ -21,8 +21,6 @@ import java.util.function.BiConsumer;
  * newcomer is accepted unverified, as is one whose address is being dialled, or was reached, for
  * another node. A dial-back takes at most {@link TcpConfig.Timeouts#duplicateCheck}.
  */
-// Justification: the timeout of a finished dial-back has no effect.
-@SuppressWarnings("FutureReturnValueIgnored")
 final class DialBacks {
   private static final int MAX_ADDRESSES = 64;
   private static final long TTL = TimeUnit.SECONDS.toNanos(5);
@@ -43,16 +41,6 @@ final class DialBacks {
 
     DialBack(Hello hello) {
       this.hello = hello;
-    }
-
-    void start() {
-      Endpoint to = hello.advertised();
-      AddressProbe probe =
-          new AddressProbe(hello, new PeerProof(context.authenticator()), this::end);
-      long timeout = context.config().timeouts().duplicateCheck().toMillis();
-      Runnable giveUp = () -> probe.end(Optional.of(new Unreachable(false, "timed out")));
-      context.loop().schedule(giveUp, timeout, TimeUnit.MILLISECONDS);
-      sockets.connect(to, probe, reason -> probe.end(Optional.of(reason.asVerdict())));
     }
 
     private void end(Optional<Unreachable> outcome) {
@@ -104,7 +92,7 @@ final class DialBacks {
     dialBacks.put(hello.advertised(), dialBack);
     dialBack.newcomers.add(newcomer);
     context.counters().dialBacks++;
-    dialBack.start();
+    AddressProbe.start(context, sockets, hello, hello.advertised(), dialBack::end);
     return true;
   }
 

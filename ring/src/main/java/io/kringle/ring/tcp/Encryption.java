@@ -1,6 +1,7 @@
 package io.kringle.ring.tcp;
 
 import io.kringle.ring.Endpoint;
+import io.kringle.ring.Id;
 import io.kringle.ring.identity.PeerAuthenticator;
 import io.kringle.ring.identity.PeerAuthenticator.Mode;
 import io.netty.buffer.ByteBuf;
@@ -56,11 +57,20 @@ final class Encryption {
     signatures.allowCoreThreadTimeOut(true);
   }
 
-  void dial(Channel channel, Endpoint to, ChannelHandler connection) {
-    if (authenticator.mode() != Mode.OPEN) {
+  /** Adds the handlers of a dialled channel; {@code isForced} encrypts it in an open ring too. */
+  void dial(Channel channel, Endpoint to, boolean isForced, ChannelHandler connection) {
+    if (isForced || authenticator.mode() != Mode.OPEN) {
       channel.pipeline().addLast(tls(authenticator.dialling(to.host(), to.port())));
     }
     channel.pipeline().addLast(connection);
+  }
+
+  /** Adds the handlers of a channel whose TLS roles the preambles have decided. */
+  void secure(Channel channel, boolean isServer, Id peer, ChannelHandler connection) {
+    // Sessions are resumed by peer, because one relay's address leads to many.
+    SSLEngine engine =
+        isServer ? authenticator.accepting() : authenticator.dialling(peer.toString(), 1);
+    channel.pipeline().addLast(tls(engine), connection);
   }
 
   void accept(Channel channel, ChannelHandler connection) {

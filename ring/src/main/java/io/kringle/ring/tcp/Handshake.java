@@ -35,6 +35,11 @@ final class Handshake {
   /** A feature bit: the dialling node is joining, and requests a dial-back. */
   static final long WANTS_DIAL_BACK = 4;
 
+  /**
+   * A feature bit: the sender can {@linkplain io.kringle.ring.tcp.path.PathMonitor watch} a path.
+   */
+  static final long KEEPS_ALIVE = 8;
+
   private static final int MAGIC = 0x4b524e47; // KRNG
   private static final int HEADER = 7;
   private static final int HELLO = 1;

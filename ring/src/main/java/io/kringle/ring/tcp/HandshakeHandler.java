@@ -11,6 +11,8 @@ import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelFutureListener;
 import io.netty.handler.ssl.SslHandshakeCompletionEvent;
 import java.util.Optional;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Performs the handshake of a connection. The dialling node sends a hello, after TLS if that is
@@ -23,6 +25,8 @@ import java.util.Optional;
 // Justification: a failed write or close closes the channel, and the close is handled.
 @SuppressWarnings("FutureReturnValueIgnored")
 final class HandshakeHandler {
+  private static final Logger log = LoggerFactory.getLogger(HandshakeHandler.class);
+
   private final TransportContext context;
 
   private final Connection connection;
@@ -31,6 +35,7 @@ final class HandshakeHandler {
   private final PeerProof proof;
   private Optional<String> side = Optional.empty();
   private boolean hasGreeted;
+  private boolean hasNamedRing;
 
   HandshakeHandler(TransportContext context, Connection connection, Optional<Id> wanted, int dial) {
     this.context = context;
@@ -86,6 +91,7 @@ final class HandshakeHandler {
 
   private void greet(Greeting greeting) {
     hasGreeted = true;
+    hasNamedRing = context.ring().ringId().isPresent();
     ByteBuf bytes = channel().alloc().buffer(Handshake.MAX_BYTES);
     Handshake.write(bytes, greeting);
     channel().writeAndFlush(bytes, channel().voidPromise());
@@ -221,11 +227,22 @@ final class HandshakeHandler {
   /** Every failed handshake ends here, whichever side has refused. */
   private void fail(ConnectionEnd end) {
     boolean counts = end instanceof ConnectionEnd.Broken || isTrusted(end);
-    connection.handshakeFailed(counts ? end : new ConnectionEnd.Untrusted(end.reason()));
+    ConnectionEnd cause = counts ? end : new ConnectionEnd.Untrusted(end.reason());
+    String line = "handshake with " + connection.remoteAddress() + " failed: " + cause.reason();
+    // A permanent refusal is usually a configuration error.
+    if (cause.isPermanent() || cause instanceof ConnectionEnd.Untrusted) {
+      context.warnings().log(System.nanoTime(), line);
+    } else {
+      log.debug(line);
+    }
+    context.counters().refused(cause.reason());
+    context.inbound().connectionRejected(connection.remoteAddress(), cause.reason());
+    connection.markEnded(cause);
   }
 
   private boolean isTrusted(ConnectionEnd end) {
-    if (!connection.isDialled() || proof.isClient()) {
+    // An address that another node has supplied is as little trusted as an accepted connection.
+    if (connection.dialledEndpoint().filter(Endpoint::isDialable).isEmpty() || proof.isClient()) {
       return false;
     }
     Mode mode = context.authenticator().mode();
@@ -261,5 +278,15 @@ final class HandshakeHandler {
   /** Whether the handshake has to be repeated, so that the peer sees a renewed certificate. */
   boolean isOutdated() {
     return proof.isOutdated();
+  }
+
+  /** Whether the connection is encrypted, and the peer has proved this id. */
+  boolean hasProved(Id id) {
+    return proof.provenId().equals(Optional.of(id));
+  }
+
+  /** Whether this node's greeting named a ring. */
+  boolean hasNamedRing() {
+    return hasNamedRing;
   }
 }

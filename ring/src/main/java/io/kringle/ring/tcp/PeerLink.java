@@ -1,8 +1,10 @@
 package io.kringle.ring.tcp;
 
+import io.kringle.ring.Endpoint;
 import io.kringle.ring.Peer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -16,6 +18,10 @@ final class PeerLink {
   private static final int CLIENT_BACKLOG_BYTES = 64 * 1024;
 
   private final FrameQueue queue;
+
+  /** The frames that wait for a connection on which the peer has proved its id. */
+  private final FrameQueue secure;
+
   private final List<Connection> retired = new ArrayList<>();
   private final SendBudget budget;
   private final int maxQueuedBytes;
@@ -24,11 +30,14 @@ final class PeerLink {
   private @Nullable Connection dialling;
   private long inFlight;
   private boolean dirty;
+  private boolean searching;
+  private int searches;
 
   PeerLink(Peer peer, SendBudget budget, int maxQueuedBytes) {
     this.peer = peer;
     this.budget = peer.isClient() ? budget.ofClients() : budget;
     this.queue = new FrameQueue(this.budget);
+    this.secure = new FrameQueue(this.budget);
     this.maxQueuedBytes = maxQueuedBytes;
   }
 
@@ -44,7 +53,7 @@ final class PeerLink {
   }
 
   long queuedBytes() {
-    return queue.bytes() + inFlight;
+    return queue.bytes() + secure.bytes() + inFlight;
   }
 
   boolean isIdle() {
@@ -52,8 +61,8 @@ final class PeerLink {
   }
 
   /** Adds a frame; returns whether the caller must schedule a flush. */
-  boolean add(byte[] message, int length) {
-    queue.add(message, length);
+  boolean add(byte[] message, int length, boolean isSecure) {
+    (isSecure ? secure : queue).add(message, length);
     return markDirty();
   }
 
@@ -80,28 +89,101 @@ final class PeerLink {
   }
 
   void writeTo(Connection connection) {
-    if (!queue.isEmpty()) {
-      long bytes = queue.bytes();
-      inFlight += bytes;
-      connection.write(queue, () -> inFlight -= bytes);
+    write(queue, connection);
+    if (needsEncryption() && connection.isSecure()) {
+      write(secure, connection);
+    } else if (needsEncryption() && Encryption.isOn(connection.channel())) {
+      secure.clear();
     }
+  }
+
+  private void write(FrameQueue frames, Connection connection) {
+    if (!frames.isEmpty()) {
+      long bytes = frames.bytes();
+      inFlight += bytes;
+      connection.write(frames, () -> inFlight -= bytes);
+    }
+  }
+
+  boolean needsEncryption() {
+    return !secure.isEmpty();
+  }
+
+  /** Whether a second connection must be opened, because the current one is not encrypted. */
+  boolean needsUpgrade() {
+    return needsEncryption()
+        && !isConnecting()
+        && current != null
+        && !Encryption.isOn(current.channel());
+  }
+
+  /** Notes that a path is being searched, and returns the number of the search. */
+  int beginSearch() {
+    searching = true;
+    return ++searches;
+  }
+
+  boolean isSearching(int search) {
+    return searching && searches == search;
+  }
+
+  boolean isConnecting() {
+    return dialling != null || searching;
+  }
+
+  /** Ends the dial or search, which has failed. */
+  void connectFailed() {
+    dialling = null;
+    searching = false;
+    secure.clear();
   }
 
   @Nullable Connection current() {
     return current;
   }
 
-  void setCurrent(Connection connection) {
-    current = connection;
-    peer = connection.peer();
+  /** Whether the connected peer advertises this endpoint, or was dialled at it. */
+  boolean isAt(Endpoint endpoint) {
+    return current != null
+        && (peer.endpoint().equals(endpoint)
+            || current.dialledEndpoint().equals(Optional.of(endpoint)));
   }
 
-  void clearCurrent() {
+  /** Chooses between the current connection and a new one; returns the one that a restart broke. */
+  Optional<Connection> settle(Connection connection) {
+    Connection before = current;
+    if (before == null) {
+      setCurrent(connection);
+    } else if (before.session() != connection.session()) {
+      setCurrent(connection);
+      before.fail("restarted");
+      return Optional.of(before);
+    } else if (connection.isPreferredTo(before)) {
+      setCurrent(connection);
+      writeTo(before);
+      retire(before);
+    } else {
+      connection.retire();
+    }
+    return Optional.empty();
+  }
+
+  private void setCurrent(Connection connection) {
+    current = connection;
+    peer = connection.peer();
+    searching = false;
+  }
+
+  void retireCurrent() {
+    Connection before = current;
     current = null;
+    if (before != null) {
+      retire(before);
+    }
   }
 
   /** Closes a connection gracefully, and holds back new messages until the peer has read it. */
-  void retire(Connection connection) {
+  private void retire(Connection connection) {
     retired.add(connection);
     connection.retire();
   }
@@ -125,14 +207,15 @@ final class PeerLink {
   }
 
   boolean isUnconnected() {
-    return current == null && dialling == null && retired.isEmpty();
+    return current == null && !isConnecting() && retired.isEmpty();
   }
 
   boolean hasNothingToSend() {
-    return queue.isEmpty();
+    return queue.isEmpty() && secure.isEmpty();
   }
 
   void dropQueue() {
     queue.clear();
+    secure.clear();
   }
 }

@@ -4,17 +4,13 @@ import io.kringle.ring.Endpoint;
 import io.kringle.ring.Id;
 import io.kringle.ring.Message;
 import io.kringle.ring.Peer;
-import io.kringle.ring.UnknownMessage;
 import io.kringle.ring.identity.PeerAuthenticator.Mode;
 import io.kringle.ring.identity.Revocation;
 import io.kringle.ring.tcp.Greeting.Hello;
-import io.kringle.ring.wire.CertificatesRevoked;
 import io.kringle.ring.wire.LivenessProbe;
-import io.kringle.ring.wire.LivenessReply;
-import io.kringle.ring.wire.RevocationsKnown;
-import io.kringle.ring.wire.UnknownType;
-import io.kringle.ring.wire.WireMessages;
+import io.netty.channel.Channel;
 import java.net.InetAddress;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashMap;
@@ -24,8 +20,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Manages all connections of a transport, and the link to each peer. Confined to the event loop.
@@ -34,8 +29,6 @@ import org.slf4j.LoggerFactory;
  * dial.
  */
 final class PeerLinks implements ConnectionListener {
-  private static final Logger log = LoggerFactory.getLogger(PeerLinks.class);
-
   private final TransportContext context;
   private final Sockets sockets;
   private final SideLinks sides;
@@ -46,6 +39,8 @@ final class PeerLinks implements ConnectionListener {
   private final DuplicateIdResolver duplicates;
   private final DialBacks dialBacks;
   private final RevocationGossip revocations;
+  private final ControlMessages control;
+  private @Nullable PathFinder paths;
   private final RefusalCache refusals = new RefusalCache();
   private Supplier<? extends Collection<Peer>> pinned = List::of;
   private final List<PeerLink> dirty = new ArrayList<>();
@@ -73,21 +68,20 @@ final class PeerLinks implements ConnectionListener {
                 PeerLinks.this.retire(connection);
               }
             });
-    this.contacts = new PendingDials(context, to -> newDial(to, Optional.empty()));
+    this.contacts = new PendingDials(context, to -> newDial(to, Optional.empty(), false));
     this.duplicates = new DuplicateIdResolver(context, new FirstKnown());
     this.dialBacks = new DialBacks(context, sockets, this::reached);
     this.revocations =
         new RevocationGossip(
             context.authenticator(),
             message -> List.copyOf(links.values()).forEach(link -> sendOwn(link.peer(), message)));
+    this.control = new ControlMessages(context, duplicates, revocations, this::sendOwn);
   }
 
   private final class FirstKnown implements DuplicateIdResolver.Prober {
     @Override
     public Optional<Peer> known(Id id) {
-      PeerLink link = links.get(id);
-      Connection current = link == null ? null : link.current();
-      return current != null && current.isOpen() ? Optional.of(current.peer()) : quota.pinned(id);
+      return current(id).map(Connection::peer).or(() -> quota.pinned(id));
     }
 
     @Override
@@ -97,6 +91,19 @@ final class PeerLinks implements ConnectionListener {
     }
   }
 
+  void traverse(PathFinder finder) {
+    paths = finder;
+  }
+
+  /** Returns the open connection that carries the messages for a peer. */
+  Optional<Connection> current(Id peer) {
+    return Optional.ofNullable(links.get(peer)).map(PeerLink::current).filter(Connection::isOpen);
+  }
+
+  List<Connection> current() {
+    return links.keySet().stream().flatMap(peer -> current(peer).stream()).toList();
+  }
+
   /** Reserves connections for these peers. The supplier is polled at each tick. */
   void pin(Supplier<? extends Collection<Peer>> peers) {
     pinned = peers;
@@ -104,23 +111,19 @@ final class PeerLinks implements ConnectionListener {
   }
 
   /** Queues a frame; returns false if the queue is full. */
-  boolean send(Peer to, byte[] message, int length) {
-    PeerLink link = links.get(to.id());
-    if (link == null) {
-      link = newLink(to);
-      links.put(to.id(), link);
-    }
+  boolean send(Peer to, byte[] message, int length, boolean isSecure) {
+    PeerLink link = links.computeIfAbsent(to.id(), id -> newLink(to));
     if (!link.hasCapacity(length, quota.isUnpinned(to.id()))) {
       if (link.isUnconnected() && link.hasNothingToSend()) {
         links.remove(to.id(), link);
       }
       return false;
     }
-    if (link.isUnconnected()) {
-      dial(link, to.endpoint());
-    }
-    if (link.add(message, length)) {
+    if (link.add(message, length, isSecure)) {
       flushLater(link);
+    }
+    if (link.isUnconnected() || link.needsUpgrade()) {
+      dial(link);
     }
     return true;
   }
@@ -131,22 +134,10 @@ final class PeerLinks implements ConnectionListener {
 
   /** Queues a frame for the node at an endpoint; returns false if the queue is full. */
   boolean contact(Endpoint to, byte[] message, int length) {
-    Optional<PeerLink> known = find(to);
+    Optional<PeerLink> known = links.values().stream().filter(link -> link.isAt(to)).findFirst();
     return known.isPresent()
-        ? send(known.get().peer(), message, length)
+        ? send(known.get().peer(), message, length, false)
         : contacts.send(to, message, length);
-  }
-
-  private Optional<PeerLink> find(Endpoint endpoint) {
-    for (PeerLink link : links.values()) {
-      Connection current = link.current();
-      if (current != null
-          && (link.peer().endpoint().equals(endpoint)
-              || current.dialledEndpoint().equals(Optional.of(endpoint)))) {
-        return Optional.of(link);
-      }
-    }
-    return Optional.empty();
   }
 
   /** Batches all frames of one turn of the event loop into one write per peer. */
@@ -164,33 +155,13 @@ final class PeerLinks implements ConnectionListener {
 
   @Override
   public void received(Peer from, Message message) {
-    if (message instanceof LivenessProbe) {
-      sendOwn(from, new LivenessReply());
-    } else if (message instanceof LivenessReply) {
-      duplicates.onAlive(from);
-    } else if (message instanceof RevocationsKnown known) {
-      revocations.compare(known, reply -> sendOwn(from, reply));
-    } else if (message instanceof CertificatesRevoked revoked) {
-      revocations.learn(from, revoked);
-    } else if (message instanceof UnknownMessage unknown) {
-      sentUnknown(from, unknown.number());
-    } else {
-      context.inbound().received(from, message);
-    }
-  }
-
-  /** Replies with {@link UnknownType}, except to an UnknownType or a GoAway. */
-  private void sentUnknown(Peer peer, int number) {
-    log.debug("{} sent a message of unknown type {}", peer, number);
-    if (number != WireMessages.UNKNOWN_TYPE && number != WireMessages.GO_AWAY) {
-      sendOwn(peer, new UnknownType(number));
-    }
+    control.received(from, message);
   }
 
   /** Sends a message of the transport itself. */
   private void sendOwn(Peer peer, Message message) {
     int length = context.codec().encodeToBuffer(message);
-    send(peer, context.codec().buffer(), length);
+    send(peer, context.codec().buffer(), length, false);
   }
 
   /** Spreads revocations that this node has learned of locally. */
@@ -209,18 +180,30 @@ final class PeerLinks implements ConnectionListener {
     }
   }
 
-  private void dial(PeerLink link, Endpoint to) {
-    link.setDialling(newDial(to, Optional.of(link.peer().id())));
+  private void dial(PeerLink link) {
+    Peer peer = link.peer();
+    if (paths == null || peer.endpoint().isDialable()) {
+      link.setDialling(newDial(peer.endpoint(), Optional.of(peer.id()), link.needsEncryption()));
+    } else {
+      int search = link.beginSearch();
+      paths.search(
+          peer,
+          reason -> {
+            if (link.isSearching(search)) {
+              dialFailed(link, reason);
+            }
+          });
+    }
   }
 
   /** Dials in a later turn, so that a failure is never reported within the call that caused it. */
-  private Connection newDial(Endpoint to, Optional<Id> wanted) {
+  private Connection newDial(Endpoint to, Optional<Id> wanted, boolean tls) {
     Connection connection = Connection.dialled(context, this, to, wanted, ++dials);
-    context.loop().execute(() -> begin(connection, to, wanted));
+    context.loop().execute(() -> begin(connection, to, wanted, tls));
     return connection;
   }
 
-  private void begin(Connection connection, Endpoint to, Optional<Id> wanted) {
+  private void begin(Connection connection, Endpoint to, Optional<Id> wanted, boolean tls) {
     Optional<ConnectionEnd> refused = refusals.recent(to, System.nanoTime());
     if (refused.isPresent() && !closed) {
       connections.add(connection);
@@ -228,16 +211,16 @@ final class PeerLinks implements ConnectionListener {
       closed(connection);
       return;
     }
-    Optional<String> full =
-        to.isClient() ? quota.clientRefusal() : quota.refusal(wanted, Optional.empty());
+    Optional<String> full = quota.refusal(wanted, Optional.empty());
     connections.add(connection);
     if (closed || full.isPresent()) {
       connection.fail(closed ? "shutting down" : full.get());
       closed(connection);
     } else {
-      sockets.connect(
+      sockets.open(
           to,
-          connection,
+          Sockets.From.PREFERRED,
+          channel -> sockets.encryption().dial(channel, to, tls, connection),
           failure -> {
             connection.fail(failure.reason());
             closed(connection);
@@ -254,8 +237,28 @@ final class PeerLinks implements ConnectionListener {
     return isWelcome;
   }
 
-  Connection accept() {
-    return Connection.accepted(context, this);
+  void accept(Channel channel) {
+    Connection connection = Connection.accepted(context, this);
+    sockets.encryption().accept(channel, connection);
+    if (paths != null) {
+      paths.accepted(channel, connection);
+    }
+  }
+
+  /** Creates the handler of a channel that leads to {@code peer} by traversal. */
+  Connection adopt(Id peer, boolean isServer) {
+    if (isServer) {
+      return Connection.accepted(context, this);
+    }
+    Endpoint unknown = Endpoint.ofClient(peer);
+    Connection connection = Connection.dialled(context, this, unknown, Optional.of(peer), ++dials);
+    connections.add(connection);
+    return connection;
+  }
+
+  /** Forgets an accepted connection whose channel serves another purpose. */
+  void release(Connection connection) {
+    connections.remove(connection);
   }
 
   /** {@inheritDoc} If too many connections are in their handshake, the oldest is refused. */
@@ -277,7 +280,7 @@ final class PeerLinks implements ConnectionListener {
 
   @Override
   public ConnectionListener divertToSide(Connection connection) {
-    connections.remove(connection);
+    release(connection);
     sides.accepted(connection);
     return sides;
   }
@@ -290,17 +293,9 @@ final class PeerLinks implements ConnectionListener {
   private void retire(Connection connection) {
     PeerLink link = links.get(connection.peer().id());
     if (link != null && link.current() == connection) {
-      retireCurrent(link);
+      link.retireCurrent();
     } else {
       connection.retire();
-    }
-  }
-
-  private static void retireCurrent(PeerLink link) {
-    Connection current = link.current();
-    link.clearCurrent();
-    if (current != null) {
-      link.retire(current);
     }
   }
 
@@ -309,12 +304,11 @@ final class PeerLinks implements ConnectionListener {
    * message dials again, and that handshake compares the rings.
    */
   void enteredRing() {
-    for (PeerLink link : List.copyOf(links.values())) {
-      Connection current = link.current();
-      if (current != null && current.isOpen() && !current.isOfOwnRing()) {
-        retireCurrent(link);
-      }
-    }
+    // A relay serves a node only on a connection whose handshake named the ring.
+    boolean needsRelays = !context.self().endpoint().isDialable();
+    current().stream()
+        .filter(open -> !open.isOfOwnRing() || (needsRelays && !open.handshake().hasNamedRing()))
+        .forEach(this::retire);
   }
 
   @Override
@@ -325,29 +319,17 @@ final class PeerLinks implements ConnectionListener {
       link.setDialling(null);
     }
     duplicates.onAlive(peer);
-    settle(link, connection);
+    link.settle(connection).ifPresent(this::report);
+    if (paths != null && link.current() == connection) {
+      paths.opened(connection);
+    }
     contacts.answered(connection).ifPresent(link::takeAll);
     if (context.authenticator().mode() == Mode.REQUIRE) {
       sendOwn(peer, revocations.known());
     }
     link.flush();
-  }
-
-  /** Chooses between a link's current connection and a new one. */
-  private void settle(PeerLink link, Connection connection) {
-    Connection current = link.current();
-    if (current == null) {
-      link.setCurrent(connection);
-    } else if (current.session() != connection.session()) {
-      link.setCurrent(connection);
-      current.fail("restarted");
-      report(current);
-    } else if (connection.isPreferredTo(current)) {
-      link.setCurrent(connection);
-      link.writeTo(current);
-      link.retire(current);
-    } else {
-      connection.retire();
+    if (link.needsUpgrade()) {
+      dial(link);
     }
   }
 
@@ -392,20 +374,25 @@ final class PeerLinks implements ConnectionListener {
     }
     boolean wasCurrent = link.remove(connection);
     boolean graceful = connection.closedGracefully();
-    if (wasCurrent && link.dialling() == null && !graceful) {
+    if (wasCurrent && !link.isConnecting() && !graceful) {
       link.dropQueue();
     }
     if (link.isUnconnected()) {
-      if (link.hasNothingToSend()) {
+      if (link.hasNothingToSend() && !(graceful && isKept(link.peer()))) {
         links.remove(link.peer().id(), link);
       } else {
-        dial(link, link.peer().endpoint());
+        dial(link);
       }
     }
     link.flush();
     if (!graceful) {
       report(connection);
     }
+  }
+
+  /** A node without an address stays connected to the members through which it is found. */
+  private boolean isKept(Peer peer) {
+    return !closed && !context.self().endpoint().isDialable() && !quota.isUnpinned(peer.id());
   }
 
   private void report(Connection connection) {
@@ -422,7 +409,7 @@ final class PeerLinks implements ConnectionListener {
   }
 
   private void dialFailed(PeerLink link, String reason) {
-    link.setDialling(null);
+    link.connectFailed();
     if (link.isUnconnected()) {
       link.dropQueue();
       links.remove(link.peer().id(), link);
@@ -444,15 +431,33 @@ final class PeerLinks implements ConnectionListener {
     List.copyOf(connections).forEach(connection -> connection.tick(now));
     links.values().stream()
         .filter(link -> shouldRetire(link, now))
-        .forEach(PeerLinks::retireCurrent);
+        .forEach(PeerLink::retireCurrent);
   }
 
   private boolean shouldRetire(PeerLink link, long now) {
     Connection current = link.current();
+    // Only a peer without an address knows whether it needs its connection to this node.
+    boolean isClosedByPeer =
+        context.self().endpoint().isDialable() && !link.peer().endpoint().isDialable();
     long idle = context.config().timeouts().idle().toNanos();
     return current != null
         && current.isOpen()
-        && (current.handshake().isOutdated() || (link.isIdle() && now - current.lastUse() > idle));
+        && (current.handshake().isOutdated()
+            || (link.isIdle()
+                && now - current.lastUse() > idle
+                && !isKept(link.peer())
+                && !isClosedByPeer));
+  }
+
+  /** Watches the paths that may cross a NAT, and measures their round trips. */
+  void watchPaths(Duration timeout) {
+    long now = System.nanoTime();
+    List.copyOf(connections).forEach(connection -> connection.watchPath(timeout, now));
+    for (Connection open : current()) {
+      if (open.path().isWatched() && open.path().beginProbe(open.lastUse(), now)) {
+        sendOwn(open.peer(), new LivenessProbe());
+      }
+    }
   }
 
   @Override
@@ -469,6 +474,9 @@ final class PeerLinks implements ConnectionListener {
     closed = true;
     whenEmpty = done;
     sides.close();
+    if (paths != null) {
+      paths.close();
+    }
     for (PeerLink link : links.values()) {
       Connection current = link.current();
       if (current != null && current.isOpen()) {

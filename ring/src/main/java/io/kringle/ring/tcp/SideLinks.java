@@ -18,7 +18,9 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Admits, counts and supervises the {@linkplain SideConnections side connections} of one transport.
@@ -37,7 +39,13 @@ final class SideLinks implements ConnectionListener {
   private final Map<Connection, Slot> slots = new ConcurrentHashMap<>();
 
   private Map<String, SideProtocol> protocols = Map.of();
+  private @Nullable Relay relay;
   private boolean closed;
+
+  /** Connects a side connection to a peer that cannot be dialled. */
+  interface Relay {
+    void connectSide(Peer peer, Connection side, Consumer<String> failed);
+  }
 
   private record Slot(
       SideProtocol protocol,
@@ -48,6 +56,10 @@ final class SideLinks implements ConnectionListener {
   SideLinks(TransportContext context, Sockets sockets) {
     this.context = context;
     this.sockets = sockets;
+  }
+
+  void relayThrough(Relay circuits) {
+    relay = circuits;
   }
 
   Id self() {
@@ -74,7 +86,11 @@ final class SideLinks implements ConnectionListener {
     connection.handshake().requestSide(slot.protocol().name());
     greeting.add(connection);
     slots.put(connection, slot);
-    sockets.connect(to.endpoint(), connection, failure -> abort(connection, failure.reason()));
+    if (relay != null && !to.endpoint().isDialable()) {
+      relay.connectSide(to, connection, reason -> abort(connection, reason));
+    } else {
+      sockets.connect(to.endpoint(), connection, failure -> abort(connection, failure.reason()));
+    }
   }
 
   private void abort(Connection connection, String reason) {

@@ -2,10 +2,14 @@ package io.kringle.ring.tcp;
 
 import io.kringle.ring.Endpoint;
 import io.kringle.ring.Inbound;
+import io.kringle.ring.Links;
 import io.kringle.ring.LogThrottle;
 import io.kringle.ring.Message;
 import io.kringle.ring.Peer;
 import io.kringle.ring.identity.Revocation;
+import io.kringle.ring.nat.NatConfig;
+import io.kringle.ring.nat.NatTraversal;
+import io.kringle.ring.tcp.path.PathMonitor;
 import io.kringle.ring.wire.GoAway;
 import io.kringle.ring.wire.KryoCodec;
 import io.kringle.ring.wire.LivenessProbe;
@@ -22,10 +26,12 @@ import io.netty.util.concurrent.ScheduledFuture;
 import java.net.InetSocketAddress;
 import java.security.SecureRandom;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
@@ -52,19 +58,30 @@ public final class TcpTransport {
   private final TransportContext context;
   private final PeerLinks links;
   private final Channel server;
-  private final ScheduledFuture<?> ticks;
+  private final Sockets sockets;
+  private final OpenLinks view;
+  private final List<ScheduledFuture<?>> ticks = new ArrayList<>();
   private final CompletableFuture<Void> closed = new CompletableFuture<>();
   private boolean closing;
   private int toSelf;
+  private Duration pathTimeout = NatConfig.DEFAULT.pathTimeout();
 
-  private TcpTransport(TransportContext context, PeerLinks links, Channel server) {
+  private TcpTransport(TransportContext context, PeerLinks links, Sockets sockets, Channel server) {
+    this.sockets = sockets;
+    this.view = new OpenLinks(context, links);
     this.context = context;
     this.links = links;
     this.server = server;
     long millis = context.config().timeouts().shortest().toMillis() / 4;
+    long tick = PathMonitor.TICK.toNanos();
     long period = Math.max(1, Math.min(millis, MAX_TICK_MILLIS));
-    this.ticks =
-        context.loop().scheduleAtFixedRate(links::tick, period, period, TimeUnit.MILLISECONDS);
+    ticks.add(
+        context.loop().scheduleAtFixedRate(links::tick, period, period, TimeUnit.MILLISECONDS));
+    ticks.add(
+        context
+            .loop()
+            .scheduleWithFixedDelay(
+                () -> links.watchPaths(pathTimeout), tick, tick, TimeUnit.NANOSECONDS));
   }
 
   /** Creates event loops, on epoll if available. The caller shuts them down. */
@@ -117,7 +134,10 @@ public final class TcpTransport {
     Sockets sockets = new Sockets(loop, config.timeouts(), encryption);
     CompletableFuture<PeerLinks> ready = new CompletableFuture<>();
     sockets
-        .listen(config.listen(), from -> ready.join().isWelcome(from), () -> ready.join().accept())
+        .listen(
+            config.listen(),
+            from -> ready.join().isWelcome(from),
+            channel -> ready.join().accept(channel))
         .addListener(
             (ChannelFuture listening) -> {
               if (!listening.isSuccess()) {
@@ -137,14 +157,15 @@ public final class TcpTransport {
                       session,
                       ring,
                       codec,
-                      new ScratchBuffer(),
+                      new TransportContext.ScratchBuffer(),
                       inbound,
                       new TransportCounters(),
                       new SendBudget(config.limits().maxQueuedInAll()),
                       new LogThrottle(WARNING_INTERVAL, log::warn));
+              sockets.listening(listening.channel(), !self.endpoint().isDialable());
               PeerLinks links = new PeerLinks(context, sockets);
               ready.complete(links);
-              bound.complete(new TcpTransport(context, links, listening.channel()));
+              bound.complete(new TcpTransport(context, links, sockets, listening.channel()));
             });
   }
 
@@ -162,6 +183,26 @@ public final class TcpTransport {
    */
   public void pin(Supplier<? extends Collection<Peer>> peers) {
     links.pin(peers);
+  }
+
+  /**
+   * Lets this transport reach, and relay for, nodes that cannot be dialled. Call it once, before
+   * the node joins.
+   *
+   * @param steps runs a task in a later step of the node, in order with the {@link Inbound}'s calls
+   */
+  public void traverse(NatTraversal nat, NatConfig config, Executor steps) {
+    TraversalSockets paths = new TraversalSockets(context, sockets, links, view, nat, steps);
+    pathTimeout = config.pathTimeout();
+    view.setOwnAddresses(nat::addresses);
+    links.traverse(paths);
+    links.sides().relayThrough(paths::connectSide);
+    nat.attach(paths);
+  }
+
+  /** Returns the connections, for the protocols. */
+  public Links links() {
+    return view;
   }
 
   /** Returns the bound address, with the port that the system has chosen. */
@@ -192,7 +233,8 @@ public final class TcpTransport {
       return loopBack(message);
     }
     int length = encode(message);
-    return length >= 0 && count(links.send(to, context.codec().buffer(), length), length);
+    boolean isSecure = message instanceof Links.SecureMessage;
+    return length >= 0 && count(links.send(to, context.codec().buffer(), length, isSecure), length);
   }
 
   /**
@@ -296,7 +338,7 @@ public final class TcpTransport {
   public CompletionStage<Void> close() {
     if (!closing) {
       closing = true;
-      ticks.cancel(false);
+      ticks.forEach(tick -> tick.cancel(false));
       ScheduledFuture<?> deadline =
           context
               .loop()

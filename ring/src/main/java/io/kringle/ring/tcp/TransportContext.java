@@ -52,7 +52,7 @@ record TransportContext(
         answer,
         Handshake.VERSION,
         Handshake.VERSION,
-        features,
+        features | Handshake.KEEPS_ALIVE,
         self.id(),
         self.incarnation(),
         session,
@@ -104,6 +104,26 @@ record TransportContext(
           new OtherRing(own.get(), ring.isProvisional()),
           "ring id mismatch: %s is in ring %s, but %s is in ring %s"
               .formatted(self.endpoint(), own.get(), hello.advertised(), hello.ring().get()));
+    }
+  }
+
+  /** Whether a connection to this peer may cross a NAT. */
+  boolean mayCrossNat(Peer peer) {
+    return !self.endpoint().isDialable() || !peer.endpoint().isDialable();
+  }
+
+  /** A reusable array into which all connections of a transport copy frames for decoding. */
+  static final class ScratchBuffer {
+    private static final int FIRST_BYTES = 4 * 1024;
+
+    private byte[] bytes = new byte[FIRST_BYTES];
+
+    /** An array of at least {@code length} bytes, valid until the next call. */
+    byte[] ofLength(int length) {
+      if (bytes.length < length) {
+        bytes = new byte[Math.max(length, 2 * bytes.length)];
+      }
+      return bytes;
     }
   }
 }

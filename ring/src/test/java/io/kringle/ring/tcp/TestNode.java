@@ -4,12 +4,16 @@ import io.kringle.ring.Bytes;
 import io.kringle.ring.Endpoint;
 import io.kringle.ring.Id;
 import io.kringle.ring.Inbound;
+import io.kringle.ring.Links;
 import io.kringle.ring.Message;
 import io.kringle.ring.Peer;
 import io.kringle.ring.Schema;
 import io.kringle.ring.identity.Credentials;
 import io.kringle.ring.identity.PeerAuthenticator;
 import io.kringle.ring.identity.SigningKey;
+import io.kringle.ring.nat.NatMessage;
+import io.kringle.ring.nat.NatTraversal;
+import io.kringle.ring.nat.NatWireNumbers;
 import io.kringle.ring.wire.KryoCodec;
 import io.kringle.ring.wire.WireMessages;
 import io.netty.channel.EventLoop;
@@ -42,6 +46,8 @@ final class TestNode implements Inbound, AutoCloseable {
 
   record Blob(Bytes bytes) implements Message {}
 
+  record Secret(String text) implements Links.SecureMessage {}
+
   record Novelty(int number) implements Message {}
 
   /** Only ever travels within another message. */
@@ -65,6 +71,10 @@ final class TestNode implements Inbound, AutoCloseable {
   final List<Endpoint> ownAddresses = new CopyOnWriteArrayList<>();
   final EventLoop loop;
   private final TcpTransport transport;
+
+  /** Null unless the node traverses NATs. */
+  NatTraversal nat;
+
   private boolean answering;
   private Optional<Id> ring;
 
@@ -77,7 +87,8 @@ final class TestNode implements Inbound, AutoCloseable {
     this.ring = ring;
     Schema schema = new Schema().add(1000, Numbered.class).add(1001, Blob.class);
     schema.addCarried(1003, Carried.class);
-    WireMessages.register(schema);
+    WireMessages.register(schema.add(1004, Secret.class));
+    NatWireNumbers.register(schema);
     if (identity.incarnation() == NEWER) {
       schema.add(1002, Novelty.class);
     }
@@ -188,6 +199,10 @@ final class TestNode implements Inbound, AutoCloseable {
 
   @Override
   public void received(Peer from, Message message) {
+    if (nat != null && message instanceof NatMessage signal) {
+      nat.received(from, signal);
+      return;
+    }
     received.add(new Received(from, message));
     count.incrementAndGet();
     if (answering) {
@@ -198,6 +213,9 @@ final class TestNode implements Inbound, AutoCloseable {
   @Override
   public void unreachable(Peer peer, String reason) {
     unreachable.add(new Lost(peer, reason));
+    if (nat != null) {
+      nat.unreachable(peer, reason);
+    }
   }
 
   @Override

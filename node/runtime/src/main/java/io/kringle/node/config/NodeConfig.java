@@ -113,6 +113,37 @@ public record NodeConfig(
     seeds.forEach(endpoint -> requireReachable("seeds", endpoint));
   }
 
+  /** Returns the same settings for a client. */
+  public NodeConfig asClient() {
+    return new NodeConfig(
+        listen,
+        advertise,
+        seeds,
+        data,
+        http,
+        id,
+        expect,
+        mayStartRing,
+        true,
+        replicas,
+        durability,
+        startTimeout,
+        stopTimeout,
+        keepPlace,
+        restarts,
+        restartWindow,
+        maxCalls,
+        transport,
+        handlers,
+        capacity,
+        security,
+        log,
+        storage,
+        gateway,
+        frontends,
+        layers);
+  }
+
   /** Returns whether records survive a restart. */
   public boolean persistsRecords() {
     return !client

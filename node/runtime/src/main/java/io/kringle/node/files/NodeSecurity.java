@@ -131,12 +131,14 @@ public final class NodeSecurity {
     return identification;
   }
 
-  /** Returns the id of a node without a data directory. */
-  public Id idWithoutData(Id drawn) {
+  /** Returns the id of a node without a data directory; by default one that its key proves. */
+  public Id idWithoutData() {
     if (files.hasCertificate() || inPublic.isPresent()) {
       return sameAsConfigured(identification.credentials().id());
     }
-    return mode == Mode.REQUIRE ? sameAsConfigured(files.ownKey().id()) : drawn;
+    return mode == Mode.REQUIRE
+        ? sameAsConfigured(files.ownKey().id())
+        : config.id().orElseGet(() -> files.ownKey().id());
   }
 
   private Id sameAsConfigured(Id proven) {
@@ -149,7 +151,7 @@ public final class NodeSecurity {
     return proven;
   }
 
-  /** Adopts the id of the certificate or the proof of work, unless the node has been in a ring. */
+  /** Adopts the id of the certificate, proof of work or key, unless the node has been in a ring. */
   public void settleId(DataDirectory directory) {
     Id id = directory.identity().id();
     if (directory.hasJoinedRing() && inPublic.filter(own -> !own.hasWorkedFor(id)).isPresent()) {
@@ -164,6 +166,8 @@ public final class NodeSecurity {
       throw ApiFailures.cannotStart(
           "kringle.security.mode is require, but the id of the node in %s is not derived from its key: run 'kringle ring-key admit' with --keep-id %s"
               .formatted(config.data().map(Path::toString).orElse(""), id));
+    } else if (config.id().isEmpty() && !directory.hasJoinedRing()) {
+      directory.admittedAs(files.ownKey().id());
     }
   }
 

@@ -5,6 +5,7 @@ import io.kringle.node.spi.ProtocolStack;
 import io.kringle.node.spi.Step;
 import io.kringle.ring.Endpoint;
 import io.kringle.ring.Event;
+import io.kringle.ring.Links;
 import io.kringle.ring.Message;
 import io.kringle.ring.Peer;
 import io.kringle.ring.Timer;
@@ -83,6 +84,11 @@ final class ActorWorld implements World {
   @Override
   public void contact(Endpoint to, Message message) {
     transport.contact(to, message);
+  }
+
+  @Override
+  public Links links() {
+    return transport.links();
   }
 
   @Override

@@ -10,6 +10,7 @@ import io.kringle.ring.OtherRing;
 import io.kringle.ring.Peer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /**
@@ -20,6 +21,7 @@ final class InboundBatch implements Inbound {
   private final CompletableFuture<ActorRef<Step>> node;
   private final EventLoopWatchdog watch;
   private List<Step> waiting = new ArrayList<>();
+  private volatile Optional<Reachability.CutOff> cutOff = Optional.empty();
 
   InboundBatch(CompletableFuture<ActorRef<Step>> node, EventLoopWatchdog watch) {
     this.node = node;
@@ -70,7 +72,18 @@ final class InboundBatch implements Inbound {
 
   @Override
   public void dialBackFailed(Endpoint endpoint, boolean certain, String reason) {
+    cutOff = Optional.of(new Reachability.CutOff(certain, reason));
     add(stack -> stack.dialBackFailed(endpoint, certain, reason));
+  }
+
+  /** Returns the last failed dial-back. Thread-safe. */
+  Optional<Reachability.CutOff> cutOff() {
+    return cutOff;
+  }
+
+  /** Runs a task of the transport, in order with its events. */
+  void execute(Runnable task) {
+    add(stack -> task.run());
   }
 
   @Override

@@ -62,5 +62,13 @@ interface NodeInstance {
      * @throws KringleException if a file or a socket cannot be opened
      */
     NodeInstance begin(Consumer<Throwable> broken);
+
+    /**
+     * Prepares another role for a node whose first instance could not join because it cannot be
+     * dialled; returns whether the start should be repeated.
+     */
+    default boolean fallBack(KringleException failure) {
+      return false;
+    }
   }
 }

@@ -73,6 +73,7 @@ final class ProcessNode implements NodeInstance {
   private final CompletableFuture<ActorRef<Step>> node = new CompletableFuture<>();
   private final StorageOpener opener;
   private final ArcStorage storage;
+  private final InboundBatch inbound;
   private final TcpTransport transport;
   private final CompletableFuture<Void> ringAbandoned = new CompletableFuture<>();
   private final CompletableFuture<String> outdated = new CompletableFuture<>();
@@ -90,11 +91,13 @@ final class ProcessNode implements NodeInstance {
    * Opens the storage, then the socket.
    *
    * @param listen the address, with the port of the previous instance if there was one
+   * @param advertised empty to advertise the listening address
    * @param disk writes small files sequentially
    */
   ProcessNode(
       NodeConfig config,
       Endpoint listen,
+      Optional<Endpoint> advertised,
       Identity identity,
       NodeSecurity security,
       NodeRuntime runtime,
@@ -115,16 +118,12 @@ final class ProcessNode implements NodeInstance {
     endpointBefore = data.flatMap(DataDirectory::endpointBefore);
     opener = new StorageOpener(config, codec, remembered);
     storage = opener.open(data, this::inStep);
+    inbound = new InboundBatch(node, runtime.watch());
     transport =
         bind(
             listen,
             new TcpIdentity(
-                identity.id(),
-                identity.incarnation(),
-                config.client()
-                    ? Optional.of(Endpoint.ofClient(identity.id()))
-                    : config.advertise(),
-                security.identification()));
+                identity.id(), identity.incarnation(), advertised, security.identification()));
     periodicTasks =
         List.of(
             every(PEERS_SAVED_INTERVAL_MILLIS, () -> inStep(this::savePeers)),
@@ -195,7 +194,7 @@ final class ProcessNode implements NodeInstance {
               }
             },
             codec,
-            new InboundBatch(node, runtime.watch()));
+            inbound);
     try {
       return bound.thenApply(this::spawn).toCompletableFuture().join();
     } catch (CompletionException failed) {
@@ -228,6 +227,7 @@ final class ProcessNode implements NodeInstance {
                   made.ring().listen(new PeerRecorder(bound));
                   choice = choosing;
                   made.onOutdated(outdated::complete);
+                  bound.traverse(made.nat(), config.layers().nat(), inbound::execute);
                   bound.pin(made::pinnedPeers);
                   stack = made;
                   return made;
@@ -261,6 +261,10 @@ final class ProcessNode implements NodeInstance {
             disk.execute(() -> file.save(snapshot));
           }
         });
+  }
+
+  Optional<Reachability.CutOff> cutOff() {
+    return inbound.cutOff();
   }
 
   int listeningPort() {
@@ -346,7 +350,11 @@ final class ProcessNode implements NodeInstance {
   /** Probes the previous address for this identity, to detect a start from a copied directory. */
   private void checkPreviousAddress() {
     endpointBefore
-        .filter(before -> !self().isClient() && !before.equals(self().endpoint()))
+        .filter(
+            before ->
+                self().endpoint().isDialable()
+                    && before.isDialable()
+                    && !before.equals(self().endpoint()))
         .ifPresent(before -> inStep(() -> transport.probePreviousAddress(before)));
   }
 

@@ -7,7 +7,6 @@ import io.kringle.node.files.Identity;
 import io.kringle.node.files.NodeSecurity;
 import io.kringle.node.files.RecordsLostException;
 import io.kringle.ring.Endpoint;
-import io.kringle.ring.Id;
 import java.security.SecureRandom;
 import java.util.List;
 import java.util.Locale;
@@ -18,6 +17,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -29,7 +29,7 @@ final class ProcessNodeFactory implements NodeInstance.Factory {
   private final NodeConfig config;
   private final NodeRuntime runtime;
   private final SecureRandom random = new SecureRandom();
-  private final Id drawnId;
+  private final Reachability reachability;
 
   /** Read at the first start, which fails if a file is unusable. */
   private volatile @Nullable NodeSecurity security;
@@ -42,18 +42,21 @@ final class ProcessNodeFactory implements NodeInstance.Factory {
             return thread;
           });
   private Endpoint listen;
+  private @Nullable ProcessNode last;
   private @Nullable DataDirectory directory;
 
   ProcessNodeFactory(NodeConfig config, NodeRuntime runtime) {
     this.config = config;
     this.runtime = runtime;
     listen = config.listen();
-    drawnId = config.id().orElseGet(() -> Id.random(random));
+    reachability = new Reachability(config);
   }
 
   List<String> warnings() {
     NodeSecurity present = security;
-    return present == null ? List.of() : present.warnings();
+    return present == null
+        ? List.of()
+        : Stream.concat(reachability.warning().stream(), present.warnings().stream()).toList();
   }
 
   /** Returns the effective value of {@code kringle.security.mode}. */
@@ -82,19 +85,45 @@ final class ProcessNodeFactory implements NodeInstance.Factory {
   }
 
   private NodeInstance begin(Optional<DataDirectory> data, Consumer<Throwable> broken) {
+    NodeConfig role = reachability.config();
     Identity identity =
         data.map(DataDirectory::identity)
-            .map(kept -> config.persistsRecords() ? kept : kept.withIncarnation(random.nextLong()))
+            .map(kept -> role.persistsRecords() ? kept : kept.withIncarnation(random.nextLong()))
             .orElseGet(
                 () ->
-                    new Identity(
-                        security().idWithoutData(drawnId), random.nextLong(), Optional.empty()));
+                    new Identity(security().idWithoutData(), random.nextLong(), Optional.empty()));
     Function<Endpoint, ProcessNode> startAt =
-        at -> new ProcessNode(config, at, identity, security(), runtime, data, disk, broken);
+        at ->
+            new ProcessNode(
+                role,
+                at,
+                reachability.advertised(identity.id()),
+                identity,
+                security(),
+                runtime,
+                data,
+                disk,
+                broken);
     ProcessNode instance =
         startAtPreviousPort(data, startAt).orElseGet(() -> startAt.apply(listen));
     listen = new Endpoint(listen.host(), instance.listeningPort());
+    last = instance;
     return instance;
+  }
+
+  @Override
+  public boolean fallBack(KringleException failure) {
+    boolean wasRefused =
+        failure.getCause() instanceof KringleException cause
+            && cause.kind() == KringleException.Kind.REFUSED;
+    if (!wasRefused || last == null || last.cutOff().filter(reachability::fallBack).isEmpty()) {
+      return false;
+    }
+    if (reachability.isClient() && directory != null) {
+      // The failed instance has created an empty store.
+      directory.leftRing();
+    }
+    return true;
   }
 
   /** Starts a client at the port of its last run, where its peers look for it, if that is free. */
@@ -116,6 +145,7 @@ final class ProcessNodeFactory implements NodeInstance.Factory {
       present = DataDirectory.open(config.data().orElseThrow(), config.id(), random);
       directory = present;
       security().settleId(present);
+      reachability.opened(present);
     }
     return present;
   }

@@ -74,7 +74,18 @@ final class RestartingSupervisor implements Supervisor {
 
   @Override
   public CompletionStage<NodeInstance> start() {
-    return CompletableFuture.supplyAsync(this::startInstance, thread);
+    return CompletableFuture.supplyAsync(this::startFirst, thread);
+  }
+
+  private NodeInstance startFirst() {
+    try {
+      return startInstance();
+    } catch (KringleException failed) {
+      if (factory.fallBack(failed)) {
+        return startInstance();
+      }
+      throw failed;
+    }
   }
 
   @Override

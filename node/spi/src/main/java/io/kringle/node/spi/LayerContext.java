@@ -6,6 +6,7 @@ import io.kringle.replication.Records;
 import io.kringle.ring.Codec;
 import io.kringle.ring.RingView;
 import io.kringle.ring.World;
+import io.kringle.ring.nat.NodeLookup;
 import io.kringle.routing.Routing;
 
 /** Gives a feature's protocol code access to the core protocols and the node's settings. */
@@ -17,4 +18,5 @@ public record LayerContext(
     Records records,
     Ledgers ledgers,
     ItemCollections collections,
-    FeatureSettings settings) {}
+    FeatureSettings settings,
+    NodeLookup nodes) {}
