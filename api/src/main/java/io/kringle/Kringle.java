@@ -132,6 +132,11 @@ public interface Kringle extends AutoCloseable {
     return feature(KringleBlobs.class);
   }
 
+  /** Returns the API for ordered messages and requests to another node, addressed by its id. */
+  default KringlePeers peers() {
+    return feature(KringlePeers.class);
+  }
+
   /**
    * Returns this node's clock. Code that uses no other clock also runs in the virtual time of a
    * simulation.
