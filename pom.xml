@@ -54,6 +54,7 @@
     <module>services/tasks</module>
     <module>services/leases</module>
     <module>services/sagas</module>
+    <module>services/peers</module>
     <module>blobs</module>
     <module>gateways/auth</module>
     <module>gateways/http</module>
@@ -212,6 +213,11 @@
       <dependency>
         <groupId>io.kringle</groupId>
         <artifactId>kringle-blobs</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.kringle</groupId>
+        <artifactId>kringle-peers</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

@@ -100,6 +100,11 @@
       </dependency>
       <dependency>
         <groupId>io.kringle</groupId>
+        <artifactId>kringle-peers</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.kringle</groupId>
         <artifactId>kringle-sim</artifactId>
         <version>${project.version}</version>
       </dependency>

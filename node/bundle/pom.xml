@@ -55,6 +55,10 @@
       <groupId>io.kringle</groupId>
       <artifactId>kringle-blobs</artifactId>
     </dependency>
+    <dependency>
+      <groupId>io.kringle</groupId>
+      <artifactId>kringle-peers</artifactId>
+    </dependency>
 
     <dependency>
       <groupId>io.kringle</groupId>

@@ -6,6 +6,7 @@ import io.kringle.cli.calls.CallCommands;
 import io.kringle.cli.demo.DemoCommand;
 import io.kringle.cli.leases.LeaseCommands;
 import io.kringle.cli.node.NodeCommands;
+import io.kringle.cli.peers.PeersCommand;
 import io.kringle.cli.sagas.SagaCommand;
 import io.kringle.cli.security.SecurityCommands;
 import io.kringle.cli.sim.SimCommand;
@@ -30,7 +31,7 @@ final class Commands {
               TaskCommands.ALL,
               List.of(SagaCommand.class),
               LeaseCommands.ALL,
-              List.of(BlobCommand.class),
+              List.of(BlobCommand.class, PeersCommand.class),
               List.of(SimCommand.class, HelpCommand.class, CompletionCommand.class))
           .<Class<?>>flatMap(List::stream)
           .toList();

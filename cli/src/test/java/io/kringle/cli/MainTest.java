@@ -55,6 +55,7 @@ class MainTest {
             "leave",
             "backup",
             "blob",
+            "peers",
             "restore",
             "node-key",
             "ring-key",

@@ -108,6 +108,10 @@ class RoutePermissionsTest {
       PUT /v1/pools/{pool}/resources/{resource} -
       DELETE /v1/pools/{pool}/resources/{resource} -
       GET /v1/singletons monitor
+      GET /v1/peers monitor
+      PUT /v1/peers/{id} -
+      DELETE /v1/peers/{id} -
+      POST /v1/peers/{id}/requests publish
       POST /v1/blobs write
       GET /v1/blobs read
       GET /v1/blobs/{blob} read
@@ -243,7 +247,8 @@ class RoutePermissionsTest {
     Grant outside = grant(EnumSet.allOf(Role.class), List.of("b"));
     for (Route route : RouteTable.ROUTES) {
       String path = route.path().toString();
-      boolean namesOne = path.contains("{") && !path.matches("/v1/(arcs|blobs|tokens|work)/.*");
+      boolean namesOne =
+          path.contains("{") && !path.matches("/v1/(arcs|blobs|peers|tokens|work)/.*");
       boolean isExempt =
           CHECKED_BY_HANDLER.contains(path)
               || CHECKED_BY_BLOB_HANDLER.contains(route.id())

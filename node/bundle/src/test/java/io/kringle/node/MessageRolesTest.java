@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.kringle.blobs.messages.BlobMessage;
 import io.kringle.leases.messages.LeaseMessage;
+import io.kringle.peers.protocol.ChannelMessage;
+import io.kringle.peers.protocol.Introduction;
 import io.kringle.pubsub.messages.RingWideMessage;
 import io.kringle.pubsub.messages.TreeMessage;
 import io.kringle.replication.messages.ReplicationMessage;
@@ -36,6 +38,8 @@ class MessageRolesTest {
           RingWideMessage.class,
           LeaseMessage.Granted.class,
           BlobMessage.ReportNow.class,
+          ChannelMessage.class,
+          Introduction.class,
           LivenessProbe.class,
           LivenessReply.class,
           RevocationsKnown.class,

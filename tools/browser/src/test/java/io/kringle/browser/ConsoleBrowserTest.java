@@ -295,7 +295,9 @@ final class ConsoleBrowserTest {
   /** The last page comes from this module's resources, and is the example of the guide. */
   @Test
   void everyRegisteredPageLoadsAndFitsAPhone() throws IOException {
-    String[] titles = {"Ring", "Keys", "Topics", "Queues", "Leases", "Sagas", "Blobs", "Visits"};
+    String[] titles = {
+      "Ring", "Keys", "Topics", "Queues", "Leases", "Sagas", "Peers", "Blobs", "Visits"
+    };
     node.store().increment("visits", 42).await();
     page.setViewportSize(375, 700);
     signIn(admin, "");

@@ -77,6 +77,7 @@ final class ArchitectureTest {
         "leases", List.of("api", "auth", "http", "ring", "routing", "replication", "node.spi"));
     layers.put(
         "blobs", List.of("api", "auth", "http", "ring", "routing", "replication", "node.spi"));
+    layers.put("peers", List.of("api", "auth", "http", "ring", "node.spi"));
     layers.put("node", List.of("api", "ring", "routing", "replication", "storage", "node.spi"));
     layers.put(
         "testing", List.of("api", "ring", "testkit", "replication", "storage", "node.spi", "node"));
@@ -84,7 +85,7 @@ final class ArchitectureTest {
         "sim",
         allBut(
             layers, "auth", "http", "console", "store", "pubsub", "calls", "tasks", "leases",
-            "sagas", "blobs"));
+            "sagas", "peers", "blobs"));
     layers.put("cli", List.of("api", "ring", "http", "node.spi", "node", "sim", "testkit"));
     layers.put("bench", allBut(layers, "sim", "cli"));
     layers.put("actors", List.of("api"));
@@ -150,6 +151,7 @@ final class ArchitectureTest {
               "io.kringle.tasks..",
               "io.kringle.sagas..",
               "io.kringle.leases..",
+              "io.kringle.peers..",
               "io.kringle.blobs..")
           .and()
           .resideOutsideOfPackages(
@@ -208,6 +210,7 @@ final class ArchitectureTest {
       "io.kringle.tasks..",
       "io.kringle.sagas..",
       "io.kringle.leases..",
+      "io.kringle.peers..",
       "io.kringle.blobs.."
     };
     noClasses()

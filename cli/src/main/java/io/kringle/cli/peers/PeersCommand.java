@@ -1,0 +1,53 @@
+package io.kringle.cli.peers;
+
+import io.kringle.cli.client.ClientOptions;
+import io.kringle.cli.support.TerminalEscapes;
+import io.kringle.cli.support.TextTable;
+import io.kringle.http.model.PeerJson;
+import java.util.Locale;
+import java.util.Optional;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/** Lists the peers of a node, after remembering or forgetting one. */
+@Command(
+    name = "peers",
+    description = "List a node's peers: direct, punched or relayed, and their round trips.")
+public final class PeersCommand implements Runnable {
+  private static final String PEER = "/v1/peers/{id}";
+
+  @Mixin private final ClientOptions node = new ClientOptions();
+
+  @Option(
+      names = "--remember",
+      paramLabel = "ID",
+      description = "Keep this peer's addresses across restarts, and stay connected to it.")
+  private Optional<String> remember = Optional.empty();
+
+  @Option(
+      names = "--forget",
+      paramLabel = "ID",
+      description = "Forget this peer; exit 3 if it is not remembered.")
+  private Optional<String> forget = Optional.empty();
+
+  @Override
+  public void run() {
+    forget.ifPresent(id -> node.singleClient().delete(PEER, id).send());
+    remember.ifPresent(id -> node.singleClient().put(PEER, id).send());
+    node.print(node.singleClient().get("/v1/peers"), PeerJson.Listing.class, PeersCommand::format);
+  }
+
+  private static String format(PeerJson.Listing listing) {
+    TextTable table = new TextTable("NODE", "PATH", "ROUND TRIP", "REMEMBERED", "ADDRESSES");
+    for (PeerJson peer : listing.peers()) {
+      table.add(
+          peer.id(),
+          peer.path(),
+          peer.roundTripMillis().map(ms -> String.format(Locale.ROOT, "%.1f ms", ms)).orElse("-"),
+          peer.remembered() ? "yes" : "no",
+          TerminalEscapes.text(String.join(", ", peer.addresses())));
+    }
+    return listing.peers().isEmpty() ? "no peers" : table.toString();
+  }
+}

@@ -1,0 +1,34 @@
+<?xml version="1.0" encoding="UTF-8"?>
+<project xmlns="http://maven.apache.org/POM/4.0.0"
+         xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance"
+         xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd">
+  <modelVersion>4.0.0</modelVersion>
+
+  <parent>
+    <groupId>io.kringle</groupId>
+    <artifactId>kringle</artifactId>
+    <version>0.3.0</version>
+    <relativePath>../../pom.xml</relativePath>
+  </parent>
+
+  <artifactId>kringle-peers</artifactId>
+
+  <name>Kringle peers</name>
+  <description>Ordered messages and requests between any two nodes.</description>
+
+  <properties>
+    <protocol.rules.skip>false</protocol.rules.skip>
+  </properties>
+
+  <dependencies>
+    <dependency>
+      <groupId>io.kringle</groupId>
+      <artifactId>kringle-http</artifactId>
+      <optional>true</optional>
+    </dependency>
+    <dependency>
+      <groupId>io.kringle</groupId>
+      <artifactId>kringle-node-spi</artifactId>
+    </dependency>
+  </dependencies>
+</project>

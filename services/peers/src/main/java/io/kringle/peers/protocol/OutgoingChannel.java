@@ -1,0 +1,312 @@
+package io.kringle.peers.protocol;
+
+import static io.kringle.peers.protocol.ChannelMessage.WINDOW;
+import static io.kringle.peers.protocol.ChannelMessage.WINDOW_BYTES;
+
+import io.kringle.ring.Bytes;
+import io.kringle.ring.Failure;
+import io.kringle.ring.Failure.Kind;
+import io.kringle.ring.Id;
+import io.kringle.ring.Result;
+import io.kringle.ring.Timer;
+import io.kringle.ring.World;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.List;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The sending end of a channel: it numbers payloads, and keeps each until its outcome arrives.
+ *
+ * <p>Losses are found by polling, as in SSCOP (ITU-T Q.2110), not by a retransmission timer. A
+ * connection keeps the order, so whatever was sent before a poll and is missing from the response
+ * is lost. A slow path or handler therefore never causes a retransmission.
+ */
+public final class OutgoingChannel {
+  private static final int MAX_QUEUED = 4096;
+  private static final long MAX_QUEUED_BYTES = 16 << 20;
+  private static final int MAX_REASON_LENGTH = 500;
+  private static final Duration DIAL_TICK = Duration.ofMillis(20);
+  private static final Duration TICK = Duration.ofMillis(200);
+  private static final long KEEP_ALIVE_NANOS = Duration.ofSeconds(2).toNanos();
+
+  private final World world;
+  private final PeerNetwork network;
+  private final PeersConfig config;
+  private final ChannelCounters counters;
+  private final Id peer;
+  private final long channel;
+
+  /** The payloads from number {@code confirmed + 1} on, each sent at least once. */
+  private final Deque<Pending> inFlight = new ArrayDeque<>();
+
+  private final Deque<Pending> waiting = new ArrayDeque<>();
+  private final List<Consumer<Result<Boolean>>> endListeners = new ArrayList<>();
+
+  /** Null once the channel is open, or has failed to open. */
+  private @Nullable Consumer<Result<OutgoingChannel>> opening;
+
+  private @Nullable Result<Boolean> end;
+  private Timer timer = Timer.NONE;
+  private boolean closing;
+  private long token;
+  private long confirmed;
+  private long inFlightBytes;
+  private long queuedBytes;
+
+  /** The size of the responses that the receiver keeps because it has not seen them confirmed. */
+  private long unreportedBytes;
+
+  private long lastHeard;
+  private long polls;
+
+  /** The responses to polls up to this one predate the last retransmission. */
+  private long repairedAt;
+
+  private record Pending(boolean request, Bytes payload, Consumer<Result<Bytes>> done) {}
+
+  OutgoingChannel(
+      World world,
+      PeerNetwork network,
+      PeersConfig config,
+      ChannelCounters counters,
+      Id peer,
+      long channel) {
+    this.world = world;
+    this.network = network;
+    this.config = config;
+    this.counters = counters;
+    this.peer = peer;
+    this.channel = channel;
+  }
+
+  void open(Consumer<Result<OutgoingChannel>> done) {
+    opening = done;
+    lastHeard = world.now();
+    tick();
+  }
+
+  /** Sends a message; {@code done} receives an empty payload when the peer has handled it. */
+  public void send(Bytes payload, Consumer<Result<Bytes>> done) {
+    enqueue(new Pending(false, payload, done));
+  }
+
+  /** Sends a request. It keeps its place in the channel after the timeout. */
+  public void request(Bytes payload, Duration timeout, Consumer<Result<Bytes>> done) {
+    Deque<Consumer<Result<Bytes>>> caller = new ArrayDeque<>(List.of(done));
+    Consumer<Result<Bytes>> once =
+        result -> {
+          if (!caller.isEmpty()) {
+            caller.remove().accept(result);
+          }
+        };
+    String late = "node " + peer.brief() + " did not respond within " + timeout.toMillis() + " ms";
+    Timer deadline = world.after(timeout, () -> once.accept(Result.failed(Kind.TIMEOUT, late)));
+    enqueue(
+        new Pending(
+            true,
+            payload,
+            result -> {
+              deadline.cancel();
+              once.accept(result);
+            }));
+  }
+
+  /** Closes the channel once all its payloads have an outcome. */
+  public void close() {
+    closing = true;
+    flush();
+  }
+
+  /** Calls a listener when the channel has been closed or has failed. */
+  public void onEnd(Consumer<Result<Boolean>> listener) {
+    if (end == null) {
+      endListeners.add(listener);
+    } else {
+      listener.accept(end);
+    }
+  }
+
+  private void enqueue(Pending pending) {
+    int size = pending.payload().size();
+    if (end instanceof Result.Failed<Boolean> failed && !closing) {
+      pending.done().accept(Result.failed(failed.failure()));
+    } else if (closing) {
+      pending.done().accept(Result.failed(Kind.CLOSED, "the channel is closed"));
+    } else if (inFlight.size() + waiting.size() >= MAX_QUEUED
+        || queuedBytes + size > MAX_QUEUED_BYTES) {
+      String advice = " is full; wait until earlier messages are acknowledged";
+      pending
+          .done()
+          .accept(Result.failed(Kind.OVERLOADED, "the channel to node " + peer.brief() + advice));
+    } else {
+      waiting.add(pending);
+      queuedBytes += size;
+      flush();
+    }
+  }
+
+  private void flush() {
+    while (!waiting.isEmpty()
+        && inFlight.size() < WINDOW
+        && inFlightBytes < WINDOW_BYTES
+        && transmit(sent() + 1, waiting.element())) {
+      inFlightBytes += waiting.element().payload().size();
+      inFlight.add(waiting.remove());
+      counters.sent++;
+    }
+    if (closing && end == null && waiting.isEmpty() && inFlight.isEmpty()) {
+      finish(Result.ok(true));
+    }
+  }
+
+  private long sent() {
+    return confirmed + inFlight.size();
+  }
+
+  private boolean transmit(long number, Pending pending) {
+    return network.send(
+        peer,
+        new ChannelMessage.Data(
+            channel, token, number, confirmed, pending.request(), pending.payload()));
+  }
+
+  private void poll(boolean resend) {
+    unreportedBytes = 0;
+    network.send(peer, new ChannelMessage.Poll(channel, token, ++polls, sent(), confirmed, resend));
+  }
+
+  private void tick() {
+    long silence = world.now() - lastHeard;
+    Duration next = TICK;
+    if (opening != null) {
+      if (silence >= config.connectTimeout().toNanos()) {
+        fail(Kind.UNAVAILABLE, "cannot reach node " + peer + ": " + network.obstacle(peer));
+        return;
+      }
+      network.dial(peer);
+      if (!network.send(peer, new ChannelMessage.Open(channel))) {
+        next = DIAL_TICK;
+      }
+    } else if (silence >= config.channelTimeout().toNanos()) {
+      String time = config.channelTimeout().toSeconds() + " s (kringle.peers.channel-timeout)";
+      fail(Kind.UNAVAILABLE, "node " + peer.brief() + " has been silent for " + time);
+      return;
+    } else if (!inFlight.isEmpty() || !waiting.isEmpty() || silence >= KEEP_ALIVE_NANOS) {
+      network.dial(peer);
+      poll(false);
+    }
+    timer = world.after(next, this::tick);
+  }
+
+  void received(ChannelMessage message) {
+    lastHeard = world.now();
+    Consumer<Result<OutgoingChannel>> opener = opening;
+    if (opener != null) {
+      if (message instanceof ChannelMessage.Opened opened) {
+        token = opened.token();
+        opening = null;
+        opener.accept(Result.ok(this));
+      } else {
+        fail(Kind.OVERLOADED, "node " + peer.brief() + " accepts no more channels");
+      }
+    } else if (message instanceof ChannelMessage.Handled handled) {
+      handled(handled);
+    } else if (message instanceof ChannelMessage.Progress progress) {
+      repair(progress);
+      flush();
+    } else if (message instanceof ChannelMessage.Reset) {
+      String cause = " has stopped, restarted or timed the channel out; connect again";
+      fail(Kind.UNAVAILABLE, "node " + peer.brief() + cause);
+    }
+  }
+
+  private void handled(ChannelMessage.Handled handled) {
+    if (inFlight.isEmpty() || handled.number() != confirmed + 1) {
+      return;
+    }
+    Pending pending = inFlight.remove();
+    confirmed++;
+    inFlightBytes -= pending.payload().size();
+    queuedBytes -= pending.payload().size();
+    unreportedBytes += handled.payload().size();
+    if (unreportedBytes >= WINDOW_BYTES / 2) {
+      poll(false);
+    }
+    network.used(peer);
+    pending.done().accept(result(handled, pending.request() ? "request" : "message"));
+    flush();
+  }
+
+  private Result<Bytes> result(ChannelMessage.Handled handled, String kind) {
+    return switch (handled.outcome()) {
+      case OK -> Result.ok(handled.payload());
+      case NO_HANDLER -> failed(Kind.NO_SERVICE, "has no " + kind + " handler");
+      case HANDLER_FAILED -> {
+        String reason = handled.payload().toUtf8();
+        int length = Math.min(reason.length(), MAX_REASON_LENGTH);
+        yield failed(
+            Kind.REFUSED, "failed to handle the " + kind + ": " + reason.substring(0, length));
+      }
+      case RESPONSE_TOO_LARGE -> failed(Kind.TOO_LARGE, "produced a response of more than 1 MiB");
+      case RESPONSE_DROPPED ->
+          failed(Kind.OUTCOME_UNKNOWN, "had no memory for the response (kringle.peers.max-buffer)");
+    };
+  }
+
+  private Result<Bytes> failed(Kind kind, String predicate) {
+    return Result.failed(kind, "node " + peer.brief() + " " + predicate);
+  }
+
+  private void repair(ChannelMessage.Progress progress) {
+    boolean dataLost = progress.received() < progress.sent() && !progress.full();
+    boolean outcomesLost = progress.handled() > confirmed;
+    if (progress.poll() <= repairedAt || progress.poll() > polls || !(dataLost || outcomesLost)) {
+      return;
+    }
+    if (dataLost) {
+      long number = confirmed;
+      for (Pending pending : inFlight) {
+        if (++number > progress.received()) {
+          if (!transmit(number, pending)) {
+            break;
+          }
+          counters.resent++;
+        }
+      }
+    }
+    if (outcomesLost) {
+      poll(true);
+    }
+    // Includes the poll just sent, so that a peer cannot cause more than one repair per tick.
+    repairedAt = polls;
+  }
+
+  /** Ends the channel. Payloads in flight may have been handled; the others have not. */
+  void fail(Kind kind, String reason) {
+    Failure failure = Failure.of(kind, reason);
+    counters.failed++;
+    finish(Result.failed(failure));
+    while (!inFlight.isEmpty()) {
+      inFlight.remove().done().accept(Result.failed(Kind.OUTCOME_UNKNOWN, reason));
+    }
+    while (!waiting.isEmpty()) {
+      waiting.remove().done().accept(Result.failed(failure));
+    }
+    if (opening != null) {
+      opening.accept(Result.failed(failure));
+      opening = null;
+    }
+  }
+
+  private void finish(Result<Boolean> result) {
+    end = result;
+    timer.cancel();
+    network.send(peer, new ChannelMessage.Close(channel, token));
+    endListeners.forEach(listener -> listener.accept(result));
+    endListeners.clear();
+  }
+}

@@ -1,0 +1,130 @@
+package io.kringle.peers.protocol;
+
+import io.kringle.PeerInfo;
+import io.kringle.node.spi.Layer;
+import io.kringle.node.spi.MetricsSnapshot;
+import io.kringle.peers.protocol.ChannelMessage.Outcome;
+import io.kringle.ring.Bytes;
+import io.kringle.ring.Endpoint;
+import io.kringle.ring.Failure;
+import io.kringle.ring.Id;
+import io.kringle.ring.Links;
+import io.kringle.ring.Message;
+import io.kringle.ring.Peer;
+import io.kringle.ring.Result;
+import io.kringle.ring.World;
+import io.kringle.ring.nat.NodeLookup;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+
+/** The protocol of messages between peers on one node: its channels and its remembered peers. */
+public final class PeersLayer implements Layer {
+  private final World world;
+  private final NodeLookup lookup;
+  private final PeersConfig config;
+  private PeerDirectory directory;
+  private PeerDialer dialer;
+  private Channels channels;
+
+  /** Creates a layer that has no handlers and remembers nothing until {@link #attach}. */
+  public PeersLayer(World world, NodeLookup lookup, PeersConfig config) {
+    this.world = world;
+    this.lookup = lookup;
+    this.config = config;
+    directory = new PeerDirectory(config, () -> Instant.EPOCH, List.of(), entries -> {});
+    dialer = new PeerDialer(world, lookup, config, directory);
+    PayloadHandler none =
+        (sender, request, payload, done) ->
+            world.after(Duration.ZERO, () -> done.accept(Outcome.NO_HANDLER, Bytes.EMPTY));
+    channels = new Channels(world, dialer, config, none);
+  }
+
+  /** Connects the application, and starts to dial remembered peers. Called in the first step. */
+  public void attach(PeerDirectory remembered, PayloadHandler handler) {
+    directory = remembered;
+    dialer = new PeerDialer(world, lookup, config, directory);
+    channels = new Channels(world, dialer, config, handler);
+    dialer.startRedialling();
+  }
+
+  public void connect(Id peer, Consumer<Result<OutgoingChannel>> done) {
+    channels.connect(peer, done);
+  }
+
+  /** Pins a peer; fails if the maximum number of peers is pinned already. */
+  public Result<Boolean> remember(Id peer) {
+    return dialer.remember(peer, true)
+        ? Result.ok(true)
+        : Result.failed(
+            Failure.Kind.OVERLOADED,
+            config.maxRemembered()
+                + " peers are already remembered (kringle.peers.max-remembered)");
+  }
+
+  /** Returns whether the peer was remembered. */
+  public boolean forget(Id peer) {
+    return directory.forget(peer);
+  }
+
+  /** Describes the connected and the remembered peers, ordered by id. */
+  public List<PeerInfo> list() {
+    Map<Id, PeerInfo> peers = new TreeMap<>();
+    directory.entries().forEach(entry -> peers.computeIfAbsent(entry.id(), this::describe));
+    world.links().all().forEach(link -> peers.computeIfAbsent(link.peer().id(), this::describe));
+    return List.copyOf(peers.values());
+  }
+
+  private PeerInfo describe(Id id) {
+    Optional<Links.Link> link = world.links().to(id);
+    Optional<PeerDirectory.Entry> entry = directory.find(id);
+    List<Endpoint> addresses =
+        link.map(Links.Link::addresses)
+            .filter(known -> !known.isEmpty())
+            .or(() -> entry.map(PeerDirectory.Entry::addresses))
+            .orElse(List.of());
+    return new PeerInfo(
+        id.toString(),
+        link.map(open -> PeerInfo.Path.valueOf(open.path().name())).orElse(PeerInfo.Path.NONE),
+        link.flatMap(Links.Link::roundTrip),
+        entry.isPresent(),
+        addresses.stream().map(Endpoint::toString).toList());
+  }
+
+  @Override
+  public void received(Peer from, Message message) {
+    if (message instanceof ChannelMessage ofChannel) {
+      dialer.heard(from);
+      channels.received(from.id(), ofChannel);
+    } else if (message instanceof Introduction introduction) {
+      dialer.introduced(from, introduction);
+    }
+  }
+
+  @Override
+  public void unreachable(Peer peer, String reason) {
+    dialer.unreachable(peer.id(), reason);
+  }
+
+  @Override
+  public void stop(Runnable done) {
+    dialer.stop();
+    channels.stop();
+    done.run();
+  }
+
+  @Override
+  public void metrics(MetricsSnapshot metrics) {
+    channels.metrics(metrics);
+    metrics.gauge("peers.remembered", directory.entries().size());
+  }
+
+  @Override
+  public void checkInvariants() {
+    channels.checkInvariants();
+  }
+}

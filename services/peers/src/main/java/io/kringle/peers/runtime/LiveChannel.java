@@ -1,0 +1,83 @@
+package io.kringle.peers.runtime;
+
+import io.kringle.KringleException;
+import io.kringle.KringleFuture;
+import io.kringle.KringlePeers;
+import io.kringle.PeerChannel;
+import io.kringle.node.spi.Arguments;
+import io.kringle.node.spi.CallQueue;
+import io.kringle.node.spi.ProtocolStack;
+import io.kringle.peers.protocol.OutgoingChannel;
+import io.kringle.ring.Bytes;
+import io.kringle.ring.Failure;
+import io.kringle.ring.Result;
+import java.time.Duration;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+
+/** Implements {@link PeerChannel} by passing each call to the node's event loop. */
+final class LiveChannel implements PeerChannel {
+  private final CallQueue calls;
+  private final ProtocolStack owner;
+  private final OutgoingChannel channel;
+  private final String peer;
+
+  LiveChannel(CallQueue calls, ProtocolStack owner, OutgoingChannel channel, String peer) {
+    this.calls = calls;
+    this.owner = owner;
+    this.channel = channel;
+    this.peer = peer;
+  }
+
+  @Override
+  public String peer() {
+    return peer;
+  }
+
+  @Override
+  public KringleFuture<Void> send(byte[] payload) {
+    return calls.expose(submit(payload, channel::send).thenAccept(empty -> {}));
+  }
+
+  @Override
+  public KringleFuture<byte[]> request(byte[] payload, Duration timeout) {
+    return calls.validating(
+        () -> {
+          Duration limit = Arguments.timeout(timeout);
+          return submit(payload, (bytes, done) -> channel.request(bytes, limit, done));
+        });
+  }
+
+  private KringleFuture<byte[]> submit(
+      byte[] payload, BiConsumer<Bytes, Consumer<Result<Bytes>>> operation) {
+    if (Arguments.bytes(payload).length > KringlePeers.MAX_MESSAGE_BYTES) {
+      String reason = payload.length + " bytes exceed the maximum of 1 MiB; use a blob";
+      return calls.failed(new KringleException(KringleException.Kind.TOO_LARGE, reason));
+    }
+    Bytes copy = Bytes.of(payload.clone());
+    return ask(
+        done -> operation.accept(copy, result -> done.accept(result.map(b -> b.array().clone()))));
+  }
+
+  @Override
+  public KringleFuture<Void> closed() {
+    return calls.expose(this.<Boolean>ask(channel::onEnd).thenAccept(ended -> {}));
+  }
+
+  private <T> KringleFuture<T> ask(Consumer<Consumer<Result<T>>> operation) {
+    return calls.ask(
+        (stack, done) -> {
+          if (stack == owner) {
+            operation.accept(done);
+          } else {
+            done.accept(
+                Result.failed(Failure.Kind.UNAVAILABLE, "this node has restarted; connect again"));
+          }
+        });
+  }
+
+  @Override
+  public void close() {
+    calls.enter(owner, channel::close);
+  }
+}

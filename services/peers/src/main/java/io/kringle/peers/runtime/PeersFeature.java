@@ -1,0 +1,56 @@
+package io.kringle.peers.runtime;
+
+import io.kringle.node.spi.Feature;
+import io.kringle.node.spi.FeatureRuntime;
+import io.kringle.node.spi.Layer;
+import io.kringle.node.spi.LayerContext;
+import io.kringle.node.spi.NodeContext;
+import io.kringle.peers.protocol.ChannelMessage;
+import io.kringle.peers.protocol.Introduction;
+import io.kringle.peers.protocol.PeersConfig;
+import io.kringle.peers.protocol.PeersLayer;
+import io.kringle.ring.Schema;
+import io.kringle.ring.settings.SettingsReader;
+import java.util.List;
+
+/** Installs messages between peers in a node. Its type numbers are 890 to 909. */
+public final class PeersFeature implements Feature {
+
+  @Override
+  public int order() {
+    return 700;
+  }
+
+  @Override
+  public void messages(Schema schema) {
+    schema
+        .add(890, ChannelMessage.Open.class)
+        .add(891, ChannelMessage.Opened.class)
+        .add(892, ChannelMessage.Data.class)
+        .add(893, ChannelMessage.Handled.class)
+        .add(894, ChannelMessage.Poll.class)
+        .add(895, ChannelMessage.Progress.class)
+        .add(896, ChannelMessage.Close.class)
+        .add(897, ChannelMessage.Reset.class)
+        .add(898, Introduction.class)
+        .allowFromClients(ChannelMessage.class.getPermittedSubclasses())
+        // The addresses are hints for reaching the sender only, and a handshake verifies them.
+        .allowFromClientsIf(Introduction.class, (client, introduction) -> true);
+  }
+
+  @Override
+  public List<Record> settings(SettingsReader reader) {
+    return List.of(reader.read("peers.", PeersConfig.class));
+  }
+
+  @Override
+  public Layer layer(LayerContext context) {
+    return new PeersLayer(
+        context.world(), context.nodes(), context.settings().get(PeersConfig.class));
+  }
+
+  @Override
+  public FeatureRuntime runtime(NodeContext context) {
+    return new LivePeers(context);
+  }
+}

@@ -1,0 +1,1 @@
+io.kringle.peers.runtime.PeersFeature
