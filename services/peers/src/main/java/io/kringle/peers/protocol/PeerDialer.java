@@ -9,10 +9,11 @@ import io.kringle.ring.Peer;
 import io.kringle.ring.Result;
 import io.kringle.ring.Timer;
 import io.kringle.ring.World;
-import io.kringle.ring.nat.NodeLookup;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -37,7 +38,7 @@ final class PeerDialer implements PeerNetwork {
   private static final int ABSENCE_PER_DELAY = 100;
 
   private final World world;
-  private final NodeLookup lookup;
+  private final BiConsumer<Id, Consumer<Result<Peer>>> lookup;
   private final PeerDirectory directory;
   private final BoundedMap<Id, Contact> contacts;
   private Timer timer = Timer.NONE;
@@ -58,7 +59,11 @@ final class PeerDialer implements PeerNetwork {
     long nextRedial;
   }
 
-  PeerDialer(World world, NodeLookup lookup, PeersConfig config, PeerDirectory directory) {
+  PeerDialer(
+      World world,
+      BiConsumer<Id, Consumer<Result<Peer>>> lookup,
+      PeersConfig config,
+      PeerDirectory directory) {
     this.world = world;
     this.lookup = lookup;
     this.directory = directory;
@@ -108,7 +113,7 @@ final class PeerDialer implements PeerNetwork {
     introduce(id, false);
     if (!contact.lookingUp && now - contact.nextLookup >= 0 && world.links().to(id).isEmpty()) {
       contact.lookingUp = true;
-      lookup.find(id, result -> found(id, contact, result));
+      lookup.accept(id, result -> found(id, contact, result));
     }
   }
 

@@ -13,26 +13,27 @@ import io.kringle.ring.Message;
 import io.kringle.ring.Peer;
 import io.kringle.ring.Result;
 import io.kringle.ring.World;
-import io.kringle.ring.nat.NodeLookup;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 
 /** The protocol of messages between peers on one node: its channels and its remembered peers. */
 public final class PeersLayer implements Layer {
   private final World world;
-  private final NodeLookup lookup;
+  private final BiConsumer<Id, Consumer<Result<Peer>>> lookup;
   private final PeersConfig config;
   private PeerDirectory directory;
   private PeerDialer dialer;
   private Channels channels;
 
   /** Creates a layer that has no handlers and remembers nothing until {@link #attach}. */
-  public PeersLayer(World world, NodeLookup lookup, PeersConfig config) {
+  public PeersLayer(
+      World world, BiConsumer<Id, Consumer<Result<Peer>>> lookup, PeersConfig config) {
     this.world = world;
     this.lookup = lookup;
     this.config = config;

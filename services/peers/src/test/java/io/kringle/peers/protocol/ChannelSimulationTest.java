@@ -1,0 +1,197 @@
+package io.kringle.peers.protocol;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.kringle.node.spi.MetricsSnapshot;
+import io.kringle.peers.protocol.ChannelMessage.Outcome;
+import io.kringle.ring.Bytes;
+import io.kringle.ring.Failure.Kind;
+import io.kringle.ring.Peer;
+import io.kringle.ring.Result;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.IntStream;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.Test;
+
+class ChannelSimulationTest {
+  private static final Peer B = ModelNetwork.peer("b");
+  private static final int MESSAGES = 400;
+  private static final Bytes LARGE = Bytes.of(new byte[1 << 20]);
+
+  private ModelNetwork network = new ModelNetwork(1);
+  private final List<Integer> handled = new ArrayList<>();
+  private final Map<Integer, String> outcomes = new TreeMap<>();
+
+  private final PayloadHandler echo =
+      (sender, request, payload, done) -> {
+        handled.add(Integer.valueOf(payload.toUtf8()));
+        network.schedule(network.random.nextInt(5), () -> done.accept(Outcome.OK, payload));
+      };
+
+  private Result<OutgoingChannel> tryConnect(ModelNetwork.Node from) {
+    List<Result<OutgoingChannel>> result = new ArrayList<>();
+    from.layer.connect(B.id(), result::add);
+    network.run(10_500);
+    assertThat(result).hasSize(1);
+    return result.get(0);
+  }
+
+  private OutgoingChannel connect(ModelNetwork.Node from) {
+    return ((Result.Ok<OutgoingChannel>) tryConnect(from)).value();
+  }
+
+  private static String describe(Result<?> result) {
+    return result.fold(value -> "OK", failure -> failure.kind().name());
+  }
+
+  private void stream(long seed, boolean restart) {
+    network = new ModelNetwork(seed);
+    handled.clear();
+    outcomes.clear();
+    network.start("b", echo);
+    network.faults = network.random.nextDouble(0.15);
+    OutgoingChannel channel = connect(network.start("a", echo));
+    int restartAt = restart ? network.random.nextInt(MESSAGES) : -1;
+    for (int i = 0; i < MESSAGES; i++) {
+      int number = i;
+      Bytes payload = Bytes.utf8(Integer.toString(i));
+      channel.request(
+          payload,
+          Duration.ofHours(1),
+          result -> {
+            assertThat(result.fold(payload::equals, failure -> true)).isTrue();
+            assertThat(outcomes.put(number, describe(result))).isNull();
+          });
+      if (i == restartAt) {
+        network.start("b", echo);
+      }
+      if (network.random.nextInt(40) == 0) {
+        network.partitioned = !network.partitioned;
+        network.run(network.random.nextInt(5_000));
+      }
+      network.run(network.random.nextInt(10));
+    }
+    network.partitioned = false;
+    channel.close();
+    network.run(300_000);
+    assertThat(outcomes).as("seed %d", seed).hasSize(MESSAGES);
+    assertThat(handled).as("seed %d", seed).isEqualTo(range(handled.size()));
+  }
+
+  private static List<Integer> range(int count) {
+    return IntStream.range(0, count).boxed().toList();
+  }
+
+  @Test
+  void lossAndPartitionsLoseDuplicateAndReorderNothing() {
+    for (long seed = 1; seed <= 25; seed++) {
+      stream(seed, false);
+      assertThat(outcomes.values()).as("seed %d", seed).containsOnly("OK");
+      assertThat(handled).hasSize(MESSAGES);
+    }
+  }
+
+  @Test
+  void aRestartIsReportedAndRepeatsNothing() {
+    for (long seed = 1; seed <= 25; seed++) {
+      stream(seed, true);
+      outcomes.forEach(
+          (number, outcome) ->
+              assertThat(outcome)
+                  .isIn("OUTCOME_UNKNOWN", number < handled.size() ? "OK" : "UNAVAILABLE"));
+      assertThat(outcomes.get(MESSAGES - 1)).isNotEqualTo("OK");
+    }
+  }
+
+  @Test
+  void anOfflineNodeFailsConnectAndASilentOneFailsTheChannel() {
+    ModelNetwork.Node a = network.start("a", echo);
+    assertThat(describe(tryConnect(a))).isEqualTo("UNAVAILABLE");
+
+    ModelNetwork.Node b = network.start("b", echo);
+    OutgoingChannel channel = connect(a);
+    List<String> results = new ArrayList<>();
+    network.partitioned = true;
+    channel.send(Bytes.EMPTY, result -> results.add(describe(result)));
+    channel.request(Bytes.EMPTY, Duration.ofSeconds(1), result -> results.add(describe(result)));
+    network.run(61_000);
+
+    assertThat(results).containsExactly("TIMEOUT", "OUTCOME_UNKNOWN");
+    assertThat(gauge(b, "channels.incoming")).isZero();
+  }
+
+  @Test
+  void aBlockedHandlerStopsTheSenderWithoutRetransmissionsOrFailure() {
+    network.start("b", (sender, request, payload, done) -> {});
+    OutgoingChannel channel = connect(network.start("a", echo));
+    List<String> results = new ArrayList<>();
+    for (int i = 0; i < 17; i++) {
+      channel.send(LARGE, result -> results.add(describe(result)));
+    }
+    network.run(120_000);
+
+    assertThat(results).containsExactly(Kind.OVERLOADED.name());
+    assertThat(network.sent).filteredOn(ChannelMessage.Data.class::isInstance).hasSize(2);
+  }
+
+  @Test
+  void aHostileSenderGetsOnlyItsShareOfChannelsAndMemory() {
+    ModelNetwork.Node b =
+        network.start(
+            "b",
+            (sender, request, payload, done) ->
+                network.schedule(1, () -> done.accept(Outcome.OK, request ? LARGE : Bytes.EMPTY)));
+    Peer hostile = ModelNetwork.peer("hostile");
+    LongStream.range(0, 1000).forEach(n -> b.layer.received(hostile, new ChannelMessage.Open(n)));
+    for (Object message : List.copyOf(network.sent)) {
+      if (message instanceof ChannelMessage.Opened open) {
+        for (int n = 1; n <= 300; n++) {
+          Bytes payload = n < 4 ? Bytes.EMPTY : LARGE;
+          b.layer.received(
+              hostile, new ChannelMessage.Data(open.channel(), open.token(), n, 0, true, payload));
+        }
+      }
+    }
+    network.run(100);
+
+    assertThat(gauge(b, "channels.incoming")).isEqualTo(IncomingChannels.MAX_PER_PEER);
+    assertThat(gauge(b, "buffered.bytes")).isBetween(4e6, 10e6);
+    List<String> results = new ArrayList<>();
+    OutgoingChannel honest = connect(network.start("a", echo));
+    for (int i = 0; i < 10; i++) {
+      honest.request(LARGE, Duration.ofSeconds(5), result -> results.add(describe(result)));
+    }
+    network.run(6_000);
+    assertThat(results).hasSize(10).containsOnly("OK");
+  }
+
+  @Test
+  void aFrequentPeerIsRememberedUntilPinnedOnesNeedItsPlace() {
+    network.start("b", echo);
+    ModelNetwork.Node a = network.start("a", echo);
+    OutgoingChannel channel = connect(a);
+    for (int i = 0; i < PeerDialer.FREQUENT; i++) {
+      assertThat(a.layer.list()).isEmpty();
+      channel.send(Bytes.utf8("1"), result -> {});
+      network.run(100);
+    }
+    assertThat(a.layer.list()).singleElement().matches(peer -> peer.remembered());
+
+    List<String> pins =
+        List.of("c", "d", "e").stream()
+            .map(name -> describe(a.layer.remember(ModelNetwork.peer(name).id())))
+            .toList();
+    assertThat(pins).containsExactly("OK", "OK", "OVERLOADED");
+    assertThat(a.layer.forget(B.id())).isFalse();
+  }
+
+  private static double gauge(ModelNetwork.Node node, String name) {
+    MetricsSnapshot metrics = new MetricsSnapshot();
+    node.layer.metrics(metrics);
+    return metrics.gauges().getOrDefault("kringle.peers." + name, Double.NaN);
+  }
+}
