@@ -42,7 +42,7 @@ public final class PeerChat {
   public static void main(String... arguments) {
     try (Kringle node =
         Kringle.builder()
-            .set("client", true)
+            .client()
             .seeds(arguments[0])
             .data(Path.of(arguments[1]))
             .beforeJoin(starting -> listen(starting, System.out::println))

@@ -9,8 +9,6 @@ import io.kringle.peers.protocol.ChannelMessage;
 import io.kringle.peers.protocol.Introduction;
 import io.kringle.peers.protocol.PeersConfig;
 import io.kringle.peers.protocol.PeersLayer;
-import io.kringle.ring.Failure;
-import io.kringle.ring.Result;
 import io.kringle.ring.Schema;
 import io.kringle.ring.settings.SettingsReader;
 import java.util.List;
@@ -48,15 +46,7 @@ public final class PeersFeature implements Feature {
   @Override
   public Layer layer(LayerContext context) {
     return new PeersLayer(
-        context.world(),
-        (id, done) ->
-            done.accept(
-                context
-                    .ring()
-                    .find(id)
-                    .map(Result::ok)
-                    .orElse(Result.failed(Failure.Kind.NOT_FOUND, "no neighbour has this id"))),
-        context.settings().get(PeersConfig.class));
+        context.world(), context.nodes()::find, context.settings().get(PeersConfig.class));
   }
 
   @Override
