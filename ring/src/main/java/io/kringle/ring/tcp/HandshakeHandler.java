@@ -174,13 +174,14 @@ final class HandshakeHandler {
   }
 
   private void open(Hello hello) {
-    if (connection.isDialled()) {
-      connection.open(hello, dial, hello.dial());
-      return;
-    }
-    Optional<String> full = connection.listener().refusal(connection, hello.peer());
+    // Any other dial has passed the quota before it began.
+    boolean isUncounted = !connection.isDialled() || (isTraversal() && side.isEmpty());
+    Optional<String> full =
+        isUncounted ? connection.listener().refusal(connection, hello.peer()) : Optional.empty();
     if (full.isPresent()) {
       refuse(full.get());
+    } else if (connection.isDialled()) {
+      connection.open(hello, dial, hello.dial());
     } else {
       int dials = connection.listener().dials();
       greet(context.answer(dials));
@@ -240,9 +241,14 @@ final class HandshakeHandler {
     connection.markEnded(cause);
   }
 
+  /** Whether this node has dialled a peer that advertises no address. */
+  private boolean isTraversal() {
+    return connection.dialledEndpoint().filter(to -> !to.isDialable()).isPresent();
+  }
+
   private boolean isTrusted(ConnectionEnd end) {
     // An address that another node has supplied is as little trusted as an accepted connection.
-    if (connection.dialledEndpoint().filter(Endpoint::isDialable).isEmpty() || proof.isClient()) {
+    if (!connection.isDialled() || isTraversal() || proof.isClient()) {
       return false;
     }
     Mode mode = context.authenticator().mode();

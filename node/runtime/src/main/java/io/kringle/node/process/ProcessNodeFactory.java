@@ -42,6 +42,7 @@ final class ProcessNodeFactory implements NodeInstance.Factory {
             return thread;
           });
   private Endpoint listen;
+  private boolean hadRecords;
   private @Nullable ProcessNode last;
   private @Nullable DataDirectory directory;
 
@@ -120,6 +121,9 @@ final class ProcessNodeFactory implements NodeInstance.Factory {
       return false;
     }
     if (reachability.isClient() && directory != null) {
+      if (hadRecords) {
+        directory.becomeNewMember("the node has never joined, and cannot be dialled", random);
+      }
       // The failed instance has created an empty store.
       directory.leftRing();
     }
@@ -145,6 +149,7 @@ final class ProcessNodeFactory implements NodeInstance.Factory {
       present = DataDirectory.open(config.data().orElseThrow(), config.id(), random);
       directory = present;
       security().settleId(present);
+      hadRecords = present.holdsRecords();
       reachability.opened(present);
     }
     return present;
