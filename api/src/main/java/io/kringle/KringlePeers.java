@@ -23,8 +23,8 @@ import java.util.function.Function;
  * malformed id fails with {@code INVALID}.
  */
 public interface KringlePeers {
-  /** The maximum size of a message, request or response in bytes: 1 MiB. */
-  int MAX_MESSAGE_BYTES = 1 << 20;
+  /** The maximum size of a message, request or response in bytes: 900 KiB. */
+  int MAX_MESSAGE_BYTES = 900 << 10;
 
   /**
    * Opens a channel to a node. The node's remembered addresses are tried before the ring is asked.

@@ -1,5 +1,6 @@
 package io.kringle.node;
 
+import static io.kringle.KringlePeers.MAX_MESSAGE_BYTES;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
@@ -62,10 +63,8 @@ class PeersOnRealNodesTest {
 
     try (Kringle bob = client("bob", seed, addresses.get(3));
         Kringle ann = client("ann", seed, addresses.get(1))) {
-      long begun = System.nanoTime();
       // Ann has only Bob's old address, so this needs Bob to dial unasked.
       assertReaches(ann, bob);
-      System.out.println("RECONNECT ms " + (System.nanoTime() - begun) / 1_000_000);
 
       assertThat(ann.peers().list().await(LIMIT))
           .singleElement()
@@ -84,7 +83,7 @@ class PeersOnRealNodesTest {
         List<Integer> received = new CopyOnWriteArrayList<>();
         bob.peers().onMessage(message -> received.add(Integer.valueOf(message.text())));
         assertFails(channel.send("not a number"), Kind.REFUSED);
-        assertFails(channel.send(new byte[(1 << 20) + 1]), Kind.TOO_LARGE);
+        assertFails(channel.send(new byte[MAX_MESSAGE_BYTES + 1]), Kind.TOO_LARGE);
         assertFails(ann.peers().connect("bob"), Kind.INVALID);
         assertFails(ann.peers().connect(ann.id()), Kind.INVALID);
 
@@ -94,7 +93,7 @@ class PeersOnRealNodesTest {
         }
         sent.forEach(future -> future.await(LIMIT));
         assertThat(received).hasSize(600).isSorted().doesNotHaveDuplicates();
-        assertThat(channel.request(new byte[1 << 20], LIMIT).await(LIMIT)).isNotEmpty();
+        assertThat(channel.request(new byte[MAX_MESSAGE_BYTES], LIMIT).await(LIMIT)).isNotEmpty();
       }
       assertFails(channel.closed(), Kind.UNAVAILABLE);
       assertFails(channel.send("late"), Kind.UNAVAILABLE);

@@ -251,7 +251,7 @@ public final class OutgoingChannel {
         yield failed(
             Kind.REFUSED, "failed to handle the " + kind + ": " + reason.substring(0, length));
       }
-      case RESPONSE_TOO_LARGE -> failed(Kind.TOO_LARGE, "produced a response of more than 1 MiB");
+      case RESPONSE_TOO_LARGE -> failed(Kind.TOO_LARGE, "produced a response of more than 900 KiB");
       case RESPONSE_DROPPED ->
           failed(Kind.OUTCOME_UNKNOWN, "had no memory for the response (kringle.peers.max-buffer)");
     };

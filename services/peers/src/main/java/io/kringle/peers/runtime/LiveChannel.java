@@ -51,7 +51,7 @@ final class LiveChannel implements PeerChannel {
   private KringleFuture<byte[]> submit(
       byte[] payload, BiConsumer<Bytes, Consumer<Result<Bytes>>> operation) {
     if (Arguments.bytes(payload).length > KringlePeers.MAX_MESSAGE_BYTES) {
-      String reason = payload.length + " bytes exceed the maximum of 1 MiB; use a blob";
+      String reason = payload.length + " bytes exceed the maximum of 900 KiB; use a blob";
       return calls.failed(new KringleException(KringleException.Kind.TOO_LARGE, reason));
     }
     Bytes copy = Bytes.of(payload.clone());

@@ -12,6 +12,7 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.time.DateTimeException;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -87,13 +88,11 @@ final class PeerFile {
       text.append('\n');
     }
     Path temporary = file.resolveSibling(file.getFileName() + ".new");
-    Files.writeString(
-        temporary,
-        text,
-        StandardOpenOption.CREATE,
-        StandardOpenOption.TRUNCATE_EXISTING,
-        StandardOpenOption.WRITE,
-        StandardOpenOption.SYNC);
+    Files.write(temporary, new byte[0]);
+    if (temporary.getFileSystem().supportedFileAttributeViews().contains("posix")) {
+      Files.setPosixFilePermissions(temporary, PosixFilePermissions.fromString("rw-------"));
+    }
+    Files.writeString(temporary, text, StandardOpenOption.WRITE, StandardOpenOption.SYNC);
     Files.move(temporary, file, StandardCopyOption.ATOMIC_MOVE);
   }
 }

@@ -2,6 +2,7 @@ package io.kringle.peers.protocol;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.kringle.KringlePeers;
 import io.kringle.node.spi.MetricsSnapshot;
 import io.kringle.peers.protocol.ChannelMessage.Outcome;
 import io.kringle.ring.Bytes;
@@ -20,7 +21,7 @@ import org.junit.jupiter.api.Test;
 class ChannelSimulationTest {
   private static final Peer B = ModelNetwork.peer("b");
   private static final int MESSAGES = 400;
-  private static final Bytes LARGE = Bytes.of(new byte[1 << 20]);
+  private static final Bytes LARGE = Bytes.of(new byte[KringlePeers.MAX_MESSAGE_BYTES]);
 
   private ModelNetwork network = new ModelNetwork(1);
   private final List<Integer> handled = new ArrayList<>();
@@ -129,13 +130,13 @@ class ChannelSimulationTest {
     network.start("b", (sender, request, payload, done) -> {});
     OutgoingChannel channel = connect(network.start("a", echo));
     List<String> results = new ArrayList<>();
-    for (int i = 0; i < 17; i++) {
+    for (int i = 0; i < 19; i++) {
       channel.send(LARGE, result -> results.add(describe(result)));
     }
     network.run(120_000);
 
     assertThat(results).containsExactly(Kind.OVERLOADED.name());
-    assertThat(network.sent).filteredOn(ChannelMessage.Data.class::isInstance).hasSize(2);
+    assertThat(network.sent).filteredOn(ChannelMessage.Data.class::isInstance).hasSize(3);
   }
 
   @Test
