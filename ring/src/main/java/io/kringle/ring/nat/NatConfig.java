@@ -30,7 +30,7 @@ public record NatConfig(
   public NatConfig {
     requireTime("renewal", renewal);
     requireTime("path-timeout", pathTimeout);
-    require(pathTimeout.toSeconds() >= 1, "path-timeout", "must be at least 1s", pathTimeout);
+
     require(
         whenUnreachable.matches("auto|client|member|fail"),
         "when-unreachable",

@@ -345,6 +345,8 @@ final class Connection extends ByteToMessageDecoder {
     } else if (!(message instanceof SecureMessage) || isSecure()) {
       if (message instanceof LivenessReply) {
         path.probeAnswered(System.nanoTime());
+      } else if (message instanceof SecureMessage) {
+        path.measure();
       }
       listener.received(peer(), message);
     }

@@ -454,7 +454,7 @@ final class PeerLinks implements ConnectionListener {
     long now = System.nanoTime();
     List.copyOf(connections).forEach(connection -> connection.watchPath(timeout, now));
     for (Connection open : current()) {
-      if (open.path().isWatched() && open.path().beginProbe(open.lastUse(), now)) {
+      if (open.path().beginProbe(open.lastUse(), now)) {
         sendOwn(open.peer(), new LivenessProbe());
       }
     }

@@ -24,6 +24,7 @@ import io.netty.channel.EventLoopGroup;
 import io.netty.channel.SimpleChannelInboundHandler;
 import io.netty.channel.nio.NioEventLoopGroup;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.Socket;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -215,7 +216,8 @@ class TraversalTest {
   @Test
   void aForgedTicketIsRefusedWithAReason() throws IOException {
     startRelay();
-    try (Socket socket = new Socket("127.0.0.1", relay.node.endpoint().port())) {
+    try (Socket socket =
+        new Socket(InetAddress.getLoopbackAddress(), relay.node.endpoint().port())) {
       for (Preamble.Kind kind : List.of(Preamble.Kind.TICKET, Preamble.Kind.DIAL)) {
         socket.getOutputStream().write(ByteBufUtil.getBytes(new Preamble(kind, Id.ZERO).encode()));
       }

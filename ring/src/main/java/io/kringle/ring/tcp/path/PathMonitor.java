@@ -18,11 +18,15 @@ public final class PathMonitor {
   /** The time without a write after which a watched connection sends an empty frame. */
   public static final Duration PING = Duration.ofMillis(500);
 
+  /** A peer that is alive may be silent for three ticks. */
+  private static final int MIN_SILENT_TICKS = 4;
+
   private static final long PROBE_INTERVAL_NANOS = Duration.ofSeconds(5).toNanos();
 
   private PathKind kind = PathKind.DIRECT;
   private boolean watched;
   private int silentTicks;
+  private boolean measured;
   private boolean probed;
   private boolean awaitsReply;
   private long probedAt;
@@ -48,6 +52,11 @@ public final class PathMonitor {
     watched = true;
   }
 
+  /** Measures the round trip from now on, even if the path is not watched. */
+  public void measure() {
+    measured = true;
+  }
+
   /** Records that bytes have arrived. */
   public void read() {
     silentTicks = 0;
@@ -55,7 +64,7 @@ public final class PathMonitor {
 
   /** Counts a tick; returns whether nothing has arrived for {@code timeout}. */
   public boolean isSilentAfterTick(Duration timeout) {
-    return ++silentTicks * TICK.toNanos() > timeout.toNanos();
+    return ++silentTicks > Math.max(MIN_SILENT_TICKS, timeout.dividedBy(TICK));
   }
 
   /**
@@ -63,7 +72,7 @@ public final class PathMonitor {
    * messages flow, so that the measurement does not keep an idle connection open.
    */
   public boolean beginProbe(long lastUse, long now) {
-    if (probed && lastUse - probedAt < PROBE_INTERVAL_NANOS) {
+    if (!(watched || measured) || (probed && lastUse - probedAt < PROBE_INTERVAL_NANOS)) {
       return false;
     }
     probed = true;

@@ -3,6 +3,7 @@ package io.kringle.ring.tcp.path;
 import io.kringle.ring.Id;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
+import java.util.List;
 import java.util.Optional;
 
 /**
@@ -18,7 +19,11 @@ public record Preamble(Kind kind, Id id) {
   /** Neither a TLS record nor a greeting begins with this byte or a higher one. */
   private static final int FIRST_CODE = 0xf0;
 
-  /** What the sender does. The order is part of the protocol. */
+  /** The kinds in the order of their codes. */
+  private static final List<Kind> CODES =
+      List.of(Kind.DIAL, Kind.PUNCH, Kind.SIDE, Kind.ACCEPT, Kind.TICKET);
+
+  /** What the sender does. */
   public enum Kind {
     DIAL,
     PUNCH,
@@ -33,8 +38,8 @@ public record Preamble(Kind kind, Id id) {
   /** Returns the kind of preamble that a buffer of at least one byte begins with, if any. */
   public static Optional<Kind> peek(ByteBuf in) {
     int index = in.getUnsignedByte(in.readerIndex()) - FIRST_CODE;
-    Kind[] kinds = Kind.values();
-    return index >= 0 && index < kinds.length ? Optional.of(kinds[index]) : Optional.empty();
+
+    return index >= 0 && index < CODES.size() ? Optional.of(CODES.get(index)) : Optional.empty();
   }
 
   /** Reads {@link #BYTES} bytes; empty if they are not a preamble. */
@@ -46,7 +51,9 @@ public record Preamble(Kind kind, Id id) {
   }
 
   public ByteBuf encode() {
-    return Unpooled.buffer(BYTES).writeByte(FIRST_CODE + kind.ordinal()).writeBytes(id.toBytes());
+    return Unpooled.buffer(BYTES)
+        .writeByte(FIRST_CODE + CODES.indexOf(kind))
+        .writeBytes(id.toBytes());
   }
 
   /** Whether the sender of this preamble is the TLS server. Of two equals, the lower id is. */
