@@ -1,8 +1,8 @@
 package io.kringle.node;
 
+import static io.kringle.testkit.Await.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
-import static org.awaitility.Awaitility.await;
 
 import io.kringle.BlobInfo;
 import io.kringle.BlobOptions;
@@ -43,7 +43,7 @@ class BlobsOnRealNodesTest {
         heir.blobs().get(id, target, progress::add).await(LIMIT);
         assertThat(target).hasBinaryContent(content);
         BlobProgress last = new BlobProgress(content.length, content.length);
-        await().atMost(LIMIT).until(() -> progress.contains(last));
+        await().until(() -> progress.contains(last));
 
         assertThatExceptionOfType(KringleException.class)
             .isThrownBy(() -> getAndStop(heir, id).await(LIMIT))
@@ -61,7 +61,7 @@ class BlobsOnRealNodesTest {
             .set("blobs.download-rate", "1 KiB")
             .startAndWait()) {
       KringleFuture<BlobInfo> get = slow.blobs().get(id, directory.resolve("unfinished"));
-      await().atMost(LIMIT).until(() -> holder.blobs().stat(id).await().nodes().size() == 2);
+      await().until(() -> holder.blobs().stat(id).await().nodes().size() == 2);
       return get;
     }
   }
