@@ -34,6 +34,8 @@ final class EventLog {
           "replica-half-discarded",
           "disk-full",
           "memory-full",
+          "reservation-refused",
+          "relay-refused",
           "connection-refused",
           "client-message-refused",
           "message-refused-by-peer");
