@@ -133,6 +133,15 @@ class Network:
         run(*self.command(router, 'sh', '-c', 'echo 0 > /proc/sys/net/netfilter/nf_conntrack_tcp_loose'))
         run(*self.command(router, 'conntrack', '--flush'))
 
+    @contextlib.contextmanager
+    def disguised(self, host):
+        """Makes a host see a false source address on the connections that the routers open meanwhile."""
+        for address in ROUTERS.values():
+            run(*self.command(host, 'iptables', '-t', 'nat', '-A', 'INPUT', '-s', address, '-j', 'SNAT',
+                              '--to-source', address.replace('203.0.113', '198.51.100')))
+        yield
+        run(*self.command(host, 'iptables', '-t', 'nat', '-F', 'INPUT'))
+
     def remove(self):
         """Kills the processes in the laboratory, and deletes its namespaces."""
         for namespace in namespaces():
