@@ -5,9 +5,11 @@ Wrong behaviour raises Failure. A missed time is only reported, because it may b
 import contextlib
 import json
 import subprocess
+import sys
 import time
 
-from hosts import MEMBER_HOSTS, TIMEOUT, Failure, OperationError, await_true, check
+from hosts import MEMBER_HOSTS, PORT, TIMEOUT, Failure, OperationError, await_true, check
+from network import ADDRESSES
 from traffic import Traffic
 
 MIB = 1 << 20
@@ -16,6 +18,13 @@ RELAY_RATE = MIB
 MEMBER_SETTINGS = {'expect': 3, 'relay.rate': RELAY_RATE}
 HTTP = '127.0.0.1:7070'
 UNRELAYED = ('direct', 'punched')
+# Presents a ticket that no relay has issued, in the format of io.kringle.ring.tcp.path.Preamble.
+FORGED_TICKET = f'''
+import socket, sys
+relay = socket.create_connection(('{ADDRESSES["p1"]}', {PORT}), {TIMEOUT})
+relay.sendall(bytes([0xf4, *range(20), 0xf0, *range(20)]))
+print(relay.makefile('rb').read())
+'''
 
 
 def say(text):
@@ -164,11 +173,16 @@ class Marks:
             self.upgrade(alice, bob, ['punched'])
 
     def stranger(self):
-        """hostile: a client of another ring, and a client's certificate on a member"""
+        """hostile: strangers, and a client's certificate on a member"""
+        forger = subprocess.run(self.network.command('b1', sys.executable, '-c', FORGED_TICKET), capture_output=True,
+                                text=True)
+        check('ticket is unknown' in forger.stdout, f'the response to a forged ticket: {forger.stdout}{forger.stderr}')
+        say('a forged relay ticket is refused with a reason')
+
         error = refusal_of(self.admit(ring='other').start_client('b1', {'start-timeout': '5s'}),
                            'a client of another ring was admitted')
         check('certificate' in error, f'the refusal of a stranger does not name the cause: {error}')
-        say('the stranger is refused because of its certificate')
+        say('a client of another ring is refused because of its certificate')
 
         impostor = self.admit()
         impostor.start_member('p4').wait()
