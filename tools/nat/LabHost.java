@@ -3,11 +3,13 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.kringle.Kringle;
 import io.kringle.KringleBuilder;
+import io.kringle.KringleException;
 import io.kringle.PeerChannel;
 import io.kringle.PeerInfo;
 import io.kringle.node.files.NodeKeyFile;
 import io.kringle.ring.Id;
 import io.kringle.ring.identity.RingKey;
+import io.kringle.ring.identity.SigningKey;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
@@ -54,6 +56,9 @@ public final class LabHost {
                 if (failure == null) {
                   print("result", request.get(0), value);
                 } else {
+                  if (!(failure.getCause() instanceof KringleException)) {
+                    failure.printStackTrace();
+                  }
                   print("error", request.get(0), String.valueOf(failure.getCause()));
                 }
               });
@@ -76,16 +81,38 @@ public final class LabHost {
       case "metrics" -> node.metrics();
       case "health" -> node.health().thenApply(Object::toString);
       case "members" -> node.members().list().thenApply(list -> list.members());
-      case "arcs" -> node.members().list().thenApply(list -> list.arcs().stream().map(arc -> arc.members().stream().map(member -> member.id()).toList()).toList());
+      case "arcs" ->
+          node.members()
+              .list()
+              .thenApply(
+                  list ->
+                      list.arcs().stream()
+                          .map(arc -> arc.members().stream().map(member -> member.id()).toList())
+                          .toList());
       case "put" -> node.store().put(first, second).thenApply(result -> true);
       case "get" -> node.store().get(first).thenApply(entry -> entry.text().orElse(null));
-      case "publish" -> node.topics().publishOnce(first, second, second.getBytes(StandardCharsets.UTF_8)).thenApply(result -> true);
-      case "subscribe" -> node.topics().subscribe(first, message -> print("received", first, message.text())).thenApply(subscription -> true);
-      case "connect" -> node.peers().connect(first).thenAccept(channel -> channels.put(name + first, channel));
+      case "publish" ->
+          node.topics()
+              .publishOnce(first, second, second.getBytes(StandardCharsets.UTF_8))
+              .thenApply(result -> true);
+      case "subscribe" ->
+          node.topics()
+              .subscribe(first, message -> print("received", first, message.text()))
+              .thenApply(subscription -> true);
+      case "connect" ->
+          node.peers().connect(first).thenAccept(channel -> channels.put(name + first, channel));
       case "send" -> channels.get(name + first).send(second);
-      case "request" -> channels.get(name + first).request(new byte[request.get(4).asInt()], Duration.ofMinutes(1)).thenApply(response -> true);
+      case "request" ->
+          channels
+              .get(name + first)
+              .request(new byte[request.get(4).asInt()], Duration.ofMinutes(1))
+              .thenApply(response -> true);
       case "remember" -> node.peers().remember(first);
-      case "paths" -> node.peers().list().thenApply(peers -> peers.stream().collect(Collectors.toMap(PeerInfo::id, PeerInfo::path)));
+      case "paths" ->
+          node.peers()
+              .list()
+              .thenApply(
+                  peers -> peers.stream().collect(Collectors.toMap(PeerInfo::id, PeerInfo::path)));
       default -> throw new IllegalArgumentException("unknown operation " + operation);
     };
   }
@@ -98,22 +125,32 @@ public final class LabHost {
             options.get("ring").asText(), ring -> RingKey.create(ring, Instant.now()));
     RingKey.Admission admission =
         RingKey.Admission.of(
-            NodeKeyFile.readOrCreate(data).publicHalf(),
+            SigningKey.publicKey(NodeKeyFile.readOrCreate(data).publicText()),
             Optional.of(Id.ofHex(options.get("id").asText())),
             name,
             Duration.ofDays(90));
-    RingKey.Admitted admitted = options.get("client").asBoolean() ? ringKey.admitClient(admission, Instant.now()) : ringKey.admit(admission, Instant.now());
+    RingKey.Admitted admitted =
+        options.get("client").asBoolean()
+            ? ringKey.admitClient(admission, Instant.now())
+            : ringKey.admit(admission, Instant.now());
     NodeKeyFile.admit(data, admitted.pem());
     return true;
   }
 
   private CompletionStage<String> start(String name, JsonNode settings) {
     KringleBuilder builder = Kringle.builder();
-    settings.fields().forEachRemaining(setting -> builder.set(setting.getKey(), JSON.convertValue(setting.getValue(), Object.class)));
+    settings
+        .properties()
+        .forEach(
+            setting ->
+                builder.set(setting.getKey(), JSON.convertValue(setting.getValue(), Object.class)));
     return builder
         .beforeJoin(
             node -> {
-              node.peers().onMessage(message -> print("received", message.sender() + ">" + node.id(), message.text()));
+              node.peers()
+                  .onMessage(
+                      message ->
+                          print("received", message.sender() + ">" + node.id(), message.text()));
               node.peers().onRequest(request -> new byte[0]);
             })
         .start()

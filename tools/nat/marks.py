@@ -184,16 +184,9 @@ class Marks:
         check('certificate' in error, f'the refusal of a stranger does not name the cause: {error}')
         say('a client of another ring is refused because of its certificate')
 
-        impostor = self.admit()
-        impostor.start_member('p4').wait()
-        self.check_is_client(impostor)
-        impostor.call('stop')
-        say("a reachable node with a client's certificate does not become a member")
-
-    def check_is_client(self, node):
-        node.call('put', node.name, 'written')
-        check(node.id not in [member['id'] for member in self.members['p1'].call('members')],
-              f'{node.name} has become a member')
+        error = refusal_of(self.admit().start_member('b1'), "a node with a client's certificate started as a member")
+        check('certificate' in error, f'the refusal of a client as a member does not name the cause: {error}')
+        say("a member with a client's certificate is refused because of it")
 
     def flood(self):
         """hostile: a client floods its relay"""
@@ -217,7 +210,8 @@ class Marks:
         fallback, storing = self.admit(client=False), self.admit(client=False)
         starts = [fallback.start_member('a1'), storing.start_member('a2', {'nat.when-unreachable': 'member'})]
         starts[0].wait()
-        self.check_is_client(fallback)
+        check(fallback.id not in [member['id'] for member in self.members['p1'].call('members')],
+              'a node that cannot be dialled has become a member')
         health = fallback.call('health')
         check('client' in health, f'the health report does not say that the node is a client: {health}')
         say(f'by default it joins as a client after {starts[0].ended - starts[0].began:.1f} s, and says so')
