@@ -92,7 +92,9 @@ final class Relay {
   }
 
   private boolean isOfOwnRing(Peer peer) {
+    // A neighbour's connection may date from its join, when its handshake named no ring.
     return !context.hasSockets()
+        || context.ring.leafSet().find(peer.id()).filter(peer::equals).isPresent()
         || context.path(peer.id()).filter(PathSockets.Path::ownRing).isPresent();
   }
 
