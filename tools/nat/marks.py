@@ -92,10 +92,6 @@ class Marks:
         await_true(lambda: one.path_to(other) in paths and other.path_to(one) in paths,
                    f'a {" or ".join(paths)} path between {one.name} and {other.name}')
 
-    def check_relayed(self, one, other):
-        path = one.path_to(other)
-        check(path == 'relayed', f'the path from {one.name} to {other.name} is {path}, not relayed')
-
     def resumes(self, fault, traffic):
         for kind, seconds in traffic.await_rounds().items():
             self.mark(f'{fault}: {kind} resume', seconds, 5)
@@ -144,7 +140,7 @@ class Marks:
             self.first_message(alice, bob)
             bob.call('connect', alice.id)
             with Traffic(alice, bob), Traffic(bob, alice):
-                self.check_relayed(alice, bob)
+                self.await_path(alice, bob, ['relayed'])
             say('relayed; store, topics and peer messages work in both directions')
 
     def two_symmetric(self):
@@ -152,7 +148,7 @@ class Marks:
         with self.clients_on('a1', 'b1', nat=('symmetric', 'symmetric')) as (alice, bob):
             self.first_message(alice, bob)
             with Traffic(alice, bob) as traffic:
-                self.check_relayed(alice, bob)
+                self.await_path(alice, bob, ['relayed'])
                 relay = await_true(self.only_relay, 'exactly one member with a circuit')
                 self.members[relay].host.kill()
                 self.resumes('relay killed', traffic)
@@ -160,7 +156,7 @@ class Marks:
                 self.network.flush('a')
                 self.network.flush('b')
                 self.resumes('both NAT tables flushed', traffic)
-                self.check_relayed(alice, bob)
+                self.await_path(alice, bob, ['relayed'])
             say('relayed; nothing lost, repeated or reordered')
 
     def only_relay(self):
