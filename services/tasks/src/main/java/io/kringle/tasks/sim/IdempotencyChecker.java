@@ -44,7 +44,8 @@ final class IdempotencyChecker {
   /** Gives one task in ten a side effect, keyed by the task id, which must happen once. */
   void affect(StackNode node, Run run) {
     String task = run.body().toUtf8();
-    if (task.endsWith("0")) {
+    // Only a node that serves calls deduplicates them, which a client does not.
+    if (task.endsWith("0") && !node.ring().self().isClient()) {
       call(node, "effects", run.id(), "the effect of " + task);
     }
   }

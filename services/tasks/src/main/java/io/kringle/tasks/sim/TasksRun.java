@@ -286,7 +286,7 @@ final class TasksRun {
             List<SimulatedProcess<StackNode>> awake = ring.awake();
             if (!awake.isEmpty()) {
               addAt(ring.anyAwakeNode());
-              calls.call(ring.anyAwakeNode());
+              calls.call(random.pick(awake).runningNode());
             }
             add(mean);
           }
