@@ -278,6 +278,7 @@ class FeaturesOnAClientTest {
 
     assertThat(send(token, "PUT", "/v1/kv/http", "hello").statusCode()).isBetween(200, 204);
     assertThat(send("wrong", "GET", "/v1/kv/http", "").statusCode()).isEqualTo(401);
+    assertThat(send(admin, "POST", "/v1/backup", "{}").body()).contains("through a member");
     assertThat(members.get(0).store().get("http").await(LIMIT).text()).contains("hello");
   }
 
@@ -285,7 +286,7 @@ class FeaturesOnAClientTest {
     HttpRequest request =
         HttpRequest.newBuilder(URI.create("http://" + client.httpEndpoint().orElseThrow() + path))
             .header("Authorization", "Bearer " + token)
-            .header("Content-Type", path.equals("/v1/tokens") ? "application/json" : "text/plain")
+            .header("Content-Type", method.equals("POST") ? "application/json" : "text/plain")
             .method(method, HttpRequest.BodyPublishers.ofString(body))
             .build();
     return Await.join(

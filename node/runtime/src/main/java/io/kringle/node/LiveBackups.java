@@ -2,24 +2,29 @@ package io.kringle.node;
 
 import io.kringle.KringleFuture;
 import io.kringle.node.spi.CallQueue;
+import io.kringle.replication.Backups;
 import io.kringle.ring.Bytes;
+import io.kringle.ring.Failure;
+import io.kringle.ring.Result;
 import io.kringle.spi.BackupService;
 import io.kringle.spi.RestorePlan;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 
 /** Implements {@link BackupService} by passing each call to the node's event loop. */
 record LiveBackups(CallQueue calls) implements BackupService {
   @Override
   public KringleFuture<Page> read(Optional<String> cursor) {
     Objects.requireNonNull(cursor, "cursor");
-    return calls.ask((stack, done) -> stack.backups().read(cursor, done));
+    return ask((backups, done) -> backups.read(cursor, done));
   }
 
   @Override
   public KringleFuture<Boolean> begin(RestorePlan plan) {
     Objects.requireNonNull(plan, "plan");
-    return calls.ask((stack, done) -> stack.backups().begin(plan, done));
+    return ask((backups, done) -> backups.begin(plan, done));
   }
 
   @Override
@@ -35,14 +40,28 @@ record LiveBackups(CallQueue calls) implements BackupService {
   private KringleFuture<Integer> write(RestorePlan plan, Optional<String> prefix, byte[] content) {
     Objects.requireNonNull(plan, "plan");
     Bytes page = Bytes.of(content.clone());
-    return calls.ask((stack, done) -> stack.backups().write(plan, prefix, page, done));
+    return ask((backups, done) -> backups.write(plan, prefix, page, done));
   }
 
   @Override
   public KringleFuture<Void> finish(RestorePlan plan) {
     Objects.requireNonNull(plan, "plan");
-    KringleFuture<Boolean> finished =
-        calls.ask((stack, done) -> stack.backups().finish(plan, done));
+    KringleFuture<Boolean> finished = ask((backups, done) -> backups.finish(plan, done));
     return calls.expose(finished.thenRun(() -> {}));
+  }
+
+  /** Members accept no backup messages from a client, which would only wait for a timeout. */
+  private <T> KringleFuture<T> ask(BiConsumer<Backups, Consumer<Result<T>>> operation) {
+    return calls.ask(
+        (stack, done) -> {
+          if (stack.ring().self().isClient()) {
+            done.accept(
+                Result.failed(
+                    Failure.Kind.INVALID,
+                    "this node is a client; back up and restore through a member"));
+          } else {
+            operation.accept(stack.backups(), done);
+          }
+        });
   }
 }
