@@ -14,7 +14,7 @@ import java.util.OptionalLong;
  * @param active whether the node has joined its ring
  * @param from the first id that the node owns (inclusive)
  * @param to the end of the ids that the node owns (exclusive); equal to {@code from} if the node
- *     owns all ids
+ *     owns all ids, and on a client, which owns none
  * @param clockwise the node's clockwise neighbours, nearest first
  * @param counterClockwise the node's counter-clockwise neighbours, nearest first
  * @param arcs the replicas that the node stores
@@ -45,6 +45,12 @@ public record NodeInfo(
   /** Returns the names of one kind; empty if the node reports none. */
   public List<String> resources(String kind) {
     return resources.getOrDefault(kind, List.of());
+  }
+
+  /** Returns whether the node is a {@linkplain KringleBuilder#client client}, which owns no ids. */
+  public boolean isClient() {
+    // The placeholder that a client has instead of an address.
+    return endpoint().contains(".client.invalid:");
   }
 
   /** Returns the id of the node. */

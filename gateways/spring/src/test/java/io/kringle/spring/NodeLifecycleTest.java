@@ -59,6 +59,19 @@ final class NodeLifecycleTest {
   }
 
   @Test
+  void theSettingClientMakesTheApplicationAClientOfItsSeeds() {
+    try (Kringle member = Kringle.builder().startAndWait();
+        ConfigurableApplicationContext context =
+            Applications.of(Bakery.class)
+                .run("--kringle.client=true", "--kringle.seeds=" + member.endpoint())) {
+      assertThat(context.getBean(Bakery.class).earlyWrite.await().written()).isTrue();
+      assertThat(context.getBean(Kringle.class).describe().await().isClient()).isTrue();
+      assertThat(member.store().get("early").await().text()).contains("bird");
+      assertThat(member.members().list().await().members()).hasSize(1);
+    }
+  }
+
+  @Test
   void handlersAreRegisteredBeforeTheJoinAndDrainedBeforeBeansAreDestroyed() {
     ConfigurableApplicationContext context =
         Applications.of(Bakery.class).run("--kringle.stop-timeout=4m");

@@ -110,7 +110,8 @@ sealed interface NodeMessage extends Message {
     static NodeDescription of(
         ProtocolStack stack, Profile profile, List<Peer> stopped, NodeVitals vitals) {
       LeafSet leaves = stack.ring().leafSet();
-      Arc owned = leaves.arc();
+      Id self = leaves.self().id();
+      Arc owned = leaves.self().isClient() ? new Arc(self, self) : leaves.arc();
       return new NodeDescription(
           stack.ring().self(),
           stack.ringId(),

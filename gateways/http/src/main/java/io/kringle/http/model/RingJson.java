@@ -65,7 +65,8 @@ public final class RingJson {
       List<String> warnings,
       OptionalLong storedBytes,
       OptionalLong freeDiskBytes,
-      Optional<Instant> certificateExpiry) {
+      Optional<Instant> certificateExpiry,
+      boolean client) {
     public static Node of(NodeInfo node) {
       return new Node(
           node.id(),
@@ -84,7 +85,8 @@ public final class RingJson {
           node.vitals().health().warnings(),
           node.vitals().storedBytes(),
           node.vitals().freeDiskBytes(),
-          node.vitals().certificateExpiry());
+          node.vitals().certificateExpiry(),
+          node.isClient());
     }
   }
 
