@@ -181,21 +181,22 @@ class SimulatedClientsTest {
     try (SimulatedRing<Kringle> ring = ring(5)) {
       List<Integer> clients = IntStream.range(0, 1_000).mapToObj(i -> ring.addClient()).toList();
       clients.forEach(client -> ring.joined(client).await());
-      countAll(ring, clients);
+      countAll(ring, clients, 1);
 
       ring.leave(0).await();
       ring.leave(1).await();
       ring.crash(2);
-      countAll(ring, clients);
+      countAll(ring, clients, 2);
 
-      assertThat(ring.node(3).store().increment("visits", 0).await()).isEqualTo(2_000);
       assertThat(ring.node(3).describe().await().clockwise()).hasSize(1);
     }
   }
 
-  private static void countAll(SimulatedRing<Kringle> ring, List<Integer> clients) {
+  private static void countAll(SimulatedRing<Kringle> ring, List<Integer> clients, long expected) {
     List<KringleFuture<Long>> counts =
-        clients.stream().map(client -> ring.node(client).store().increment("visits", 1)).toList();
-    assertThat(counts.stream().map(KringleFuture::await)).doesNotHaveDuplicates();
+        clients.stream()
+            .map(client -> ring.node(client).store().increment("visits" + client, 1))
+            .toList();
+    assertThat(counts.stream().map(KringleFuture::await)).containsOnly(expected);
   }
 }

@@ -141,7 +141,15 @@ public final class OperationClient {
   }
 
   Optional<LeaderCache.Known> known(Id id) {
-    return server.known(id).or(() -> leaders.find(id));
+    return server.known(id).or(() -> leaders.find(id).filter(this::isWorthAsking));
+  }
+
+  /**
+   * A client's cached leader may have died long ago. A write to it would count as possibly
+   * appended, and might then end with an unknown outcome.
+   */
+  private boolean isWorthAsking(LeaderCache.Known cached) {
+    return !node.self().isClient() || !node.ring.isFailed(cached.leader().id());
   }
 
   /** Returns a lower bound of the applied index of an id's arc. */
