@@ -244,4 +244,22 @@ class RingKeyCommandTest {
       throw new UncheckedIOException(broken);
     }
   }
+
+  @Test
+  void aClientStaysAClientWithARenewedCertificateOrANewKey() {
+    output("ring-key", "create", "--key", key());
+    Credentials first = admit(1, "--client");
+
+    assertThat(List.of(first, admit(1), admit(2, "--keep-id", first.id().toString())))
+        .allMatch(each -> each.isClient() && each.id().equals(first.id()));
+    assertThat(output("ring-key", "list", "--key", key()).lines())
+        .hasSize(3)
+        .allMatch(line -> line.endsWith("\tclient"));
+
+    assertThat(admit(3).isClient()).isFalse();
+    String member = output("node-key", "--data", node(3).toString());
+    assertThat(run("ring-key", "admit", "--key", key(), "--node", member, "--client"))
+        .isEqualTo(Exit.USAGE);
+    assertThat(err.toString()).contains("has a member's certificate, which would stay valid");
+  }
 }

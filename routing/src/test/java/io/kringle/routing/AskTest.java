@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.kringle.ring.Bytes;
+import io.kringle.ring.Endpoint;
 import io.kringle.ring.Failure;
 import io.kringle.ring.Id;
 import io.kringle.ring.Peer;
@@ -359,5 +360,21 @@ class AskTest {
     asker.router.checkInvariants();
     ring.run(Duration.ofSeconds(2));
     assertThat(answers.failure()).isEqualTo(Failure.Kind.TIMEOUT);
+  }
+
+  @Test
+  void aClientCannotAnswerARequestThatWentToAnotherNode() {
+    List<Responder> waiting = new ArrayList<>();
+    owner.router.onDeliver(Word.class, (delivery, word, responder) -> waiting.add(responder));
+    Answers answers = asker.ask(key, "question");
+    ring.run(Duration.ofMillis(100));
+    long request = ring.lastRequest;
+    Bytes lie = Bytes.of(asker.codec.encode(new Word("lie")));
+
+    asker.router.received(
+        new Peer(Id.MAX, Endpoint.ofClient(Id.MAX), 1), new Reply(request, 0, lie));
+    assertThat(answers.all).isEmpty();
+    asker.router.received(owner.peer, new Reply(request, 0, lie));
+    assertThat(answers.isOnly("lie")).isTrue();
   }
 }

@@ -33,6 +33,7 @@ final class TestRing {
   final List<Peer> peers;
   final List<Node> nodes = new ArrayList<>();
   final Map<Class<?>, Integer> sent = new LinkedHashMap<>();
+  long lastRequest;
   private final Set<Id> dead = new LinkedHashSet<>();
   private final List<Message> heap = ReferenceCodec.heap();
   private final RouterConfig config;
@@ -76,6 +77,9 @@ final class TestRing {
 
   private Message count(Message message) {
     sent.merge(message.getClass(), 1, Integer::sum);
+    if (message instanceof RoutingMessage.Hop hop) {
+      lastRequest = hop.request();
+    }
     return message;
   }
 

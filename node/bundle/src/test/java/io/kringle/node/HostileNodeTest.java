@@ -7,14 +7,21 @@ import io.kringle.Kringle;
 import io.kringle.KringleBuilder;
 import io.kringle.NodeInfo;
 import io.kringle.node.files.NodeKeyFile;
+import io.kringle.replication.messages.ReplicationMessage;
 import io.kringle.ring.Endpoint;
 import io.kringle.ring.Id;
+import io.kringle.ring.MalformedMessageException;
+import io.kringle.ring.Message;
+import io.kringle.ring.Schema;
 import io.kringle.ring.identity.Credentials;
 import io.kringle.ring.identity.PeerAuthenticator;
 import io.kringle.ring.identity.PeerAuthenticator.Mode;
 import io.kringle.ring.identity.RingKey;
 import io.kringle.ring.identity.RingKey.Admission;
 import io.kringle.ring.identity.SigningKey;
+import io.kringle.ring.membership.RingMessage;
+import io.kringle.ring.wire.KryoCodec;
+import io.kringle.routing.messages.RoutingMessage;
 import io.kringle.testkit.Await;
 import io.kringle.testkit.HostileBytes;
 import java.io.IOException;
@@ -190,5 +197,56 @@ class HostileNodeTest {
     String own = certificate(RING, key, Optional.empty());
 
     attack(Optional.of(Credentials.admitted(key, own)), "the peer claims to be node");
+  }
+
+  private static Credentials client() {
+    SigningKey key = SigningKey.create();
+    Admission admission =
+        Admission.of(
+            SigningKey.publicKey(key.publicText()), Optional.empty(), "client", Duration.ofDays(1));
+    return Credentials.admitted(key, RING.admitClient(admission, Instant.now()).pem());
+  }
+
+  @Test
+  void asAClientThatClaimsToBeAMember() {
+    Credentials client = client();
+    Endpoint target = Endpoint.parse(NODES.get(0).endpoint());
+
+    assertThatThrownBy(() -> say(target, Optional.of(client), client.id(), List.of()))
+        .hasMessageContaining("has a client's certificate and cannot be a member");
+  }
+
+  @Test
+  void asAClientThatSendsTheMessagesOfMembers() throws IOException {
+    Schema schema = Schemas.all();
+    KryoCodec codec = new KryoCodec(schema);
+    List<byte[]> ofMembers = new ArrayList<>();
+    for (byte[] bytes : forged(Id.ofHex(NODES.get(1).id()))) {
+      try {
+        Message message = codec.decodeSent(bytes, 0, bytes.length);
+        if ((message instanceof ReplicationMessage || message instanceof RingMessage)
+            && !schema.isAllowedFromClients(message.getClass())) {
+          ofMembers.add(bytes);
+        }
+      } catch (MalformedMessageException closesTheConnection) {
+        continue;
+      }
+    }
+    assertThat(ofMembers).hasSizeGreaterThan(20);
+    List<String> before = arcs();
+    Credentials client = client();
+    Socket socket = connect(Endpoint.parse(NODES.get(0).endpoint()), Optional.of(client));
+
+    try (Stranger attacker =
+        Stranger.talkingAtOnce(socket, client.id(), Endpoint.ofClient(client.id()), ofMembers)) {
+      attacker.readAnswer();
+      for (int refused = 0; refused < ofMembers.size(); ) {
+        if (codec.decode(attacker.readFrame()) instanceof RoutingMessage.Refusal refusal) {
+          String type = codec.decode(ofMembers.get(refused++)).getClass().getSimpleName();
+          assertThat(refusal.text()).isEqualTo("a client may not send " + type);
+        }
+      }
+    }
+    assertThat(arcs()).isEqualTo(before);
   }
 }

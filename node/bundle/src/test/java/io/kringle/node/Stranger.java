@@ -60,8 +60,13 @@ final class Stranger implements AutoCloseable {
    * @param socket is connected
    */
   static Stranger talkingAtOnce(Socket socket, Id id, List<byte[]> messages) throws IOException {
+    return talkingAtOnce(socket, id, new Endpoint("127.0.0.1", 1), messages);
+  }
+
+  static Stranger talkingAtOnce(Socket socket, Id id, Endpoint advertised, List<byte[]> messages)
+      throws IOException {
     Stranger stranger = new Stranger(socket);
-    stranger.out.write(hello(id, 1, new Endpoint("127.0.0.1", 1)));
+    stranger.out.write(hello(id, 1, advertised));
     for (byte[] message : messages) {
       stranger.frame(message);
     }
@@ -124,6 +129,12 @@ final class Stranger implements AutoCloseable {
   /** Sends what waits. */
   void flush() throws IOException {
     out.flush();
+  }
+
+  /** Returns the node's next message, and skips pings. */
+  byte[] readFrame() throws IOException {
+    byte[] frame = in.readNBytes(in.readInt());
+    return frame.length == 0 ? readFrame() : frame;
   }
 
   /** Reads, and throws away, until the node closes. */

@@ -213,4 +213,50 @@ class CredentialsTest {
     assertThatThrownBy(() -> Revocation.parse("revoked everything"))
         .hasMessageContaining("not a revocation");
   }
+
+  /** Releases without roles take the first URI with this prefix, and reject a malformed id. */
+  @Test
+  void aClientsCertificateHasNoIdThatAnOlderReleaseCanRead() throws CertificateParsingException {
+    Admission admission =
+        new Admission(
+            node.publicHalf(),
+            Optional.of(Id.MAX),
+            "app",
+            Duration.ofDays(1),
+            List.of(),
+            List.of("localhost"));
+    Credentials client = Credentials.admitted(node, ring.admitClient(admission, NOW).pem());
+
+    assertThat(client.id()).isEqualTo(Id.MAX);
+    assertThat(check(client, client, NOW))
+        .isInstanceOfSatisfying(Proven.class, proven -> assertThat(proven.isClient()).isTrue());
+    String first =
+        client.chain().get(0).getSubjectAlternativeNames().stream()
+            .map(name -> String.valueOf(name.get(1)))
+            .filter(name -> name.startsWith("kringle:node:"))
+            .findFirst()
+            .orElseThrow();
+    assertThatThrownBy(() -> Id.ofHex(first.substring("kringle:node:".length())))
+        .isInstanceOf(IllegalArgumentException.class);
+  }
+
+  @Test
+  void anotherAuthorityMarksAClientByAUri() {
+    X509Certificate byHost = withUris("kringle:node:client");
+    assertThat(Certificates.isClient(byHost)).isTrue();
+    assertThat(Certificates.admittedId(byHost))
+        .isPresent()
+        .isEqualTo(Certificates.admittedId(withUris()));
+    assertThat(Certificates.isClient(withUris())).isFalse();
+    assertThat(Certificates.admittedId(withUris("kringle:node:" + Id.MAX, "kringle:node:client")))
+        .isEmpty();
+    assertThat(Certificates.admittedId(withUris("kringle:node:clients"))).isEmpty();
+  }
+
+  private X509Certificate withUris(String... uris) {
+    return Certificates.sign(
+        new Certificates.Content(
+            "ca", "app", node.publicHalf(), NOW, NOW, false, List.of(uris), List.of("app.example")),
+        node);
+  }
 }

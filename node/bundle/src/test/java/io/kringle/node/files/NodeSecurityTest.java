@@ -384,4 +384,16 @@ class NodeSecurityTest {
     assertThat(security.identification().credentials().issuerNames()).containsExactly(ring.name());
     assertThat(security.identification().revocations()).isEmpty();
   }
+
+  @Test
+  void aClientsCertificateStartsOnlyAClient() throws IOException {
+    String key = NodeKeyFile.readOrCreate(data()).publicText();
+    Admission admission = Admission.of(SigningKey.publicKey(key), Optional.empty(), "app", QUARTER);
+    Files.writeString(
+        CredentialFiles.admission(data()), ring.admitClient(admission, Instant.now()).pem());
+
+    assertThatThrownBy(this::security).hasMessageContaining("start it with --client");
+    assertThat(security("client", "true", "seeds", "127.0.0.1:1").identification().mode())
+        .isEqualTo(Mode.REQUIRE);
+  }
 }

@@ -68,6 +68,11 @@ public final class NodeSecurity {
             () -> inPublic.map(PublicIdentity::credentials).orElseGet(files::read),
             InstantSource.system());
     revocations = config.data().map(path -> new RevocationFile(path, identification));
+    if (isAdmitted && !config.client() && identification.credentials().isClient()) {
+      throw ApiFailures.cannotStart(
+          "this node has a client's certificate and cannot be a member: start it with --client"
+              + " (kringle.client = true)");
+    }
     if (isAdmitted) {
       revocations.ifPresent(RevocationFile::exchange);
     }

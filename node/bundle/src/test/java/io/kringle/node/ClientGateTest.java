@@ -1,0 +1,169 @@
+package io.kringle.node;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.kringle.pubsub.messages.TreeMessage;
+import io.kringle.replication.messages.ClientMessage;
+import io.kringle.replication.messages.CollectionMessage.CollectionRequest;
+import io.kringle.ring.Bytes;
+import io.kringle.ring.Endpoint;
+import io.kringle.ring.Event;
+import io.kringle.ring.Failure;
+import io.kringle.ring.Id;
+import io.kringle.ring.Message;
+import io.kringle.ring.Peer;
+import io.kringle.ring.Schema;
+import io.kringle.ring.World;
+import io.kringle.ring.membership.RingMessage;
+import io.kringle.ring.wire.KryoCodec;
+import io.kringle.routing.messages.RoutingMessage.Hop;
+import io.kringle.routing.messages.RoutingMessage.Kind;
+import io.kringle.routing.messages.RoutingMessage.Refusal;
+import io.kringle.routing.messages.RoutingMessage.Reply;
+import io.kringle.testkit.Checkout;
+import java.io.IOException;
+import java.lang.reflect.ParameterizedType;
+import java.lang.reflect.Proxy;
+import java.lang.reflect.Type;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+/** Checks which messages a node accepts from a client. */
+class ClientGateTest {
+  private static final Schema SCHEMA = Schemas.all();
+  private static final KryoCodec CODEC = new KryoCodec(SCHEMA);
+  private static final Id ID = Id.ofKey("client");
+  private static final Peer CLIENT = new Peer(ID, Endpoint.ofClient(ID), 1);
+  private static final Peer MEMBER = new Peer(Id.MAX, new Endpoint("10.0.0.1", 7400), 1);
+
+  /** The messages that the gate has sent, and the events that it has reported. */
+  private final List<Object> effects = new ArrayList<>();
+
+  private final World world =
+      (World)
+          Proxy.newProxyInstance(
+              World.class.getClassLoader(),
+              new Class<?>[] {World.class},
+              (proxy, method, arguments) -> effects.add(arguments[arguments.length - 1]));
+  private final ClientGate gate = new ClientGate(world, CODEC);
+
+  /** Review each new line, and then write the file with {@code -Dkringle.golden=write}. */
+  @Test
+  void theAllowedMessagesAreTheReviewedOnes() throws IOException {
+    Path file = Checkout.root().resolve("node/bundle/src/test/golden/client-messages.txt");
+    List<String> lines = new ArrayList<>();
+    SCHEMA
+        .types()
+        .forEach(
+            (number, type) -> {
+              if (SCHEMA.isAllowedFromClients(type)) {
+                String condition = SCHEMA.clientCondition(type).isPresent() ? " (conditional)" : "";
+                lines.add(number + " " + type.getSimpleName() + condition);
+              }
+            });
+    if ("write".equals(System.getProperty("kringle.golden"))) {
+      Files.write(file, lines);
+    }
+    assertThat(lines).containsExactlyElementsOf(Files.readAllLines(file));
+  }
+
+  @Test
+  void anAllowedMessageThatNamesANodeOrHoldsAnyMessageHasACondition() {
+    assertThat(SCHEMA.types().values())
+        .filteredOn(type -> SCHEMA.isAllowedFromClients(type) && isForgeable(type))
+        .isNotEmpty()
+        .allMatch(type -> SCHEMA.clientCondition(type).isPresent());
+  }
+
+  private static boolean isForgeable(Type type) {
+    if (type instanceof ParameterizedType generic) {
+      return isForgeable(generic.getActualTypeArguments()[0]);
+    }
+    Class<?> plain = (Class<?>) type;
+    if (plain == Endpoint.class || plain == Message.class) {
+      return true;
+    } else if (plain.isSealed()) {
+      return Arrays.stream(plain.getPermittedSubclasses()).anyMatch(ClientGateTest::isForgeable);
+    }
+    return plain.isRecord()
+        && Arrays.stream(plain.getRecordComponents())
+            .anyMatch(part -> isForgeable(part.getGenericType()));
+  }
+
+  private static Bytes encoded(Message message) {
+    return Bytes.of(CODEC.encode(message));
+  }
+
+  private static Hop hop(Peer origin, Bytes body) {
+    return new Hop(7, Kind.ASK, Id.ZERO, origin, 8, 1, body);
+  }
+
+  private static Message inCollection(Message request) {
+    return new CollectionRequest(Id.ZERO, encoded(request), false);
+  }
+
+  private void assertRefused(Message message, String reason) {
+    effects.clear();
+    assertThat(gate.admits(CLIENT, message)).isFalse();
+    boolean isHop = message instanceof Hop;
+    assertThat(effects)
+        .containsExactly(
+            Event.of("client-message-refused").with(CLIENT).with("reason", reason),
+            new Refusal(isHop ? 8 : 0, isHop ? 7 : 0, Failure.Kind.REFUSED, reason));
+  }
+
+  @Test
+  void membersAndHonestClientsPass() {
+    assertThat(gate.admits(MEMBER, new RingMessage.Failed(List.of(MEMBER)))).isTrue();
+    assertThat(
+            gate.admits(
+                CLIENT, hop(CLIENT, encoded(new TreeMessage.JoinTree("t", CLIENT, 1, true)))))
+        .isTrue();
+    assertThat(effects).isEmpty();
+    gate.checkInvariants();
+  }
+
+  @Test
+  void aViolationIsCountedAndFailsASimulation() {
+    assertRefused(new RingMessage.Failed(List.of(MEMBER)), "a client may not send Failed");
+
+    assertThat(gate.refused()).isOne();
+    assertThatThrownBy(gate::checkInvariants).hasMessageContaining("may not send Failed");
+  }
+
+  @Test
+  void aClientCannotSpeakForAnotherNodeOrAddress() {
+    Bytes query = encoded(new NodeMessage.MemberQuery());
+    assertRefused(hop(MEMBER, query), "a client may send Hop only in its own name");
+    assertRefused(
+        hop(new Peer(ID, MEMBER.endpoint(), 1), query),
+        "a client may send Hop only in its own name");
+    assertRefused(
+        hop(CLIENT, encoded(new TreeMessage.JoinTree("t", MEMBER, 1, true))),
+        "a client may send JoinTree only in its own name");
+  }
+
+  @Test
+  void carriedMessagesAreCheckedAtEveryDepth() {
+    Message redirect = ClientMessage.NotLeader.UNKNOWN;
+    assertRefused(new Reply(1, 0, encoded(redirect)), "a client may not send NotLeader");
+    assertRefused(hop(CLIENT, encoded(inCollection(redirect))), "a client may not send NotLeader");
+    assertRefused(
+        hop(CLIENT, encoded(inCollection(inCollection(redirect)))),
+        "the message is nested too deeply");
+    assertRefused(hop(CLIENT, Bytes.of(new byte[0])), "the message inside Hop is malformed");
+  }
+
+  @Test
+  void aClientLogsARefusalThatFailsNoRequest() {
+    assertThat(gate.admits(MEMBER, new Refusal(0, 0, Failure.Kind.REFUSED, "why"))).isTrue();
+
+    assertThat(effects)
+        .containsExactly(Event.of("message-refused-by-peer").with(MEMBER).with("reason", "why"));
+  }
+}
