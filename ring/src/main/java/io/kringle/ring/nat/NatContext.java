@@ -72,8 +72,10 @@ final class NatContext {
   /** Returns the other members that can be dialled, known or given, the closest to an id first. */
   Stream<Peer> closest(Id id, Collection<Peer> more) {
     Map<Id, Peer> all = new LinkedHashMap<>();
-    Stream.concat(more.stream(), members.get().stream())
-        .filter(peer -> peer.endpoint().isDialable() && !ring.isFailed(peer.id()))
+    // The given members count even if they seem dead: after its NAT has dropped all connections,
+    // a client takes every member for dead.
+    Stream.concat(more.stream(), members.get().stream().filter(peer -> !ring.isFailed(peer.id())))
+        .filter(peer -> peer.endpoint().isDialable())
         .forEach(peer -> all.putIfAbsent(peer.id(), peer));
     all.remove(self().id());
     return all.values().stream().sorted(Comparator.comparing(peer -> peer.id().distanceTo(id)));

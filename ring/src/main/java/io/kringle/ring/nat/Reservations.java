@@ -72,7 +72,7 @@ final class Reservations {
   void unreachable(Peer member) {
     if (held.remove(member.id()) != null) {
       renewAfter(RETRY);
-      choose();
+      met(member);
     }
   }
 

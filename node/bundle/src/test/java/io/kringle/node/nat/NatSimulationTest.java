@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 
 /** Checks which path two nodes get behind each kind of NAT, and how soon. */
 class NatSimulationTest {
-  private static final int SEEDS = Integer.getInteger("kringle.nat.seeds", TestSize.of(5, 50));
+  private static final int SEEDS = Integer.getInteger("kringle.nat.seeds", TestSize.of(3, 100));
 
   private static void forEachSeed(Consumer<ModelInternet> scenario) {
     for (int seed = 0; seed < SEEDS; seed++) {
@@ -106,7 +106,7 @@ class NatSimulationTest {
           awaitPath(net, a, b, PathKind.PUNCHED, 2);
           net.flush(net.random.nextBoolean() ? a.nat : b.nat);
           conversation.awaitNext(ofSeconds(5));
-          awaitPath(net, a, b, PathKind.PUNCHED, 8);
+          awaitPath(net, a, b, PathKind.PUNCHED, 2);
         });
   }
 
@@ -145,7 +145,7 @@ class NatSimulationTest {
 
   @Test
   void aLookupFindsEveryNodeOfALargeRingAndNamesAMissingOne() {
-    ModelInternet net = new ModelInternet(1, 40, StackConfig.DEFAULT);
+    ModelInternet net = new ModelInternet(1, TestSize.of(24, 100), StackConfig.DEFAULT);
     ModelHost asker = net.client(net.nat(CONE));
     ModelHost gone = net.client(net.nat(CONE));
     for (int i = 0; i < 5; i++) {
