@@ -24,7 +24,8 @@ class NatSimulationTest {
   private static final int SEEDS = Integer.getInteger("kringle.nat.seeds", TestSize.of(3, 100));
 
   private static void forEachSeed(Consumer<ModelInternet> scenario) {
-    for (int seed = 0; seed < SEEDS; seed++) {
+    // With seed 7, a flush makes a client take its relays for dead.
+    for (int seed = 7; seed < 7 + SEEDS; seed++) {
       scenario.accept(new ModelInternet(seed, 4, StackConfig.DEFAULT));
     }
   }
