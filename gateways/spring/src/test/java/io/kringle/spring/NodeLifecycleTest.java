@@ -52,6 +52,14 @@ final class NodeLifecycleTest {
     }
   }
 
+  static class Customer {
+    final KringleFuture<WriteResult> earlyWrite;
+
+    Customer(Kringle node) {
+      earlyWrite = node.store().put("early", "bird");
+    }
+  }
+
   static class Impatient {
     Impatient(Kringle node) {
       node.store().get("key").await();
@@ -62,9 +70,9 @@ final class NodeLifecycleTest {
   void theSettingClientMakesTheApplicationAClientOfItsSeeds() {
     try (Kringle member = Kringle.builder().startAndWait();
         ConfigurableApplicationContext context =
-            Applications.of(Bakery.class)
+            Applications.of(Customer.class)
                 .run("--kringle.client=true", "--kringle.seeds=" + member.endpoint())) {
-      assertThat(context.getBean(Bakery.class).earlyWrite.await().written()).isTrue();
+      assertThat(context.getBean(Customer.class).earlyWrite.await().written()).isTrue();
       assertThat(context.getBean(Kringle.class).describe().await().isClient()).isTrue();
       assertThat(member.store().get("early").await().text()).contains("bird");
       assertThat(member.members().list().await().members()).hasSize(1);
