@@ -229,7 +229,7 @@ class HostileNodeTest {
           ofMembers.add(bytes);
         }
       } catch (MalformedMessageException closesTheConnection) {
-        continue;
+        // Such a frame would end the connection before the others arrive.
       }
     }
     assertThat(ofMembers).hasSizeGreaterThan(20);
