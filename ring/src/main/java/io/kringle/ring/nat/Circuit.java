@@ -12,11 +12,13 @@ public final class Circuit {
   public static final Duration TICKET_LIFETIME = Duration.ofSeconds(5);
 
   final Id caller;
+  final Id target;
   private final int bufferBytes;
   private final RateLimit rate;
 
-  Circuit(Id caller, RelayConfig config) {
+  Circuit(Id caller, Id target, RelayConfig config) {
     this.caller = caller;
+    this.target = target;
     this.bufferBytes = config.bufferBytes();
     this.rate = new RateLimit(config.rateBytes(), config.rateBytes() / 4);
   }

@@ -14,6 +14,12 @@ import java.util.Set;
  * caller alone, so that nobody can use up another node's share.
  */
 final class Circuits {
+  /**
+   * The circuits from one caller to one target that may wait for an end. Each occupies one of the
+   * target's few connection attempts until the caller comes or its ticket expires.
+   */
+  static final int MAX_WAITING = 8;
+
   private final NatContext context;
   private final RelayConfig config;
   private final Set<Circuit> open = new LinkedHashSet<>();
@@ -24,10 +30,19 @@ final class Circuits {
     this.config = config;
   }
 
-  Optional<String> refusal(Id caller) {
+  Optional<String> refusal(Id caller, Id target) {
     long own = open.stream().filter(circuit -> circuit.caller.equals(caller)).count();
     if (own >= config.maxCircuitsPerPeer()) {
       return Optional.of("the caller has " + own + " circuits (relay.max-circuits-per-peer)");
+    }
+    long waiting =
+        tickets.values().stream()
+            .filter(circuit -> circuit.caller.equals(caller) && circuit.target.equals(target))
+            .distinct()
+            .count();
+    if (waiting >= MAX_WAITING) {
+      return Optional.of(
+          "the caller has " + waiting + " circuits to this node with unused tickets");
     }
     return open.size() >= config.maxCircuits()
         ? Optional.of("the relay has " + open.size() + " circuits (relay.max-circuits)")
@@ -35,8 +50,8 @@ final class Circuits {
   }
 
   /** Opens a circuit, and returns its two tickets. */
-  List<Id> open(Id caller) {
-    Circuit circuit = new Circuit(caller, config);
+  List<Id> open(Id caller, Id target) {
+    Circuit circuit = new Circuit(caller, target, config);
     List<Id> pair = List.of(context.sockets().newTicket(), context.sockets().newTicket());
     open.add(circuit);
     pair.forEach(ticket -> tickets.put(ticket, circuit));

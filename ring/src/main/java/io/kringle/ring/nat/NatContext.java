@@ -69,6 +69,13 @@ final class NatContext {
     return sockets == null ? Optional.empty() : sockets.path(peer);
   }
 
+  boolean isOfOwnRing(Peer peer) {
+    // A neighbour's connection may date from its join, when its handshake named no ring.
+    return sockets == null
+        || ring.leafSet().find(peer.id()).filter(peer::equals).isPresent()
+        || path(peer.id()).filter(PathSockets.Path::ownRing).isPresent();
+  }
+
   /** Returns the other members that can be dialled, known or given, the closest to an id first. */
   Stream<Peer> closest(Id id, Collection<Peer> more) {
     Map<Id, Peer> all = new LinkedHashMap<>();

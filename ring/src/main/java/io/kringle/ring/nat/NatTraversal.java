@@ -186,6 +186,11 @@ public final class NatTraversal implements NodeLookup {
         || context.self().endpoint().isDialable()) {
       return;
     }
+    // Dials are limited for each caller, and a stranger could name any number of callers. A node
+    // that is still joining cannot tell strangers from members.
+    if (context.ring.isActive() && !context.isOfOwnRing(member)) {
+      return;
+    }
     Peer caller = call.caller();
     if (call.ticket().isPresent()) {
       context.sockets().joinCircuit(caller.id(), member.endpoint(), call.ticket().get(), why -> {});

@@ -77,9 +77,11 @@ final class PublicAddress {
         seen.stream()
             .filter(each -> seen.indexOf(each) != seen.lastIndexOf(each))
             .reduce((older, newer) -> newer);
-    if (agreed.isEmpty() && reports.size() >= WITNESSES) {
+    // An agreement that a new report contradicts may rest on reports of an earlier mapping.
+    if (reports.size() >= WITNESSES && !agreed.equals(Optional.of(address))) {
       survey();
-    } else if (agreed.isPresent() && !agreed.equals(checked)) {
+    }
+    if (agreed.isPresent() && !agreed.equals(checked)) {
       checked = agreed;
       reachableAt = Optional.empty();
       dialBack(agreed.get(), closestMembers(), 0, 0);

@@ -62,7 +62,7 @@ final class Relay {
       refuse(from, request, "this node is not a member that can be dialled");
     } else if (request instanceof Reserve reserve) {
       reserve(from, reserve);
-    } else if (!isOfOwnRing(from) && !(request instanceof Observe)) {
+    } else if (!context.isOfOwnRing(from) && !(request instanceof Observe)) {
       refuse(from, request, STRANGER);
     } else if (request instanceof Find find) {
       Id target = find.target();
@@ -91,13 +91,6 @@ final class Relay {
     return context.closest(id, List.of()).limit(NatMessage.CLOSEST).toList();
   }
 
-  private boolean isOfOwnRing(Peer peer) {
-    // A neighbour's connection may date from its join, when its handshake named no ring.
-    return !context.hasSockets()
-        || context.ring.leafSet().find(peer.id()).filter(peer::equals).isPresent()
-        || context.path(peer.id()).filter(PathSockets.Path::ownRing).isPresent();
-  }
-
   private Optional<Endpoint> observed(Peer peer) {
     return context
         .path(peer.id())
@@ -118,9 +111,10 @@ final class Relay {
   private void reserve(Peer from, Reserve reserve) {
     // A joining member has no ring yet, but must receive the response to its join request. Its
     // reservation lets members ask it to dial them; it gets no circuit.
-    boolean joining = !isOfOwnRing(from);
+    boolean joining = !context.isOfOwnRing(from);
     reservations.remove(from.id());
-    if (joining && (from.isClient() || joining() >= MAX_JOINING)) {
+    boolean mayBeJoining = !from.isClient() && !from.endpoint().isDialable();
+    if (joining && (!mayBeJoining || joining() >= MAX_JOINING)) {
       refuse(from, reserve, STRANGER);
     } else if (reservations.size() >= config.maxReservations()
         && reservations() >= config.maxReservations()) {
@@ -143,18 +137,18 @@ final class Relay {
     } else if (!call.circuit()) {
       context.world.send(target.get(), new Incoming(from, Optional.empty(), call.addresses()));
       context.world.send(from, new Accepted(call.request(), Optional.empty()));
-    } else if (!isOfOwnRing(target.get())) {
+    } else if (!context.isOfOwnRing(target.get())) {
       refuse(from, call, STRANGER);
     } else {
       circuits
-          .refusal(from.id())
+          .refusal(from.id(), call.target())
           .ifPresentOrElse(
               reason -> refuse(from, call, reason), () -> open(from, call, target.get()));
     }
   }
 
   private void open(Peer from, Call call, Peer target) {
-    List<Id> tickets = circuits.open(from.id());
+    List<Id> tickets = circuits.open(from.id(), target.id());
     context.world.send(target, new Incoming(from, Optional.of(tickets.get(0)), List.of()));
     context.world.send(from, new Accepted(call.request(), Optional.of(tickets.get(1))));
   }

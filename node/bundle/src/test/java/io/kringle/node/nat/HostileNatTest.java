@@ -102,9 +102,9 @@ class HostileNatTest {
       }
     }
     new Conversation(net, other, victim).awaitNext(ofSeconds(3));
-    assertThat(received(flooder, Accepted.class)).hasSize(2 * LIMITS.maxCircuitsPerPeer());
+    assertThat(received(flooder, Accepted.class)).hasSize(2 * 8);
     assertThat(refusals(flooder))
-        .anyMatch(reason -> reason.contains("relay.max-circuits-per-peer"))
+        .anyMatch(reason -> reason.contains("8 circuits to this node with unused tickets"))
         .anyMatch(reason -> reason.contains("requests a second"));
     net.simulation.run(Circuit.TICKET_LIFETIME.plusSeconds(1));
     assertThat(net.members.stream().mapToInt(member -> member.nat().stats().circuits()).sum())
