@@ -14,6 +14,7 @@ import io.kringle.ring.MalformedMessageException;
 import io.kringle.ring.Message;
 import io.kringle.ring.Schema;
 import io.kringle.ring.membership.RingMessage;
+import io.kringle.ring.nat.NatMessage;
 import io.kringle.ring.wire.CertificatesRevoked;
 import io.kringle.ring.wire.GoAway;
 import io.kringle.ring.wire.KryoCodec;
@@ -32,6 +33,7 @@ class MessageRolesTest {
   private static final List<Class<?>> BY_THEMSELVES =
       List.of(
           RingMessage.class,
+          NatMessage.class,
           RoutingMessage.class,
           ReplicationMessage.class,
           TreeMessage.class,
