@@ -143,7 +143,8 @@ final class BrowserRules {
             .header("Access-Control-Allow-Origin", origin.get(0))
             .header(
                 "Access-Control-Expose-Headers",
-                "Accept-Ranges, Allow, Content-Range, ETag, Kringle-Fence, Kringle-Read, Retry-After")
+                "Accept-Ranges, Allow, Content-Range, ETag, Kringle-Fence, Kringle-Read,"
+                    + " Retry-After")
         : response;
   }
 

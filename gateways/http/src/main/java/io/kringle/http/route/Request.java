@@ -97,7 +97,7 @@ public record Request(
     }
   }
 
-/**
+  /**
    * Continues a stage on the connection's thread, to keep response encoding off the node's loop.
    */
   public <T> CompletionStage<T> after(CompletionStage<T> stage) {

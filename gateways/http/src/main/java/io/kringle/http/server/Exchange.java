@@ -118,7 +118,8 @@ final class Exchange {
       return;
     }
     boolean hasLength = response.status() != NO_CONTENT && response.status() != NOT_MODIFIED;
-    if (hasLength && response.length().isEmpty()) { headers.set("Content-Length", response.body().length);
+    if (hasLength && response.length().isEmpty()) {
+      headers.set("Content-Length", response.body().length);
     }
     // HEAD has the headers of GET (RFC 9110, section 9.3.2).
     boolean hasBody = hasLength && !head.method().equals(HttpMethod.HEAD);
@@ -138,7 +139,7 @@ final class Exchange {
     if (response.length().isEmpty()) {
       frameWithoutLength(response);
     }
-channel.write(
+    channel.write(
         new DefaultHttpResponse(
             HttpVersion.HTTP_1_1,
             HttpResponseStatus.valueOf(response.status()),
@@ -169,7 +170,7 @@ channel.write(
     return stream.map(StreamWriter::written).orElse(0L);
   }
 
-/**
+  /**
    * Handles a half-close by the client: an incomplete body stays incomplete (RFC 9112, section 8).
    */
   void endOfInput() {
@@ -189,7 +190,8 @@ channel.write(
 
   /** Returns whether the exchange is a stream or waits for the server, and must not be evicted. */
   boolean isBusy() {
-    return stream.isPresent() || ((body.isOver() || (body.isStreamed() && response.isEmpty())) && !isSending);
+    return stream.isPresent()
+        || ((body.isOver() || (body.isStreamed() && response.isEmpty())) && !isSending);
   }
 
   boolean isHeld() {
@@ -228,7 +230,8 @@ channel.write(
   /** Closes the connection of a client that has stopped reading. */
   private void watchProgress(long now) {
     long waiting = waitingBytes();
-    if (waiting == 0 || written() - waiting != progress) { progress = written() - waiting;
+    if (waiting == 0 || written() - waiting != progress) {
+      progress = written() - waiting;
       lastProgress = now;
     } else if (now - lastProgress > limits.idle().toNanos()) {
       channel.close();

@@ -251,7 +251,8 @@ final class HttpConnection extends ChannelInboundHandlerAdapter implements Excha
   }
 
   /**
-   * A client may half-close after its request and still read the response, unless that has no known end.
+   * A client may half-close after its request and still read the response, unless that has no known
+   * end.
    */
   @Override
   public void userEventTriggered(ChannelHandlerContext context, Object event) {

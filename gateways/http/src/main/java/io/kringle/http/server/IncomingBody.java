@@ -156,7 +156,9 @@ final class IncomingBody implements RequestBody {
 
   boolean isLate(long now, Duration limit) {
     return !isOver
-        && (isStreamed ? !isHeld && now - lastPart > limit.toNanos() : now - begun > limit.toNanos());
+        && (isStreamed
+            ? !isHeld && now - lastPart > limit.toNanos()
+            : now - begun > limit.toNanos());
   }
 
   /** Returns whether the response should wait for the rest of a body that nobody reads. */

@@ -88,9 +88,11 @@ final class StreamWriter {
     }
     lastWrite = System.nanoTime();
     written += chunk.readableBytes();
-    channel.write(new DefaultHttpContent(chunk))
+    channel
+        .write(new DefaultHttpContent(chunk))
         .addListener(
-            (Future<Void> write) -> { if (write.isSuccess()) {
+            (Future<Void> write) -> {
+              if (write.isSuccess()) {
                 sent.forEach(Runnable::run);
               }
             });
