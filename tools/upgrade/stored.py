@@ -9,6 +9,7 @@ from ring import TIMEOUT, Failure, await_true, check, check_equal
 
 RECORDS = 50
 HOUR_MILLIS = 3_600_000
+BLOB = ','.join(map(str, range(20_000)))
 
 
 class StoredData:
@@ -45,6 +46,10 @@ class StoredData:
             for name in ('reader', 'revoked'))
         call('DELETE', f'/v1/tokens/{self.revoked["id"]}', expect=(204, 404))
 
+        self.has_blobs = call('GET', '/v1/blobs', expect=(200, 404)).status == 200  # Since 0.2.0.
+        if self.has_blobs:
+            call('POST', '/v1/blobs?name=blob', BLOB, expect=(201,))
+
         self.run_saga(home, 'begin')
 
     def verify(self):
@@ -77,6 +82,8 @@ class StoredData:
         call('GET', '/v1/kv/counter', token=self.reader['token'], expect=(403,))
         call('GET', '/v1/kv/record/0', token=self.revoked['token'], expect=(401,))
         check_equal(call('GET', '/v1/sagas/trip/1').json()['state'], 'running', 'the state of the saga')
+        if self.has_blobs:
+            check(call('GET', '/v1/blobs/blob').text == BLOB, 'the content of the blob has changed')
 
     def resume(self, home):
         """Continues the work that the old version left unfinished."""
