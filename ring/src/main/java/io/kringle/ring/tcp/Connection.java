@@ -123,6 +123,11 @@ final class Connection extends ByteToMessageDecoder {
     return hello().ring().equals(context.ring().ringId());
   }
 
+  /** Whether this node needs relays, but its hello named no ring, so the peer would refuse it. */
+  boolean hidesRing() {
+    return !context.self().endpoint().isDialable() && !handshake().hasNamedRing();
+  }
+
   /** Whether both sides have sent a {@link GoAway}, so that no message was lost. */
   boolean closedGracefully() {
     return closedGracefully;

@@ -304,10 +304,8 @@ final class PeerLinks implements ConnectionListener {
    * message dials again, and that handshake compares the rings.
    */
   void enteredRing() {
-    // A relay serves a node only on a connection whose handshake named the ring.
-    boolean needsRelays = !context.self().endpoint().isDialable();
     current().stream()
-        .filter(open -> !open.isOfOwnRing() || (needsRelays && !open.handshake().hasNamedRing()))
+        .filter(open -> !open.isOfOwnRing() || open.hidesRing())
         .forEach(this::retire);
   }
 
@@ -320,6 +318,10 @@ final class PeerLinks implements ConnectionListener {
     }
     duplicates.onAlive(peer);
     link.settle(connection).ifPresent(this::report);
+    if (!context.ring().isJoining() && connection.hidesRing()) {
+      // The node has joined through another seed during this handshake.
+      retire(connection);
+    }
     if (paths != null && link.current() == connection) {
       paths.opened(connection);
     }
