@@ -175,9 +175,12 @@ class Marks:
         check('ticket is unknown' in forger.stdout, f'the response to a forged ticket: {forger.stdout}{forger.stderr}')
         say('a forged relay ticket is refused with a reason')
 
-        error = refusal_of(self.admit(ring='other').start_client('b1', {'start-timeout': '5s'}),
-                           'a client of another ring was admitted')
-        check('certificate' in error, f'the refusal of a stranger does not name the cause: {error}')
+        # It keeps trying during the next scenarios.
+        foreigner = self.admit(ring='other')
+        start = foreigner.start_client('b1', {'start-timeout': '20s'})
+        refusal = f"the certificate of '{foreigner.name}' belongs to another ring"
+        await_true(lambda: refusal in self.members['p1'].host.log.read_text(), 'the refusal of another ring')
+        check(not start.done() or start.exception(), 'a client of another ring was admitted')
         say('a client of another ring is refused because of its certificate')
 
         error = refusal_of(self.admit().start_member('b1'), "a node with a client's certificate started as a member")

@@ -1,6 +1,6 @@
 """A public network and two private networks behind NAT routers, built from network namespaces.
 
-    p1 p2 p3 p4 (203.0.113.1 to .4)
+    p1 p2 p3 (203.0.113.1 to .3)
          |
     -----+------------+------------------------------+-----
                 router a (203.0.113.10)        router b (203.0.113.20)
@@ -18,7 +18,7 @@ import signal
 import subprocess
 
 PREFIX = 'kringle-nat-'
-PUBLIC_HOSTS = {f'p{number}': f'203.0.113.{number}' for number in (1, 2, 3, 4)}
+PUBLIC_HOSTS = {f'p{number}': f'203.0.113.{number}' for number in (1, 2, 3)}
 ROUTERS = {'a': '203.0.113.10', 'b': '203.0.113.20'}
 GATEWAYS = {'a': '10.1.0.1', 'b': '10.2.0.1'}
 PRIVATE_HOSTS = {'a1': '10.1.0.2', 'a2': '10.1.0.3', 'b1': '10.2.0.2'}
@@ -141,6 +141,10 @@ class Network:
                               '--to-source', address.replace('203.0.113', '198.51.100')))
         yield
         run(*self.command(host, 'iptables', '-t', 'nat', '-F', 'INPUT'))
+
+    def connections(self, router):
+        """Returns a router's NAT table as text."""
+        return run(*self.command(router, 'conntrack', '--dump'))
 
     def remove(self):
         """Kills the processes in the laboratory, and deletes its namespaces."""
