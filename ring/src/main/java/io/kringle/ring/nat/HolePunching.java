@@ -65,8 +65,15 @@ final class HolePunching {
     if (!upgrade.equals(upgrades.get(peer.id()))) {
       return;
     }
-    if (!mayPunch(peer) || upgrade.hopeless || upgrade.attempt == context.config.punchAttempts()) {
+    if (!mayPunch(peer) || upgrade.attempt == context.config.punchAttempts()) {
       upgrades.remove(peer.id());
+      return;
+    }
+    if (upgrade.hopeless) {
+      // A NAT may seem symmetric just after it was reset. Try once more, with renewed reports.
+      upgrade.hopeless = false;
+      upgrade.attempt = context.config.punchAttempts() - 1;
+      context.world.after(context.config.renewal().multipliedBy(2), () -> offer(peer, upgrade));
       return;
     }
     upgrade.attempt++;

@@ -290,7 +290,7 @@ final class PeerLinks implements ConnectionListener {
   }
 
   /** Closes a connection gracefully. */
-  private void retire(Connection connection) {
+  void retire(Connection connection) {
     PeerLink link = links.get(connection.peer().id());
     if (link != null && link.current() == connection) {
       link.retireCurrent();
@@ -318,10 +318,6 @@ final class PeerLinks implements ConnectionListener {
     }
     duplicates.onAlive(peer);
     link.settle(connection).ifPresent(this::report);
-    if (!context.ring().isJoining() && connection.hidesRing()) {
-      // The node has joined through another seed during this handshake.
-      retire(connection);
-    }
     if (paths != null && link.current() == connection) {
       paths.opened(connection);
     }

@@ -127,6 +127,13 @@ final class Sockets {
         : channel.config().setOption(NioChannelOption.of(StandardSocketOptions.SO_REUSEPORT), true);
   }
 
+  /** Whether dials should use the listening port, but this one did not. */
+  boolean missedListeningPort(Channel dialled) {
+    return sharesPort
+        && dialled.localAddress() instanceof InetSocketAddress local
+        && local.getPort() != Objects.requireNonNull(listening).getPort();
+  }
+
   Encryption encryption() {
     return encryption;
   }

@@ -1,5 +1,6 @@
 package io.kringle.ring.tcp;
 
+import io.kringle.ring.BoundedMap;
 import io.kringle.ring.Endpoint;
 import io.kringle.ring.Id;
 import io.kringle.ring.Peer;
@@ -38,6 +39,8 @@ import org.jspecify.annotations.Nullable;
 @SuppressWarnings("FutureReturnValueIgnored")
 final class TraversalSockets implements PathSockets, ConnectionListener.PathFinder {
   private static final long PUNCH_RETRY_MILLIS = 100;
+  private static final long REDIAL_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(10);
+  private static final int MAX_REDIALLED = 256;
 
   private final TransportContext context;
   private final Sockets sockets;
@@ -48,6 +51,7 @@ final class TraversalSockets implements PathSockets, ConnectionListener.PathFind
   private final CircuitSplicer splicer;
   private final SecureRandom random = new SecureRandom();
   private final Set<Attempt> attempts = new LinkedHashSet<>();
+  private final BoundedMap<Id, Long> redialledAt = new BoundedMap<>(MAX_REDIALLED);
   private boolean closed;
 
   TraversalSockets(
@@ -87,6 +91,27 @@ final class TraversalSockets implements PathSockets, ConnectionListener.PathFind
   @Override
   public void opened(Connection connection) {
     inStep(() -> nat.pathOpened(connection.peer(), connection.path().kind()));
+    if (connection.hidesRing() && !context.ring().isJoining()) {
+      // The node has joined through another seed during this handshake.
+      links.retire(connection);
+    } else if (connection.isDialled()
+        && connection.peer().endpoint().isDialable()
+        && sockets.missedListeningPort(connection.channel())) {
+      redialFromListeningPort(connection);
+    }
+  }
+
+  /**
+   * Replaces a connection to a member that was dialled while another one occupied the listening
+   * port. The member would report the other port's mapping, and the NAT would seem symmetric.
+   */
+  private void redialFromListeningPort(Connection connection) {
+    long now = System.nanoTime();
+    Long last = redialledAt.get(connection.peer().id());
+    if (last == null || now - last > REDIAL_INTERVAL_NANOS) {
+      redialledAt.putNewest(connection.peer().id(), now);
+      context.loop().schedule(() -> links.retire(connection), 1, TimeUnit.SECONDS);
+    }
   }
 
   private void inStep(Runnable task) {
