@@ -61,6 +61,14 @@ final class HolePunching {
         && context.path(peer.id()).filter(path -> path.kind() == PathKind.RELAYED).isPresent();
   }
 
+  /**
+   * Whether the peer could dial too. A dial from one side alone leaves state in a Linux router that
+   * can spoil the attempts of the next two minutes.
+   */
+  private boolean isReady() {
+    return context.self().endpoint().isDialable() || !address.isUnknown();
+  }
+
   private void offer(Peer peer, Upgrade upgrade) {
     if (!upgrade.equals(upgrades.get(peer.id()))) {
       return;
@@ -79,12 +87,14 @@ final class HolePunching {
     upgrade.attempt++;
     upgrade.offeredAt = context.world.now();
     upgrade.answered = false;
-    context.world.send(peer, new PunchOffer(upgrade.attempt, address.punchable()));
+    if (isReady()) {
+      context.world.send(peer, new PunchOffer(upgrade.attempt, address.punchable()));
+    }
     context.world.after(DIAL_TIME.plus(upgrade.pause.next()), () -> offer(peer, upgrade));
   }
 
   void offered(Peer from, PunchOffer offer) {
-    if (mayPunch(from)) {
+    if (mayPunch(from) && isReady()) {
       offers.putNewest(from.id(), offer);
       context.world.send(
           from, new PunchAnswer(offer.attempt(), address.punchable(), address.isSymmetric()));

@@ -57,8 +57,14 @@ final class PublicAddress {
     return withLocal(reachableAt);
   }
 
+  /** Falls back to the last agreed address, since a NAT that was reset often maps as before. */
   List<Endpoint> punchable() {
-    return withLocal(agreed);
+    return withLocal(agreed.or(() -> checked));
+  }
+
+  /** Whether the members have yet to agree or disagree for the first time. */
+  boolean isUnknown() {
+    return checked.isEmpty() && !isSymmetric();
   }
 
   private List<Endpoint> withLocal(Optional<Endpoint> first) {
