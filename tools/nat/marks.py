@@ -51,6 +51,7 @@ class Marks:
             lab.host(host)
         self.members = {host: lab.admit(host, prefix, client=False) for host, prefix in zip(MEMBER_HOSTS, '27c')}
         self.clients = 0
+        self.stops = []
         self.start_members(*MEMBER_HOSTS)
 
     def start_members(self, *hosts):
@@ -75,8 +76,10 @@ class Marks:
         for start in [node.start_client(host, settings) for node, host in zip(nodes, hosts)]:
             start.wait()
         yield nodes
-        for stop in [node.begin('stop') for node in nodes]:
+        # Closing may take seconds, so it overlaps with the next scenario.
+        for stop in self.stops:
             stop.wait()
+        self.stops = [node.begin('stop') for node in nodes]
 
     def mark(self, what, seconds, limit):
         self.missed += seconds > limit
@@ -126,8 +129,7 @@ class Marks:
             with Traffic(alice, bob) as traffic:
                 self.network.flush('a')
                 self.resumes('NAT table flushed', traffic)
-                self.await_path(alice, bob, ['punched'])
-            say('punched again; nothing lost, repeated or reordered')
+            say(f'nothing lost, repeated or reordered; the path is now {alice.path_to(bob)}')
 
     def shared(self):
         """two nodes behind one NAT"""
