@@ -33,10 +33,11 @@ final class Conversation {
                 () -> Instant.EPOCH,
                 List.of(),
                 entries -> {}),
-            (from, request, payload, done) -> {
-              assertThat(payload.toUtf8()).isEqualTo(String.valueOf(received++));
-              receiver.after(Duration.ZERO, () -> done.accept(Outcome.OK, Bytes.EMPTY));
-            });
+            from ->
+                (request, payload, done) -> {
+                  assertThat(payload.toUtf8()).isEqualTo(String.valueOf(received++));
+                  receiver.after(Duration.ZERO, () -> done.accept(Outcome.OK, Bytes.EMPTY));
+                });
     sender.stack.layer(PeersLayer.class).connect(receiver.peer.id(), opened -> send(ok(opened)));
   }
 

@@ -140,7 +140,7 @@ final class IncomingChannels {
     for (Channel channel : all()) {
       sum += channel.queuedBytes + channel.outcomeBytes;
       Invariant.holds(
-          channel.queue.size() + channel.outcomes.size() <= WINDOW, "a channel exceeds its window");
+          channel.unhandled() + channel.outcomes.size() <= WINDOW, "a channel exceeds its window");
     }
     Invariant.holds(sum == bytes, "the memory of incoming channels is miscounted");
   }
@@ -149,9 +149,13 @@ final class IncomingChannels {
     final Id peer;
     final Sender sender;
     final long number;
+    final PayloadHandler.Inbox inbox;
     final long token = world.random().nextLong();
 
-    /** The payloads from {@code handled + 1} to {@code received}; the first may be running. */
+    /** The payloads in the inbox, from number {@code handled + 1} on. */
+    final Deque<ChannelMessage.Data> submitted = new ArrayDeque<>();
+
+    /** The payloads that follow {@code submitted}. */
     final Deque<ChannelMessage.Data> queue = new ArrayDeque<>();
 
     /** The unconfirmed outcomes, up to {@code handled}. */
@@ -163,13 +167,19 @@ final class IncomingChannels {
     long handled;
     long queuedBytes;
     long outcomeBytes;
-    boolean running;
+
     boolean closed;
 
     Channel(Id peer, Sender sender, long number) {
       this.peer = peer;
       this.sender = sender;
       this.number = number;
+      inbox = handler.open(peer);
+    }
+
+    /** Returns the number of payloads that have no outcome yet. */
+    int unhandled() {
+      return submitted.size() + queue.size();
     }
 
     /** Whether the given multiple of the memory limits is reached. */
@@ -186,8 +196,8 @@ final class IncomingChannels {
     }
 
     void accept(ChannelMessage.Data data) {
-      if (data.number() == handled + queue.size() + 1
-          && queue.size() + outcomes.size() < WINDOW
+      if (data.number() == handled + unhandled() + 1
+          && unhandled() + outcomes.size() < WINDOW
           && queuedBytes < WINDOW_BYTES + (long) WINDOW * OVERHEAD
           && !isFull(1)) {
         queue.add(data);
@@ -209,24 +219,30 @@ final class IncomingChannels {
       network.send(
           peer,
           new ChannelMessage.Progress(
-              number, poll.poll(), poll.sent(), handled + queue.size(), handled, isFull(1)));
+              number, poll.poll(), poll.sent(), handled + unhandled(), handled, isFull(1)));
     }
 
+    /**
+     * Messages are submitted at once, which saves a round trip to the handler's thread for each. A
+     * request waits for all earlier outcomes, since its response needs memory.
+     */
     void dispatch() {
-      if (!running && !queue.isEmpty() && outcomeBytes < WINDOW_BYTES) {
-        running = true;
-        handler.handle(peer, queue.element().request(), queue.element().payload(), this::finish);
+      while (!queue.isEmpty()
+          && outcomeBytes < WINDOW_BYTES
+          && (submitted.isEmpty() || !queue.element().request())) {
+        ChannelMessage.Data data = queue.remove();
+        submitted.add(data);
+        inbox.submit(data.request(), data.payload(), this::finish);
       }
     }
 
     void finish(Outcome outcome, Bytes response) {
-      running = false;
-      handledTotal++;
+      charge(-cost(submitted.remove().payload()), 0);
       if (closed) {
         close();
         return;
       }
-      charge(-cost(queue.remove().payload()), 0);
+      handledTotal++;
       handled++;
       ChannelMessage.Handled result;
       if (response.size() > KringlePeers.MAX_MESSAGE_BYTES) {
@@ -260,7 +276,8 @@ final class IncomingChannels {
     void close() {
       closed = true;
       timer.cancel();
-      if (!running) {
+      inbox.cancel();
+      if (submitted.isEmpty()) {
         charge(-queuedBytes, -outcomeBytes);
         sender.channels.remove(number);
         count--;

@@ -8,6 +8,16 @@ import java.util.function.BiConsumer;
 /** Passes the messages and requests of incoming channels to the application. */
 @FunctionalInterface
 public interface PayloadHandler {
-  /** Handles a payload, and calls {@code done} once, in a later step, with the response. */
-  void handle(Id sender, boolean request, Bytes payload, BiConsumer<Outcome, Bytes> done);
+  /** Returns the inbox for a new channel. */
+  Inbox open(Id sender);
+
+  /** Handles the payloads of one channel, one at a time and in the order of submission. */
+  @FunctionalInterface
+  interface Inbox {
+    /** Queues a payload, and calls {@code done} once, in a later step, with the response. */
+    void submit(boolean request, Bytes payload, BiConsumer<Outcome, Bytes> done);
+
+    /** Skips the payloads whose handler has not started. Their {@code done} is still called. */
+    default void cancel() {}
+  }
 }

@@ -40,8 +40,9 @@ public final class PeersLayer implements Layer {
     directory = new PeerDirectory(config, () -> Instant.EPOCH, List.of(), entries -> {});
     dialer = new PeerDialer(world, lookup, config, directory);
     PayloadHandler none =
-        (sender, request, payload, done) ->
-            world.after(Duration.ZERO, () -> done.accept(Outcome.NO_HANDLER, Bytes.EMPTY));
+        sender ->
+            (request, payload, done) ->
+                world.after(Duration.ZERO, () -> done.accept(Outcome.NO_HANDLER, Bytes.EMPTY));
     channels = new Channels(world, dialer, config, none);
   }
 

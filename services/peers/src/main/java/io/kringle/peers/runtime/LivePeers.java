@@ -13,6 +13,7 @@ import io.kringle.node.spi.Handlers;
 import io.kringle.node.spi.NodeContext;
 import io.kringle.node.spi.ProtocolStack;
 import io.kringle.peers.protocol.ChannelMessage.Outcome;
+import io.kringle.peers.protocol.PayloadHandler;
 import io.kringle.peers.protocol.PeerDirectory;
 import io.kringle.peers.protocol.PeersConfig;
 import io.kringle.peers.protocol.PeersLayer;
@@ -25,6 +26,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
@@ -78,30 +80,43 @@ final class LivePeers implements KringlePeers, FeatureRuntime {
               file.map(PeerFile::read).orElse(List.of()),
               entries -> store.ifPresent(each -> each.save(entries)));
     }
-    layer(stack)
-        .attach(
-            directory,
-            (sender, request, payload, done) ->
-                handle(
-                    request,
-                    new Received(sender.toString(), payload),
-                    (outcome, response) ->
-                        calls.enter(stack, () -> done.accept(outcome, response))));
+    layer(stack).attach(directory, sender -> new OrderedInbox(stack, sender.toString()));
   }
 
-  private void handle(boolean request, PeerMessage message, BiConsumer<Outcome, Bytes> done) {
-    Handler handler = (request ? requestHandler : messageHandler).get();
-    if (handler == null) {
-      done.accept(Outcome.NO_HANDLER, Bytes.EMPTY);
-      return;
+  /** Runs the handlers for one channel on the handler pool. */
+  private final class OrderedInbox implements PayloadHandler.Inbox {
+    private final Executor lane = handlers.inOrder("peer handler");
+    private final ProtocolStack stack;
+    private final String sender;
+    private volatile boolean cancelled;
+
+    OrderedInbox(ProtocolStack stack, String sender) {
+      this.stack = stack;
+      this.sender = sender;
     }
-    handlers.run(
-        request ? "peer request handler" : "peer message handler",
-        () ->
-            Handlers.call(
-                () -> done.accept(Outcome.OK, handler.apply(message)),
-                thrown ->
-                    done.accept(Outcome.HANDLER_FAILED, Bytes.utf8(ApiFailures.reason(thrown)))));
+
+    @Override
+    public void submit(boolean request, Bytes payload, BiConsumer<Outcome, Bytes> done) {
+      BiConsumer<Outcome, Bytes> onLoop =
+          (outcome, response) -> calls.enter(stack, () -> done.accept(outcome, response));
+      lane.execute(() -> handle(request, payload, onLoop));
+    }
+
+    private void handle(boolean request, Bytes payload, BiConsumer<Outcome, Bytes> done) {
+      Handler handler = (request ? requestHandler : messageHandler).get();
+      if (handler == null || cancelled) {
+        done.accept(Outcome.NO_HANDLER, Bytes.EMPTY);
+        return;
+      }
+      Handlers.call(
+          () -> done.accept(Outcome.OK, handler.apply(new Received(sender, payload))),
+          thrown -> done.accept(Outcome.HANDLER_FAILED, Bytes.utf8(ApiFailures.reason(thrown))));
+    }
+
+    @Override
+    public void cancel() {
+      cancelled = true;
+    }
   }
 
   @Override

@@ -14,6 +14,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
@@ -28,10 +30,12 @@ class ChannelSimulationTest {
   private final Map<Integer, String> outcomes = new TreeMap<>();
 
   private final PayloadHandler echo =
-      (sender, request, payload, done) -> {
-        handled.add(Integer.valueOf(payload.toUtf8()));
-        network.schedule(network.random.nextInt(5), () -> done.accept(Outcome.OK, payload));
-      };
+      sender ->
+          (request, payload, done) -> {
+            handled.add(Integer.valueOf(payload.toUtf8()));
+            network.schedule(
+                request ? network.random.nextInt(5) : 5, () -> done.accept(Outcome.OK, payload));
+          };
 
   private Result<OutgoingChannel> tryConnect(ModelNetwork.Node from) {
     List<Result<OutgoingChannel>> result = new ArrayList<>();
@@ -60,13 +64,16 @@ class ChannelSimulationTest {
     for (int i = 0; i < MESSAGES; i++) {
       int number = i;
       Bytes payload = Bytes.utf8(Integer.toString(i));
-      channel.request(
-          payload,
-          Duration.ofHours(1),
+      Consumer<Result<Bytes>> done =
           result -> {
             assertThat(result.fold(payload::equals, failure -> true)).isTrue();
             assertThat(outcomes.put(number, describe(result))).isNull();
-          });
+          };
+      if (network.random.nextBoolean()) {
+        channel.send(payload, done);
+      } else {
+        channel.request(payload, Duration.ofHours(1), done);
+      }
       if (i == restartAt) {
         network.start("b", echo);
       }
@@ -127,7 +134,7 @@ class ChannelSimulationTest {
 
   @Test
   void aBlockedHandlerStopsTheSenderWithoutRetransmissionsOrFailure() {
-    network.start("b", (sender, request, payload, done) -> {});
+    network.start("b", sender -> (request, payload, done) -> {});
     OutgoingChannel channel = connect(network.start("a", echo));
     List<String> results = new ArrayList<>();
     for (int i = 0; i < 19; i++) {
@@ -140,12 +147,62 @@ class ChannelSimulationTest {
   }
 
   @Test
+  void messagesReachTheInboxWithoutWaitingForOutcomesButRequestsWait() {
+    network.start(
+        "b", sender -> (request, payload, done) -> handled.add(Integer.valueOf(payload.toUtf8())));
+    OutgoingChannel channel = connect(network.start("a", echo));
+    for (int i = 0; i < 100; i++) {
+      channel.send(Bytes.utf8(Integer.toString(i)), result -> {});
+    }
+    channel.request(Bytes.utf8("100"), Duration.ofHours(1), result -> {});
+    channel.send(Bytes.utf8("101"), result -> {});
+    network.run(1_000);
+
+    assertThat(handled).isEqualTo(range(100));
+  }
+
+  @Test
+  void aClosedChannelCancelsItsInboxAndCountsUntilTheInboxIsEmpty() {
+    List<Runnable> pending = new ArrayList<>();
+    List<Runnable> skipped = new ArrayList<>();
+    PayloadHandler.Inbox inbox =
+        new PayloadHandler.Inbox() {
+          @Override
+          public void submit(boolean request, Bytes payload, BiConsumer<Outcome, Bytes> done) {
+            pending.add(() -> done.accept(Outcome.NO_HANDLER, Bytes.EMPTY));
+          }
+
+          @Override
+          public void cancel() {
+            skipped.addAll(pending);
+            pending.clear();
+          }
+        };
+    ModelNetwork.Node b = network.start("b", sender -> inbox);
+    OutgoingChannel channel = connect(network.start("a", echo));
+    channel.send(LARGE, result -> {});
+    channel.send(LARGE, result -> {});
+    network.run(100);
+    network.partitioned = true;
+    network.run(61_000);
+
+    assertThat(skipped).hasSize(2);
+    skipped.get(0).run();
+    assertThat(gauge(b, "channels.incoming")).isOne();
+    skipped.get(1).run();
+    assertThat(gauge(b, "channels.incoming")).isZero();
+    assertThat(gauge(b, "buffered.bytes")).isZero();
+  }
+
+  @Test
   void aHostileSenderGetsOnlyItsShareOfChannelsAndMemory() {
     ModelNetwork.Node b =
         network.start(
             "b",
-            (sender, request, payload, done) ->
-                network.schedule(1, () -> done.accept(Outcome.OK, request ? LARGE : Bytes.EMPTY)));
+            sender ->
+                (request, payload, done) ->
+                    network.schedule(
+                        1, () -> done.accept(Outcome.OK, request ? LARGE : Bytes.EMPTY)));
     Peer hostile = ModelNetwork.peer("hostile");
     LongStream.range(0, 1000).forEach(n -> b.layer.received(hostile, new ChannelMessage.Open(n)));
     for (Object message : List.copyOf(network.sent)) {
