@@ -48,7 +48,9 @@ final class BlobDirectory {
     if (path == null) {
       try {
         if (configured.isPresent()) {
-          path = Files.createDirectories(configured.get());
+          path =
+              Files.createDirectories(
+                  configured.get(), FileIo.permissions(configured.get(), "rwx------"));
         } else {
           temporary = new TemporaryDirectory(Path.of(System.getProperty("java.io.tmpdir")));
           path = temporary.path();

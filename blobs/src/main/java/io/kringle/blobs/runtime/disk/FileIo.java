@@ -14,7 +14,10 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.FileAttribute;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.security.MessageDigest;
+import java.util.Set;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -72,10 +75,22 @@ final class FileIo {
     into.flip();
   }
 
-  /** Writes all remaining bytes, and creates the file if necessary. */
+  /** Returns the attributes for a new file with the given POSIX permissions, if there are any. */
+  static FileAttribute<?>[] permissions(Path file, String mode) {
+    return file.getFileSystem().supportedFileAttributeViews().contains("posix")
+        ? new FileAttribute<?>[] {
+          PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString(mode))
+        }
+        : new FileAttribute<?>[0];
+  }
+
+  /** Writes all remaining bytes. A missing file is created, for its owner only. */
   static void write(Path file, long position, ByteBuffer bytes) {
     try (FileChannel channel =
-        FileChannel.open(file, StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
+        FileChannel.open(
+            file,
+            Set.of(StandardOpenOption.CREATE, StandardOpenOption.WRITE),
+            permissions(file, "rw-------"))) {
       long base = position - bytes.position();
       while (bytes.hasRemaining()) {
         channel.write(bytes, base + bytes.position());

@@ -15,10 +15,14 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.DisabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 
 class BlobStoreTest extends DiskFixture {
   @Test
@@ -36,6 +40,22 @@ class BlobStoreTest extends DiskFixture {
       assertThat(root.resolve("target")).hasBinaryContent(content);
     }
     assertThat(list(directory())).hasSize(5 * 3);
+  }
+
+  @Test
+  @DisabledOnOs(OS.WINDOWS)
+  void storedFilesArePrivateAndACopyHasTheDefaultPermissions() throws IOException {
+    put(content(1, PIECE)).copyTo(root.resolve("target"), PATIENT, bytes -> {});
+
+    try (Stream<Path> files = Files.walk(directory())) {
+      for (Path file : files.toList()) {
+        assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(file)))
+            .as("%s", file)
+            .endsWith("------");
+      }
+    }
+    assertThat(Files.getPosixFilePermissions(root.resolve("target")))
+        .isEqualTo(Files.getPosixFilePermissions(Files.createFile(root.resolve("plain"))));
   }
 
   @Test
