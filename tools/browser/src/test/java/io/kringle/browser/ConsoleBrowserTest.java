@@ -161,6 +161,26 @@ final class ConsoleBrowserTest {
   }
 
   @Test
+  void aClientDoesNotTakeAMemberForItself() {
+    try (Kringle member = Kringle.builder().http("127.0.0.1:0").startAndWait();
+        Kringle client =
+            Kringle.builder()
+                .client()
+                .seeds(member.endpoint())
+                .http("127.0.0.1:0")
+                .startAndWait()) {
+      Locator row =
+          page.locator("tr").filter(new Locator.FilterOptions().setHasText(member.endpoint()));
+      page.navigate("http://" + member.httpEndpoint().orElseThrow());
+      assertThat(row).containsText("this node");
+
+      page.navigate("http://" + client.httpEndpoint().orElseThrow());
+      assertThat(row).hasCount(1);
+      assertThat(row).not().containsText("this node");
+    }
+  }
+
+  @Test
   void theBlobPageFollowsThePiecesOfEachNode() {
     try (Kringle first = Kringle.builder().name("first").http("127.0.0.1:0").startAndWait()) {
       BlobOptions options = BlobOptions.DEFAULT.name("models/small").copies(1);

@@ -19,9 +19,9 @@ function hueOf(id) {
   return hues.get(id);
 }
 
-function model({ nodes: present, absent, arcs, partial }) {
+function model({ nodes: present, absent, arcs, partial }, local) {
   const nodes = [...present, ...absent.map((node) => ({ ...node, isAbsent: true }))]
-    .map((node) => ({ ...node, name: node.name || format.shortId(node.id), isLocal: node.id === present[0]?.id }))
+    .map((node) => ({ ...node, name: node.name || format.shortId(node.id), isLocal: node.id === local.id }))
     .sort((one, other) => one.name.localeCompare(other.name, 'en', { numeric: true }) || one.id.localeCompare(other.id))
     .map((node) => ({ ...node, hue: hueOf(node.id) }));
   const byId = new Map(nodes.map((node) => [node.id, node]));
@@ -154,7 +154,7 @@ function RingPage() {
   const [size, setSize] = useState(0);
   // Listing the ring sends a request to every node, so a large ring is listed less often.
   const loaded = useLoad(async () => {
-    const ring = model(await get('/v1/ring/nodes'));
+    const ring = model(...await Promise.all([get('/v1/ring/nodes'), get('/v1/ring')]));
     setSize(ring.nodes.length);
     return ring;
   }, [], Math.max(750, 20 * size));
