@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.kringle.Kringle;
 import io.kringle.cli.client.NodeClient;
 import io.kringle.cli.support.Exit;
 import io.kringle.testkit.Await;
@@ -127,6 +128,26 @@ class OperatingANodeTest {
             Duration.between(Instant.now(), Instant.parse(row.path("certificateExpiry").asText()))
                 .toDays())
         .isEqualTo(89);
+  }
+
+  @Test
+  void aClientLeavesWithoutHandingOverArcs() {
+    PrintStream original = System.err;
+    ByteArrayOutputStream printed = new ByteArrayOutputStream();
+    try (Kringle member = Kringle.builder().startAndWait();
+        Kringle client =
+            Kringle.builder()
+                .client()
+                .seeds(member.endpoint())
+                .http("127.0.0.1:0")
+                .startAndWait()) {
+      System.setErr(new PrintStream(printed, true, UTF_8));
+      assertThat(run("leave --node " + client.httpEndpoint().orElseThrow()).out())
+          .isEqualTo("left");
+    } finally {
+      System.setErr(original);
+    }
+    assertThat(printed.toString(UTF_8)).doesNotContain("arcs handed over");
   }
 
   @Test

@@ -63,6 +63,7 @@ final class LeaveCommand implements Callable<Integer> {
     var request = new RingJson.LeaveRequest(force, Optional.of(timeout.toMillis() + "ms"));
     LeaveProgress status = client.post(PATH).json(request).read(LeaveProgress.class);
     status.obstacles().forEach(obstacle -> System.err.println("kringle: warning: " + obstacle));
+    boolean hasArcs = status.initialArcs() > 0;
     int total = Math.max(1, status.initialArcs());
     Progress progress = Progress.of("arcs handed over", total);
     while (status.state() == LeaveProgress.State.DRAINING) {
@@ -70,7 +71,9 @@ final class LeaveCommand implements Callable<Integer> {
       Pause.of(POLL_INTERVAL);
       status = client.get(PATH).read(LeaveProgress.class);
     }
-    progress.finish();
+    if (hasArcs) {
+      progress.finish();
+    }
     if (status.state() != LeaveProgress.State.LEFT) {
       throw CommandFailure.failed("the node did not leave: " + status.detail());
     }

@@ -96,7 +96,7 @@ public final class DataDirectory implements AutoCloseable {
       if (Files.exists(opened.left())) {
         LOG.info(
             "the node with the data directory {} had left its ring permanently, so it starts as a"
-                + " new member",
+                + " new node",
             path);
       }
       return opened;
