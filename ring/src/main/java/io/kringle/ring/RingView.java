@@ -24,6 +24,11 @@ public interface RingView {
   /** Probes an unresponsive peer immediately, and drops it if it is dead. */
   void suspect(Peer peer);
 
+  /** Describes why a client reaches no member. Empty while it reaches one, and on a member. */
+  default Optional<String> problem() {
+    return Optional.empty();
+  }
+
   /** Returns the addresses of the seeds and of the remembered peers. */
   default List<Endpoint> contactPoints() {
     return List.of();

@@ -1,9 +1,11 @@
 package io.kringle.testing;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.kringle.CallOptions;
 import io.kringle.Kringle;
+import io.kringle.KringleException;
 import io.kringle.KringleFuture;
 import io.kringle.MemberChange;
 import io.kringle.NodeInfo;
@@ -63,6 +65,19 @@ class SimulatedClientsTest {
       ring.leave(joinedClient(ring)).await();
       ring.run(Duration.ofSeconds(20));
       assertThat(placement(ring)).isEqualTo(before);
+    }
+  }
+
+  @Test
+  void aClientThatReachesNoMemberSaysSoWhenAnOperationFails() {
+    try (SimulatedRing<Kringle> ring = ring(1)) {
+      Kringle client = ring.node(joinedClient(ring));
+      ring.vanish(0);
+      ring.run(LIMIT);
+
+      assertThatThrownBy(() -> client.store().put("bread", "rye").await())
+          .hasFieldOrPropertyWithValue("kind", KringleException.Kind.UNAVAILABLE)
+          .hasMessageContaining("the client reaches no member");
     }
   }
 

@@ -7,7 +7,6 @@ import io.kringle.replication.UnavailableArc;
 import io.kringle.replication.protocol.Replication;
 import io.kringle.ring.Peer;
 import io.kringle.ring.RingListener;
-import io.kringle.ring.membership.ClientRing;
 import io.kringle.ring.membership.Membership;
 import io.kringle.ring.membership.RememberedPeers;
 import io.kringle.ring.membership.Ring;
@@ -66,7 +65,7 @@ public final class HealthCheck implements RingListener {
     if (ring instanceof Ring member) {
       return check(member, problems);
     }
-    ((ClientRing) ring).problem().ifPresent(problems::add);
+    ring.problem().ifPresent(problems::add);
     return new Health(true, problems.isEmpty(), problems, List.of());
   }
 

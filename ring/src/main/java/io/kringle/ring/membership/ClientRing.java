@@ -355,7 +355,7 @@ public final class ClientRing implements Membership {
     }
   }
 
-  /** Describes why the client cannot use its ring; empty if it knows a live member. */
+  @Override
   public Optional<String> problem() {
     return leaves.peers().isEmpty() || (contact.isEmpty() && search.isPresent())
         ? Optional.of("the client reaches no member of its ring: " + reasons())

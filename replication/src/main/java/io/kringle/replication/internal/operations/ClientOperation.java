@@ -306,7 +306,12 @@ final class ClientOperation extends Deadline {
               Failure.Kind.OUTCOME_UNKNOWN, "no response from the leader of " + id.brief()));
     } else {
       Failure reason = mutation || refusal.equals(RESTORING) ? refusal : NO_LEADER;
-      finish(Result.failed(reason.kind(), reason.message() + " (key id " + id.brief() + ")"));
+      // A client that is cut off cannot know whether the range has a leader.
+      String cause =
+          reason.equals(NO_LEADER)
+              ? node.ring.problem().orElse(reason.message())
+              : reason.message();
+      finish(Result.failed(reason.kind(), cause + " (key id " + id.brief() + ")"));
     }
   }
 
