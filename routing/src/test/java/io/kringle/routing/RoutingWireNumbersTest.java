@@ -65,7 +65,8 @@ class RoutingWireNumbersTest {
           new NearestRequest(1, Id.ZERO),
           new NearestReply(1, List.of(PEER)),
           new SignedNearestRequest(1, Id.ZERO, SIGNED),
-          new SignedNearestReply(1, SIGNED, List.of(SIGNED)));
+          new SignedNearestReply(1, SIGNED, List.of(SIGNED)),
+          new RoutingMessage.Referral(1, List.of(PEER)));
 
   private static final List<String> GOLDEN =
       List.of(
@@ -85,7 +86,8 @@ class RoutingWireNumbersTest {
           "4002000000000000000000000000000000000000000000",
           "410201ffffffffffffffffffffffffffffffffffffffff04686f7374d07300120000",
           "42020000000000000000000000000000000000000000ffffffffffffffffffffffffffffffffffffffff04686f7374d073001200060570726f6f660000",
-          "4302ffffffffffffffffffffffffffffffffffffffff04686f7374d073001200060570726f6f660001ffffffffffffffffffffffffffffffffffffffff04686f7374d073001200060570726f6f660000");
+          "4302ffffffffffffffffffffffffffffffffffffffff04686f7374d073001200060570726f6f660001ffffffffffffffffffffffffffffffffffffffff04686f7374d073001200060570726f6f660000",
+          "440201ffffffffffffffffffffffffffffffffffffffff04686f7374d07300120000");
 
   private static Set<Class<?>> permitted() {
     return new LinkedHashSet<>(List.of(RoutingMessage.class.getPermittedSubclasses()));

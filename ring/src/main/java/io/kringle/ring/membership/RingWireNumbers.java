@@ -6,8 +6,8 @@ import io.kringle.ring.Schema;
 import io.kringle.ring.SignedPeer;
 
 /**
- * Assigns the ids that identify membership message types on the wire: 1 to 49, 840 and 841. The
- * first range also covers the Java records that all layers use.
+ * Assigns the ids that identify membership message types on the wire: 1 to 49. This range also
+ * covers the Java records that all layers use.
  */
 public final class RingWireNumbers {
   private RingWireNumbers() {}
@@ -27,8 +27,8 @@ public final class RingWireNumbers {
         .add(17, RingMessage.Leaving.class)
         .add(18, RingMessage.Suspected.class)
         .add(19, RingMessage.AwaitingQuorum.class)
-        .add(840, RingMessage.LeavesRequest.class)
-        .add(841, RingMessage.LeavesReply.class);
+        .add(20, RingMessage.LeavesRequest.class)
+        .add(21, RingMessage.LeavesReply.class);
     schema.allowFromClients(RingMessage.LeavesRequest.class);
     // The receiver only probes the peer, and only if it is a leaf.
     schema.allowFromClientsIf(

@@ -188,6 +188,8 @@ class RingTest extends OneNode {
             new Heartbeat(0),
             new Failed(List.of(FAR)),
             new Suspected(FAR),
+            new RingMessage.LeavesRequest(0),
+            new RingMessage.LeavesReply(RING_ID, 1, List.of(FAR)),
             new Leaving(List.of(FAR), false));
     assertThat(oneOfEach.stream().map(Object::getClass).toList())
         .containsExactlyInAnyOrder(RingMessage.class.getPermittedSubclasses());

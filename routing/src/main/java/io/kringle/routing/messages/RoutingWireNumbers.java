@@ -3,8 +3,8 @@ package io.kringle.routing.messages;
 import io.kringle.ring.Schema;
 
 /**
- * Assigns the ids that identify routing message types on the wire: 50 to 99, and 842. The ring
- * registers {@code Peer}.
+ * Assigns the ids that identify routing message types on the wire: 50 to 99. The ring registers
+ * {@code Peer}.
  */
 public final class RoutingWireNumbers {
 
@@ -30,7 +30,7 @@ public final class RoutingWireNumbers {
         .add(65, RoutingMessage.NearestReply.class)
         .add(66, RoutingMessage.SignedNearestRequest.class)
         .add(67, RoutingMessage.SignedNearestReply.class)
-        .add(842, RoutingMessage.Referral.class);
+        .add(68, RoutingMessage.Referral.class);
     schema
         .allowFromClients(
             RoutingMessage.Acks.class,
