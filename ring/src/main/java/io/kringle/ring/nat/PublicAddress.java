@@ -62,9 +62,9 @@ final class PublicAddress {
     return withLocal(agreed.or(() -> checked));
   }
 
-  /** Whether the members have yet to agree or disagree for the first time. */
+  /** Whether there are enough members to agree, but they have not yet agreed or disagreed. */
   boolean isUnknown() {
-    return checked.isEmpty() && !isSymmetric();
+    return checked.isEmpty() && !isSymmetric() && closestMembers().size() >= WITNESSES;
   }
 
   private List<Endpoint> withLocal(Optional<Endpoint> first) {

@@ -49,10 +49,13 @@ class TraversalTest {
 
   @AfterEach
   void stop() throws Exception {
-    for (AutoCloseable each : open) {
-      each.close();
+    try {
+      for (AutoCloseable each : open) {
+        each.close();
+      }
+    } finally {
+      loops.shutdownGracefully(0, 1, TimeUnit.SECONDS).syncUninterruptibly();
     }
-    loops.shutdownGracefully(0, 1, TimeUnit.SECONDS).syncUninterruptibly();
   }
 
   private void startRelay() throws IOException {
