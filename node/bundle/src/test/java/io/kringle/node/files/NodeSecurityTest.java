@@ -393,7 +393,6 @@ class NodeSecurityTest {
         CredentialFiles.admission(data()), ring.admitClient(admission, Instant.now()).pem());
 
     assertThatThrownBy(this::security).hasMessageContaining("start it with --client");
-    assertThat(security("client", "true", "seeds", "127.0.0.1:1").identification().mode())
-        .isEqualTo(Mode.REQUIRE);
+    assertThat(security("client", "true").identification().mode()).isEqualTo(Mode.REQUIRE);
   }
 }
