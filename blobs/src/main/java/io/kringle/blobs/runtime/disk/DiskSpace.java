@@ -30,11 +30,18 @@ final class DiskSpace {
         usableBytes,
         storeReserveBytes,
         evict,
-        "the disk lacks %d MiB for the blob, which must leave twice store.reserve free: delete or unpin blobs, or enlarge the disk"
-            ::formatted);
+        missing ->
+            "the disk lacks "
+                + missing
+                + " MiB for the blob, which must leave twice store.reserve free: delete or unpin"
+                + " blobs, or enlarge the disk");
   }
 
-  private DiskSpace(LongSupplier usableBytes, long storeReserveBytes, LongPredicate evict, LongFunction<String> describe) {
+  private DiskSpace(
+      LongSupplier usableBytes,
+      long storeReserveBytes,
+      LongPredicate evict,
+      LongFunction<String> describe) {
     this.describe = describe;
     this.usableBytes = usableBytes;
     this.storeReserveBytes = Math.min(storeReserveBytes, Long.MAX_VALUE / 4);
@@ -43,8 +50,13 @@ final class DiskSpace {
 
   /** Returns the space for a file on another disk than the node's, where no reserve applies. */
   static DiskSpace ofTarget(Path target, LongSupplier usableBytes) {
-    return new DiskSpace(usableBytes, 0, bytes -> false,
-        missing -> "cannot write %s: its disk lacks %d MiB; free space there, or choose another target".formatted(target, missing));
+    return new DiskSpace(
+        usableBytes,
+        0,
+        bytes -> false,
+        missing ->
+            "cannot write %s: its disk lacks %d MiB; free space there, or choose another target"
+                .formatted(target, missing));
   }
 
   /** Blocks, and throws {@code NO_SPACE} if others have filled the disk since the reservation. */
@@ -56,9 +68,7 @@ final class DiskSpace {
   }
 
   private KringleException full(long shortage) {
-    return new KringleException(
-        Kind.NO_SPACE,
-describe.apply((shortage >> 20) + 1));
+    return new KringleException(Kind.NO_SPACE, describe.apply((shortage >> 20) + 1));
   }
 
   /** The space for bytes that one operation has yet to write. It starts empty. */
