@@ -59,6 +59,7 @@
     <module>gateways/auth</module>
     <module>gateways/http</module>
     <module>gateways/console</module>
+    <module>gateways/webrtc</module>
     <module>node/runtime</module>
     <module>simulation/testing</module>
     <module>simulation/explorer</module>
@@ -238,6 +239,11 @@
       <dependency>
         <groupId>io.kringle</groupId>
         <artifactId>kringle-console</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.kringle</groupId>
+        <artifactId>kringle-webrtc</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

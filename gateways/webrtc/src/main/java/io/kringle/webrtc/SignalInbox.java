@@ -1,0 +1,43 @@
+package io.kringle.webrtc;
+
+import io.kringle.http.stream.EventQueue;
+import io.kringle.http.stream.QueuedEvent;
+import java.util.LinkedHashMap;
+import java.util.Map;
+
+/** Passes signals to the event stream of a browser, in the order of each sender. Thread-safe. */
+final class SignalInbox {
+  private static final int MAX_SENDERS = 256;
+
+  /** The response to a delivery. Nodes exchange the names. */
+  enum Receipt {
+    QUEUED,
+    FULL,
+    /** A later signal has overtaken this one, whose sender has therefore timed out. */
+    LATE,
+    /** The node has no such session, or the delivery is forged. */
+    ABSENT
+  }
+
+  private final EventQueue events;
+
+  /** The last sequence numbers of the most recent senders. Guarded by this. */
+  private final Map<String, Long> sequences = new LinkedHashMap<>(16, 0.75f, true);
+
+  SignalInbox(EventQueue events) {
+    this.events = events;
+  }
+
+  synchronized Receipt add(String sender, long sequence, WebRtcJson.Signal signal) {
+    if (sequence <= sequences.getOrDefault(sender, 0L)) {
+      return Receipt.LATE;
+    }
+    sequences.put(sender, sequence);
+    if (sequences.size() > MAX_SENDERS) {
+      sequences.remove(sequences.keySet().iterator().next());
+    }
+    return events.offer(QueuedEvent.of(QueuedEvent.json("signal", signal)))
+        ? Receipt.QUEUED
+        : Receipt.FULL;
+  }
+}
