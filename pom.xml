@@ -796,7 +796,7 @@
         </test.included>
       </properties>
     </profile>
-    <!-- Adds the tests of the web console, which need Chromium and download Playwright (200 MB). -->
+    <!-- Adds the tests of the web console and WebRTC, which need Chromium and coturn, and download Playwright (200 MB). -->
     <profile>
       <id>browser</id>
       <modules>

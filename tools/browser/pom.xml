@@ -14,7 +14,7 @@
   <artifactId>kringle-browser-tests</artifactId>
 
   <name>Kringle browser tests</name>
-  <description>Tests the web console in the system's Chromium. Part of the build only with the profile browser.</description>
+  <description>Tests the web console and WebRTC in the system's Chromium. Part of the build only with the profile browser.</description>
 
   <properties>
     <publish.skip>true</publish.skip>

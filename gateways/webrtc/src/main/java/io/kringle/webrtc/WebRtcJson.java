@@ -1,5 +1,6 @@
 package io.kringle.webrtc;
 
+import com.fasterxml.jackson.annotation.JsonProperty;
 import java.util.List;
 import java.util.Optional;
 
@@ -21,7 +22,7 @@ public final class WebRtcJson {
    * @param publicKey an uncompressed point of P-256, as WebCrypto exports it in the format raw
    * @param signature ECDSA with SHA-256, as WebCrypto creates it
    */
-  public record Proof(String session, String publicKey, String signature) {}
+  public record Proof(@JsonProperty(required = true) String session, @JsonProperty(required = true) String publicKey, @JsonProperty(required = true) String signature) {}
 
   /** The event that confirms a registration, and is repeated with fresh TURN passwords. */
   public record Registered(String id, List<IceServer> iceServers) {}
@@ -30,7 +31,7 @@ public final class WebRtcJson {
   public record IceServer(String urls, Optional<String> username, Optional<String> credential) {}
 
   /** A request to send a signal to the peer with the id {@code to}. */
-  public record Outgoing(String session, String to, String data) {}
+  public record Outgoing(@JsonProperty(required = true) String session, @JsonProperty(required = true) String to, @JsonProperty(required = true) String data) {}
 
   /** The event that carries a signal from the peer with the id {@code from}. */
   public record Signal(String from, String data) {}

@@ -29,7 +29,6 @@ import java.util.Objects;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 
 /** The HTTP routes of WebRTC signalling, and those of its JavaScript module and sample page. */
 public final class WebRtcRoutes implements RouteProvider {
@@ -151,14 +150,7 @@ public final class WebRtcRoutes implements RouteProvider {
     Signalling signalling = admit(request);
     return request.read(
         MAX_PROOF_BYTES,
-        body -> {
-          WebRtcJson.Proof proof = RequestJson.parse(body, WebRtcJson.Proof.class);
-          if (Stream.of(proof.session(), proof.publicKey(), proof.signature())
-              .anyMatch(Objects::isNull)) {
-            throw badRequest("the body must have the fields session, publicKey and signature");
-          }
-          return noContent(signalling.register(proof));
-        });
+        body -> noContent(signalling.register(RequestJson.parse(body, WebRtcJson.Proof.class))));
   }
 
   private static CompletionStage<Response> send(Request request) {
@@ -167,9 +159,6 @@ public final class WebRtcRoutes implements RouteProvider {
         MAX_BODY_BYTES,
         body -> {
           WebRtcJson.Outgoing signal = RequestJson.parse(body, WebRtcJson.Outgoing.class);
-          if (Stream.of(signal.session(), signal.to(), signal.data()).anyMatch(Objects::isNull)) {
-            throw badRequest("the body must have the fields session, to and data");
-          }
           if (!PEER_ID.matcher(signal.to()).matches()) {
             throw badRequest("a peer id has 64 lower-case hexadecimal digits");
           }

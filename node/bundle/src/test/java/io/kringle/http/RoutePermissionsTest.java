@@ -112,6 +112,10 @@ class RoutePermissionsTest {
       PUT /v1/peers/{id} -
       DELETE /v1/peers/{id} -
       POST /v1/peers/{id}/requests publish
+      GET /v1/webrtc/events publish
+      POST /v1/webrtc/register publish
+      POST /v1/webrtc/signals publish
+      GET /webrtc/{file} read,write,publish,work,monitor,nothing
       POST /v1/blobs write
       GET /v1/blobs read
       GET /v1/blobs/{blob} read
@@ -230,6 +234,9 @@ class RoutePermissionsTest {
           "/v1/sagas",
           "/v1/schedules",
           "/v1/whoami",
+          "/v1/webrtc/events",
+          "/v1/webrtc/register",
+          "/v1/webrtc/signals",
           "/v1/leases",
           "/v1/pools",
           "/v1/singletons",
@@ -252,7 +259,7 @@ class RoutePermissionsTest {
       boolean isExempt =
           CHECKED_BY_HANDLER.contains(path)
               || CHECKED_BY_BLOB_HANDLER.contains(route.id())
-              || path.matches("/livez|/readyz|/v1/openapi.json|/|/console/.*");
+              || path.matches("/livez|/readyz|/v1/openapi.json|/|/(console|webrtc)/.*");
       assertThat(isAllowed(route, within)).as(path).isEqualTo(namesOne || isExempt);
       assertThat(isAllowed(route, outside)).as(path).isEqualTo(isExempt);
     }

@@ -57,6 +57,7 @@ final class ArchitectureTest {
     layers.put("auth", List.of("api"));
     layers.put("http", List.of("api", "auth"));
     layers.put("console", List.of("api", "auth", "http"));
+    layers.put("webrtc", List.of("api", "auth", "http"));
     layers.put("ring", List.of());
     layers.put("testkit", List.of("ring"));
     layers.put("routing", List.of("ring"));
@@ -85,7 +86,7 @@ final class ArchitectureTest {
         "sim",
         allBut(
             layers, "auth", "http", "console", "store", "pubsub", "calls", "tasks", "leases",
-            "sagas", "peers", "blobs"));
+            "sagas", "peers", "blobs", "webrtc"));
     layers.put("cli", List.of("api", "ring", "http", "node.spi", "node", "sim", "testkit"));
     layers.put("bench", allBut(layers, "sim", "cli"));
     layers.put("actors", List.of("api"));
