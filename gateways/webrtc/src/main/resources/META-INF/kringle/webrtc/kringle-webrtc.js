@@ -2,7 +2,6 @@
 const ECDSA = { name: 'ECDSA', namedCurve: 'P-256', hash: 'SHA-256' };
 const MAX_PENDING_CALLS = 32;
 const SILENCE_MS = 45_000; // A node confirms a registration every 20 s.
-const REQUEST_MS = 5_000;
 
 const utf8 = (text) => new TextEncoder().encode(text);
 const toBase64 = (buffer) => btoa(String.fromCharCode(...new Uint8Array(buffer)));
@@ -22,9 +21,10 @@ export async function join({ nodes = [new URL(import.meta.url).origin], token, k
   const sign = async (text) => toBase64(await crypto.subtle.sign(ECDSA, keys.privateKey, utf8(text)));
   const peer = { id: await idOf(raw), node: null, onconnection: null, onstatus: null, onerror: null, connect, close };
   const calls = new Map(); // By peer id and call id, until the connection closes.
+  const requestMs = Math.ceil(timeout / 3); // Leaves time to try another node.
   let link, iceServers, ended, lastError; // link is the stream to the current node.
 
-  async function request(node, path, body, signal = AbortSignal.timeout(REQUEST_MS)) {
+  async function request(node, path, body, signal = AbortSignal.timeout(requestMs)) {
     const headers = { 'Content-Type': 'application/json', ...(token && { Authorization: `Bearer ${token}` }) };
     const init = { method: body ? 'POST' : 'GET', headers, body: JSON.stringify(body), signal };
     const response = await fetch(new URL(`/v1/webrtc/${path}`, node), init);
@@ -37,7 +37,7 @@ export async function join({ nodes = [new URL(import.meta.url).origin], token, k
   async function listen(node) {
     const stream = (link = Object.assign(new AbortController(), { node }));
     const watch = (ms) => setTimeout(() => stream.abort(new Error(`${node} does not respond`)), ms);
-    let watchdog = watch(REQUEST_MS);
+    let watchdog = watch(requestMs);
     try {
       const response = await request(node, 'events', undefined, stream.signal);
       const reader = response.body.pipeThrough(new TextDecoderStream()).getReader();
