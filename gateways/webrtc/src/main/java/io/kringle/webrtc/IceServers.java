@@ -25,7 +25,8 @@ final class IceServers {
   /** Reads the secret; throws {@link IllegalArgumentException} if it is unreadable or empty. */
   IceServers(WebRtcConfig config) {
     this.config = config;
-    secret = config.turnSecretFile().filter(file -> config.enabled()).map(IceServers::read).orElse("");
+    secret =
+        config.turnSecretFile().filter(file -> config.enabled()).map(IceServers::read).orElse("");
   }
 
   private static String read(String file) {

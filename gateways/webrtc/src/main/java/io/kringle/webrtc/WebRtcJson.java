@@ -22,7 +22,10 @@ public final class WebRtcJson {
    * @param publicKey an uncompressed point of P-256, as WebCrypto exports it in the format raw
    * @param signature ECDSA with SHA-256, as WebCrypto creates it
    */
-  public record Proof(@JsonProperty(required = true) String session, @JsonProperty(required = true) String publicKey, @JsonProperty(required = true) String signature) {}
+  public record Proof(
+      @JsonProperty(required = true) String session,
+      @JsonProperty(required = true) String publicKey,
+      @JsonProperty(required = true) String signature) {}
 
   /** The event that confirms a registration, and is repeated with fresh TURN passwords. */
   public record Registered(String id, List<IceServer> iceServers) {}
@@ -31,7 +34,10 @@ public final class WebRtcJson {
   public record IceServer(String urls, Optional<String> username, Optional<String> credential) {}
 
   /** A request to send a signal to the peer with the id {@code to}. */
-  public record Outgoing(@JsonProperty(required = true) String session, @JsonProperty(required = true) String to, @JsonProperty(required = true) String data) {}
+  public record Outgoing(
+      @JsonProperty(required = true) String session,
+      @JsonProperty(required = true) String to,
+      @JsonProperty(required = true) String data) {}
 
   /** The event that carries a signal from the peer with the id {@code from}. */
   public record Signal(String from, String data) {}

@@ -127,7 +127,8 @@ public final class WebRtcRoutes implements RouteProvider {
     }
     StreamSlots.Slot slot = request.context().slots().take(GAUGE);
     int capacity = Math.min(MAX_QUEUED_SIGNALS, slot.bytes() / MAX_SIGNAL_BYTES);
-    BrowserSession session = signalling.open(new EventQueue(Math.max(MIN_QUEUED_SIGNALS, capacity)));
+    BrowserSession session =
+        signalling.open(new EventQueue(Math.max(MIN_QUEUED_SIGNALS, capacity)));
     slot.onShutdown(
         () -> {
           session.isMoving = true;

@@ -57,7 +57,8 @@ final class WebRtcBrowserTest {
           channel.onmessage = ({ data }) => channel.send(`echo ${data}`);
         };
         return peer.id;
-      }""";
+      }\
+      """;
 
   private static final String CALL = "async (id) => { window.call = await peer.connect(id); }";
   private static final String ECHO =
@@ -66,7 +67,8 @@ final class WebRtcBrowserTest {
         call.channel.onmessage = ({ data }) => resolve(data);
         setTimeout(() => reject(new Error('no echo')), 60000);
         call.channel.send('hello');
-      })""";
+      })\
+      """;
 
   @TempDir static Path directory;
   private static List<String> origins;
@@ -247,7 +249,8 @@ final class WebRtcBrowserTest {
             return new Response(response.body.pipeThrough(new TextDecoderStream()).pipeThrough(forge)
               .pipeThrough(new TextEncoderStream()));
           };
-        }""",
+        }\
+        """,
         List.of(malloryId, annId));
     String bobId = join(bob, Map.of());
     // Mallory signs Ann's name with her own key, and then also presents Ann's public key.
@@ -263,7 +266,8 @@ final class WebRtcBrowserTest {
             const isOffer = JSON.parse(JSON.parse(signal.data).body).description;
             return isOffer ? original(url, { ...init, body: JSON.stringify(signal) }) : new Response();
           };
-        }""",
+        }\
+        """,
         List.of(malloryId, annId));
     Object annKey =
         ann.evaluate(
