@@ -73,7 +73,16 @@ final class Signalling {
 
   /** Starts to receive deliveries, until the node stops. */
   void start() {
-    node.services().service(SERVICE).handle(request -> receive(request).name().getBytes(US_ASCII));
+    try {
+      node.services()
+          .service(SERVICE)
+          .handle(request -> receive(request).name().getBytes(US_ASCII));
+    } catch (KringleException e) {
+      // A client, which may share its settings with the members, starts and turns browsers away.
+      if (e.kind() != KringleException.Kind.INVALID) {
+        throw e;
+      }
+    }
   }
 
   private SessionDirectory directory() {

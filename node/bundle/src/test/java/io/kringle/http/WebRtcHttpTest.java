@@ -178,6 +178,23 @@ final class WebRtcHttpTest {
   }
 
   @Test
+  void aClientNodeStartsButTurnsBrowsersAway() {
+    try (Kringle client =
+        Kringle.builder()
+            .client()
+            .seeds(node.endpoint())
+            .http("127.0.0.1:0")
+            .set("webrtc.enabled", true)
+            .startAndWait()) {
+      URI events =
+          URI.create("http://" + client.httpEndpoint().orElseThrow() + "/v1/webrtc/events");
+      HttpResponse<String> response = GatewayTest.send(HttpRequest.newBuilder(events));
+      assertProblem(response, 503);
+      assertThat(response.body()).contains("must use a member");
+    }
+  }
+
+  @Test
   void theModuleNeedsNoTokenAndSignallingIsOffByDefault() {
     assertThat(GatewayTest.send(at("/webrtc/kringle-webrtc.js", "none")).body())
         .contains("export async function join");
