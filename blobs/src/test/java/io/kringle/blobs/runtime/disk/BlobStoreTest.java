@@ -21,8 +21,6 @@ import java.util.Optional;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.DisabledOnOs;
-import org.junit.jupiter.api.condition.OS;
 
 class BlobStoreTest extends DiskFixture {
   @Test
@@ -43,7 +41,6 @@ class BlobStoreTest extends DiskFixture {
   }
 
   @Test
-  @DisabledOnOs(OS.WINDOWS)
   void storedFilesArePrivateAndACopyHasTheDefaultPermissions() throws IOException {
     put(content(1, PIECE)).copyTo(root.resolve("target"), PATIENT, bytes -> {});
 
