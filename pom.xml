@@ -59,6 +59,8 @@
     <module>gateways/auth</module>
     <module>gateways/http</module>
     <module>gateways/console</module>
+    <module>gateways/grpc-stubs</module>
+    <module>gateways/grpc</module>
     <module>gateways/webrtc</module>
     <module>node/runtime</module>
     <module>simulation/testing</module>
@@ -83,6 +85,9 @@
     <!-- What the software runs on: docs/dependencies.md says why each is here. -->
     <akka.version>2.8.5</akka.version>
     <config.version>1.4.2</config.version>
+    <grpc.version>1.85.1</grpc.version>
+    <guava.version>33.6.0-jre</guava.version>
+    <protobuf.version>4.33.5</protobuf.version>
     <jackson.version>2.22.4</jackson.version>
     <jspecify.version>1.0.0</jspecify.version>
     <kryo.version>5.6.2</kryo.version>
@@ -243,6 +248,16 @@
       </dependency>
       <dependency>
         <groupId>io.kringle</groupId>
+        <artifactId>kringle-grpc</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.kringle</groupId>
+        <artifactId>kringle-grpc-stubs</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.kringle</groupId>
         <artifactId>kringle-webrtc</artifactId>
         <version>${project.version}</version>
       </dependency>
@@ -330,6 +345,41 @@
         <groupId>com.github.ben-manes.caffeine</groupId>
         <artifactId>caffeine</artifactId>
         <version>${caffeine.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.grpc</groupId>
+        <artifactId>grpc-bom</artifactId>
+        <version>${grpc.version}</version>
+        <type>pom</type>
+        <scope>import</scope>
+      </dependency>
+      <dependency>
+        <groupId>io.grpc</groupId>
+        <artifactId>grpc-services</artifactId>
+        <version>${grpc.version}</version>
+        <exclusions>
+          <!-- Health and reflection do not use it, and it asks for old versions of other libraries. -->
+          <exclusion>
+            <groupId>com.google.protobuf</groupId>
+            <artifactId>protobuf-java-util</artifactId>
+          </exclusion>
+        </exclusions>
+      </dependency>
+      <dependency>
+        <groupId>com.google.protobuf</groupId>
+        <artifactId>protobuf-java</artifactId>
+        <version>${protobuf.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>com.google.guava</groupId>
+        <artifactId>guava</artifactId>
+        <version>${guava.version}</version>
+      </dependency>
+      <!-- Caffeine, gRPC and Guava each ask for another version. -->
+      <dependency>
+        <groupId>com.google.errorprone</groupId>
+        <artifactId>error_prone_annotations</artifactId>
+        <version>2.50.0</version>
       </dependency>
       <dependency>
         <groupId>org.rocksdb</groupId>

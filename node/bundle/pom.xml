@@ -100,6 +100,12 @@
       <artifactId>swagger-parser-v3</artifactId>
       <scope>test</scope>
     </dependency>
+    <!-- Optional for applications; here so that the tests of settings and routes cover it. -->
+    <dependency>
+      <groupId>io.kringle</groupId>
+      <artifactId>kringle-grpc</artifactId>
+      <scope>test</scope>
+    </dependency>
   </dependencies>
 
   <build>

@@ -190,6 +190,12 @@ class CommandsOnARealNodeTest {
     assertThat(run("get", "csv-3")).isEqualTo(Exit.NOT_FOUND);
   }
 
+  @Test
+  void aFloodIsStoredInItsTopic() throws IOException, InterruptedException {
+    assertThat(output("flood", "hello", "--ttl", "1m")).isEqualTo("sequence 1 in the topic flood");
+    assertThat(output("flood", "hello", "--json")).contains("\"sequence\":2");
+  }
+
   /** The topic of dead letters is one like any other, so the test can put some there. */
   @Test
   void deadLettersAreListedALineEachAndPublishedAgain() throws IOException, InterruptedException {

@@ -86,6 +86,7 @@ class MainTest {
             "pool",
             "singleton",
             "broadcast",
+            "flood",
             "token",
             "sim",
             "help",

@@ -74,6 +74,27 @@ final class NodeCommand implements Callable<Integer> {
   private Optional<String> http = Optional.empty();
 
   @Option(
+      names = "--grpc",
+      paramLabel = "HOST:PORT",
+      description = "Address on which the node is a peer of a flooding mesh. Default: none.")
+  private Optional<String> grpc = Optional.empty();
+
+  @Option(
+      names = "--flood-seeds",
+      paramLabel = "HOST:PORT",
+      split = ",",
+      description = "Addresses of peers of the mesh. Needs --grpc.")
+  private List<String> floodSeeds = List.of();
+
+  @Option(
+      names = "--flood-scan",
+      paramLabel = "CIDR:PORT",
+      description =
+          "Search a loopback or private range of at most 1024 addresses for peers of the mesh."
+              + " Needs --grpc.")
+  private Optional<String> floodScan = Optional.empty();
+
+  @Option(
       names = "--id",
       paramLabel = "HEX",
       description =
@@ -95,7 +116,9 @@ final class NodeCommand implements Callable<Integer> {
 
   @Option(
       names = "--insecure",
-      description = "Let any node join, without encryption, even on a non-loopback address.")
+      description =
+          "Let any node join, and any peer use --grpc, without encryption, even on a"
+              + " non-loopback address.")
   private boolean insecure;
 
   @Option(
@@ -142,6 +165,11 @@ final class NodeCommand implements Callable<Integer> {
     expect.ifPresent(nodes -> settings.put("expect", nodes));
     data.ifPresent(path -> settings.put("data", path.toString()));
     http.ifPresent(text -> settings.put("http", text));
+    grpc.ifPresent(text -> settings.put("grpc.listen", text));
+    if (!floodSeeds.isEmpty()) {
+      settings.put("grpc.seeds", floodSeeds);
+    }
+    floodScan.ifPresent(text -> settings.put("grpc.scan", text));
     id.ifPresent(text -> settings.put("id", text));
     name.ifPresent(text -> settings.put("name", text));
     if (!tags.isEmpty()) {
@@ -149,6 +177,7 @@ final class NodeCommand implements Callable<Integer> {
     }
     if (insecure) {
       settings.put("security.mode", "open");
+      settings.put("grpc.insecure", true);
     }
     replicas.ifPresent(count -> settings.put("replicas", count));
     return settings;

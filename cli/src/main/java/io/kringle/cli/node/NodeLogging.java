@@ -13,6 +13,10 @@ public final class NodeLogging {
   /** The name of the command's own appender. A user's Logback file lacks it, and is left alone. */
   public static final String APPENDER = "kringle-command";
 
+  /** Referenced here because the JDK forgets the level of a logger that nobody holds. */
+  private static final java.util.logging.Logger GRPC =
+      java.util.logging.Logger.getLogger("io.grpc");
+
   private NodeLogging() {}
 
   static void apply(NodeConfig.Logging settings) {
@@ -24,6 +28,10 @@ public final class NodeLogging {
       Level level = Level.toLevel(settings.level());
       context.getLogger("io.kringle").setLevel(level);
       root.setLevel(level.isGreaterOrEqual(Level.WARN) ? level : Level.WARN);
+      if (level.isGreaterOrEqual(Level.INFO)) {
+        // gRPC prints a stack trace for each bad connection, so a stranger could fill the log.
+        GRPC.setLevel(java.util.logging.Level.SEVERE);
+      }
       if (settings.format().equals("json")) {
         appender.setEncoder(new JsonLogEncoder());
       }

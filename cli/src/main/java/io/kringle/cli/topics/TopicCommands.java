@@ -11,7 +11,8 @@ public final class TopicCommands {
           SubscribeCommand.class,
           TopicCommand.class,
           AnycastCommand.class,
-          BroadcastCommand.class);
+          BroadcastCommand.class,
+          FloodCommand.class);
 
   private TopicCommands() {}
 }

@@ -128,6 +128,7 @@ class RoutePermissionsTest {
       PUT /v1/blob-names/{name...} write
       DELETE /v1/blob-names/{name...} write
       POST /v1/broadcast publish
+      POST /v1/flood publish
       GET /v1/locate/{key...} read
       GET /v1/ring monitor
       GET /v1/ring/nodes monitor

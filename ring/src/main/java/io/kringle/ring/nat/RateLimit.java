@@ -1,13 +1,13 @@
 package io.kringle.ring.nat;
 
 /** Limits a rate and allows a burst, with the generic cell rate algorithm (ITU-T I.371). */
-final class RateLimit {
+public final class RateLimit {
   private final double nanosPerUnit;
   private final long burstNanos;
   private boolean used;
   private long paidUntil;
 
-  RateLimit(long perSecond, long burst) {
+  public RateLimit(long perSecond, long burst) {
     nanosPerUnit = 1e9 / (double) perSecond;
     burstNanos = (long) ((double) burst * nanosPerUnit);
   }
@@ -23,7 +23,7 @@ final class RateLimit {
   }
 
   /** Takes units, unless the limit is exceeded. */
-  boolean tryTake(int units, long now) {
+  public boolean tryTake(int units, long now) {
     if (used && paidUntil - now >= burstNanos) {
       return false;
     }

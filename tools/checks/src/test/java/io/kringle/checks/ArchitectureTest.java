@@ -59,6 +59,7 @@ final class ArchitectureTest {
     layers.put("console", List.of("api", "auth", "http"));
     layers.put("webrtc", List.of("api", "auth", "http"));
     layers.put("ring", List.of());
+    layers.put("grpc", List.of("api", "auth", "http", "ring"));
     layers.put("testkit", List.of("ring"));
     layers.put("routing", List.of("ring"));
     layers.put("replication", List.of("api", "ring", "routing"));
@@ -86,7 +87,7 @@ final class ArchitectureTest {
         "sim",
         allBut(
             layers, "auth", "http", "console", "store", "pubsub", "calls", "tasks", "leases",
-            "sagas", "peers", "blobs", "webrtc"));
+            "sagas", "peers", "blobs", "grpc", "webrtc"));
     layers.put("cli", List.of("api", "ring", "http", "node.spi", "node", "sim", "testkit"));
     layers.put("bench", allBut(layers, "sim", "cli"));
     layers.put("actors", List.of("api"));
@@ -222,6 +223,17 @@ final class ArchitectureTest {
         .should()
         .dependOnClassesThat()
         .resideInAnyPackage("io.kringle..http..", "io.kringle.auth..")
+        .check(KRINGLE);
+  }
+
+  @Test
+  void onlyTheRuntimeOfTheMeshKnowsGrpc() {
+    noClasses()
+        .that()
+        .resideOutsideOfPackage("io.kringle.grpc.runtime")
+        .should()
+        .dependOnClassesThat()
+        .resideInAnyPackage("io.grpc..", "com.google.protobuf..", "peer2peer..")
         .check(KRINGLE);
   }
 

@@ -1,0 +1,5 @@
+/** The HTTP route that starts a flood. */
+@NullMarked
+package io.kringle.grpc.http;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,232 @@
+package io.kringle.grpc.runtime;
+
+import com.google.common.util.concurrent.FutureCallback;
+import com.google.common.util.concurrent.Futures;
+import io.grpc.CallOptions;
+import io.grpc.ChannelCredentials;
+import io.grpc.ClientInterceptor;
+import io.grpc.ManagedChannel;
+import io.grpc.MethodDescriptor;
+import io.grpc.Status;
+import io.grpc.health.v1.HealthCheckRequest;
+import io.grpc.health.v1.HealthCheckResponse.ServingStatus;
+import io.grpc.health.v1.HealthGrpc;
+import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
+import io.grpc.stub.ClientCalls;
+import io.grpc.stub.MetadataUtils;
+import io.kringle.Kringle;
+import io.kringle.grpc.Flood;
+import io.kringle.grpc.FloodMesh;
+import io.kringle.grpc.GrpcSettings;
+import io.kringle.grpc.mesh.MeshAddress;
+import io.kringle.grpc.mesh.MeshWorld;
+import io.kringle.ring.Endpoint;
+import java.io.IOException;
+import java.net.SocketException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Random;
+import java.util.concurrent.Executor;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import peer2peer.node.ConnectRequest;
+import peer2peer.node.FloodRequest;
+import peer2peer.node.NodeGrpc;
+
+/** Connects a mesh to real peers and to a real ring. Used only on the mesh's thread. */
+final class GrpcWorld implements MeshWorld {
+  private static final Logger LOG = LoggerFactory.getLogger(GrpcWorld.class);
+  private static final int MAX_RESPONSE_BYTES = 4 << 10;
+
+  private final Kringle node;
+  private final Duration timeout;
+  private final ChannelCredentials credentials;
+  private final ClientInterceptor token;
+  private final Executor loop;
+  private final Random random = new Random();
+
+  /** The channels to the neighbours, and to the addresses that the scan is dialling. */
+  private final Map<MeshAddress, ManagedChannel> channels = new HashMap<>();
+
+  private ConnectRequest introduction = ConnectRequest.getDefaultInstance();
+
+  GrpcWorld(Kringle node, GrpcSettings settings, MeshSecurity security, Executor loop)
+      throws IOException {
+    this.node = node;
+    this.loop = loop;
+    timeout = settings.healthInterval();
+    credentials = security.channelCredentials();
+    token = MetadataUtils.newAttachHeadersInterceptor(security.callHeaders());
+  }
+
+  void advertise(Endpoint self) {
+    introduction = ConnectRequest.newBuilder().setNeighbor(self.toString()).build();
+  }
+
+  @Override
+  public long nanos() {
+    return System.nanoTime();
+  }
+
+  @Override
+  public Instant now() {
+    return Instant.now();
+  }
+
+  @Override
+  public RandomGenerator random() {
+    return random;
+  }
+
+  @Override
+  public void connect(MeshAddress peer, Consumer<Reply> done) {
+    call(
+        peer,
+        NodeGrpc.getConnectMethod(),
+        introduction,
+        response -> true,
+        (reply, status) -> {
+          // Addresses at which nothing listens are normal; other failures need the operator.
+          if (status.getCode() != Status.Code.OK
+              && !(status.getCause() instanceof SocketException)
+              && status.getCode() != Status.Code.DEADLINE_EXCEEDED) {
+            Throwable cause = status.getCause();
+            LOG.warn(
+                "cannot connect to the peer {}: {}: {}",
+                peer.name(),
+                status.getCode(),
+                String.valueOf(cause == null ? status.getDescription() : cause.getMessage())
+                    .replaceAll("\\p{Cntrl}", " "));
+          }
+          done.accept(reply);
+        });
+  }
+
+  @Override
+  public void checkHealth(MeshAddress peer, Consumer<Reply> done) {
+    call(
+        peer,
+        HealthGrpc.getCheckMethod(),
+        HealthCheckRequest.getDefaultInstance(),
+        response -> response.getStatus() == ServingStatus.SERVING,
+        (reply, status) -> {
+          // A peer without the health service has still shown that it is alive.
+          boolean hasNoService =
+              status.getCode() == Status.Code.UNIMPLEMENTED
+                  || status.getCode() == Status.Code.NOT_FOUND;
+          done.accept(hasNoService ? Reply.OK : reply);
+        });
+  }
+
+  @Override
+  public void send(MeshAddress peer, Flood flood, Consumer<Reply> done) {
+    FloodRequest.Builder request =
+        FloodRequest.newBuilder()
+            .setSource(flood.source())
+            .setUid(flood.uid())
+            .setMessage(flood.message());
+    flood.ttl().ifPresent(request::setTtl);
+    call(
+        peer,
+        NodeGrpc.getFloodMethod(),
+        request.build(),
+        response -> response.getStatus(),
+        (reply, status) -> done.accept(reply));
+  }
+
+  private <Q, R> void call(
+      MeshAddress peer,
+      MethodDescriptor<Q, R> method,
+      Q request,
+      Predicate<R> isPositive,
+      BiConsumer<Reply, Status> done) {
+    ManagedChannel channel = channels.computeIfAbsent(peer, this::open);
+    Futures.addCallback(
+        ClientCalls.futureUnaryCall(
+            channel.newCall(method, CallOptions.DEFAULT.withDeadlineAfter(timeout)), request),
+        new FutureCallback<R>() {
+          @Override
+          public void onSuccess(@Nullable R response) {
+            boolean isOk = response != null && isPositive.test(response);
+            done.accept(isOk ? Reply.OK : Reply.REJECTED, Status.OK);
+          }
+
+          @Override
+          public void onFailure(Throwable failure) {
+            Status status = Status.fromThrowable(failure);
+            done.accept(replyOf(status), status);
+          }
+        },
+        loop);
+  }
+
+  private static Reply replyOf(Status failure) {
+    return switch (failure.getCode()) {
+      case RESOURCE_EXHAUSTED -> Reply.BUSY;
+      case UNAVAILABLE, DEADLINE_EXCEEDED, CANCELLED, UNAUTHENTICATED, PERMISSION_DENIED ->
+          Reply.UNREACHABLE;
+      default -> Reply.REJECTED;
+    };
+  }
+
+  private ManagedChannel open(MeshAddress peer) {
+    return NettyChannelBuilder.forAddress(peer.target().host(), peer.target().port(), credentials)
+        .overrideAuthority(peer.name().toString())
+        .proxyDetector(address -> null)
+        .disableServiceConfigLookUp()
+        .maxInboundMessageSize(MAX_RESPONSE_BYTES)
+        .directExecutor()
+        .intercept(token)
+        .build();
+  }
+
+  @Override
+  public void disconnect(MeshAddress peer) {
+    ManagedChannel channel = channels.remove(peer);
+    if (channel != null) {
+      channel.shutdownNow();
+    }
+  }
+
+  @Override
+  public void describeTopic(Consumer<Retained> done, Runnable failed) {
+    node.topics()
+        .describe(FloodMesh.TOPIC)
+        .whenCompleteAsync(
+            (topic, failure) -> {
+              if (failure == null) {
+                done.accept(
+                    topic
+                        .map(known -> new Retained(known.firstSequence(), known.lastSequence()))
+                        .orElse(new Retained(1, 0)));
+              } else {
+                failed.run();
+              }
+            },
+            loop);
+  }
+
+  @Override
+  public void publish(Flood flood, Consumer<Boolean> done) {
+    FloodMesh.of(node)
+        .flood(flood)
+        .whenCompleteAsync((result, failure) -> done.accept(failure == null), loop);
+  }
+
+  @Override
+  public void report(String event) {
+    LOG.info("{}", event);
+  }
+
+  void close() {
+    channels.values().forEach(ManagedChannel::shutdownNow);
+    channels.clear();
+  }
+}

@@ -1,0 +1,153 @@
+package io.kringle.grpc.runtime;
+
+import com.google.common.net.InetAddresses;
+import io.grpc.ChannelCredentials;
+import io.grpc.InsecureChannelCredentials;
+import io.grpc.InsecureServerCredentials;
+import io.grpc.Metadata;
+import io.grpc.ServerCredentials;
+import io.grpc.Status;
+import io.grpc.TlsChannelCredentials;
+import io.grpc.TlsServerCredentials;
+import io.kringle.grpc.GrpcSettings;
+import io.kringle.grpc.Ipv4Range;
+import io.kringle.grpc.mesh.MeshAddress;
+import io.kringle.ring.Endpoint;
+import java.io.File;
+import java.io.FileInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.InetAddress;
+import java.net.UnknownHostException;
+import java.nio.charset.StandardCharsets;
+import java.security.cert.CertificateException;
+import java.security.cert.CertificateFactory;
+import java.util.List;
+import java.util.stream.Stream;
+
+/** Decides which addresses the gRPC gateway may serve and dial, and with which credentials. */
+final class MeshSecurity {
+  static final Metadata.Key<String> AUTHORIZATION =
+      Metadata.Key.of("authorization", Metadata.ASCII_STRING_MARSHALLER);
+  static final String BEARER = "Bearer ";
+
+  private static final String NEEDS_TLS =
+      " is not a loopback address, so it needs TLS and tokens: set kringle.grpc.tls, or use"
+          + " --insecure (kringle.grpc.insecure) in a trusted network";
+
+  private final GrpcSettings settings;
+
+  MeshSecurity(GrpcSettings settings) {
+    this.settings = settings;
+  }
+
+  static boolean isLoopback(String host) {
+    return host.equalsIgnoreCase("localhost")
+        || InetAddresses.isInetAddress(host) && InetAddresses.forString(host).isLoopbackAddress();
+  }
+
+  boolean mayDial(Endpoint target) {
+    return settings.isSecured() || settings.insecure() || isLoopback(target.host());
+  }
+
+  /** Throws {@link IllegalArgumentException} if an address in the settings is not permitted. */
+  void checkSettings(Endpoint listen) {
+    Stream.of(
+            List.of(listen),
+            settings.seeds().stream().map(Endpoint::parse).toList(),
+            settings.scan().map(Ipv4Range::scanTargets).orElse(List.of()))
+        .flatMap(List::stream)
+        .filter(address -> !mayDial(address))
+        .findFirst()
+        .ifPresent(
+            address -> {
+              throw new IllegalArgumentException(address.host() + NEEDS_TLS);
+            });
+  }
+
+  /**
+   * Checks the address in a {@code connect} request, so that a caller cannot turn the node against
+   * a third party. May block for a name lookup.
+   *
+   * @throws IllegalArgumentException if the address is malformed
+   * @throws io.grpc.StatusRuntimeException if the address is not permitted
+   */
+  MeshAddress checkClaim(String claimed, InetAddress caller) {
+    String callerHost = InetAddresses.toAddrString(caller);
+    // Go programs often pass the address on which they listen, such as ":7500".
+    Endpoint parsed = Endpoint.parse(claimed.matches(":\\d+") ? "0.0.0.0" + claimed : claimed);
+    Endpoint own = new Endpoint(callerHost, parsed.port());
+    Endpoint name = GrpcSettings.dialable((parsed.isWildcard() ? own : parsed).toString());
+    if (isAllowed(name.host()) || caller.isLoopbackAddress() && isLoopback(name.host())) {
+      if (!mayDial(name)) {
+        throw denied(name.host() + NEEDS_TLS);
+      }
+      return MeshAddress.of(name);
+    }
+    if (resolvesTo(name.host(), caller)) {
+      return new MeshAddress(name, own);
+    }
+    throw denied(
+        "%s is not the caller's host %s: name that host, or list %1$s in %s"
+            .formatted(name.host(), callerHost, "kringle.grpc.allowed-neighbours"));
+  }
+
+  private static RuntimeException denied(String reason) {
+    return Status.PERMISSION_DENIED.withDescription(reason).asRuntimeException();
+  }
+
+  private boolean isAllowed(String host) {
+    return settings.allowedNeighbours().stream()
+        .anyMatch(
+            rule ->
+                rule.contains("/")
+                    ? Ipv4Range.parse(rule).contains(host)
+                    : rule.equalsIgnoreCase(host));
+  }
+
+  private static boolean resolvesTo(String host, InetAddress address) {
+    try {
+      return List.of(InetAddress.getAllByName(host)).contains(address);
+    } catch (UnknownHostException unknown) {
+      return false;
+    }
+  }
+
+  ServerCredentials serverCredentials() throws IOException {
+    return settings.isSecured()
+        ? TlsServerCredentials.create(
+            new File(settings.tls().certificates().orElseThrow()),
+            new File(settings.tls().key().orElseThrow()))
+        : InsecureServerCredentials.create();
+  }
+
+  ChannelCredentials channelCredentials() throws IOException {
+    if (!settings.isSecured()) {
+      return InsecureChannelCredentials.create();
+    }
+    TlsChannelCredentials.Builder tls = TlsChannelCredentials.newBuilder();
+    if (settings.tls().trusted().isPresent()) {
+      File file = new File(settings.tls().trusted().get());
+      // gRPC would parse the file only when it opens a channel, long after the start.
+      try (InputStream issuers = new FileInputStream(file)) {
+        var unused = CertificateFactory.getInstance("X.509").generateCertificate(issuers);
+      } catch (CertificateException invalid) {
+        throw new IOException("no certificate in " + file, invalid);
+      }
+      tls.trustManager(file);
+    }
+    return tls.build();
+  }
+
+  /** Returns the headers of calls to neighbours. The settings permit a token only with TLS. */
+  Metadata callHeaders() throws IOException {
+    Metadata headers = new Metadata();
+    if (settings.tls().tokenFile().isPresent()) {
+      try (InputStream file = new FileInputStream(settings.tls().tokenFile().get())) {
+        String token = new String(file.readAllBytes(), StandardCharsets.US_ASCII).strip();
+        headers.put(AUTHORIZATION, BEARER + token);
+      }
+    }
+    return headers;
+  }
+}
