@@ -19,7 +19,7 @@ public interface Links {
    */
   interface SecureMessage extends Message {}
 
-  /** How a connection reaches its peer. */
+  /** The route of a connection to its peer. */
   enum Path {
     DIRECT,
     /** Direct, after both sides have dialled at once to open their NATs. */

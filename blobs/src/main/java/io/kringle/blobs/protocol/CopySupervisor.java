@@ -34,7 +34,7 @@ import java.util.function.Consumer;
 final class CopySupervisor {
   private static final Duration TICK = Duration.ofSeconds(1);
 
-  /** How long the candidates that a distant node has named are used. */
+  /** The time to live of the candidates that a distant node has named. */
   private static final Duration CANDIDATES_LIFETIME = Duration.ofSeconds(5);
 
   private final LayerContext node;

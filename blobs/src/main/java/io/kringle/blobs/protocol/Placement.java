@@ -25,7 +25,7 @@ import java.util.stream.Stream;
  * leader has received in its term. All times are those of {@link World#now}.
  */
 final class Placement {
-  /** How long a node may ignore the requests to report while its copy is awaited. */
+  /** The timeout for a node's report while its copy is awaited. */
   private static final long RESPONSE_TIMEOUT = Duration.ofSeconds(10).toNanos();
 
   /** A put whose origin has not polled for this long is abandoned. */

@@ -32,7 +32,7 @@ import java.util.stream.Stream;
  * Makes other nodes download a blob, asks them which pieces they have, and serves both requests.
  */
 public final class RemoteCopies {
-  /** How long a node holds back its response while it is downloading. */
+  /** The maximum delay of a node's response while it is downloading. */
   private static final Duration HOLD = Duration.ofSeconds(2);
 
   private static final AskOptions DOWNLOAD_TIMEOUT =

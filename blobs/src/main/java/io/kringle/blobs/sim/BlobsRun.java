@@ -28,7 +28,7 @@ final class BlobsRun {
   /** The hops of an announcement through the ring, besides the last. */
   private static final int ROUTING_HOPS = 2;
 
-  /** How long the ring needs to replace a dead tracker. */
+  /** The time that the ring needs to replace a dead tracker. */
   private static final Duration TRACKER_OUTAGE = Duration.ofSeconds(3);
 
   /** The number of events for each piece between two checks of a node's invariants. */

@@ -41,7 +41,7 @@ final class ModelNode implements SwarmHost {
   private final LinkModel network;
   private boolean up = true;
 
-  /** What a node has of one blob. */
+  /** A node's copy of one blob. */
   static final class Copy {
     final long length;
     final BitSet verified = new BitSet();

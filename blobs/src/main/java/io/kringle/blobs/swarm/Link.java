@@ -24,15 +24,15 @@ import org.jspecify.annotations.Nullable;
  * never wait in a queue, so there is nothing to cancel and nothing to flood.
  */
 final class Link implements PeerSession {
-  /** How long a link may carry no piece. It also limits the handshake. */
+  /** The idle timeout of a link, which also limits the handshake. */
   static final Duration IDLE_TIMEOUT = Duration.ofSeconds(10);
 
-  /** How long pieces in transit may take to advance by {@link #MIN_PROGRESS_BYTES}. */
+  /** The timeout for pieces in transit to advance by {@link #MIN_PROGRESS_BYTES}. */
   static final Duration TRANSFER_TIMEOUT = Duration.ofSeconds(30);
 
   private static final int MIN_PROGRESS_BYTES = 16 << 10;
 
-  /** How many new pieces are reported together, unless another message is sent anyway. */
+  /** The number of new pieces per report, unless another message is sent anyway. */
   private static final int HAVE_BATCH = 32;
 
   final Peer peer;
@@ -58,7 +58,7 @@ final class Link implements PeerSession {
   /** The number of pieces that the peer has reported. */
   private int reportedByPeer;
 
-  /** How much of {@link Swarm#arrivals} the peer knows. */
+  /** The number of {@link Swarm#arrivals} that the peer knows. */
   private int reportedToPeer;
 
   private boolean offerPending;

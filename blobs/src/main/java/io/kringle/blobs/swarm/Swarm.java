@@ -29,7 +29,7 @@ final class Swarm {
   final Pieces pieces;
   final PeerFinder finder;
 
-  /** What a piece costs in a {@link Window}. */
+  /** The cost of a piece in a {@link Window}. */
   final int cost;
 
   /** At most one link for each peer, including those that are being dialled. */

@@ -28,7 +28,7 @@ public final class Tracker {
   /** The mean time between the announcements of a node that needs no further peers. */
   public static final Duration ANNOUNCE_INTERVAL = Duration.ofSeconds(30);
 
-  /** How long an entry lasts. It survives one lost announcement. */
+  /** The time to live of an entry, which survives one lost announcement. */
   public static final Duration LIFETIME = Duration.ofSeconds(100);
 
   private final int maxEntries;

@@ -29,7 +29,7 @@ import picocli.CommandLine.Parameters;
 public final class BlobCommand {
   static final String BLOB = "The id or a name of the blob.";
 
-  /** What {@code blob get --json} prints. */
+  /** The output of {@code blob get --json}. */
   record Downloaded(String id, long length) {}
 
   @Command(

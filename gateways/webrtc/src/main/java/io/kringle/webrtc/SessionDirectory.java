@@ -20,7 +20,7 @@ import java.util.concurrent.CompletionStage;
  * or write. Every write is conditional, so that a delayed one cannot undo a newer registration.
  */
 record SessionDirectory(KringleStore store) {
-  /** How long the record of a session outlives its node. */
+  /** The time to live of a session's record. */
   static final Duration LIFETIME = Duration.ofMinutes(1);
 
   private static final String PREFIX = ReservedKeys.PREFIX + "webrtc/";

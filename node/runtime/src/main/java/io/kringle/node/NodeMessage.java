@@ -22,8 +22,8 @@ sealed interface NodeMessage extends Message {
   int MAX_PEERS = 64;
 
   /**
-   * What a node declares about itself. A malformed text is replaced or dropped instead of rejected,
-   * so that a later release may allow more characters.
+   * A node's description of itself. A malformed text is replaced or dropped instead of rejected, so
+   * that a later release may allow more characters.
    */
   record Profile(String name, List<String> tags, String version, RingMember.State state) {
 

@@ -8,7 +8,7 @@ import java.time.Duration;
  * {@link #pauseNanos} is confined to the thread that copies the bytes.
  */
 public final class Circuit {
-  /** How long a ticket is valid, and how long the first end waits for the second. */
+  /** The lifetime of a ticket, and the timeout for the second end to connect. */
   public static final Duration TICKET_LIFETIME = Duration.ofSeconds(5);
 
   final Id caller;

@@ -1,6 +1,6 @@
 package io.kringle.ring.nat;
 
-/** How a connection reaches the other node. */
+/** The route of a connection: direct, through a punched hole in a NAT, or through a relay. */
 public enum PathKind {
   /** One side dialled an address of the other. */
   DIRECT,

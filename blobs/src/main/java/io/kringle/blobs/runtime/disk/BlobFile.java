@@ -68,7 +68,7 @@ public final class BlobFile {
   private volatile @Nullable KringleException removal;
   private volatile long lastUse;
 
-  /** What all files of a store share. {@code useClock} orders uses, and is ahead of file times. */
+  /** The shared state of all files. {@code useClock} orders uses, and is ahead of file times. */
   record Context(
       BlobDirectory directory,
       DiskSpace space,

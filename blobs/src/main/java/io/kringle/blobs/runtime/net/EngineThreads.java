@@ -19,7 +19,7 @@ final class EngineThreads {
   final ThreadPoolExecutor changes =
       pool("files", 1, 1, new LinkedBlockingQueue<>(MAX_QUEUED_CHANGES));
 
-  /** Has one thread for each ingest, sync or copy to a file, because these may block for hours. */
+  /** Uses one thread per ingest, sync or copy to a file, because these may block for hours. */
   final ThreadPoolExecutor copies = pool("copy", 0, MAX_COPIES, new SynchronousQueue<>());
 
   /** See {@link PieceTraffic#disk}. */

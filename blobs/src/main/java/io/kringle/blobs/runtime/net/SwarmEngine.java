@@ -51,7 +51,7 @@ import org.slf4j.LoggerFactory;
 public final class SwarmEngine implements BlobEngine {
   private static final Logger LOG = LoggerFactory.getLogger(SwarmEngine.class);
 
-  /** How many pieces ahead of a waiting reader are fetched first. */
+  /** The number of pieces ahead of a waiting reader that are fetched first. */
   private static final int READ_AHEAD = 16;
 
   private final BlobsConfig config;

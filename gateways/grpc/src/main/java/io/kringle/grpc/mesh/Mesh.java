@@ -18,7 +18,7 @@ import java.util.Set;
  * is new to this peer goes to all neighbours except its source. Not thread-safe.
  */
 public final class Mesh {
-  /** How often {@link #tick} must be called. */
+  /** The interval at which {@link #tick} must be called. */
   public static final Duration TICK = Duration.ofMillis(10);
 
   private static final int MAX_RATE_LIMITS = 4096;

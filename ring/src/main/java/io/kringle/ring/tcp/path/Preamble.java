@@ -23,13 +23,13 @@ public record Preamble(Kind kind, Id id) {
   private static final List<Kind> CODES =
       List.of(Kind.DIAL, Kind.PUNCH, Kind.SIDE, Kind.ACCEPT, Kind.TICKET);
 
-  /** What the sender does. */
+  /** The role of the sender. */
   public enum Kind {
     DIAL,
     PUNCH,
     /** Dials a side connection, and so must be the TLS client. */
     SIDE,
-    /** Has accepted the connection, and so is the TLS server. */
+    /** The sender accepted the connection, and so is the TLS server. */
     ACCEPT,
     /** Presents a ticket to a relay. The preamble for the other end of the circuit follows. */
     TICKET

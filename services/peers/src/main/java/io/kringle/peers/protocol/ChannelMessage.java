@@ -47,7 +47,7 @@ public sealed interface ChannelMessage extends Links.SecureMessage {
     }
   }
 
-  /** What became of a message or request at the receiver. */
+  /** The outcome of a message or request at the receiver. */
   enum Outcome {
     OK,
     NO_HANDLER,

@@ -44,7 +44,7 @@ final class PeerDialer implements PeerNetwork {
   private Timer timer = Timer.NONE;
   private boolean redialling;
 
-  /** What this node has learnt about a peer since it started. */
+  /** The state of a peer since this node started. */
   private static final class Contact {
     @Nullable Peer peer;
     List<Endpoint> addresses = List.of();
