@@ -7,6 +7,7 @@ import io.kringle.KringleException;
 import io.kringle.Names;
 import io.kringle.http.route.ProblemException;
 import io.kringle.http.stream.EventQueue;
+import io.kringle.http.stream.QueuedEvent;
 import io.kringle.spi.FrontendContext;
 import io.kringle.webrtc.SessionAddress.Delivery;
 import io.kringle.webrtc.SignalInbox.Receipt;
@@ -193,7 +194,11 @@ final class Signalling {
   }
 
   private void supersede(BrowserSession session) {
-    session.peer.ifPresent(peer -> session.emit("superseded", new WebRtcJson.Superseded(peer)));
+    // A browser that missed this event would register again, and so supersede its successor.
+    session
+        .peer
+        .map(peer -> QueuedEvent.json("superseded", new WebRtcJson.Superseded(peer)))
+        .ifPresent(event -> session.events.endWith(QueuedEvent.of(event)));
     close(session);
   }
 

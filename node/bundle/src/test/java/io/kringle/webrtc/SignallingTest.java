@@ -153,6 +153,17 @@ final class SignallingTest {
   }
 
   @Test
+  void aSessionWithAFullQueueStillLearnsThatItIsSuperseded() {
+    BrowserSession from = register(0, ann);
+    BrowserSession old = register(1, bob);
+    assertThat(IntStream.range(0, QUEUE).map(each -> status(from, "x"))).containsOnly(204);
+    register(2, bob);
+    ring.run(Duration.ofSeconds(1));
+
+    assertThat(events(old)).hasSize(QUEUE + 1).last().asString().startsWith("event: superseded");
+  }
+
+  @Test
   void aNodeThatMissedTheNoticeLearnsOfTheSuccessorWhenItRenews() {
     BrowserSession old = register(1, bob);
     SessionAddress successor = SessionAddress.random(ring.node(2).id());

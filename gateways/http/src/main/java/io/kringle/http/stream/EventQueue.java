@@ -56,6 +56,17 @@ public final class EventQueue {
     notified.run();
   }
 
+  /** Closes the queue after a last event, which is added even if the queue is full. */
+  public void endWith(QueuedEvent last) {
+    synchronized (this) {
+      if (!isClosed) {
+        waiting.add(last);
+        isClosed = true;
+      }
+    }
+    end();
+  }
+
   public synchronized boolean isOver() {
     return isClosed && waiting.isEmpty();
   }
