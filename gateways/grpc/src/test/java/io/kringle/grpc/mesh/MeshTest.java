@@ -220,7 +220,33 @@ final class MeshTest {
     assertThat(scanner.dialled).hasSizeBetween(15, 21);
     net.run(ofSeconds(70));
 
-    assertThat(scanner.dialled).hasSize(63).doesNotContain(scanner.name);
+    assertThat(scanner.dialled).hasSize(1 + 2 * 62).doesNotContain(scanner.name);
     assertThat(scanner.mesh.remembered()).containsExactly(address("127.0.0.60:1"));
+  }
+
+  @Test
+  void aScanFindsAPeerThatMissedItsFirstCall() {
+    Peer slow = net.start("127.0.0.2:1", "");
+    net.start("127.0.0.3:1", "");
+    slow.isSilent = true;
+    Peer scanner = net.start("127.0.0.1:1", "scan = \"127.0.0.0/30:1\"");
+    net.run(ofSeconds(1));
+    slow.isSilent = false;
+    net.run(ofSeconds(2));
+
+    assertThat(scanner.mesh.remembered())
+        .containsExactlyInAnyOrder(address("127.0.0.2:1"), address("127.0.0.3:1"));
+  }
+
+  @Test
+  void aScanThatFoundNoPeerIsRepeatedAfterAMinute() {
+    Peer scanner = net.start("127.0.0.1:1", "scan = \"127.0.0.0/30:1\"");
+    net.run(ofSeconds(10));
+    net.start("127.0.0.2:1", "");
+    net.run(ofSeconds(45));
+    assertThat(scanner.mesh.remembered()).isEmpty();
+    net.run(ofSeconds(10));
+
+    assertThat(scanner.mesh.remembered()).containsExactly(address("127.0.0.2:1"));
   }
 }
