@@ -10,6 +10,11 @@
   <property name="rocksdb.macos-aarch64" value="osx-arm64.jnilib"/>
   <property name="epoll.linux-x86_64" value="linux-x86_64"/>
   <property name="epoll.linux-aarch64" value="linux-aarch_64"/>
+  <!-- gRPC has a private Netty. Without its native libraries, it uses the JDK's TLS and NIO. -->
+  <property name="grpc.linux-x86_64" value="x86_64.so"/>
+  <property name="grpc.linux-aarch64" value="aarch_64.so"/>
+  <property name="grpc.macos-x86_64" value="x86_64.jnilib"/>
+  <property name="grpc.macos-aarch64" value="aarch_64.jnilib"/>
 
   <!-- Sets a property to the value of another, if that one exists. -->
   <macrodef name="lookup">
@@ -47,6 +52,8 @@
     <lookup property="rocksdb" from="rocksdb.${platform}"/>
     <lookup property="epoll" from="epoll.${platform}"/>
     <property name="epoll" value="none"/>
+    <lookup property="grpc" from="grpc.${platform}"/>
+    <property name="grpc" value="none"/>
     <fail unless="rocksdb"
           message="There is no distribution for ${platform}. Set -Ddist.platform to linux-x86_64, linux-aarch64, one of these followed by -musl, macos-x86_64 or macos-aarch64."/>
   </target>
@@ -72,6 +79,9 @@
         <not>
           <name name="*rocksdbjni-*.jar"/>
         </not>
+        <not>
+          <name name="*grpc-netty-shaded-*.jar"/>
+        </not>
         <or>
           <name name="*-native-epoll-*-${epoll}.jar"/>
           <not>
@@ -83,6 +93,11 @@
     <basename property="rocksdb.jar" file="${org.rocksdb:rocksdbjni:jar}" suffix=".jar"/>
     <zip destfile="${home}/lib/${rocksdb.jar}-${platform}.jar">
       <zipfileset src="${org.rocksdb:rocksdbjni:jar}" includes="META-INF/** org/** librocksdbjni-${rocksdb}"/>
+    </zip>
+    <basename property="grpc.jar" file="${io.grpc:grpc-netty-shaded:jar}" suffix=".jar"/>
+    <zip destfile="${home}/lib/${grpc.jar}-${platform}.jar">
+      <zipfileset src="${io.grpc:grpc-netty-shaded:jar}" excludes="META-INF/native/**"/>
+      <zipfileset src="${io.grpc:grpc-netty-shaded:jar}" includes="META-INF/native/*_${grpc}"/>
     </zip>
 
     <tar destfile="${target}/${name}.tar.gz" compression="gzip" longfile="posix">

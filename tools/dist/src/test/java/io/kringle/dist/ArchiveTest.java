@@ -120,7 +120,11 @@ final class ArchiveTest {
       }
     }
     assertThat(libraries).filteredOn(name -> name.contains("rocksdb")).hasSize(1);
-    assertThat(libraries).filteredOn(name -> !name.contains("rocksdb")).hasSizeLessThan(2);
+    for (String kind : List.of("libnetty_transport", "shaded_netty_transport", "tcnative")) {
+      assertThat(libraries).filteredOn(name -> name.contains(kind)).hasSizeLessThan(2);
+      libraries.removeIf(name -> name.contains(kind));
+    }
+    assertThat(libraries).hasSize(1);
   }
 
   @Test
