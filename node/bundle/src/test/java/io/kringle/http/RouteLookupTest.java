@@ -72,7 +72,7 @@ class RouteLookupTest {
   @CsvSource(
       delimiter = '|',
       value = {
-        "/x | expected one of console, healthz, livez, metrics, readyz, v1 after /",
+        "/x | expected one of console, healthz, livez, metrics, readyz, v1, webrtc after /",
         "/v1/locate | expected {key} after /v1/locate/",
         "/v1/services | expected {service} after /v1/services/",
         "/v1/arcs/1 | expected recover after /v1/arcs/1/",
