@@ -6,8 +6,8 @@ import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.kringle.Kringle;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.List;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.AfterEach;
@@ -20,7 +20,7 @@ final class StalledHandlerTest {
   private final SimulatedRing<Kringle> ring =
       SimulatedRing.builder().nodes(1).stallTimeout(SECOND).start();
   private final Kringle node = ring.node(0);
-  private final List<Thread> threads = new ArrayList<>();
+  private final Queue<Thread> threads = new ConcurrentLinkedQueue<>();
   private final AtomicBoolean spin = new AtomicBoolean(true);
 
   @AfterEach
