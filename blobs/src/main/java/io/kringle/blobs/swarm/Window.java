@@ -19,9 +19,9 @@ final class Window {
 
   private static final int MAX_COST = 4;
   private static final int OVERDUE_FACTOR = 4;
-  private static final long MIN_PATIENCE_NANOS = Duration.ofMillis(5).toNanos();
-  private static final long FIRST_PATIENCE_NANOS = Duration.ofSeconds(1).toNanos();
-  private static final long MAX_PATIENCE_NANOS = Duration.ofSeconds(30).toNanos();
+  private static final long MIN_TIMEOUT_NANOS = Duration.ofMillis(5).toNanos();
+  private static final long FIRST_TIMEOUT_NANOS = Duration.ofSeconds(1).toNanos();
+  private static final long MAX_TIMEOUT_NANOS = Duration.ofSeconds(30).toNanos();
 
   private final SwarmHost host;
   private final int capacity;
@@ -32,7 +32,7 @@ final class Window {
   private int used;
 
   /** A multiple of the moving average of the transfer time. */
-  private long patienceNanos = FIRST_PATIENCE_NANOS;
+  private long timeoutNanos = FIRST_TIMEOUT_NANOS;
 
   private boolean measured;
   private Timer timer = Timer.NONE;
@@ -88,8 +88,8 @@ final class Window {
   void finish(Transfer transfer) {
     long sample = OVERDUE_FACTOR * (host.now() - transfer.startNanos);
     // The cap keeps one very slow peer from hiding the next one.
-    long capped = Math.min(sample, OVERDUE_FACTOR * patienceNanos);
-    setPatience(measured ? patienceNanos + (capped - patienceNanos) / 8 : sample);
+    long capped = Math.min(sample, OVERDUE_FACTOR * timeoutNanos);
+    setTimeout(measured ? timeoutNanos + (capped - timeoutNanos) / 8 : sample);
     measured = true;
     cancel(transfer);
     setTimer();
@@ -105,8 +105,8 @@ final class Window {
     timer.cancel();
   }
 
-  private void setPatience(long nanos) {
-    patienceNanos = Math.max(MIN_PATIENCE_NANOS, Math.min(MAX_PATIENCE_NANOS, nanos));
+  private void setTimeout(long nanos) {
+    timeoutNanos = Math.max(MIN_TIMEOUT_NANOS, Math.min(MAX_TIMEOUT_NANOS, nanos));
   }
 
   /** Keeps a timer that is early or slightly late, to avoid setting one for each piece. */
@@ -114,8 +114,8 @@ final class Window {
     if (transfers.isEmpty()) {
       return;
     }
-    long dueNanos = transfers.get(0).startNanos + patienceNanos;
-    if (!timerSet || timerNanos - dueNanos > patienceNanos) {
+    long dueNanos = transfers.get(0).startNanos + timeoutNanos;
+    if (!timerSet || timerNanos - dueNanos > timeoutNanos) {
       timer.cancel();
       timerSet = true;
       timerNanos = dueNanos;
@@ -125,12 +125,12 @@ final class Window {
 
   private void expire() {
     timerSet = false;
-    while (!transfers.isEmpty() && host.now() - transfers.get(0).startNanos >= patienceNanos) {
+    while (!transfers.isEmpty() && host.now() - transfers.get(0).startNanos >= timeoutNanos) {
       Transfer late = transfers.get(0);
       cancel(late);
       late.overdue = true;
       // If this node's own link is the slow one, further transfers would only make it worse.
-      setPatience(patienceNanos + patienceNanos / 8);
+      setTimeout(timeoutNanos + timeoutNanos / 8);
       late.onOverdue.run();
     }
     setTimer();
