@@ -7,7 +7,7 @@
   <!-- Not a module of Kringle: nothing that is measured beside it becomes a dependency. -->
   <groupId>io.kringle</groupId>
   <artifactId>kringle-beside</artifactId>
-  <version>0.4.0</version>
+  <version>0.5.0</version>
 
   <name>Beside Kringle</name>
   <description>Queues and executors that Kringle is measured beside. Not shipped.</description>

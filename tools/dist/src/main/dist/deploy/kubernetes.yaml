@@ -70,7 +70,7 @@ spec:
       initContainers:
         # Only this container mounts the Secret, so a node cannot read the keys of the others.
         - name: credentials
-          image: kringle:0.4.0
+          image: kringle:0.5.0
           command:
             - sh
             - -euc
@@ -91,7 +91,7 @@ spec:
             - {name: nodes, mountPath: /mnt/nodes, readOnly: true}
       containers:
         - name: kringle
-          image: kringle:0.4.0
+          image: kringle:0.5.0
           args:
             - node
             - --name=$(POD)
