@@ -1,6 +1,8 @@
 package io.kringle.ring.identity;
 
+import io.kringle.ring.Id;
 import io.kringle.ring.identity.CertificateVerdict.Unproven;
+import io.kringle.ring.placement.EvenIds;
 import java.net.Socket;
 import java.security.GeneralSecurityException;
 import java.security.cert.X509Certificate;
@@ -161,6 +163,25 @@ public final class PeerAuthenticator {
     } catch (SSLPeerUnverifiedException missing) {
       return new Unproven("the peer presented no certificate");
     }
+  }
+
+  /**
+   * Whether a verified certificate proves an id. In an open ring, which assigns positions itself, a
+   * bare key proves its id at {@linkplain EvenIds any position}.
+   */
+  public boolean proves(CertificateVerdict.Proven proof, Id id) {
+    return proves(proof.id(), proof.issuer().isEmpty(), id);
+  }
+
+  /** Whether this node's own credentials prove an id to its peers. */
+  public boolean provesOwn(Id id) {
+    return proves(credentials().id(), credentials().issuerNames().isEmpty(), id);
+  }
+
+  private boolean proves(Id certified, boolean isBareKey, Id id) {
+    return isBareKey && !mode.requiresProof()
+        ? EvenIds.haveSameKey(certified, id)
+        : certified.equals(id);
   }
 
   /** Whether a verified certificate has since expired, been revoked, or lost its issuer. */

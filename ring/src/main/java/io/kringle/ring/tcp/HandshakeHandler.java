@@ -288,7 +288,7 @@ final class HandshakeHandler {
 
   /** Whether the connection is encrypted, and the peer has proved this id. */
   boolean hasProved(Id id) {
-    return proof.provenId().equals(Optional.of(id));
+    return proof.proves(id);
   }
 
   /** Whether this node's greeting named a ring. */

@@ -72,7 +72,7 @@ final class OpenLinks implements Links {
 
   @Override
   public Optional<String> insecureReason(Id peer) {
-    if (!context.authenticator().credentials().id().equals(context.self().id())) {
+    if (!context.authenticator().provesOwn(context.self().id())) {
       return Optional.of(UNPROVED.formatted("this node"));
     }
     return links

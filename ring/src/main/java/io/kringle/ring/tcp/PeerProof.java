@@ -44,6 +44,11 @@ final class PeerProof {
     return verdict instanceof Proven proven ? Optional.of(proven.id()) : Optional.empty();
   }
 
+  /** Whether the other side has proved that it has this id. */
+  boolean proves(Id id) {
+    return verdict instanceof Proven proven && authenticator.proves(proven, id);
+  }
+
   /** Whether the other side has presented a client's certificate. */
   boolean isClient() {
     return verdict instanceof Proven proven && proven.isClient();

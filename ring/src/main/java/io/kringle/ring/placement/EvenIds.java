@@ -1,5 +1,7 @@
-package io.kringle.ring;
+package io.kringle.ring.placement;
 
+import io.kringle.ring.Id;
+import java.util.Arrays;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
@@ -12,7 +14,7 @@ import java.util.stream.IntStream;
  * <p>An assigned id is a position in the top 32 bits, followed by the low 128 bits of the id that
  * derives from the node's key. So no two nodes get the same id, and a key can still prove its id.
  */
-public final class Placement {
+public final class EvenIds {
   private static final long POSITION_MASK = 0xffffffffL << Integer.SIZE;
 
   /** Gaps of at least this part of the largest count as equally large. */
@@ -21,7 +23,7 @@ public final class Placement {
   /** The maximum deviation from the middle of a gap, which makes short ids look distinct. */
   private static final double JITTER = 0.0005;
 
-  private Placement() {}
+  private EvenIds() {}
 
   /** Returns the id at the top 32 bits of {@code position} that the key of {@code keyId} proves. */
   public static Id at(Id position, Id keyId) {
@@ -69,7 +71,7 @@ public final class Placement {
   }
 
   private static int bestGap(double[] gaps, IntPredicate preferred) {
-    double large = NEARLY * java.util.Arrays.stream(gaps).max().orElseThrow();
+    double large = NEARLY * Arrays.stream(gaps).max().orElseThrow();
     return IntStream.range(0, gaps.length)
         .filter(i -> gaps[i] >= large)
         .boxed()
