@@ -3,6 +3,7 @@ package io.kringle.store;
 import io.kringle.WriteCondition;
 import io.kringle.replication.ArcHealth;
 import io.kringle.replication.ArcStatus;
+import io.kringle.replication.KeyScan;
 import io.kringle.replication.Records;
 import io.kringle.replication.Scan;
 import io.kringle.replication.Versioned;
@@ -224,6 +225,16 @@ final class FakeRecords implements Records {
       return current.value().isEmpty();
     }
     return condition instanceof WriteCondition.Always || current.value().isPresent();
+  }
+
+  @Override
+  public void scan(KeyScan scan, Duration timeout, Consumer<Result<KeyScan.Page>> done) {
+    throw new UnsupportedOperationException();
+  }
+
+  @Override
+  public void count(String prefix, String from, Duration timeout, Consumer<Result<Long>> done) {
+    throw new UnsupportedOperationException();
   }
 
   @Override

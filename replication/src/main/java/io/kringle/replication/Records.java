@@ -80,6 +80,24 @@ public interface Records {
   void scan(Scan scan, Duration timeout, Consumer<Result<Scan.Page>> done);
 
   /**
+   * Reads a page of the records that have a value, in key order. Each record is read linearizably.
+   * The cost is about that of the page, plus one request per arc.
+   *
+   * @param done a page with the requested number of records or up to 4 MiB, unless it is the last.
+   *     A page ends early after half the timeout. {@code UNAVAILABLE} if any arc does not reply
+   *     within the timeout, {@code INVALID} if the prefix or the start is longer than a key
+   */
+  void scan(KeyScan scan, Duration timeout, Consumer<Result<KeyScan.Page>> done);
+
+  /**
+   * Counts the records that a full {@link KeyScan} with this prefix and start would return.
+   *
+   * @param timeout applies to each request to a leader, so a large count may take longer
+   * @param done the number; or a failure, as for a page
+   */
+  void count(String prefix, String from, Duration timeout, Consumer<Result<Long>> done);
+
+  /**
    * Watches a key or a prefix: delivers the current state, then the changes, despite leader
    * changes, splits and lost messages. The latest state of a key is always delivered; intermediate
    * states may be skipped. Only committed versions are delivered, once each and in ascending order.

@@ -10,9 +10,9 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * A request for one page of records. A full scan starts at {@link #START} and follows each page's
- * {@code next}. It returns a record that exists throughout exactly once, whatever happens to the
- * ring, and a record that is created or deleted meanwhile at most once.
+ * A request for one page of records in id order. A full scan starts at {@link #START} and follows
+ * each page's {@code next}. It returns a record that exists throughout exactly once, whatever
+ * happens to the ring, and a record that is created or deleted meanwhile at most once.
  *
  * @param from the start position
  * @param prefix the key prefix; empty matches all keys
@@ -27,6 +27,10 @@ public record Scan(Position from, String prefix, int limit) {
 
   /** Checks the limit. */
   public Scan {
+    checkLimit(limit);
+  }
+
+  static void checkLimit(int limit) {
     if (limit < 1 || limit > MAX_LIMIT) {
       throw new IllegalArgumentException(
           "the page limit must be between 1 and " + MAX_LIMIT + ", was " + limit);
@@ -54,6 +58,16 @@ public record Scan(Position from, String prefix, int limit) {
     /** Checks the content type. */
     public Listed {
       MediaType.check(contentType);
+    }
+
+    /** Returns a copy with another value. */
+    public Listed withValue(Bytes other) {
+      return new Listed(key, version, other, contentType, timeToLive, fence);
+    }
+
+    /** Returns the approximate size. */
+    public int bytes() {
+      return key.length() + value.size();
     }
   }
 

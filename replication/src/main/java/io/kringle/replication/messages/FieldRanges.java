@@ -87,6 +87,11 @@ public final class FieldRanges {
         .map(reason -> "the prefix " + Names.abbreviate(prefix) + " " + reason);
   }
 
+  public static Optional<String> validateStart(String from) {
+    return Names.validatePrefix(from)
+        .map(reason -> "the start key " + Names.abbreviate(from) + " " + reason);
+  }
+
   public static Optional<String> validateTtl(Optional<Duration> timeToLive) {
     return timeToLive
         .filter(

@@ -1,11 +1,13 @@
 package io.kringle.replication.messages;
 
+import io.kringle.replication.KeyScan;
 import io.kringle.replication.Records;
 import io.kringle.replication.Scan;
 import io.kringle.replication.Versioned;
 import io.kringle.replication.Write;
 import io.kringle.replication.WriteOutcome;
 import io.kringle.ring.Added;
+import io.kringle.ring.Arc;
 import io.kringle.ring.Bytes;
 import io.kringle.ring.Id;
 import io.kringle.ring.Message;
@@ -56,12 +58,24 @@ public sealed interface RecordMessage extends ClientMessage {
     }
   }
 
-  /** Reads at most {@code limit} records after a position; see {@link Scan}. */
-  record ScanRequest(Id id, String key, String prefix, int limit)
+  /**
+   * Reads at most {@code limit} records after a position; see {@link Scan}.
+   *
+   * @param order asks for a {@link KeyPage} instead. A leader without a key index, such as one
+   *     before 0.5.0, ignores it
+   */
+  record ScanRequest(Id id, String key, String prefix, int limit, @Added Optional<InKeyOrder> order)
       implements RecordMessage, SentOnce {
     public ScanRequest {
       FieldRanges.require(FieldRanges.validatePrefix(prefix));
       Ranges.atLeast("a limit", 1, limit);
+    }
+  }
+
+  /** Asks for the keys from {@code from} on, with ids up to {@code to}; see {@link KeyScan}. */
+  record InKeyOrder(Id to, String from, boolean keysOnly, boolean countOnly) implements Message {
+    public InKeyOrder {
+      FieldRanges.require(FieldRanges.validateStart(from));
     }
   }
 
@@ -183,6 +197,28 @@ public sealed interface RecordMessage extends ClientMessage {
 
     public Scan.Page page() {
       return new Scan.Page(records, next.map(id -> new Scan.Position(id, nextKey)));
+    }
+  }
+
+  /**
+   * A leader's part of a page in key order.
+   *
+   * @param count the number of records, also if they were not requested
+   * @param end the end of the ids that the reply covers
+   * @param next the lowest key that the leader has not examined; empty if there is none
+   */
+  record KeyPage(List<Scan.Listed> records, int count, Id end, Optional<String> next)
+      implements RecordMessage, Reply {
+    public KeyPage {
+      records = List.copyOf(records);
+      Ranges.notNegative("a count", count);
+      FieldRanges.require(next.flatMap(FieldRanges::validateStart));
+    }
+
+    /** Whether this is a valid reply to a request for these ids and this start key. */
+    public boolean advances(Arc ids, String from) {
+      return (end.equals(ids.to()) || ids.canSplit(end))
+          && next.filter(key -> KeyScan.ORDER.compare(key, from) <= 0).isEmpty();
     }
   }
 

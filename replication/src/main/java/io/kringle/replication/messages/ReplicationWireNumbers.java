@@ -161,7 +161,9 @@ public final class ReplicationWireNumbers {
         .addCarried(339, BackupMessage.RowsWritten.class)
         .addCarried(340, LedgerMessage.DescribeLedger.class)
         .addCarried(341, LedgerMessage.LedgerSummary.class)
-        .add(342, Ledgers.Summary.class);
+        .add(342, Ledgers.Summary.class)
+        .add(343, RecordMessage.InKeyOrder.class)
+        .addCarried(344, RecordMessage.KeyPage.class);
     schema.allowFromClients(
         ClientMessage.Locate.class,
         WatchMessage.WatchRequest.class,

@@ -53,7 +53,7 @@ final class PageCollector {
     client.execute(
         at.id(),
         new RecordMessage.ScanRequest(
-            at.id(), at.key(), scan.prefix(), scan.limit() - found.size()),
+            at.id(), at.key(), scan.prefix(), scan.limit() - found.size(), Optional.empty()),
         timeout.minusNanos(node.world.now() - begin),
         this::take);
   }
@@ -87,7 +87,7 @@ final class PageCollector {
 
   private void take(Scan.Listed one) {
     found.add(one);
-    bytes += one.key().length() + one.value().size();
+    bytes += one.bytes();
   }
 
   private void end(Optional<Scan.Position> next) {

@@ -2,6 +2,7 @@ package io.kringle.replication.internal.operations;
 
 import io.kringle.Names;
 import io.kringle.replication.ArcStatus;
+import io.kringle.replication.KeyScan;
 import io.kringle.replication.Records;
 import io.kringle.replication.ReplicationConfig;
 import io.kringle.replication.Scan;
@@ -198,6 +199,21 @@ public final class RingRecords implements Records {
   }
 
   @Override
+  public void scan(KeyScan scan, Duration timeout, Consumer<Result<KeyScan.Page>> done) {
+    if (passes(ofScan(scan), done)) {
+      new KeyCollector(client, scan, timeout, done).collect();
+    }
+  }
+
+  @Override
+  public void count(String prefix, String from, Duration timeout, Consumer<Result<Long>> done) {
+    KeyScan scan = new KeyScan(prefix, from, Scan.MAX_LIMIT, true);
+    if (passes(ofScan(scan), done)) {
+      new ScanRounds(client, scan, true, () -> node.deadline(timeout), record -> {}).countAll(done);
+    }
+  }
+
+  @Override
   public Result<Watch> watch(WatchTarget what, WatchListener listener) {
     Optional<Failure> violation =
         what.isPrefix()
@@ -237,6 +253,12 @@ public final class RingRecords implements Records {
 
   private static Optional<Failure> ofKey(String key) {
     return FieldRanges.validateKey(key).map(RingRecords::invalid);
+  }
+
+  private static Optional<Failure> ofScan(KeyScan scan) {
+    return FieldRanges.validatePrefix(scan.prefix())
+        .or(() -> FieldRanges.validateStart(scan.from()))
+        .map(RingRecords::invalid);
   }
 
   private Optional<Failure> ofWrite(Write write) {

@@ -1,0 +1,55 @@
+package io.kringle.replication;
+
+import io.kringle.Names;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * A request for one page of records in key order. A full scan follows each page's {@code next}. It
+ * returns a record that exists throughout exactly once, whatever happens to the ring, and a record
+ * that is created or deleted meanwhile at most once.
+ *
+ * @param prefix the key prefix; empty matches all keys. Keys under {@link Names#INTERNAL} match
+ *     only a prefix that starts with it
+ * @param from the lowest key to return; empty starts at the first key with the prefix
+ * @param limit the maximum number of records, 1 to {@value Scan#MAX_LIMIT}
+ * @param keysOnly whether each record has a value of zero bytes in place of its own
+ */
+public record KeyScan(String prefix, String from, int limit, boolean keysOnly) {
+  /** The order of keys: by their bytes in UTF-8, which is the order of their code points. */
+  public static final Comparator<String> ORDER = KeyScan::compare;
+
+  /** Checks the limit. */
+  public KeyScan {
+    Scan.checkLimit(limit);
+  }
+
+  /** Whether a scan with this prefix lists a key. */
+  public static boolean matches(String prefix, String key) {
+    return key.startsWith(prefix)
+        && (!key.startsWith(Names.INTERNAL) || prefix.startsWith(Names.INTERNAL));
+  }
+
+  private static int compare(String a, String b) {
+    int common = Math.min(a.length(), b.length());
+    for (int i = 0; i < common; i++) {
+      if (a.charAt(i) != b.charAt(i)) {
+        return Integer.compare(a.codePointAt(i), b.codePointAt(i));
+      }
+    }
+    return Integer.compare(a.length(), b.length());
+  }
+
+  /**
+   * A page of records in key order.
+   *
+   * @param next the {@code from} of the next page, or empty after the last page. It has the prefix
+   *     and is above all keys of this page, but need not have a value
+   */
+  public record Page(List<Scan.Listed> records, Optional<String> next) {
+    public Page {
+      records = List.copyOf(records);
+    }
+  }
+}

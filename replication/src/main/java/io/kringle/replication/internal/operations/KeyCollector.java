@@ -1,0 +1,78 @@
+package io.kringle.replication.internal.operations;
+
+import io.kringle.replication.KeyScan;
+import io.kringle.replication.Scan;
+import io.kringle.ring.Bytes;
+import io.kringle.ring.Result;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+
+/**
+ * Assembles one page of a scan in key order, by merging the pages of all arcs. After the first
+ * round, it asks only those arcs again that may have further keys for this page.
+ *
+ * <p>Invariant: {@code found} has every reported record below {@code cut}, and fits a page.
+ */
+final class KeyCollector {
+  private final OperationClient client;
+  private final KeyScan scan;
+  private final ScanRounds rounds;
+  private final long lateAt;
+  private final Consumer<Result<KeyScan.Page>> done;
+  private final TreeMap<String, Scan.Listed> found = new TreeMap<>(KeyScan.ORDER);
+  private long bytes;
+
+  /** The lowest key that was dropped because the page was full. */
+  private Optional<String> cut = Optional.empty();
+
+  KeyCollector(
+      OperationClient client, KeyScan scan, Duration timeout, Consumer<Result<KeyScan.Page>> done) {
+    long deadline = client.node.deadline(timeout);
+    this.client = client;
+    this.scan = scan;
+    this.rounds = new ScanRounds(client, scan, false, () -> deadline, this::take);
+    this.lateAt = client.node.deadline(timeout.dividedBy(2));
+    this.done = done;
+  }
+
+  void collect() {
+    rounds.run(
+        this::mayPrecedeEnd, this::roundEnded, failure -> done.accept(Result.failed(failure)));
+  }
+
+  /** Whether a key could still be part of this page. */
+  private boolean mayPrecedeEnd(String key) {
+    boolean isFull = cut.isPresent() || found.size() == scan.limit();
+    return !isFull || KeyScan.ORDER.compare(key, found.lastKey()) <= 0;
+  }
+
+  private void take(Scan.Listed record) {
+    if (cut.filter(key -> KeyScan.ORDER.compare(record.key(), key) >= 0).isPresent()) {
+      return;
+    }
+    // A leader without an index sends the values in any case.
+    Scan.Listed listed = scan.keysOnly() ? record.withValue(Bytes.EMPTY) : record;
+    found.put(listed.key(), listed);
+    bytes += listed.bytes();
+    while (found.size() > scan.limit() || bytes > PageCollector.MAX_BYTES) {
+      Scan.Listed dropped = found.pollLastEntry().getValue();
+      bytes -= dropped.bytes();
+      cut = Optional.of(dropped.key());
+    }
+  }
+
+  private void roundEnded() {
+    Optional<String> unread = rounds.lowestUnread();
+    if (unread.filter(this::mayPrecedeEnd).isPresent() && client.node.world.now() < lateAt) {
+      collect();
+      return;
+    }
+    Optional<String> next = Stream.concat(unread.stream(), cut.stream()).min(KeyScan.ORDER);
+    List<Scan.Listed> records = List.copyOf(next.map(found::headMap).orElse(found).values());
+    done.accept(Result.ok(new KeyScan.Page(records, next)));
+  }
+}
