@@ -94,10 +94,19 @@ public interface KringleBuilder {
 
   /**
    * Sets up to 32 tags that describe the node to the other {@linkplain KringleMembers members},
-   * such as {@code gpu} or {@code zone=a}. Each tag has the form of a {@link #name}.
+   * such as {@code gpu} or {@code team=a}. Each tag has the form of a {@link #name}.
    */
   default KringleBuilder tags(String... tags) {
     return set("tags", List.of(tags));
+  }
+
+  /**
+   * Sets the zone: the group of nodes that may fail together with this one, such as an availability
+   * zone or a rack. The replicas of a record are placed in different zones. A zone has the form of
+   * a {@link #name}. By default, it is the host of the advertised address.
+   */
+  default KringleBuilder zone(String zone) {
+    return set("zone", zone);
   }
 
   /**

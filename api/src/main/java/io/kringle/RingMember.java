@@ -5,10 +5,10 @@ import java.util.List;
 /**
  * A node of the ring, with its name, tags, version and state.
  *
- * <p>Each node declares its own name, tags and version. They are checked for form but are not
+ * <p>Each node declares its own name, tags, version and zone. They are checked for form but are not
  * authenticated, so do not base access decisions on them. For a member that did not respond, they
- * are the last values that this node has seen, or else the default name, no tags and the version
- * {@code unknown}.
+ * are the last values that this node has seen, or else the default name, no tags, the default zone
+ * and the version {@code unknown}.
  *
  * @param id the position of the node on the ring, as 40 hexadecimal digits; unique
  * @param endpoint the address at which other nodes reach the node, as {@code host:port}
@@ -17,18 +17,30 @@ import java.util.List;
  * @param tags the setting {@code kringle.tags}, sorted and without duplicates
  * @param version the release of Kringle that the node runs
  * @param state what the node is doing
+ * @param zone the setting {@code kringle.zone}, by default the host of the endpoint; since 0.5.0
  */
 public record RingMember(
-    String id, String endpoint, String name, List<String> tags, String version, State state) {
-
+    String id,
+    String endpoint,
+    String name,
+    List<String> tags,
+    String version,
+    State state,
+    String zone) {
   /** Sorts and copies the tags. */
   public RingMember {
     tags = tags.stream().sorted().distinct().toList();
   }
 
+  /** Creates a member in the default zone, which is the host of its endpoint. */
+  public RingMember(
+      String id, String endpoint, String name, List<String> tags, String version, State state) {
+    this(id, endpoint, name, tags, version, state, endpoint.replaceAll("^\\[|]?:\\d+$", ""));
+  }
+
   /** Returns a copy with another state. */
   public RingMember withState(State newState) {
-    return new RingMember(id, endpoint, name, tags, version, newState);
+    return new RingMember(id, endpoint, name, tags, version, newState, zone);
   }
 
   /** The stages in the life of a member. */

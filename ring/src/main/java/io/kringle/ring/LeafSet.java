@@ -102,6 +102,11 @@ public final class LeafSet {
     return self;
   }
 
+  /** The maximum number of leaves on each side. */
+  public int perSide() {
+    return perSide;
+  }
+
   public List<Peer> clockwise() {
     return clockwise;
   }

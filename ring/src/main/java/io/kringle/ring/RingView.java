@@ -21,6 +21,14 @@ public interface RingView {
   /** Whether {@code peer} was recently found dead, and has not been heard from since. */
   boolean isFailed(Id peer);
 
+  /**
+   * Returns the zone of this node, a leaf or a recent leaf: the zone that it declared, or else its
+   * host. Empty for all nodes where zones are ignored, as in a public ring.
+   */
+  default String zoneOf(Peer peer) {
+    return "";
+  }
+
   /** Probes an unresponsive peer immediately, and drops it if it is dead. */
   void suspect(Peer peer);
 

@@ -111,8 +111,14 @@ final class NodeCommand implements Callable<Integer> {
       names = "--tag",
       paramLabel = "TAG",
       split = ",",
-      description = "Tag that describes the node, such as gpu or zone=a. May be repeated.")
+      description = "Tag that describes the node, such as gpu or team=a. May be repeated.")
   private List<String> tags = List.of();
+
+  @Option(
+      names = "--zone",
+      paramLabel = "ZONE",
+      description = "Zone or rack of the node. Replicas go to different zones. Default: the host.")
+  private Optional<String> zone = Optional.empty();
 
   @Option(
       names = "--insecure",
@@ -172,6 +178,7 @@ final class NodeCommand implements Callable<Integer> {
     floodScan.ifPresent(text -> settings.put("grpc.scan", text));
     id.ifPresent(text -> settings.put("id", text));
     name.ifPresent(text -> settings.put("name", text));
+    zone.ifPresent(text -> settings.put("zone", text));
     if (!tags.isEmpty()) {
       settings.put("tags", tags);
     }

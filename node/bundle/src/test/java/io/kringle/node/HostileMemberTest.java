@@ -41,7 +41,7 @@ class HostileMemberTest {
   private static final Peer SELF = peer("self");
   private static final Peer HONEST = peer("honest");
   private static final Peer LIAR = peer("liar");
-  private static final Profile UP = new Profile("", List.of(), "1", State.UP);
+  private static final Profile UP = new Profile("", List.of(), "1", State.UP, "");
 
   private final Simulation simulation = new Simulation(1, message -> message);
   private final List<World> worlds = new ArrayList<>();
@@ -53,7 +53,7 @@ class HostileMemberTest {
   }
 
   private static MemberReply reply(Peer self, State state, List<Peer> leaves) {
-    return new MemberReply(self, new Profile("", List.of(), "1", state), leaves, leaves);
+    return new MemberReply(self, new Profile("", List.of(), "1", state, ""), leaves, leaves);
   }
 
   private static <T> T fake(Class<T> type, BiFunction<String, Object[], Object> methods) {
@@ -133,7 +133,7 @@ class HostileMemberTest {
   @Test
   void malformedTextsAreReplacedOrDropped() {
     Profile profile =
-        new Profile("\033[2J", List.of("gpu", "a\nb", "x".repeat(65)), "1 OR 1", State.UP);
+        new Profile("\033[2J", List.of("gpu", "a\nb", "x".repeat(65)), "1 OR 1", State.UP, "");
 
     assertThat(profile.toMember(PEER))
         .isEqualTo(
@@ -144,7 +144,7 @@ class HostileMemberTest {
   @Test
   void oversizedListsAreRejected() {
     assertThatIllegalArgumentException()
-        .isThrownBy(() -> new Profile("a", Collections.nCopies(33, "tag"), "1", State.UP));
+        .isThrownBy(() -> new Profile("a", Collections.nCopies(33, "tag"), "1", State.UP, ""));
     assertThatIllegalArgumentException()
         .isThrownBy(
             () -> new MemberReply(PEER, Profile.UNKNOWN, Collections.nCopies(65, PEER), List.of()));

@@ -11,6 +11,7 @@ import io.kringle.node.spi.Arguments;
 import io.kringle.node.spi.Handlers;
 import io.kringle.node.spi.NodeContext;
 import io.kringle.node.spi.ProtocolStack;
+import io.kringle.ring.Endpoint;
 import io.kringle.ring.Id;
 import io.kringle.ring.Result;
 import java.time.Duration;
@@ -39,7 +40,7 @@ final class LiveMembers
   @Override
   public RingMember self() {
     return NodeMessage.Profile.of(context.member(), state())
-        .toMember(Id.ofHex(context.node().id()), context.node().endpoint());
+        .toMember(Id.ofHex(context.node().id()), Endpoint.parse(context.node().endpoint()));
   }
 
   private State state() {

@@ -7,6 +7,7 @@ import io.kringle.node.spi.ProtocolStack;
 import io.kringle.replication.ArcStatus;
 import io.kringle.ring.Added;
 import io.kringle.ring.Arc;
+import io.kringle.ring.Endpoint;
 import io.kringle.ring.Id;
 import io.kringle.ring.LeafSet;
 import io.kringle.ring.Message;
@@ -25,31 +26,38 @@ sealed interface NodeMessage extends Message {
    * A node's description of itself. A malformed text is replaced or dropped instead of rejected, so
    * that a later release may allow more characters.
    */
-  record Profile(String name, List<String> tags, String version, RingMember.State state) {
+  record Profile(
+      String name, List<String> tags, String version, RingMember.State state, @Added String zone) {
 
     /** Stands for a node that has never responded. */
-    static final Profile UNKNOWN = new Profile("", List.of(), "", RingMember.State.UNREACHABLE);
+    static final Profile UNKNOWN = new Profile("", List.of(), "", RingMember.State.UNREACHABLE, "");
 
     public Profile {
       tags = List.copyOf(Ranges.atMost("tags", MemberSettings.MAX_TAGS, tags));
     }
 
     static Profile of(MemberSettings settings, RingMember.State state) {
-      return new Profile(settings.name().orElse(""), settings.tags(), Release.VERSION, state);
+      return new Profile(
+          settings.name().orElse(""),
+          settings.tags(),
+          Release.VERSION,
+          state,
+          settings.zone().orElse(""));
     }
 
     RingMember toMember(Peer peer) {
-      return toMember(peer.id(), peer.endpoint().toString());
+      return toMember(peer.id(), peer.endpoint());
     }
 
-    RingMember toMember(Id id, String endpoint) {
+    RingMember toMember(Id id, Endpoint endpoint) {
       return new RingMember(
           id.toString(),
-          endpoint,
+          endpoint.toString(),
           MemberSettings.isWord(name) ? name : MemberSettings.defaultName(id),
           tags.stream().filter(MemberSettings::isWord).toList(),
           MemberSettings.isWord(version) ? version : Release.UNKNOWN,
-          state);
+          state,
+          MemberSettings.isWord(zone) ? zone : endpoint.host());
     }
   }
 

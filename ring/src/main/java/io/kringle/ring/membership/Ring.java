@@ -36,6 +36,8 @@ public final class Ring implements Membership {
   private final LeafUpdater updater;
   private final OtherRings otherRings;
   private final LeafReporter reporter;
+  private final String zone;
+  private final PeerZones zones = new PeerZones();
 
   /** Creates a node outside any ring. Updates {@code remembered}, the peers of earlier runs. */
   public Ring(World world, RingConfig config, Peer self, RememberedPeers remembered) {
@@ -55,11 +57,13 @@ public final class Ring implements Membership {
       int maxLeavesPerSubnet) {
     this.self = self;
     this.remembered = remembered;
+    this.zone = config.zone();
     traffic = new LeafTraffic(world);
     failedPeers = new FailedPeers(config.probe().rememberDead());
     leafSet =
         new LiveLeafSet(
             world, config, LeafSet.alone(self, config.leafSetSize(), maxLeavesPerSubnet));
+    zones.heard(self, zone, leafSet.leaves());
     probes = new Probes(world, config, traffic, this::probe, this::unanswered);
     gossip = new Gossip(world, config, traffic, probes, leafSet, failedPeers);
     FailureDetector detector =
@@ -104,7 +108,7 @@ public final class Ring implements Membership {
   }
 
   private RingMessage.Probe probe() {
-    return new RingMessage.Probe(isActive(), leafSet().peers());
+    return new RingMessage.Probe(isActive(), leafSet().peers(), zone);
   }
 
   /** Creates a ring with only this node, which is active on return. */
@@ -217,9 +221,11 @@ public final class Ring implements Membership {
     } else if (message instanceof RingMessage.JoinReply reply) {
       onJoinReply(from, reply);
     } else if (message instanceof RingMessage.Probe probe) {
+      zones.heard(from, probe.zone(), leafSet());
       updater.onProbe(from, probe);
-      traffic.send(from, new RingMessage.ProbeReply(isActive(), leafSet().peers()));
+      traffic.send(from, new RingMessage.ProbeReply(isActive(), leafSet().peers(), zone));
     } else if (message instanceof RingMessage.ProbeReply reply) {
+      zones.heard(from, reply.zone(), leafSet());
       updater.onProbeReply(from, reply);
     } else if (message instanceof RingMessage.Heartbeat beat) {
       updater.onHeartbeat(from, beat);
@@ -391,6 +397,12 @@ public final class Ring implements Membership {
   @Override
   public boolean isFailed(Id peer) {
     return failedPeers.find(peer).isPresent() && !leafSet().contains(peer);
+  }
+
+  /** In a public ring, an attacker who declared a zone of its own would attract replicas. */
+  @Override
+  public String zoneOf(Peer peer) {
+    return leafSet().isLimited() ? "" : zones.of(peer);
   }
 
   @Override

@@ -16,6 +16,7 @@ import java.time.Duration;
  * @param heartbeat the maximum interval between two messages to the predecessor
  * @param joinTimeout how long a node tries to join
  * @param resumeAlone how long a restarted node searches for its ring before it serves alone
+ * @param zone the zone that this node declares; empty for its host
  */
 public record RingConfig(
     int leafSetSize,
@@ -23,7 +24,8 @@ public record RingConfig(
     Probe probe,
     Duration joinTimeout,
     Duration resumeAlone,
-    PartitionHealing partitionHealing) {
+    PartitionHealing partitionHealing,
+    String zone) {
   private static final int MAX_LEAF_SET = 64;
 
   /** The allowed delay of a heartbeat, as a multiple of {@link Probe#timeout}. */
@@ -32,7 +34,7 @@ public record RingConfig(
   /** The defaults of {@code reference.conf}. */
   public static final RingConfig DEFAULT =
       SettingsReader.defaults(
-          "ring.", RingConfig.class, SettingsReader.REFERENCE.getDuration("start-timeout"));
+          "ring.", RingConfig.class, SettingsReader.REFERENCE.getDuration("start-timeout"), "");
 
   public RingConfig {
     require(
@@ -84,11 +86,17 @@ public record RingConfig(
   }
 
   public RingConfig withJoinTimeout(Duration timeout) {
-    return new RingConfig(leafSetSize, heartbeat, probe, timeout, resumeAlone, partitionHealing);
+    return new RingConfig(
+        leafSetSize, heartbeat, probe, timeout, resumeAlone, partitionHealing, zone);
   }
 
   public RingConfig withResumeAlone(Duration time) {
-    return new RingConfig(leafSetSize, heartbeat, probe, joinTimeout, time, partitionHealing);
+    return new RingConfig(leafSetSize, heartbeat, probe, joinTimeout, time, partitionHealing, zone);
+  }
+
+  public RingConfig withZone(String name) {
+    return new RingConfig(
+        leafSetSize, heartbeat, probe, joinTimeout, resumeAlone, partitionHealing, name);
   }
 
   /** Returns how long a successor may be silent before it is probed. */

@@ -76,15 +76,16 @@ public sealed interface RingMessage extends Message {
    *
    * @param active whether the sender serves its arc; if not, it is announcing itself to all its
    *     leaves
+   * @param zone the zone that the sender declares, unchecked; empty for its host
    */
-  record Probe(boolean active, List<Peer> leaves) implements RingMessage {
+  record Probe(boolean active, List<Peer> leaves, @Added String zone) implements RingMessage {
     public Probe {
       leaves = Ranges.atMost("leaves", MAX_PEERS, leaves);
     }
   }
 
   /** The reply to a {@link Probe}, with the same fields. */
-  record ProbeReply(boolean active, List<Peer> leaves) implements RingMessage {
+  record ProbeReply(boolean active, List<Peer> leaves, @Added String zone) implements RingMessage {
     public ProbeReply {
       leaves = Ranges.atMost("leaves", MAX_PEERS, leaves);
     }

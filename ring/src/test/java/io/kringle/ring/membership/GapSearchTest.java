@@ -35,7 +35,7 @@ class GapSearchTest {
     ring.create(Id.ofKey("a ring"));
     for (int i = first; i <= last; i++) {
       if (i != 0) {
-        ring.received(at(i), new Probe(false, List.of()));
+        ring.received(at(i), new Probe(false, List.of(), ""));
       }
     }
     ring.checkInvariants();
@@ -47,7 +47,7 @@ class GapSearchTest {
     activeWithLeaves(1, 8);
     world.pass(SECOND);
     assertThat(world.take(IN_THE_GAP, Probe.class)).isNotEmpty();
-    ring.received(IN_THE_GAP, new ProbeReply(true, List.of()));
+    ring.received(IN_THE_GAP, new ProbeReply(true, List.of(), ""));
     assertThat(ring.leafSet().predecessor()).isEqualTo(IN_THE_GAP);
     ring.checkInvariants();
   }
@@ -69,7 +69,7 @@ class GapSearchTest {
       // The dead are forgotten by then, so each mention is news.
       remembered.reached(IN_THE_GAP);
       for (int i = 1; i <= 8; i++) {
-        ring.received(at(i), new ProbeReply(true, List.of()));
+        ring.received(at(i), new ProbeReply(true, List.of(), ""));
       }
       boolean asked = !world.take(IN_THE_GAP, Probe.class).isEmpty();
       looks += asked ? 1 : 0;

@@ -27,7 +27,7 @@ abstract class OneNode {
   void activeWith(Peer... leaves) {
     ring.create(RING_ID);
     for (Peer leaf : leaves) {
-      ring.received(leaf, new Probe(false, List.of()));
+      ring.received(leaf, new Probe(false, List.of(), ""));
     }
     assertThat(ring.leafSet().peers()).containsExactlyInAnyOrder(leaves);
     forget(leaves);

@@ -115,9 +115,9 @@ class RingFailureTest extends OneNode {
     ring.unreachable(NEAR, "connection reset");
     ring.unreachable(NEAR, "connection refused");
     forget(NEAR);
-    ring.received(FAR, new ProbeReply(true, List.of(NEAR)));
+    ring.received(FAR, new ProbeReply(true, List.of(NEAR), ""));
     assertThat(world.take(NEAR, Probe.class)).isEmpty();
-    ring.received(NEAR, new Probe(false, List.of()));
+    ring.received(NEAR, new Probe(false, List.of(), ""));
     assertThat(ring.isFailed(NEAR.id())).isFalse();
     assertThat(ring.leafSet().contains(NEAR.id())).isTrue();
   }
@@ -137,21 +137,21 @@ class RingFailureTest extends OneNode {
     activeWith(NEAR, FAR);
     ring.received(FAR, new Heartbeat(0));
     world.pass(Duration.ofSeconds(14));
-    ring.received(NEAR, new ProbeReply(true, List.of(SELF)));
+    ring.received(NEAR, new ProbeReply(true, List.of(SELF), ""));
     assertThat(ring.probing()).isZero();
     while (ring.probing() == 0) {
       world.pass(Duration.ofMillis(100));
       ring.received(NEAR, new Heartbeat(0));
     }
-    ring.received(FAR, new ProbeReply(true, List.of(SELF, NEAR)));
-    ring.received(NEAR, new ProbeReply(true, List.of(SELF, FAR)));
+    ring.received(FAR, new ProbeReply(true, List.of(SELF, NEAR), ""));
+    ring.received(NEAR, new ProbeReply(true, List.of(SELF, FAR), ""));
     assertThat(ring.probing()).isZero();
     world.pass(RingConfig.DEFAULT.silence().minusMillis(100));
-    ring.received(NEAR, new ProbeReply(true, List.of(SELF)));
+    ring.received(NEAR, new ProbeReply(true, List.of(SELF), ""));
     assertThat(ring.probing()).as("it spoke up not long ago").isZero();
     forget(FAR);
     world.pass(Duration.ofMillis(200));
-    ring.received(NEAR, new ProbeReply(true, List.of(SELF)));
+    ring.received(NEAR, new ProbeReply(true, List.of(SELF), ""));
     assertThat(world.take(FAR, Probe.class)).hasSize(1);
   }
 
@@ -162,8 +162,8 @@ class RingFailureTest extends OneNode {
     uneven.create(RING_ID);
     List<Peer> clockwise = at(0xa0, 0xa3, 0xab, 0xac, 0xad, 0xae, 0xb0, 0xc6);
     List<Peer> counterClockwise = at(0x94, 0x81, 0x7d, 0x6f, 0x38, 0x00, 0xde, 0xdc);
-    clockwise.forEach(leaf -> uneven.received(leaf, new Probe(false, List.of(self))));
-    counterClockwise.forEach(leaf -> uneven.received(leaf, new Probe(false, List.of(self))));
+    clockwise.forEach(leaf -> uneven.received(leaf, new Probe(false, List.of(self), "")));
+    counterClockwise.forEach(leaf -> uneven.received(leaf, new Probe(false, List.of(self), "")));
     assertThat(uneven.leafSet().clockwise()).isEqualTo(clockwise);
     assertThat(uneven.leafSet().counterClockwise()).isEqualTo(counterClockwise);
     world.pass(RingConfig.DEFAULT.silence().plusMillis(1));
@@ -171,7 +171,7 @@ class RingFailureTest extends OneNode {
     forget(at(0x38));
     List<Peer> known = new ArrayList<>(at(0x9a, 0xa0, 0xa3, 0xab, 0xac, 0xad, 0xae, 0xb0));
     known.addAll(at(0x81, 0x7d, 0x6f, 0x00, 0xde, 0xdc, 0xda, 0xd4));
-    uneven.received(at(0x94), new ProbeReply(true, known));
+    uneven.received(at(0x94), new ProbeReply(true, known, ""));
 
     assertThat(world.take(at(0x38), Probe.class)).hasSize(1);
   }

@@ -78,7 +78,7 @@ class RingJoinTest extends OneNode {
     ring.received(claimant, request(claimant));
     assertThat(world.take(claimant, Message.class)).isEmpty();
     assertThat(world.take(NEAR, Probe.class)).hasSize(1);
-    ring.received(NEAR, new ProbeReply(true, List.of()));
+    ring.received(NEAR, new ProbeReply(true, List.of(), ""));
     JoinRefused refused = world.take(claimant, JoinRefused.class).get(0);
     assertThat(refused.permanent()).isTrue();
     assertThat(refused.reason()).contains(NEAR.id().toString(), NEAR.endpoint().toString());
@@ -99,10 +99,10 @@ class RingJoinTest extends OneNode {
     ring.join(List.of(FAR.endpoint()), outcomes::add);
     assertThat(world.take(FAR, JoinRequest.class)).hasSize(1);
     ring.received(FAR, new JoinReply(RING_ID, List.of(NEAR), List.of()));
-    assertThat(world.take(FAR, Probe.class)).containsExactly(new Probe(false, List.of()));
-    ring.received(FAR, new ProbeReply(true, List.of(NEAR)));
+    assertThat(world.take(FAR, Probe.class)).containsExactly(new Probe(false, List.of(), ""));
+    ring.received(FAR, new ProbeReply(true, List.of(NEAR), ""));
     assertThat(ring.isActive()).isFalse();
-    ring.received(NEAR, new ProbeReply(true, List.of(FAR)));
+    ring.received(NEAR, new ProbeReply(true, List.of(FAR), ""));
     assertThat(ring.isActive()).isTrue();
     assertThat(outcomes).containsExactly(Result.ok(RING_ID));
     world.pass(Duration.ofMinutes(1));
@@ -113,10 +113,10 @@ class RingJoinTest extends OneNode {
   void theProbeOfAPeerThatDoesNotKnowTheNewcomerYetIsNoAnswerToItsOwn() {
     ring.join(List.of(FAR.endpoint()), outcomes::add);
     ring.received(FAR, new JoinReply(RING_ID, List.of(NEAR), List.of()));
-    ring.received(NEAR, new ProbeReply(true, List.of(SELF, FAR)));
-    ring.received(FAR, new Probe(true, List.of(NEAR)));
+    ring.received(NEAR, new ProbeReply(true, List.of(SELF, FAR), ""));
+    ring.received(FAR, new Probe(true, List.of(NEAR), ""));
     assertThat(ring.isActive()).isFalse();
-    ring.received(FAR, new Probe(true, List.of(NEAR, SELF)));
+    ring.received(FAR, new Probe(true, List.of(NEAR, SELF), ""));
     assertThat(ring.isActive()).isTrue();
   }
 
@@ -208,7 +208,7 @@ class RingJoinTest extends OneNode {
     Ring limited = new Ring(world, RingConfig.DEFAULT, SELF, new RememberedPeers(), 2);
     limited.create(RING_ID);
     for (int id : new int[] {1_050, 1_202}) {
-      limited.received(inOneNetwork(id), new Probe(true, List.of()));
+      limited.received(inOneNetwork(id), new Probe(true, List.of(), ""));
     }
     Peer third = inOneNetwork(1_001);
     limited.received(third, request(third));
@@ -236,10 +236,10 @@ class RingJoinTest extends OneNode {
     Ring limited = new Ring(world, RingConfig.DEFAULT, SELF, new RememberedPeers(), 2);
     limited.create(RING_ID);
     for (int id : new int[] {1_101, 901, 1_202, 1_303}) {
-      limited.received(inOneNetwork(id), new Probe(true, List.of()));
+      limited.received(inOneNetwork(id), new Probe(true, List.of(), ""));
     }
     assertThat(limited.leafSet().peers()).containsExactly(inOneNetwork(1_101), inOneNetwork(901));
-    limited.received(inOneNetwork(1_001), new Probe(true, List.of()));
+    limited.received(inOneNetwork(1_001), new Probe(true, List.of(), ""));
     assertThat(limited.leafSet().successor()).isEqualTo(inOneNetwork(1_001));
     assertThat(limited.leafSet().peers()).hasSize(2);
   }

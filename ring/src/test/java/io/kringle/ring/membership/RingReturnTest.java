@@ -72,7 +72,7 @@ class RingReturnTest extends OneNode {
   @Test
   void aPeerThatProbesANodeThatLooksForItsRingIsAskedTheWay() {
     ring.resume(RING_ID, List.of(), outcomes::add);
-    ring.received(NEAR, new Probe(true, List.of()));
+    ring.received(NEAR, new Probe(true, List.of(), ""));
     assertThat(world.take(NEAR, Message.class)).singleElement().isInstanceOf(JoinRequest.class);
   }
 
@@ -124,7 +124,7 @@ class RingReturnTest extends OneNode {
         .singleElement()
         .asString()
         .contains(FAR.endpoint().toString(), "ring id mismatch");
-    ring.received(FAR, new RingMessage.Probe(true, List.of()));
+    ring.received(FAR, new RingMessage.Probe(true, List.of(), ""));
     assertThat(ring.otherRings()).isEmpty();
   }
 
@@ -156,7 +156,7 @@ class RingReturnTest extends OneNode {
     int asked = 0;
     for (int second = 0; second < 600; second++) {
       for (Peer leaf : leaves) {
-        few.received(leaf, new ProbeReply(true, List.of(SELF)));
+        few.received(leaf, new ProbeReply(true, List.of(SELF), ""));
       }
       world.pass(Duration.ofSeconds(1));
       if (!world.take(FAR, JoinRequest.class).isEmpty()) {

@@ -28,10 +28,10 @@ class RingTest extends OneNode {
   @Test
   void aPeerThatIsMerelyMentionedIsProbedAndBecomesALeafOnlyByAnswering() {
     activeWith(NEAR);
-    ring.received(NEAR, new ProbeReply(true, List.of(FAR)));
+    ring.received(NEAR, new ProbeReply(true, List.of(FAR), ""));
     assertThat(ring.leafSet().contains(FAR.id())).isFalse();
     assertThat(world.take(FAR, Probe.class)).hasSize(1);
-    ring.received(FAR, new ProbeReply(true, List.of()));
+    ring.received(FAR, new ProbeReply(true, List.of(), ""));
     assertThat(ring.leafSet().contains(FAR.id())).isTrue();
     assertThat(ring.probing()).isZero();
   }
@@ -39,9 +39,9 @@ class RingTest extends OneNode {
   @Test
   void aProbeIsAnsweredWithTheLeaves() {
     activeWith(NEAR);
-    ring.received(FAR, new Probe(true, List.of()));
+    ring.received(FAR, new Probe(true, List.of(), ""));
     assertThat(world.take(FAR, ProbeReply.class)).hasSize(1);
-    ring.received(FAR, new Probe(true, List.of()));
+    ring.received(FAR, new Probe(true, List.of(), ""));
     assertThat(world.take(FAR, ProbeReply.class).get(0).leaves())
         .containsExactlyInAnyOrder(NEAR, FAR);
   }
@@ -70,7 +70,7 @@ class RingTest extends OneNode {
           }
         });
     Peer reborn = new Peer(NEAR.id(), NEAR.endpoint(), 2);
-    ring.received(reborn, new Probe(false, List.of()));
+    ring.received(reborn, new Probe(false, List.of(), ""));
     assertThat(ring.leafSet().peers()).containsExactly(reborn);
     assertThat(heard).containsExactly("departed 1 false", "arrived 2");
   }
@@ -80,7 +80,7 @@ class RingTest extends OneNode {
     activeWith(NEAR);
     ring.suspect(NEAR);
     Peer reborn = new Peer(NEAR.id(), NEAR.endpoint(), 2);
-    ring.received(reborn, new ProbeReply(false, List.of()));
+    ring.received(reborn, new ProbeReply(false, List.of(), ""));
     assertThat(ring.leafSet().peers()).containsExactly(reborn);
     assertThat(ring.probing()).isZero();
     world.pass(Duration.ofSeconds(1));
@@ -91,7 +91,7 @@ class RingTest extends OneNode {
   void theProbeOfAnyPeerEndsTheOneThatAnActiveNodeHasForIt() {
     activeWith(NEAR);
     ring.suspect(NEAR);
-    ring.received(NEAR, new Probe(true, List.of()));
+    ring.received(NEAR, new Probe(true, List.of(), ""));
     assertThat(ring.probing()).isZero();
     forget(NEAR);
     world.pass(Duration.ofSeconds(5));
@@ -105,7 +105,7 @@ class RingTest extends OneNode {
     for (int second = 0; second < 60; second++) {
       world.pass(Duration.ofSeconds(1));
       heartbeats += world.take(NEAR, Heartbeat.class).size();
-      ring.received(NEAR, new ProbeReply(true, List.of(SELF)));
+      ring.received(NEAR, new ProbeReply(true, List.of(SELF), ""));
     }
     assertThat(heartbeats).isBetween(3, 4);
     assertThat(ring.probing()).isZero();
@@ -145,7 +145,7 @@ class RingTest extends OneNode {
     assertThat(world.take(FAR, Leaving.class)).hasSize(1);
     assertThat(done).isEmpty();
     forget(NEAR, FAR);
-    ring.received(NEAR, new Probe(true, List.of()));
+    ring.received(NEAR, new Probe(true, List.of(), ""));
     world.pass(Duration.ofMinutes(1));
     assertThat(done).containsExactly("left");
     assertThat(world.take(NEAR, Message.class)).isEmpty();
@@ -157,7 +157,7 @@ class RingTest extends OneNode {
     activeWith(NEAR, FAR);
     Peer between = Ids.peer(Ids.id(1050));
     ring.suspect(between);
-    ring.received(between, new ProbeReply(true, List.of()));
+    ring.received(between, new ProbeReply(true, List.of(), ""));
     ring.leave(() -> {});
     forget(NEAR, FAR, between);
     world.pass(Duration.ofSeconds(1));
@@ -183,8 +183,8 @@ class RingTest extends OneNode {
             new JoinReply(RING_ID, List.of(FAR), List.of()),
             new JoinRefused(false, "later"),
             new RingMessage.AwaitingQuorum(3),
-            new Probe(true, List.of(FAR)),
-            new ProbeReply(true, List.of(FAR)),
+            new Probe(true, List.of(FAR), ""),
+            new ProbeReply(true, List.of(FAR), ""),
             new Heartbeat(0),
             new Failed(List.of(FAR)),
             new Suspected(FAR),

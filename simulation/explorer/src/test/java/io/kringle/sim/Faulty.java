@@ -77,7 +77,7 @@ public final class Faulty {
           @Override
           public boolean send(Peer to, Message message) {
             if (message instanceof RingMessage.Probe probe && !probe.active()) {
-              RingMessage answer = new RingMessage.ProbeReply(true, List.of());
+              RingMessage answer = new RingMessage.ProbeReply(true, List.of(), "");
               after(Duration.ZERO, () -> node.get().received(to, answer));
             }
             return super.send(to, message);

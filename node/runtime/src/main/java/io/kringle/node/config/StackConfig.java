@@ -1,6 +1,7 @@
 package io.kringle.node.config;
 
 import io.kringle.node.spi.FeatureSettings;
+import io.kringle.node.spi.MemberSettings;
 import io.kringle.replication.ReplicationConfig;
 import io.kringle.ring.membership.RingConfig;
 import io.kringle.ring.nat.NatConfig;
@@ -50,8 +51,9 @@ public record StackConfig(
   /** Returns the layers' settings with the node-wide settings applied. */
   public static StackConfig of(NodeConfig node) {
     StackConfig layers = node.layers();
+    String zone = layers.features.get(MemberSettings.class).zone().orElse("");
     return new StackConfig(
-        layers.ring.withJoinTimeout(node.startTimeout()),
+        layers.ring.withJoinTimeout(node.startTimeout()).withZone(zone),
         layers.routing,
         layers.replication.with(node.replicas(), stop(node)),
         layers.features,
@@ -64,6 +66,12 @@ public record StackConfig(
   public StackConfig withResumeAlone(Duration time) {
     return new StackConfig(
         ring.withResumeAlone(time), routing, replication, features, defence, nat, relay);
+  }
+
+  /** Returns a copy for a node in another zone. */
+  public StackConfig withZone(String zone) {
+    return new StackConfig(
+        ring.withZone(zone), routing, replication, features, defence, nat, relay);
   }
 
   /** Returns a copy with another protection against hostile nodes. */

@@ -3,33 +3,31 @@ package io.kringle.node.spi;
 import io.kringle.Names;
 import io.kringle.ring.Id;
 import io.kringle.ring.SettingRules;
+import io.kringle.ring.placement.Zones;
 import java.util.List;
 import java.util.Optional;
-import java.util.regex.Pattern;
 
-/** The settings {@code kringle.name} and {@code kringle.tags}, by which a node describes itself. */
-public record MemberSettings(Optional<String> name, List<String> tags) {
+/** The settings {@code name}, {@code tags} and {@code zone}, by which a node describes itself. */
+public record MemberSettings(Optional<String> name, List<String> tags, Optional<String> zone) {
 
   /** The maximum number of tags of a node. */
   public static final int MAX_TAGS = 32;
-
-  /** The same form as names and tags in node certificates; safe in logs, terminals and URLs. */
-  private static final Pattern WORD = Pattern.compile("[A-Za-z0-9._=:-]{1,64}");
 
   private static final int DEFAULT_NAME_LENGTH = 8;
 
   /** Validates the settings, and sorts the tags. */
   public MemberSettings {
     name.ifPresent(text -> requireWord("name", "must have", text));
+    zone.ifPresent(text -> requireWord("zone", "must have", text));
     tags.forEach(tag -> requireWord("tags", "must each have", tag));
     tags = tags.stream().sorted().distinct().toList();
     SettingRules.require(
         tags.size() <= MAX_TAGS, "tags", "must be at most " + MAX_TAGS, tags.size());
   }
 
-  /** Returns whether a text is valid as a name or tag. */
+  /** Returns whether a text is valid as a name, tag or zone, as in node certificates. */
   public static boolean isWord(String text) {
-    return WORD.matcher(text).matches();
+    return Zones.isName(text);
   }
 
   /** Returns the name of a node that has no configured name. */

@@ -40,7 +40,7 @@ final class HostileJoinHandler {
     }
     boolean isFooled = message instanceof RingMessage && colluders.isNewcomer(from);
     if (isFooled && message instanceof Probe) {
-      answer(from, new ProbeReply(true, neighbours(from)));
+      answer(from, new ProbeReply(true, neighbours(from), ""));
     }
     return isFooled;
   }
