@@ -20,8 +20,8 @@ import java.time.Duration;
  *     500 ms; a failover waits for the lease to end
  * @param tombstoneAge the minimum lifetime of a tombstone; at most 100 years
  * @param auditEvery the mean interval between comparisons of an arc's replicas
- * @param mergeAfter how long adjacent arcs must have had the same leader before they merge; zero
- *     disables merging
+ * @param mergeAfter how long the arcs of a node that has left or failed stay separate before they
+ *     merge with their neighbours; zero disables merging
  * @param log the log retention for lagging members
  * @param transfer the limits of snapshot transfers
  */

@@ -164,6 +164,7 @@ public final class Replication {
     hasStarted = true;
     server.listen();
     node.ring.listen(new RingObserver(node, groups, fencing));
+    node.ring.listen(merger);
     spaceMonitor.start();
     node.world.after(TICK, this::tick);
   }

@@ -90,6 +90,32 @@ final class MergeTest {
     expectFilled(cluster, 40);
   }
 
+  /** Merged a minute later, they would interrupt the first load and its compiled code. */
+  @Test
+  void arcsLeftOverFromFormationMergePromptly() {
+    Cluster cluster = new Cluster(1, ReplicationConfig.DEFAULT);
+    cluster.grow(3);
+    assertThat(cluster.settles(SETTLING)).as(cluster::describe).isTrue();
+
+    cluster.run(Duration.ofSeconds(5));
+
+    assertThat(cluster.leaders()).as(cluster::describe).hasSize(3);
+  }
+
+  @Test
+  void arcsOfADepartedNodeStaySeparateUntilMergeAfter() {
+    Cluster cluster = new Cluster(1, ReplicationConfig.DEFAULT);
+    cluster.grow(5);
+    awaitOneArcEach(cluster);
+    cluster.node(2).leave();
+    cluster.run(() -> !cluster.node(2).up, SETTLING);
+
+    cluster.run(ReplicationConfig.DEFAULT.mergeAfter().dividedBy(2));
+
+    assertThat(cluster.leaders()).as(cluster::describe).hasSize(6);
+    awaitOneArcEach(cluster);
+  }
+
   /** {@code -Dkringle.test.comings=1000}: so many nodes come, and as many go, in order or not. */
   @Test
   void howeverManyComeAndGoEachNodeEndsWithOneArc() {

@@ -10,25 +10,41 @@ import io.kringle.replication.messages.Configuration;
 import io.kringle.replication.messages.RecoveryFence;
 import io.kringle.ring.Arc;
 import io.kringle.ring.Peer;
+import io.kringle.ring.RingListener;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 
 /**
- * Finds adjacent arcs that this node leads and can merge, as happens after a node has left the
- * ring. It merges one pair at a time, and only after both arcs have been stable for a while, so
- * that a flapping node does not cause constant merges and splits.
+ * Finds adjacent arcs that this node leads and can merge, as happens after a node has joined or
+ * left the ring. It merges one pair at a time.
+ *
+ * <p>After a neighbour has departed, arcs must be stable for {@code merge-after}, so that a
+ * flapping node does not cause constant merges and splits. Otherwise they merge promptly. A merge
+ * includes an election, and the first election under load makes the JVM discard the compiled write
+ * path, so the arcs left over from a ring's formation must be gone before that code is compiled.
  */
-public final class Merger {
+public final class Merger implements RingListener {
+  /** How long arcs must be stable if no neighbour has departed recently. */
+  private static final Duration PROMPT_DELAY = Duration.ofSeconds(1);
+
   /** An upper bound on the generations that a merge uses. */
   private static final int MAX_CHANGES = 8;
 
   private final ReplicationContext node;
   private final RaftGroups groups;
   private Optional<MergeAttempt> inFlight = Optional.empty();
+  private OptionalLong departedAt = OptionalLong.empty();
 
   public Merger(ReplicationContext node, RaftGroups groups) {
     this.node = node;
     this.groups = groups;
+  }
+
+  @Override
+  public void departed(Peer peer, boolean inherited) {
+    departedAt = OptionalLong.of(node.world.now());
   }
 
   public void check() {
@@ -74,11 +90,18 @@ public final class Merger {
     Replica replica = group.replica;
     return leadership.isPresent()
         && leadership.get().mayPropose()
-        && leadership.get().settledFor().compareTo(node.config.mergeAfter()) >= 0
+        && leadership.get().settledFor().compareTo(delay()) >= 0
         && replica.configurations.latestIndex() <= replica.commit()
         && replica.configuration().learners().isEmpty()
         && replica.configuration().voters().stream()
             .allMatch(voter -> node.isSelf(voter) || isReady(leadership.get(), voter));
+  }
+
+  private Duration delay() {
+    Duration configured = node.config.mergeAfter();
+    boolean mayReturn =
+        departedAt.isPresent() && node.world.now() - departedAt.getAsLong() < configured.toNanos();
+    return mayReturn || configured.compareTo(PROMPT_DELAY) < 0 ? configured : PROMPT_DELAY;
   }
 
   private boolean isReady(Leadership leadership, Peer voter) {
