@@ -73,15 +73,23 @@ public interface KringleMap<V> {
   /** Reads up to 4 096 keys, and returns the results in the order of the keys. */
   KringleFuture<List<KeyResult<MapEntry<V>>>> getAll(Collection<String> keys);
 
+  /** Reads one page of the keys with a prefix; see {@link #scan(ScanOptions)}. */
+  default KringleFuture<MapPage<V>> scan(Optional<String> after, String prefix, int limit) {
+    return scan(new ScanOptions(prefix, "", after, limit));
+  }
+
   /**
-   * Reads one page of the keys that have a value. A complete scan visits all keys of the store,
-   * including those of other maps, but transfers only the matches.
+   * Reads one page of the keys that have a value, in ascending order of their UTF-8 bytes.
    *
-   * @param after the {@link MapPage#next} cursor of the previous page; empty for the first page
-   * @param prefix the key prefix; empty for all keys of this map
-   * @param limit the maximum number of entries on the page, 1 to 1 000
+   * @param options their prefix and start key are relative to this map
    */
-  KringleFuture<MapPage<V>> scan(Optional<String> after, String prefix, int limit);
+  KringleFuture<MapPage<V>> scan(ScanOptions options);
+
+  /** Reads one page like {@link #scan(ScanOptions)}, without transferring the values. */
+  KringleFuture<KeyPage> scanKeys(ScanOptions options);
+
+  /** Counts the keys with a prefix, or all keys of this map if the prefix is empty. */
+  KringleFuture<Long> count(String prefix);
 
   /** Performs an action, which may block, for each entry in turn, and returns their number. */
   KringleFuture<Long> forEach(Consumer<MapEntry<V>> action);
@@ -129,11 +137,15 @@ public interface KringleMap<V> {
   KringleFuture<WriteResult> deleteIfVersion(String key, long version);
 
   /**
-   * Deletes all values, page by page, and returns their number. This costs a complete {@link #scan}
-   * and is not atomic: a value that is written meanwhile may survive. After a failure some values
-   * may remain, and the call can be repeated.
+   * Deletes the keys with a prefix, or all keys of this map if the prefix is empty, and returns
+   * their number. This is not atomic; see {@link KringleStore#deleteByPrefix}.
    */
-  KringleFuture<Long> clear();
+  KringleFuture<Long> deleteByPrefix(String prefix);
+
+  /** Deletes all values like {@link #deleteByPrefix}, and returns their number. */
+  default KringleFuture<Long> clear() {
+    return deleteByPrefix("");
+  }
 
   /**
    * Atomically updates a value, like {@link KringleStore#update}. With a JSON codec, stored fields

@@ -109,19 +109,55 @@ public interface KringleStore {
    */
   KringleFuture<StoreEntry> getStale(String key);
 
-  /**
-   * Reads one page of the keys that have a value, ordered by key id.
-   *
-   * @param after the {@link StorePage#next} cursor of the previous page; empty for the first page
-   * @param prefix the key prefix; empty for all keys
-   * @param limit the maximum number of entries on the page, 1 to 1 000
-   */
-  KringleFuture<StorePage> scan(Optional<String> after, String prefix, int limit);
+  /** Reads one page of the keys with a prefix; see {@link #scan(ScanOptions)}. */
+  default KringleFuture<StorePage> scan(Optional<String> after, String prefix, int limit) {
+    return scan(new ScanOptions(prefix, "", after, limit));
+  }
 
   /**
-   * Performs an action for each key that has the prefix and a value. Keys are read page by page;
-   * the next page is read after the action has returned for all entries of the current page. If a
-   * page cannot be read, the stage fails with that page's failure.
+   * Reads one page of the keys that have a value, in ascending order of their UTF-8 bytes. The cost
+   * depends on the page size and the number of nodes, not on the other keys in the store. Kringle's
+   * own records are omitted, unless the prefix starts with {@link Names#INTERNAL}.
+   */
+  KringleFuture<StorePage> scan(ScanOptions options);
+
+  /** Reads one page like {@link #scan(ScanOptions)}, without transferring the values. */
+  KringleFuture<KeyPage> scanKeys(ScanOptions options);
+
+  /**
+   * Counts the keys that a complete {@linkplain #scan(ScanOptions) scan} would return. The count is
+   * not a snapshot, and takes time in proportion to its result. The timeout applies to each step.
+   *
+   * @param prefix the key prefix; empty for all keys
+   */
+  KringleFuture<Long> count(String prefix);
+
+  /**
+   * Deletes all keys with a prefix, in key order and up to 1 000 at a time. The timeout applies to
+   * each of those pages. Every key is deleted as by {@link #delete}, so watches see each delete.
+   *
+   * <p>The operation is not atomic. On success, every key that had a value throughout the call has
+   * been deleted once, but a value that is written during the call may remain. A failure, even
+   * {@code UNAVAILABLE} or {@code FENCED}, ends the operation at the current page: earlier pages
+   * and any part of that page are deleted, and the message says how many keys. It is safe to repeat
+   * the call.
+   *
+   * @param prefix must not be empty or start with {@link Names#INTERNAL}. Kringle's own records are
+   *     never deleted
+   * @return the number of values that this call deleted
+   */
+  KringleFuture<Long> deleteByPrefix(String prefix);
+
+  /**
+   * Deletes one page of keys, as a step of {@link #deleteByPrefix}. Use it to report progress, to
+   * limit the rate or to stop early.
+   */
+  KringleFuture<DeletedPage> deletePage(ScanOptions options);
+
+  /**
+   * Performs an action for each key that has the prefix and a value, in key order. Keys are read
+   * page by page; the next page is read after the action has returned for all entries of the
+   * current page. If a page cannot be read, the stage fails with that page's failure.
    *
    * @param prefix the key prefix; empty for all keys
    * @param action is called sequentially for each entry, and may block

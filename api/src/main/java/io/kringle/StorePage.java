@@ -11,8 +11,8 @@ import java.util.Optional;
  * leave. A key that is written or deleted during the scan may be missing. A page can be short or
  * even empty if the next keys could not be read in time.
  *
- * @param entries the entries ordered by key id, each with a value; bounded by the limit and by 4
- *     MiB
+ * @param entries the entries in ascending order of the keys' UTF-8 bytes, each with a value;
+ *     bounded by the limit and by 4 MiB
  * @param next the cursor for the next page; empty on the last page. The cursor reveals no key
  *     outside the scan's prefix
  */

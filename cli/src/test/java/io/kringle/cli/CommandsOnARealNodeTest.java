@@ -232,6 +232,26 @@ class CommandsOnARealNodeTest {
   }
 
   @Test
+  void keysAreListedInOrderCountedAndDeletedByPrefix() {
+    List.of("dir/c", "dir/a", "dir/b", "dirt").forEach(key -> output("put", key, "v"));
+    assertThat(output("scan", "--prefix", "dir/", "--from", "dir/b").lines())
+        .containsExactly("dir/b", "dir/c");
+    assertThat(output("scan", "--prefix", "dir/", "--limit", "1", "--keys-only", "--json"))
+        .isEqualToIgnoringNewLines("{\"key\":\"dir/a\"}");
+    assertThat(output("count", "--prefix", "dir/")).isEqualToIgnoringNewLines("3");
+    assertThat(run("scan", "--keys-only", "--values")).isEqualTo(Exit.USAGE);
+    assertThat(run("delete")).isEqualTo(Exit.USAGE);
+    assertThat(run("delete", "--prefix", "")).isEqualTo(Exit.USAGE);
+    assertThat(run("delete", "dirt", "--prefix", "dir/")).isEqualTo(Exit.USAGE);
+    assertThat(run("delete", "--prefix", "dir/", "--if-version", "1")).isEqualTo(Exit.USAGE);
+    assertThat(output("delete", "--prefix", "dir/a")).isEqualToIgnoringNewLines("deleted 1 key");
+    assertThat(output("delete", "--prefix", "dir/", "--json"))
+        .isEqualToIgnoringNewLines("{\"deleted\":2}");
+    assertThat(output("count", "--prefix", "dir", "--json"))
+        .isEqualToIgnoringNewLines("{\"count\":1}");
+  }
+
+  @Test
   void anEmptyPrefixCreatesNoToken() {
     for (String prefixes : List.of(",", "", "shop/,")) {
       assertThat(run("token", "create", "t", "--role", "write", "--keys", prefixes))

@@ -70,6 +70,7 @@ class MainTest {
             "ring",
             "arc",
             "scan",
+            "count",
             "load",
             "publish",
             "subscribe",

@@ -1,5 +1,6 @@
 package io.kringle.store;
 
+import io.kringle.ScanOptions;
 import io.kringle.Update;
 import io.kringle.WriteCondition;
 import io.kringle.replication.ArcStatus;
@@ -100,15 +101,15 @@ public interface KeyValues {
       String key, AsyncResolver resolver, UpdateOptions options, Consumer<Result<Updated>> done);
 
   /**
-   * Reads one page of the keys that have a value, ordered by id. Every page but the last is full;
-   * see {@link Records#scan}. A key that has a value throughout the scan is returned once, however
-   * the ring changes.
+   * Reads one page of the keys that have a value, in key order. A key that has a value throughout
+   * the scan is returned once, however the ring changes.
    *
-   * @param after the cursor of the previous page, or empty; other text fails with {@code INVALID}
-   * @param prefix the key prefix; empty for all keys
-   * @param limit the page size, 1 to {@value io.kringle.replication.Scan#MAX_LIMIT}
+   * @param keysOnly whether each entry has a value of zero bytes in place of its own
    */
-  void scan(Optional<String> after, String prefix, int limit, Consumer<Result<Page>> done);
+  void scan(ScanOptions options, boolean keysOnly, Consumer<Result<Page>> done);
+
+  /** Counts the keys that a complete scan of a prefix would return. */
+  void count(String prefix, Consumer<Result<Long>> done);
 
   /**
    * Watches a key or a prefix: reports the current state and then the changes. See {@link

@@ -1,6 +1,7 @@
 package io.kringle.store;
 
 import io.kringle.NearCacheOptions;
+import io.kringle.ScanOptions;
 import io.kringle.replication.ArcStatus;
 import io.kringle.replication.Watch;
 import io.kringle.replication.WatchEvent;
@@ -247,8 +248,13 @@ public final class NearCache implements KeyValues {
   }
 
   @Override
-  public void scan(Optional<String> after, String prefix, int limit, Consumer<Result<Page>> done) {
-    store.scan(after, prefix, limit, done);
+  public void scan(ScanOptions page, boolean keysOnly, Consumer<Result<Page>> done) {
+    store.scan(page, keysOnly, done);
+  }
+
+  @Override
+  public void count(String prefix, Consumer<Result<Long>> done) {
+    store.count(prefix, done);
   }
 
   @Override

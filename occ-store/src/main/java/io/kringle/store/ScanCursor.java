@@ -1,41 +1,35 @@
 package io.kringle.store;
 
-import io.kringle.Names;
-import io.kringle.replication.Scan;
-import io.kringle.ring.Id;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 import java.util.Optional;
 
-/** Encodes a key scan's position (id and UTF-8 key) as URL-safe Base64 (RFC 4648, section 5). */
+/** Encodes the key at which a scan continues as URL-safe Base64 (RFC 4648, section 5). */
 final class ScanCursor {
-  private static final int MAX_LENGTH = 4 * (Id.BYTES + Names.MAX_BYTES) / 3 + 1;
+  /**
+   * Before 0.5.0, a cursor was a position in hash order, in plain Base64. The dot makes each
+   * version reject the cursors of the other, instead of skipping or repeating keys.
+   */
+  private static final String MARK = "k.";
 
   private ScanCursor() {}
 
-  static String write(Scan.Position position) {
-    byte[] key = position.key().getBytes(StandardCharsets.UTF_8);
-    byte[] all =
-        ByteBuffer.allocate(Id.BYTES + key.length).put(position.id().toBytes()).put(key).array();
-    return Base64.getUrlEncoder().withoutPadding().encodeToString(all);
+  static String write(String key) {
+    byte[] bytes = key.getBytes(StandardCharsets.UTF_8);
+    return MARK + Base64.getUrlEncoder().withoutPadding().encodeToString(bytes);
   }
 
   /** Decodes a cursor. Returns empty if {@link #write} cannot have produced it. */
-  static Optional<Scan.Position> parse(String text) {
-    if (text.length() > MAX_LENGTH) {
+  static Optional<String> parse(String text) {
+    if (!text.startsWith(MARK)) {
       return Optional.empty();
     }
     try {
-      byte[] all = Base64.getUrlDecoder().decode(text);
-      if (all.length < Id.BYTES) {
-        return Optional.empty();
-      }
-      ByteBuffer key = ByteBuffer.wrap(all, Id.BYTES, all.length - Id.BYTES);
-      return Optional.of(
-          new Scan.Position(
-              Id.fromBytes(all, 0), StandardCharsets.UTF_8.newDecoder().decode(key).toString()));
+      ByteBuffer key =
+          ByteBuffer.wrap(Base64.getUrlDecoder().decode(text.substring(MARK.length())));
+      return Optional.of(StandardCharsets.UTF_8.newDecoder().decode(key).toString());
     } catch (IllegalArgumentException | CharacterCodingException notOurs) {
       return Optional.empty();
     }

@@ -1,8 +1,9 @@
 package io.kringle.store;
 
+import io.kringle.ScanOptions;
 import io.kringle.replication.ArcStatus;
+import io.kringle.replication.KeyScan;
 import io.kringle.replication.Records;
-import io.kringle.replication.Scan;
 import io.kringle.replication.Versioned;
 import io.kringle.replication.Watch;
 import io.kringle.replication.WatchListener;
@@ -89,18 +90,26 @@ public final class Store implements KeyValues {
   }
 
   @Override
-  public void scan(Optional<String> after, String prefix, int limit, Consumer<Result<Page>> done) {
-    Optional<Scan.Position> from =
-        after.isPresent() ? ScanCursor.parse(after.get()) : Optional.of(Scan.START);
-    if (passes(StoreLimits.ofScan(from, limit), done)) {
+  public void scan(ScanOptions options, boolean keysOnly, Consumer<Result<Page>> done) {
+    Optional<String> cursor = options.after().flatMap(ScanCursor::parse);
+    if (passes(StoreLimits.ofScan(options, cursor), done)) {
+      String from =
+          cursor
+              .filter(key -> KeyScan.ORDER.compare(key, options.from()) > 0)
+              .orElse(options.from());
       records.scan(
-          new Scan(from.orElseThrow(), prefix, limit),
+          new KeyScan(options.prefix(), from, options.limit(), keysOnly),
           timeout,
           found -> done.accept(found.map(Store::page)));
     }
   }
 
-  private static Page page(Scan.Page found) {
+  @Override
+  public void count(String prefix, Consumer<Result<Long>> done) {
+    records.count(prefix, "", timeout, done);
+  }
+
+  private static Page page(KeyScan.Page found) {
     List<Entry> entries =
         found.records().stream()
             .map(

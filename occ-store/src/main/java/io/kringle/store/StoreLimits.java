@@ -1,6 +1,7 @@
 package io.kringle.store;
 
 import io.kringle.Names;
+import io.kringle.ScanOptions;
 import io.kringle.WriteCondition;
 import io.kringle.replication.Records;
 import io.kringle.replication.Scan;
@@ -47,10 +48,14 @@ final class StoreLimits {
         : Optional.empty();
   }
 
-  static Optional<Failure> ofScan(Optional<Scan.Position> from, int limit) {
-    if (from.isEmpty()) {
-      return invalid("the cursor is not valid; pass the cursor of the previous page");
+  /** Checks the options of a scan; {@code cursor} is empty if theirs is absent or malformed. */
+  static Optional<Failure> ofScan(ScanOptions options, Optional<String> cursor) {
+    if (options.after().isPresent() && cursor.isEmpty()) {
+      return invalid(
+          "the cursor is not valid; pass the cursor of the previous page, or start the"
+              + " scan again if that page came from a node older than 0.5.0");
     }
+    int limit = options.limit();
     if (limit < 1 || limit > Scan.MAX_LIMIT) {
       return invalid(
           "the limit of a page must be between 1 and " + Scan.MAX_LIMIT + ", was " + limit);

@@ -229,12 +229,36 @@ final class FakeRecords implements Records {
 
   @Override
   public void scan(KeyScan scan, Duration timeout, Consumer<Result<KeyScan.Page>> done) {
-    throw new UnsupportedOperationException();
+    calls.add("scan from " + scan.from() + " within " + timeout.toMillis());
+    List<Scan.Listed> all = listed(scan.prefix(), scan.from());
+    Optional<String> next = all.stream().skip(scan.limit()).findFirst().map(Scan.Listed::key);
+    KeyScan.Page page = new KeyScan.Page(all.stream().limit(scan.limit()).toList(), next);
+    world.after(ONE_WAY, () -> done.accept(Result.ok(page)));
   }
 
   @Override
   public void count(String prefix, String from, Duration timeout, Consumer<Result<Long>> done) {
-    throw new UnsupportedOperationException();
+    long count = listed(prefix, from).size();
+    world.after(ONE_WAY, () -> done.accept(Result.ok(count)));
+  }
+
+  private List<Scan.Listed> listed(String prefix, String from) {
+    return records.keySet().stream()
+        .filter(key -> key.startsWith(prefix) && KeyScan.ORDER.compare(key, from) >= 0)
+        .sorted(KeyScan.ORDER)
+        .flatMap(
+            key ->
+                stored(key).value().stream()
+                    .map(
+                        value ->
+                            new Scan.Listed(
+                                key,
+                                stored(key).version(),
+                                value,
+                                Optional.empty(),
+                                Optional.empty(),
+                                0)))
+        .toList();
   }
 
   @Override

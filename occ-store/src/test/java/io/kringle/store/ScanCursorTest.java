@@ -2,8 +2,6 @@ package io.kringle.store;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.kringle.replication.Scan;
-import io.kringle.ring.Id;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.constraints.StringLength;
@@ -11,14 +9,13 @@ import net.jqwik.api.constraints.StringLength;
 /** Places in a scan as text. */
 class ScanCursorTest {
   @Property
-  void whatIsWrittenReadsBack(@ForAll long seed, @ForAll @StringLength(max = 300) String key) {
-    Scan.Position place = new Scan.Position(Id.fromWords(seed, ~seed, (int) seed), key);
-    assertThat(ScanCursor.parse(ScanCursor.write(place))).contains(place);
+  void whatIsWrittenReadsBack(@ForAll @StringLength(max = 300) String key) {
+    assertThat(ScanCursor.parse(ScanCursor.write(key))).contains(key);
   }
 
   @Property
   void anyTextIsReadOrRefused(@ForAll String text) {
-    ScanCursor.parse(text)
+    ScanCursor.parse("k." + text)
         .ifPresent(place -> assertThat(ScanCursor.parse(ScanCursor.write(place))).contains(place));
   }
 }

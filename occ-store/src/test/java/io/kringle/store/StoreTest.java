@@ -4,6 +4,7 @@ import static io.kringle.store.StoreFixture.failure;
 import static io.kringle.store.StoreFixture.value;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.kringle.ScanOptions;
 import io.kringle.WriteCondition;
 import io.kringle.replication.ArcStatus;
 import io.kringle.replication.Write;
@@ -159,7 +160,10 @@ final class StoreTest {
     Optional<String> next = Optional.empty();
     do {
       Optional<String> after = next;
-      Page page = value(fixture.<Page>await(done -> store.scan(after, "k", 3, done)));
+      Page page =
+          value(
+              fixture.<Page>await(
+                  done -> store.scan(new ScanOptions("k", "", after, 3), false, done)));
       page.entries().forEach(entry -> met.add(entry.key()));
       next = page.next();
     } while (next.isPresent());
@@ -168,10 +172,16 @@ final class StoreTest {
 
   @Test
   void aCursorThatNoPageHasToldIsInvalid() {
-    for (String cursor : List.of("", "?", "AAAA", "A".repeat(2_000), "_".repeat(28))) {
+    String ofVersion040 = "A".repeat(27);
+    for (String cursor : List.of("", "?", "k.?", "k.____", ofVersion040)) {
       Failure refused =
-          failure(fixture.<Page>await(done -> store.scan(Optional.of(cursor), "", 3, done)));
+          failure(
+              fixture.<Page>await(
+                  done ->
+                      store.scan(
+                          ScanOptions.prefix("").withAfter(Optional.of(cursor)), false, done)));
       assertThat(refused.kind()).as(cursor).isEqualTo(Failure.Kind.INVALID);
+      assertThat(refused.message()).contains("older than 0.5.0");
     }
     assertThat(records.calls).isEmpty();
   }
@@ -180,7 +190,9 @@ final class StoreTest {
   void aPageHasOneToAThousandKeys() {
     for (int limit : List.of(-1, 0, 1_001)) {
       Failure refused =
-          failure(fixture.<Page>await(done -> store.scan(Optional.empty(), "", limit, done)));
+          failure(
+              fixture.<Page>await(
+                  done -> store.scan(ScanOptions.prefix("").withLimit(limit), false, done)));
       assertThat(refused.message()).contains("between 1 and 1000").contains(String.valueOf(limit));
     }
   }

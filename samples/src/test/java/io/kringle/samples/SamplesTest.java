@@ -68,6 +68,16 @@ class SamplesTest {
   }
 
   @Test
+  void prefixScans() throws IOException, InterruptedException {
+    Process process = run(PrefixScans.class);
+
+    assertThat(output(process).lines())
+        .containsExactly(
+            "[user/42/2026-01, user/42/2026-03] [user/42/2026-07] of 4", "4 deleted, 4 left");
+    assertThat(process.waitFor()).isZero();
+  }
+
+  @Test
   void wordService() throws IOException, InterruptedException {
     Process process = run(WordService.class, "yeast", "rye");
 

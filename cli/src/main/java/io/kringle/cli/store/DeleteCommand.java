@@ -1,23 +1,40 @@
 package io.kringle.cli.store;
 
+import io.kringle.ScanOptions;
 import io.kringle.cli.client.ClientOptions;
+import io.kringle.cli.client.NodeClient;
 import io.kringle.cli.client.NodeResponse;
+import io.kringle.cli.support.ArgumentChecks;
+import io.kringle.cli.support.CommandFailure;
+import io.kringle.cli.support.Plural;
+import io.kringle.cli.support.Progress;
+import io.kringle.http.model.StoreJson;
 import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** Deletes a key. */
+/** Deletes a key, or all keys with a prefix. */
 @Command(
     name = "delete",
-    description = "Delete a key; exit 3 if it has no value, 4 if --if-version does not match.")
+    description = {
+      "Delete a key; exit 3 if it has no value, 4 if --if-version does not match.",
+      "With --prefix, delete keys page by page and print their number. This is not atomic; repeat"
+          + " the command if it is interrupted."
+    })
 final class DeleteCommand implements Runnable {
   @Mixin private final ClientOptions node = new ClientOptions();
   @Mixin private final FenceOption fence = new FenceOption();
 
-  @Parameters(paramLabel = "KEY", description = "The key.")
-  private String key = "";
+  @Parameters(paramLabel = "KEY", arity = "0..1", description = "The key.")
+  private Optional<String> key = Optional.empty();
+
+  @Option(
+      names = "--prefix",
+      paramLabel = "PREFIX",
+      description = "Delete all keys with this prefix, which must not be empty.")
+  private Optional<String> prefix = Optional.empty();
 
   @Option(
       names = "--if-version",
@@ -27,8 +44,47 @@ final class DeleteCommand implements Runnable {
 
   @Override
   public void run() {
+    if (key.isPresent() == prefix.isPresent()) {
+      throw CommandFailure.usage("give either a KEY or --prefix PREFIX");
+    }
+    key.ifPresent(this::deleteKey);
+    prefix.ifPresent(this::deletePrefix);
+  }
+
+  private void deleteKey(String name) {
     NodeResponse response =
-        fence.addTo(node.client().delete("/v1/kv/{key}", key)).ifVersion(version).send();
-    PutCommand.printVersion(node, key, response.version());
+        fence.addTo(node.client().delete("/v1/kv/{key}", name)).ifVersion(version).send();
+    PutCommand.printVersion(node, name, response.version());
+  }
+
+  private void deletePrefix(String start) {
+    ArgumentChecks.notEmpty("prefix", start);
+    if (version.isPresent()) {
+      throw CommandFailure.usage("--if-version applies to one KEY, not to --prefix");
+    }
+    NodeClient client = node.client();
+    Progress progress = Progress.of("deleted");
+    long deleted = 0;
+    Optional<String> cursor = Optional.empty();
+    try {
+      do {
+        StoreJson.Deleted page =
+            fence
+                .addTo(client.delete("/v1/kv"))
+                .param("prefix", start)
+                .param("limit", ScanOptions.MAX_LIMIT)
+                .param("after", cursor)
+                .transfer()
+                .as(StoreJson.Deleted.class);
+        deleted += page.deleted();
+        progress.accept(deleted);
+        cursor = page.next();
+      } while (cursor.isPresent());
+    } finally {
+      if (deleted >= ScanOptions.MAX_LIMIT) {
+        progress.finish();
+      }
+    }
+    node.print(new StoreJson.Deleted(deleted, cursor), "deleted " + Plural.of(deleted, "key"));
   }
 }

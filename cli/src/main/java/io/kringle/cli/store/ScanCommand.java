@@ -2,10 +2,14 @@ package io.kringle.cli.store;
 
 import io.kringle.cli.client.ClientOptions;
 import io.kringle.cli.client.NodeClient;
+import io.kringle.cli.client.NodeRequest;
+import io.kringle.cli.client.NodeResponse;
 import io.kringle.cli.support.ArgumentChecks;
+import io.kringle.cli.support.CommandFailure;
 import io.kringle.cli.support.Terminal;
 import io.kringle.cli.support.TerminalEscapes;
 import io.kringle.http.model.StoreJson;
+import java.util.Map;
 import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -15,7 +19,7 @@ import picocli.CommandLine.Option;
 @Command(
     name = "scan",
     description = {
-      "List the keys that have a value, one per line, ordered by the hash of the key.",
+      "List the keys that have a value, one per line, in the order of their UTF-8 bytes.",
       "Keys are escaped: \\n for a newline, \\t for a tab, \\\\ for a backslash, and"
           + " for example \\u001b for other control characters. With --json, each line is a"
           + " whole record, which 'kringle load' can import."
@@ -31,29 +35,60 @@ final class ScanCommand implements Runnable {
       description = "List only keys with this prefix.")
   private String prefix = "";
 
+  @Option(names = "--from", paramLabel = "KEY", description = "Omit the keys before this one.")
+  private Optional<String> from = Optional.empty();
+
   @Option(names = "--limit", paramLabel = "N", description = "Maximum number of keys to list.")
   private long limit = Long.MAX_VALUE;
 
   @Option(names = "--values", description = "Print each value after its key and a tab.")
   private boolean values;
 
+  @Option(names = "--keys-only", description = "Read no values, even with --json.")
+  private boolean keysOnly;
+
+  private long remaining;
+
   @Override
   public void run() {
-    long remaining = ArgumentChecks.atLeast(1, "--limit", limit);
+    remaining = ArgumentChecks.atLeast(1, "--limit", limit);
+    if (keysOnly && values) {
+      throw CommandFailure.usage("give either --keys-only or --values, not both");
+    }
     NodeClient client = node.client();
+    boolean needsValues = values || (node.json() && !keysOnly);
     Optional<String> cursor = Optional.empty();
     do {
-      StoreJson.Page page =
-          client
-              .get("/v1/kv")
-              .param("limit", Math.min(PAGE_SIZE, remaining))
-              .param("prefix", prefix)
-              .param("after", cursor)
-              .read(StoreJson.Page.class);
-      page.records().stream().limit(remaining).forEach(this::print);
-      remaining -= page.records().size();
-      cursor = page.next();
+      cursor = needsValues ? printRecords(client, cursor) : printKeys(client, cursor);
     } while (cursor.isPresent() && remaining > 0);
+  }
+
+  private Optional<String> printRecords(NodeClient client, Optional<String> cursor) {
+    StoreJson.Page page = request(client, "/v1/kv", cursor).read(StoreJson.Page.class);
+    page.records().stream().limit(remaining).forEach(this::print);
+    remaining -= page.records().size();
+    return page.next();
+  }
+
+  private Optional<String> printKeys(NodeClient client, Optional<String> cursor) {
+    NodeResponse response = request(client, "/v1/kv:keys", cursor).exchange();
+    if (response.status() == 404 && !keysOnly) {
+      // Nodes before 0.5.0 lack the route.
+      return printRecords(client, cursor);
+    }
+    StoreJson.Keys page = response.requireSuccess().as(StoreJson.Keys.class);
+    page.keys().forEach(key -> node.print(Map.of("key", key), TerminalEscapes.text(key)));
+    remaining -= page.keys().size();
+    return page.next();
+  }
+
+  private NodeRequest request(NodeClient client, String path, Optional<String> cursor) {
+    return client
+        .get(path)
+        .param("limit", Math.min(PAGE_SIZE, remaining))
+        .param("prefix", prefix)
+        .param("from", from)
+        .param("after", cursor);
   }
 
   private void print(StoreJson.Entry entry) {

@@ -14,6 +14,7 @@ public final class StoreCommands {
           ExpiryCommand.class,
           FenceCommand.class,
           ScanCommand.class,
+          CountCommand.class,
           LoadCommand.class,
           WatchCommand.class);
 

@@ -87,7 +87,7 @@ public final class Tokens {
             });
   }
 
-  /** Lists tokens, in no particular order. */
+  /** Lists tokens, ordered by id. */
   public CompletionStage<Page> list(Optional<String> after) {
     return store
         .scan(after, KEY_PREFIX, PAGE_SIZE)

@@ -330,11 +330,36 @@ final class RecordsHttpTest extends GatewayTest {
       after = page.has("next") ? "&after=" + page.path("next").asText() : "";
     } while (!after.isEmpty());
     assertThat(met)
-        .containsExactlyInAnyOrder(
+        .containsExactly(
             "scanned 0", "scanned 1", "scanned 2", "scanned 3", "scanned 4", "scanned bytes");
     assertProblem(get("/v1/kv?limit=many"), 400);
     assertProblem(get("/v1/kv?limit=0"), 400);
     assertProblem(get("/v1/kv?after=nowhere"), 400);
+  }
+
+  @Test
+  void keysAreListedCountedAndDeletedByPrefix() {
+    List.of("d", "b", "%C3%A9", "a", "c").forEach(key -> put("/v1/kv/tree/" + key, "value"));
+    put("/v1/kv/trees", "value");
+    assertThat(json(get("/v1/kv:keys?prefix=tree/&from=tree/c")).path("keys"))
+        .extracting(JsonNode::asText)
+        .containsExactly("tree/c", "tree/d", "tree/é");
+    assertThat(json(get("/v1/kv?prefix=tree/&from=tree/b&limit=1")).findValuesAsText("key"))
+        .containsExactly("tree/b");
+    assertThat(json(get("/v1/kv:count?prefix=tree/")).path("count").asLong()).isEqualTo(5);
+    assertProblem(delete("/v1/kv"), 400);
+    assertProblem(delete("/v1/kv?prefix="), 400);
+    assertProblem(delete("/v1/kv?prefix=tree/&from=tree/c"), 400);
+
+    JsonNode first = json(delete("/v1/kv?prefix=tree/&limit=2"));
+    assertThat(first.path("deleted").asLong()).isEqualTo(2);
+    String after = "&after=" + first.required("next").asText();
+    assertThat(json(delete("/v1/kv?prefix=tree/&limit=1" + after)).path("deleted").asLong())
+        .isEqualTo(1);
+    send(at("/v1/fences/tree/d").header("Kringle-Fence", "2").PUT(BodyPublishers.noBody()));
+    assertProblem(send(at("/v1/kv?prefix=tree/d").header("Kringle-Fence", "1").DELETE()), 412);
+    assertThat(json(delete("/v1/kv?prefix=tree/")).toString()).isEqualTo("{\"deleted\":2}");
+    assertThat(get("/v1/kv/trees").statusCode()).isEqualTo(200);
   }
 
   private static HttpResponse<String> increment(String keyAndQuery, String body) {

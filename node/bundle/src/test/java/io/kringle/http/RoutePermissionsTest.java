@@ -35,6 +35,9 @@ class RoutePermissionsTest {
   private static final String EXPECTED =
       """
       GET /v1/kv read
+      GET /v1/kv:keys read
+      GET /v1/kv:count read
+      DELETE /v1/kv write
       GET /v1/kv/{key...} read
       PUT /v1/kv/{key...} write
       DELETE /v1/kv/{key...} write

@@ -184,6 +184,36 @@ final class TokenScopeHttpTest {
     assertThat(cursors(root, "", 16)).noneMatch(cursor -> cursor.contains(".kringle"));
   }
 
+  @Test
+  void noStartKeyOrCursorLeadsOutOfThePrefix() {
+    String foreign =
+        json(send(root, "GET", "/v1/kv:keys?limit=1&prefix=secret", "")).required("next").asText();
+    for (String list : List.of("/v1/kv", "/v1/kv:keys")) {
+      for (String start : List.of("from=secret", "from=.kringle/", "after=" + foreign)) {
+        HttpResponse<String> page = send(limited, "GET", list + "?prefix=de&" + start, "");
+        assertThat(page.statusCode()).isEqualTo(200);
+        assertThat(page.body()).doesNotContain(SECRET, ".kringle");
+      }
+      assertProblem(send(limited, "GET", list + "?from=de", ""), 403);
+    }
+    assertThat(send(limited, "DELETE", "/v1/kv?prefix=de&after=" + foreign, "").body())
+        .contains("\"deleted\":0");
+  }
+
+  @Test
+  void countsAndDeletesStayWithinThePrefixAndSpareReservedKeys() {
+    assertThat(json(send(limited, "GET", "/v1/kv:count?prefix=de", "")).path("count").asLong())
+        .isEqualTo(8);
+    assertThat(json(send(root, "GET", "/v1/kv:count", "")).path("count").asLong()).isEqualTo(16);
+    for (String prefix : List.of("", "d", SECRET)) {
+      assertProblem(send(limited, "GET", "/v1/kv:count?prefix=" + prefix, ""), 403);
+      assertProblem(send(limited, "DELETE", "/v1/kv?prefix=" + prefix, ""), 403);
+    }
+    assertProblem(send(root, "GET", "/v1/kv:count?prefix=.kringle/", ""), 403);
+    assertProblem(send(root, "DELETE", "/v1/kv?prefix=.kringle/", ""), 403);
+    assertThat(send(root, "DELETE", "/v1/kv?prefix=.kringle", "").body()).contains("\"deleted\":0");
+  }
+
   /** Scans one record at a time, and returns the decoded cursors. */
   private static List<String> cursors(String token, String prefix, int expectedRecords) {
     List<String> cursors = new ArrayList<>();
@@ -193,7 +223,9 @@ final class TokenScopeHttpTest {
     keys.addAll(page.findValuesAsText("key"));
     while (page.has("next")) {
       String next = page.path("next").asText();
-      cursors.add(new String(Base64.getUrlDecoder().decode(next), ISO_8859_1));
+      cursors.add(
+          new String(
+              Base64.getUrlDecoder().decode(next.substring(next.indexOf('.') + 1)), ISO_8859_1));
       page = json(send(token, "GET", first + "&after=" + next, ""));
       keys.addAll(page.findValuesAsText("key"));
     }

@@ -8,36 +8,28 @@ import static io.kringle.http.route.Responses.problem;
 import io.kringle.KringleStore;
 import io.kringle.Retention;
 import io.kringle.StoreEntry;
-import io.kringle.StorePage;
 import io.kringle.WriteCondition;
 import io.kringle.WriteResult;
-import io.kringle.auth.ReservedKeys;
-import io.kringle.http.model.JsonBytes;
 import io.kringle.http.model.StoreJson;
 import io.kringle.http.route.ContentType;
 import io.kringle.http.route.EntityTags;
-import io.kringle.http.route.Parameters;
 import io.kringle.http.route.Request;
 import io.kringle.http.server.Response;
 import io.kringle.spi.MediaType;
 import java.math.BigInteger;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.LongFunction;
 
 /**
- * Serves the HTTP requests that read, write and scan the key-value store. A record's version is its
- * entity tag.
+ * Serves the HTTP requests that read or write one record of the key-value store. A record's version
+ * is its entity tag.
  */
 final class RecordHandlers {
   /** Denies a stored web page the rights of this node's origin. */
   private static final String SANDBOX = "default-src 'none'; sandbox";
-
-  private static final int DEFAULT_PAGE_SIZE = 100;
 
   private RecordHandlers() {}
 
@@ -228,56 +220,5 @@ final class RecordHandlers {
   /** A deleted record still has a version, for conditional writes. */
   private static Response tagged(Response response, long version) {
     return version > 0 ? response.header("ETag", "\"" + version + "\"") : response;
-  }
-
-  static CompletionStage<Response> scan(Request request) {
-    Parameters query = request.query();
-    String prefix = query.text("prefix").orElse("");
-    int limit = query.count("limit").orElse(DEFAULT_PAGE_SIZE);
-    return ok(
-        request
-            .after(
-                page(request.node().store(), query.text("after"), prefix, limit, new ArrayList<>()))
-            .thenApply(
-                page ->
-                    new StoreJson.Page(
-                        page.entries().stream().map(RecordHandlers::entry).toList(), page.next())));
-  }
-
-  private static StoreJson.Entry entry(StoreEntry entry) {
-    return new StoreJson.Entry(
-        entry.key(),
-        entry.version(),
-        entry.contentType(),
-        JsonBytes.of(entry.value()),
-        entry.fence().stream().boxed().findFirst(),
-        entry.timeToLive().map(Duration::toMillis));
-  }
-
-  /**
-   * Reads a page without the reserved keys. A cursor names the last entry of its page, so a page
-   * that ends with a reserved key is extended, one entry at a time, until it ends with another.
-   */
-  private static CompletionStage<StorePage> page(
-      KringleStore store,
-      Optional<String> after,
-      String prefix,
-      int limit,
-      List<StoreEntry> visible) {
-    return store
-        .scan(after, prefix, limit)
-        .thenCompose(
-            page -> {
-              boolean endsWithReserved = false;
-              for (StoreEntry entry : page.entries()) {
-                endsWithReserved = ReservedKeys.contain(entry.key());
-                if (!endsWithReserved) {
-                  visible.add(entry);
-                }
-              }
-              return endsWithReserved && page.next().isPresent()
-                  ? page(store, page.next(), prefix, 1, visible)
-                  : CompletableFuture.completedFuture(new StorePage(visible, page.next()));
-            });
   }
 }

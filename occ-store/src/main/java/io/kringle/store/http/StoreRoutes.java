@@ -19,6 +19,7 @@ import io.kringle.http.route.RouteProvider;
 import io.kringle.http.route.Scope;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 
 /** Declares the HTTP endpoints of the key-value store. */
 public final class StoreRoutes implements RouteProvider {
@@ -47,12 +48,40 @@ public final class StoreRoutes implements RouteProvider {
 
   @Override
   public List<Route> routes() {
+    return Stream.concat(prefixRoutes().stream(), recordRoutes().stream()).toList();
+  }
+
+  private static List<Route> prefixRoutes() {
+    Parameter[] page = {text("prefix"), integer("limit"), text("after"), text("from")};
     return List.of(
-        get("listRecords", "/v1/kv", READ, "lists records, [page by page](#records)")
+        get("listRecords", "/v1/kv", READ, "lists records [in key order](#key-prefixes)")
             .scope(Scope.QUERY)
-            .parameters(text("prefix"), integer("limit"), text("after"))
+            .parameters(page)
             .returns(StoreJson.Page.class)
-            .to(RecordHandlers::scan),
+            .to(PrefixHandlers::scan),
+        get("listKeys", "/v1/kv:keys", READ, "lists keys without their values")
+            .scope(Scope.QUERY)
+            .parameters(page)
+            .returns(StoreJson.Keys.class)
+            .to(PrefixHandlers::scanKeys),
+        get("countKeys", "/v1/kv:count", READ, "counts the keys with a prefix")
+            .scope(Scope.QUERY)
+            .parameters(text("prefix"))
+            .longRunning()
+            .returns(StoreJson.Count.class)
+            .to(PrefixHandlers::count),
+        delete("deleteRecords", "/v1/kv", WRITE, "deletes the records with a prefix")
+            .scope(Scope.QUERY)
+            .parameters(text("prefix").required(), integer("limit"), text("after"))
+            .statuses(200, 412)
+            .headers(FENCING_TOKEN)
+            .longRunning()
+            .returns(StoreJson.Deleted.class)
+            .to(PrefixHandlers::delete));
+  }
+
+  private static List<Route> recordRoutes() {
+    return List.of(
         get("getRecord", KEY, READ, "reads a [record](#records)")
             .parameters(flag("stale-ok"))
             .statuses(200, 304, 404, 412)

@@ -1,5 +1,6 @@
 package io.kringle.store.runtime;
 
+import io.kringle.KeyPage;
 import io.kringle.KeyResult;
 import io.kringle.KringleException;
 import io.kringle.KringleFuture;
@@ -9,16 +10,15 @@ import io.kringle.MapEntry;
 import io.kringle.MapPage;
 import io.kringle.Names;
 import io.kringle.NearCacheOptions;
+import io.kringle.ScanOptions;
 import io.kringle.StoreChange;
 import io.kringle.StoreEntry;
-import io.kringle.StorePage;
 import io.kringle.StoreWatch;
 import io.kringle.StoreWrite;
 import io.kringle.Update;
 import io.kringle.UpdateResult;
 import io.kringle.WriteCondition;
 import io.kringle.WriteResult;
-import io.kringle.node.spi.ApiFailures;
 import io.kringle.node.spi.Arguments;
 import io.kringle.node.spi.json.MalformedEntityException;
 import io.kringle.node.spi.json.PayloadType;
@@ -29,7 +29,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
-import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
@@ -39,7 +38,6 @@ import java.util.function.Function;
  * <p>A name contains no slash and the prefix ends with one, so no key belongs to two maps.
  */
 final class LiveMap<V> implements KringleMap.Cached<V> {
-  private static final int CLEAR_PAGE = 1_000;
 
   private final LiveStore store;
   private final String name;
@@ -98,11 +96,29 @@ final class LiveMap<V> implements KringleMap.Cached<V> {
   }
 
   @Override
-  public KringleFuture<MapPage<V>> scan(Optional<String> after, String keyPrefix, int limit) {
+  public KringleFuture<MapPage<V>> scan(ScanOptions options) {
     return store
-        .scan(after, storeKey(keyPrefix), limit)
+        .scan(storeOptions(options))
         .thenApply(
             page -> new MapPage<>(page.entries().stream().map(this::entry).toList(), page.next()));
+  }
+
+  @Override
+  public KringleFuture<KeyPage> scanKeys(ScanOptions options) {
+    return store
+        .scanKeys(storeOptions(options))
+        .thenApply(
+            page -> new KeyPage(page.keys().stream().map(this::mapKey).toList(), page.next()));
+  }
+
+  private ScanOptions storeOptions(ScanOptions options) {
+    return new ScanOptions(
+        storeKey(options.prefix()), storeKey(options.from()), options.after(), options.limit());
+  }
+
+  @Override
+  public KringleFuture<Long> count(String keyPrefix) {
+    return store.count(storeKey(keyPrefix));
   }
 
   @Override
@@ -150,43 +166,8 @@ final class LiveMap<V> implements KringleMap.Cached<V> {
   }
 
   @Override
-  public KringleFuture<Long> clear() {
-    CompletableFuture<Long> total = new CompletableFuture<>();
-    clear(Optional.empty(), 0, total);
-    return store.calls().expose(total);
-  }
-
-  /**
-   * Completes {@code total} directly, because a chain of one stage per page could overflow the
-   * stack.
-   */
-  private void clear(Optional<String> after, long deleted, CompletableFuture<Long> total) {
-    var unused =
-        store
-            .scan(after, prefix, CLEAR_PAGE)
-            .thenCompose(
-                page ->
-                    deleteAll(page)
-                        .thenAccept(
-                            count -> {
-                              if (page.next().isPresent()) {
-                                clear(page.next(), deleted + count, total);
-                              } else {
-                                total.complete(deleted + count);
-                              }
-                            }))
-            .whenComplete(
-                (done, failure) -> {
-                  if (failure != null) {
-                    total.completeExceptionally(ApiFailures.cause(failure));
-                  }
-                });
-  }
-
-  private KringleFuture<Long> deleteAll(StorePage page) {
-    return store
-        .writeAll(page.entries().stream().map(each -> StoreWrite.delete(each.key())).toList())
-        .thenApply(results -> results.stream().filter(each -> each.get().written()).count());
+  public KringleFuture<Long> deleteByPrefix(String keyPrefix) {
+    return store.deleteByPrefix(storeKey(keyPrefix));
   }
 
   @Override

@@ -1,11 +1,14 @@
 package io.kringle.store.runtime;
 
+import io.kringle.DeletedPage;
+import io.kringle.KeyPage;
 import io.kringle.KeyResult;
 import io.kringle.KringleFuture;
 import io.kringle.KringleMap;
 import io.kringle.KringleStore;
 import io.kringle.Names;
 import io.kringle.NearCacheOptions;
+import io.kringle.ScanOptions;
 import io.kringle.ServiceException;
 import io.kringle.StoreChange;
 import io.kringle.StoreEntry;
@@ -114,14 +117,42 @@ record LiveStore(
   }
 
   @Override
-  public KringleFuture<StorePage> scan(Optional<String> after, String prefix, int limit) {
-    Arguments.key(prefix);
-    return calls
-        .<KeyValues.Page>ask(
-            "scan", (stack, done) -> values.apply(stack).scan(after, prefix, limit, done))
+  public KringleFuture<StorePage> scan(ScanOptions options) {
+    return page(options, false)
         .thenApply(
             page ->
                 new StorePage(page.entries().stream().map(LiveStore::entry).toList(), page.next()));
+  }
+
+  @Override
+  public KringleFuture<KeyPage> scanKeys(ScanOptions options) {
+    return page(options, true)
+        .thenApply(
+            page ->
+                new KeyPage(
+                    page.entries().stream().map(KeyValues.Entry::key).toList(), page.next()));
+  }
+
+  private KringleFuture<KeyValues.Page> page(ScanOptions options, boolean keysOnly) {
+    Objects.requireNonNull(options, "the options are null");
+    return calls.ask("scan", (stack, done) -> values.apply(stack).scan(options, keysOnly, done));
+  }
+
+  @Override
+  public KringleFuture<Long> count(String prefix) {
+    Arguments.key(prefix);
+    return calls.ask("count", (stack, done) -> values.apply(stack).count(prefix, done));
+  }
+
+  @Override
+  public KringleFuture<Long> deleteByPrefix(String prefix) {
+    ScanOptions options = ScanOptions.prefix(prefix).withLimit(ScanOptions.MAX_LIMIT);
+    return PrefixDeletion.start(this, options, true).thenApply(DeletedPage::deleted);
+  }
+
+  @Override
+  public KringleFuture<DeletedPage> deletePage(ScanOptions options) {
+    return PrefixDeletion.start(this, options, false);
   }
 
   @Override

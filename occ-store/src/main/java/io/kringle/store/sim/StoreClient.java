@@ -92,7 +92,7 @@ final class StoreClient {
       case 8 -> calls.put(at, key, context.random().between(MIN_TTL, MAX_TTL));
       case 9 -> calls.delete(at, key, new Always());
       case 10 -> calls.delete(at, key, new IfVersion(calls.lastVersion(key)));
-      case 11 -> walk.step(at, context.random().between(1, keys.size()));
+      case 11 -> walk.step(at, context.random());
       default -> calls.update(at, key);
     };
   }

@@ -30,7 +30,7 @@ import java.util.stream.Stream;
  * Runs one simulation of the store under faults, determined by a random seed.
  *
  * <ol>
- *   <li>The ring forms without faults.
+ *   <li>The ring forms without faults, and stores the keys that every scan must find.
  *   <li>Clients start, and then the faults; {@link StackNodeFactory} describes their limits.
  *   <li>Within {@link #MAX_HEALING} the nodes are one ring, each arc has one leader and equal
  *       replicas, and no stray replica remains. Clients stop meanwhile, and get their last
@@ -94,10 +94,9 @@ final class StoreRun {
     ring = harness.ring();
     history = new StoreHistory(simulation::now, measured);
     plainKeys = IntStream.range(0, config.get(KEYS)).mapToObj(number -> "key " + number).toList();
-    keys =
-        config.get(COUNTING_CLIENTS) == 0
-            ? plainKeys
-            : Stream.concat(plainKeys.stream(), Stream.of(StoreClient.COUNTER)).toList();
+    List<String> counter =
+        config.get(COUNTING_CLIENTS) == 0 ? List.of() : List.of(StoreClient.COUNTER);
+    keys = Stream.of(plainKeys, counter, StoreScanner.FIXED).flatMap(List::stream).toList();
     boolean isWatched = config.seed() % WATCHED_INTERVAL == 0;
     watcher = isWatched ? Optional.of(new StoreWatcher(context, ring)) : Optional.empty();
   }
@@ -113,10 +112,22 @@ final class StoreRun {
         harness
             .grow(config.nodes())
             .or(() -> harness.addClients(config.clientNodes()))
+            .or(this::writeFixedKeys)
             .or(this::serveUnderFaults)
             .or(this::readAll)
             .or(() -> harness.within(MAX_HEALING, this::checkWatcher));
     return check().or(() -> unhealed);
+  }
+
+  private Optional<String> writeFixedKeys() {
+    StoreCalls writer = new StoreCalls(clientCount(), history);
+    return StoreScanner.FIXED.stream()
+        .filter(
+            key ->
+                !isAnswered(
+                    () -> writer.put(random.pick(ring.awake()), key, new Operation.Always())))
+        .findFirst()
+        .map(key -> key + " cannot be written before the faults");
   }
 
   private Optional<String> serveUnderFaults() {
@@ -177,7 +188,7 @@ final class StoreRun {
     }
     StoreScanner walk = new StoreScanner(clientCount(), history, keys);
     do {
-      if (!isAnswered(() -> walk.step(random.pick(ring.awake()), keys.size()))) {
+      if (!isAnswered(() -> walk.step(random.pick(ring.awake())))) {
         return Optional.of(
             "the final scan of all records did not succeed after the faults had ended");
       }

@@ -1,11 +1,13 @@
 // The console's page for the store: browse records by prefix, view them, and edit them on the condition of a version.
 
 import {
-  Action, ApiError, Card, Details, Empty, Facts, Field, Form, Heading, Loaded, Lookup, Notice, Pager, Payload, Table,
+  Action, ApiError, Card, Details, Empty, Facts, Field, Form, Heading, Loaded, Notice, Pager, Payload, Table,
   can, format, get, go, html, link, path, perform, request, session, useEffect, useLoad, usePaging, useState,
 } from '../kit.js';
 
 const PAGE_SIZE = 50;
+const DELETED_PAGE_SIZE = 1000;
+const COUNT_TIMEOUT_MILLIS = 300_000;
 const MAX_EDITED_CHARACTERS = 262_144;
 
 /** A batch names its key in the body, and returns the version and the stored content type with the value. */
@@ -74,7 +76,7 @@ function Editor({ record, onSaved, onCancel }) {
     <//>`;
 }
 
-function Record({ name: key, prefix, onChanged }) {
+function Record({ name: key, close, onChanged }) {
   const loaded = useLoad(() => read(key), [key], 0);
   const [isEditing, setEditing] = useState(false);
   function refresh() {
@@ -106,7 +108,7 @@ function Record({ name: key, prefix, onChanged }) {
         <small class="muted">Values that are binary, very large or contain carriage returns cannot be edited here.</small>`}
     </div>`;
   return html`
-    <${Details} title=${key} close=${link('keys', { prefix })}>
+    <${Details} title=${key} close=${close}>
       <${Loaded} from=${loaded}>${(record) => {
         if (record.status === 404) return html`<${Empty} title="No value">This key was never written, was deleted or has expired.<//>`;
         return isEditing ? html`<${Editor} record=${record} onSaved=${refresh} onCancel=${refresh} />` : view(record);
@@ -114,34 +116,64 @@ function Record({ name: key, prefix, onChanged }) {
     <//>`;
 }
 
-async function list(prefix, after) {
-  const { records, next } = await get('/v1/kv', { prefix, after, limit: PAGE_SIZE });
+async function list(prefix, from, after) {
+  const { records, next } = await get('/v1/kv', { prefix, from, after, limit: PAGE_SIZE });
   const rows = records.map((record) => ({
     key: record.key, version: record.version, size: format.decode(record).length, preview: format.preview(record),
   }));
-  return { next, rows: rows.sort((one, other) => one.key.localeCompare(other.key, 'en', { numeric: true })) };
+  return { next, rows };
 }
 
-function KeysPage({ parameters: { prefix = session.get().caller.keys[0], key, create } }) {
-  const paging = usePaging([prefix]);
-  const loaded = useLoad(() => list(prefix, paging.after), [prefix, paging.after], 0);
+/** Deletes page by page, so that no request runs into its timeout. */
+async function deleteAll(prefix) {
+  let total = 0;
+  let after;
+  do {
+    const { deleted, next } = await request('DELETE', '/v1/kv', { query: { prefix, after, limit: DELETED_PAGE_SIZE } });
+    total += deleted;
+    after = next;
+  } while (after);
+  return total;
+}
+
+function Search({ initial, onSubmit }) {
+  const [prefix, setPrefix] = useState(initial.prefix);
+  const [from, setFrom] = useState(initial.from);
+  return html`
+    <${Form} kind="lookup" onSubmit=${() => onSubmit({ prefix, from })}>
+      <${Field} label="Key prefix" placeholder="Key prefix" value=${prefix} onChange=${setPrefix} />
+      <${Field} label="Start key" placeholder="Start key" value=${from} onChange=${setFrom} />
+      <button>Browse</button>
+    <//>`;
+}
+
+function KeysPage({ parameters: { prefix = session.get().caller.keys[0], from = '', key, create } }) {
+  const range = { prefix, from };
+  const paging = usePaging([prefix, from]);
+  const loaded = useLoad(() => list(prefix, from, paging.after), [prefix, from, paging.after], 0);
   const columns = [
-    { title: 'Key', cell: (row) => html`<a href=${link('keys', { prefix, key: row.key })}>${row.key}</a>` },
+    { title: 'Key', cell: (row) => html`<a href=${link('keys', { ...range, key: row.key })}>${row.key}</a>` },
     { title: 'Value', kind: 'clip optional', cell: (row) => html`<code>${row.preview}</code>` },
     { title: 'Size', kind: 'number', cell: (row) => format.bytes(row.size) },
     { title: 'Version', kind: 'number', cell: (row) => row.version },
   ];
   function created(name) {
     loaded.reload();
-    go('keys', { prefix, key: name });
+    go('keys', { ...range, key: name });
   }
-  const search = (text) => (text === prefix ? loaded.reload() : go('keys', { prefix: text }));
+  const search = (next) => (next.prefix === prefix && next.from === from ? loaded.reload() : go('keys', next));
+  const count = () => request('GET', '/v1/kv:count', { query: { prefix }, timeout: COUNT_TIMEOUT_MILLIS });
   return html`
-    <${Heading} title="Keys" about="The records of the store. Pages follow the order of the ring, not of the alphabet.">
-      ${can('write') && html`<button class="primary" onClick=${() => go('keys', { prefix, create: 1 })}>New record</button>`}
+    <${Heading} title="Keys" about="The records of the store, in key order.">
+      <${Action} label="Count" run=${count} done=${(keys) => `Keys${prefix && ` that begin with ${prefix}`}: ${format.count(keys.count)}`} />
+      ${prefix && can('write', { key: prefix }) && html`
+        <${Action} label="Delete by prefix" run=${() => deleteAll(prefix).finally(loaded.reload)}
+          done=${(total) => `Records deleted: ${format.count(total)}`}
+          ask=${{ title: 'Delete these records?', text: `All records whose keys begin with ${prefix} will be lost, whatever the start key.` }} />`}
+      ${can('write') && html`<button class="primary" onClick=${() => go('keys', { ...range, create: 1 })}>New record</button>`}
     <//>
     <div class="split">
-      <${Card} title="Records" actions=${html`<${Lookup} key=${prefix} label="Key prefix" button="Browse" initial=${prefix} onSubmit=${search} />`}>
+      <${Card} title="Records" actions=${html`<${Search} key=${JSON.stringify(range)} initial=${range} onSubmit=${search} />`}>
         <${Loaded} from=${loaded}>${({ rows, next }) => html`
           <${Table} columns=${columns} rows=${rows} id=${(row) => row.key} selected=${key}>
             <${Empty} title=${next ? 'No records on this page' : 'No records'}>
@@ -150,10 +182,10 @@ function KeysPage({ parameters: { prefix = session.get().caller.keys[0], key, cr
           <//>
           <${Pager} paging=${paging} next=${next} />`}<//>
       <//>
-      ${key && html`<${Record} key=${key} name=${key} prefix=${prefix} onChanged=${loaded.reload} />`}
+      ${key && html`<${Record} key=${key} name=${key} close=${link('keys', range)} onChanged=${loaded.reload} />`}
       ${create && !key && html`
-        <${Details} title="New record" close=${link('keys', { prefix })}>
-          <${Editor} record=${{ key: prefix }} onSaved=${created} onCancel=${() => go('keys', { prefix })} />
+        <${Details} title="New record" close=${link('keys', range)}>
+          <${Editor} record=${{ key: prefix }} onSaved=${created} onCancel=${() => go('keys', range)} />
         <//>`}
     </div>`;
 }

@@ -243,6 +243,24 @@ final class ConsoleBrowserTest {
   }
 
   @Test
+  void keysAreBrowsedFromAStartKeyCountedAndDeletedByPrefix() {
+    List.of("row/b", "row/9", "row/10", "row/a", "rows")
+        .forEach(key -> node.store().put(key, "v").await());
+    signIn(admin, "keys?prefix=row/");
+    assertThat(page.locator("td a")).hasText(new String[] {"row/10", "row/9", "row/a", "row/b"});
+    page.getByLabel("Start key").fill("row/a");
+    button("Browse").click();
+    assertThat(page.locator("td a")).hasText(new String[] {"row/a", "row/b"});
+
+    button("Count").click();
+    assertThat(page.getByText("Keys that begin with row/: 4")).isVisible();
+    button("Delete by prefix").click();
+    page.locator("dialog").getByText("Delete by prefix").click();
+    assertThat(page.getByText("Records deleted: 4")).isVisible();
+    assertThat(node.store().count("row").await()).isEqualTo(1);
+  }
+
+  @Test
   void markupInAKeyAMessageOrATaskIsShownAsText() {
     node.store().put(MARKUP, MARKUP).await();
     signIn(admin, "keys?prefix=%3Cimg");
@@ -294,7 +312,8 @@ final class ConsoleBrowserTest {
 
     assertThat(page.locator(".payload pre")).hasText("7");
     assertThat(page.locator("nav a")).hasText(new String[] {"Keys"});
-    assertThat(page.locator("main button")).hasText(new String[] {"Browse", "Download", "Reload"});
+    assertThat(page.locator("main button"))
+        .hasText(new String[] {"Count", "Browse", "Download", "Reload"});
 
     button("Sign out").click();
     page.reload();

@@ -1,16 +1,12 @@
 package io.kringle.spring.cache;
 
-import io.kringle.KeyResult;
 import io.kringle.KringleFuture;
 import io.kringle.KringleStore;
 import io.kringle.StoreEntry;
-import io.kringle.StorePage;
-import io.kringle.StoreWrite;
 import io.kringle.WriteCondition;
 import io.kringle.WriteResult;
 import java.io.IOException;
 import java.time.Duration;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Callable;
@@ -30,8 +26,6 @@ import org.springframework.cache.support.SimpleValueWrapper;
  */
 final class StoreCache implements Cache {
   private static final Logger LOG = LoggerFactory.getLogger(StoreCache.class);
-
-  private static final int PAGE_SIZE = 1_000;
 
   private final String name;
   private final KringleStore store;
@@ -212,18 +206,6 @@ final class StoreCache implements Cache {
 
   @Override
   public boolean invalidate() {
-    boolean hadEntries = false;
-    Optional<String> cursor = Optional.empty();
-    do {
-      StorePage page = store.scan(cursor, keys.prefix(), PAGE_SIZE).await();
-      List<StoreWrite> deletes =
-          page.entries().stream().map(entry -> StoreWrite.delete(entry.key())).toList();
-      if (!deletes.isEmpty()) {
-        hadEntries = true;
-        store.writeAll(deletes).await().forEach(KeyResult::get);
-      }
-      cursor = page.next();
-    } while (cursor.isPresent());
-    return hadEntries;
+    return store.deleteByPrefix(keys.prefix()).await() > 0;
   }
 }

@@ -1,0 +1,17 @@
+package io.kringle;
+
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * One page of a scan that reads only keys, with the guarantees of a {@link StorePage}.
+ *
+ * @param keys the keys that have a value, in ascending order of their UTF-8 bytes
+ * @param next the cursor for the next page; empty on the last page
+ */
+public record KeyPage(List<String> keys, Optional<String> next) {
+  /** Copies the list. */
+  public KeyPage {
+    keys = List.copyOf(keys);
+  }
+}

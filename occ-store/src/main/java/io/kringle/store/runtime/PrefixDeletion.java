@@ -1,0 +1,89 @@
+package io.kringle.store.runtime;
+
+import io.kringle.DeletedPage;
+import io.kringle.KeyResult;
+import io.kringle.KringleException;
+import io.kringle.KringleFuture;
+import io.kringle.Names;
+import io.kringle.ScanOptions;
+import io.kringle.StoreWrite;
+import io.kringle.WriteResult;
+import io.kringle.node.spi.ApiFailures;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * Deletes the keys with a prefix, by listing a page and deleting it in a batch. The deletes go
+ * through the caller's view of the store, so they carry its fencing token and update its cache.
+ * Only one step is in flight at a time.
+ */
+final class PrefixDeletion {
+  private final LiveStore store;
+  private final ScanOptions options;
+  private final boolean allPages;
+  private final CompletableFuture<DeletedPage> result = new CompletableFuture<>();
+  private long deleted;
+
+  private PrefixDeletion(LiveStore store, ScanOptions options, boolean allPages) {
+    this.store = store;
+    this.options = options;
+    this.allPages = allPages;
+  }
+
+  static KringleFuture<DeletedPage> start(LiveStore store, ScanOptions options, boolean allPages) {
+    return store.calls().validating(() -> new PrefixDeletion(store, options, allPages).start());
+  }
+
+  private KringleFuture<DeletedPage> start() {
+    if (options.prefix().isEmpty()) {
+      throw new IllegalArgumentException("the prefix is empty, which would delete every key");
+    }
+    if (options.prefix().startsWith(Names.INTERNAL)) {
+      throw new IllegalArgumentException(
+          "keys that begin with " + Names.INTERNAL + " are reserved");
+    }
+    deletePage(options.after());
+    return store.calls().expose(result);
+  }
+
+  /** Completes the result directly: a chain of one stage per page could overflow the stack. */
+  private void deletePage(Optional<String> after) {
+    var unused =
+        store
+            .scanKeys(options.withAfter(after))
+            .thenCompose(
+                page ->
+                    store
+                        .writeAll(page.keys().stream().map(StoreWrite::delete).toList())
+                        .thenAccept(outcomes -> pageEnded(outcomes, page.next())))
+            .exceptionally(
+                thrown -> {
+                  fail(ApiFailures.of(thrown));
+                  return null;
+                });
+  }
+
+  private void pageEnded(List<KeyResult<WriteResult>> outcomes, Optional<String> next) {
+    deleted +=
+        outcomes.stream()
+            .flatMap(each -> each.value().stream())
+            .filter(WriteResult::written)
+            .count();
+    Optional<KringleException> failure =
+        outcomes.stream().flatMap(each -> each.failure().stream()).findFirst();
+    if (failure.isPresent()) {
+      fail(failure.get());
+    } else if (allPages && next.isPresent()) {
+      deletePage(next);
+    } else {
+      result.complete(new DeletedPage(deleted, next));
+    }
+  }
+
+  private void fail(KringleException cause) {
+    String message = "stopped after deleting " + deleted + " keys: " + cause.getMessage();
+    result.completeExceptionally(
+        deleted == 0 ? cause : new KringleException(cause.kind(), message, cause));
+  }
+}
