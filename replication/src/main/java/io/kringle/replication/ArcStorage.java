@@ -8,12 +8,13 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 
 /**
- * Stores a node's replicas in three sorted tables, which are changed in atomic batches. Metadata is
- * keyed by arc number, the log by arc number and index, and records by id and key. A committed
- * batch is readable immediately, even before it is durable. Batches become durable atomically, in
- * commit order.
+ * Stores a node's replicas in four sorted tables, which are changed in atomic batches. Metadata is
+ * keyed by arc number, the log by arc number and index, and records by id and key. The key index is
+ * a set of keys, which the caller maintains. A committed batch is readable immediately, even before
+ * it is durable. Batches become durable atomically, in commit order.
  *
  * <p>Reads block the node, so they must take microseconds, as from a memtable or a block cache.
  */
@@ -58,6 +59,14 @@ public interface ArcStorage {
    * @param maxBytes limits the size of ids, keys and records; the first record may exceed it
    */
   List<StoredRecord> scan(Arc arc, Optional<RecordKey> after, int maxBytes);
+
+  /**
+   * Visits the keys in the key index that have a prefix, in {@link KeyScan#ORDER}.
+   *
+   * @param from the lowest key to visit
+   * @param visitor returns false to stop; it may read from this storage, but not commit
+   */
+  void keys(String prefix, String from, Predicate<String> visitor);
 
   /** Returns a snapshot of the records, which the caller must close. */
   View view();
@@ -116,6 +125,12 @@ public interface ArcStorage {
 
     /** Removes every record of an arc. */
     void removeRecords(Arc arc);
+
+    /** Adds a key to the key index. */
+    void putKey(String key);
+
+    /** Removes a key from the key index. */
+    void removeKey(String key);
   }
 
   /** Metadata of one arc. */

@@ -7,6 +7,7 @@ import io.kringle.ring.Result;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 
 /** The storage of a client: it is empty, and an attempt to write to it is a bug. */
 public final class NoStorage implements ArcStorage {
@@ -49,6 +50,9 @@ public final class NoStorage implements ArcStorage {
   public List<StoredRecord> scan(Arc arc, Optional<RecordKey> after, int maxBytes) {
     return List.of();
   }
+
+  @Override
+  public void keys(String prefix, String from, Predicate<String> visitor) {}
 
   @Override
   public long count(Arc arc) {

@@ -83,7 +83,13 @@ public final class Forgery {
         ? Bytes.of(
             codec.encode(
                 new WatchMessage.WatchReply(
-                    told.end(), told.arcEnd(), told.upTo(), told.all(), told.reset(), List.of())))
+                    told.end(),
+                    told.arcEnd(),
+                    told.upTo(),
+                    told.all(),
+                    told.reset(),
+                    List.of(),
+                    told.nextKey())))
         : body;
   }
 

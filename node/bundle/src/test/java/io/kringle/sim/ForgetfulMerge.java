@@ -20,6 +20,7 @@ import io.kringle.ring.World;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /**
@@ -112,6 +113,16 @@ public final class ForgetfulMerge implements WorldFilter {
     @Override
     public void removeRecords(Arc arc) {
       batch.removeRecords(arc);
+    }
+
+    @Override
+    public void putKey(String key) {
+      batch.putKey(key);
+    }
+
+    @Override
+    public void removeKey(String key) {
+      batch.removeKey(key);
     }
 
     /** A split stores the metadata of both halves in one batch, that of the new half last. */
@@ -207,6 +218,11 @@ public final class ForgetfulMerge implements WorldFilter {
     @Override
     public List<StoredRecord> scan(Arc arc, Optional<RecordKey> after, int maxBytes) {
       return storage.scan(arc, after, maxBytes);
+    }
+
+    @Override
+    public void keys(String prefix, String from, Predicate<String> visitor) {
+      storage.keys(prefix, from, visitor);
     }
 
     @Override

@@ -80,4 +80,14 @@ final class ChangeBatch implements Batch {
       }
     }
   }
+
+  @Override
+  public void putKey(String key) {
+    add(new Change.Put(Table.KEYS, Keys.indexed(key), Bytes.EMPTY));
+  }
+
+  @Override
+  public void removeKey(String key) {
+    add(new Change.Remove(Table.KEYS, Keys.indexed(key)));
+  }
 }

@@ -8,6 +8,9 @@ final class HeapUsage {
   /** Tree entry, cell, hash node and slot, and the wrappers and headers of key and value. */
   private static final int ROW_OVERHEAD = 184;
 
+  /** The same in the key index, whose rows share an empty value and are in no hash table. */
+  private static final int KEY_OVERHEAD = 104;
+
   /** Page slot, wrapper and array header. */
   private static final int LOG_ENTRY_OVERHEAD = 40;
 
@@ -18,7 +21,7 @@ final class HeapUsage {
   private HeapUsage() {}
 
   static long ofRow(Bytes key, Bytes value) {
-    return ROW_OVERHEAD + key.size() + ofArray(value.size());
+    return (value.size() == 0 ? KEY_OVERHEAD : ROW_OVERHEAD) + key.size() + ofArray(value.size());
   }
 
   static long ofLogEntry(Bytes entry) {

@@ -24,8 +24,8 @@ final class Keys {
 
   private static final Bytes FIRST_RECORD = Bytes.of(Id.ZERO.toBytes());
 
-  /** The upper bound of all records: the highest id, and a byte that never starts UTF-8. */
-  private static final Bytes RECORDS_END = afterLastRecord();
+  /** The upper bound of all records. */
+  private static final Bytes RECORDS_END = afterPrefix(Id.MAX.toBytes());
 
   private Keys() {}
 
@@ -77,14 +77,27 @@ final class Keys {
         : List.of(new Span(from, RECORDS_END), new Span(FIRST_RECORD, to));
   }
 
+  /** Returns the row of a key in the key index. */
+  static Bytes indexed(String key) {
+    return Bytes.utf8(key);
+  }
+
+  /** Returns the rows of the key index that have a prefix, from a key on. */
+  static Span indexed(String prefix, String from) {
+    Bytes first = indexed(prefix);
+    Bytes start = indexed(from);
+    return new Span(ORDER.compare(first, start) < 0 ? start : first, afterPrefix(first.array()));
+  }
+
   /** The lowest key above {@code key}. */
   static Bytes justAfter(Bytes key) {
     return Bytes.of(Arrays.copyOf(key.array(), key.size() + 1));
   }
 
-  private static Bytes afterLastRecord() {
-    byte[] end = Arrays.copyOf(Id.MAX.toBytes(), Id.BYTES + 1);
-    end[Id.BYTES] = (byte) 0xff;
+  /** Appends a byte that never occurs in UTF-8. */
+  private static Bytes afterPrefix(byte[] prefix) {
+    byte[] end = Arrays.copyOf(prefix, prefix.length + 1);
+    end[prefix.length] = (byte) 0xff;
     return Bytes.of(end);
   }
 }

@@ -8,7 +8,8 @@ import io.kringle.ring.settings.SettingsReader;
  * The memory limits of RocksDB.
  *
  * @param cacheBytes size of the block cache, 1 MiB to 1 TiB
- * @param memtableBytes size of a memtable, 1 MiB to 1 GiB; the log and the records have two each
+ * @param memtableBytes size of a memtable, 1 MiB to 1 GiB; the log and the records have two each,
+ *     and the key index has two of a quarter of the size
  */
 public record RocksMemory(long cacheBytes, long memtableBytes) {
   private static final long MIN_BYTES = 1L << 20;

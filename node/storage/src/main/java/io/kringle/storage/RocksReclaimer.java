@@ -97,6 +97,7 @@ final class RocksReclaimer implements AutoCloseable {
       tables.flush();
       compact(Table.LOG, rewriteAll);
       compact(Table.RECORDS, rewriteAll);
+      compact(Table.KEYS, rewriteAll);
     } catch (RocksDBException e) {
       if (!closed) {
         LOG.warn("Failed to reclaim disk space; retrying after the next delete: {}", e.toString());

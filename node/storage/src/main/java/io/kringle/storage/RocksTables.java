@@ -75,9 +75,10 @@ final class RocksTables implements AutoCloseable {
             Durability.OS, RocksMemory.DEFAULT, WALRecoveryMode.SkipAnyCorruptedRecords);
     try {
       List<ColumnFamilyHandle> families = new ArrayList<>();
+      // A directory from before 0.5.0 has no key index, which is the last table.
+      List<ColumnFamilyDescriptor> tables = descriptors(tuning).subList(0, Table.values().length);
       RocksDB database =
-          RocksDB.openReadOnly(
-              tuning.database, directory.toString(), descriptors(tuning), families);
+          RocksDB.openReadOnly(tuning.database, directory.toString(), tables, families);
       return new RocksTables(tuning, database, families);
     } catch (RocksDBException e) {
       tuning.close();
@@ -211,6 +212,7 @@ final class RocksTables implements AutoCloseable {
       case META -> families.get(1);
       case LOG -> families.get(2);
       case RECORDS -> families.get(3);
+      case KEYS -> families.get(4);
     };
   }
 

@@ -36,6 +36,9 @@ final class RocksTuning implements AutoCloseable {
    */
   private static final int MEMTABLES_PER_COMPACTION = 4;
 
+  /** The key index has small rows, and a small memtable holds few delete markers. */
+  private static final int KEYS_MEMTABLE_DIVISOR = 4;
+
   private static final long INFO_LOG_BYTES = 1L << 20;
   private static final int INFO_LOG_FILES = 2;
   private static final int OPEN_FILES = 512;
@@ -83,8 +86,13 @@ final class RocksTuning implements AutoCloseable {
   }
 
   ColumnFamilyOptions table(Table table) {
-    return keep(new ColumnFamilyOptions())
-        .setWriteBufferSize(table == Table.META ? META_MEMTABLE_BYTES : memtableBytes)
+    return keep(table == Table.KEYS ? purgingDeletes() : new ColumnFamilyOptions())
+        .setWriteBufferSize(
+            switch (table) {
+              case META -> META_MEMTABLE_BYTES;
+              case KEYS -> memtableBytes / KEYS_MEMTABLE_DIVISOR;
+              case LOG, RECORDS -> memtableBytes;
+            })
         .setMaxWriteBufferNumber(MEMTABLES)
         .setTargetFileSizeBase(memtableBytes)
         .setMaxBytesForLevelBase(MEMTABLES_PER_COMPACTION * memtableBytes)
@@ -94,8 +102,28 @@ final class RocksTuning implements AutoCloseable {
   }
 
   /**
+   * A scan steps over each delete marker until a compaction drops it. So a memtable is flushed once
+   * a scan has met many in a row, and a file with a run of them is compacted. The Java API has no
+   * methods for these options.
+   */
+  private ColumnFamilyOptions purgingDeletes() {
+    Properties option = new Properties();
+    option.setProperty("memtable_op_scan_flush_trigger", "1000");
+    option.setProperty(
+        "table_properties_collectors",
+        "{id=CompactOnDeletionCollector;window_size=1000;deletion_trigger=500}");
+    ColumnFamilyOptions options =
+        ColumnFamilyOptions.getColumnFamilyOptionsFromProps(keep(new ConfigOptions()), option);
+    if (options == null) {
+      throw new IllegalStateException("RocksDB does not support the options " + option);
+    }
+    return options;
+  }
+
+  /**
    * Partitions indexes and filters. An unpartitioned one grows with its file, and once it exceeds
-   * the cache, every read loads it again. The log is only scanned, so it has no filter.
+   * the cache, every read loads it again. The log and the key index are only scanned, so they have
+   * no filter.
    */
   private BlockBasedTableConfig format(Table table) {
     BlockBasedTableConfig format =
@@ -106,7 +134,7 @@ final class RocksTuning implements AutoCloseable {
             .setCacheIndexAndFilterBlocks(true)
             .setPinTopLevelIndexAndFilter(true)
             .setPinL0FilterAndIndexBlocksInCache(true);
-    return table == Table.LOG ? format : format.setFilterPolicy(filter);
+    return table == Table.LOG || table == Table.KEYS ? format : format.setFilterPolicy(filter);
   }
 
   private <T extends AutoCloseable> T keep(T handle) {

@@ -6,7 +6,13 @@ import java.nio.charset.StandardCharsets;
 enum Table {
   META("meta"),
   LOG("log"),
-  RECORDS("records");
+  RECORDS("records"),
+
+  /**
+   * An older version, which would not maintain the index, refuses a directory with this table, and
+   * prints its name.
+   */
+  KEYS("key-index-of-kringle-0.5.0-or-newer");
 
   private final String label;
 

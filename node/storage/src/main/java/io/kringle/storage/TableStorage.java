@@ -4,9 +4,11 @@ import io.kringle.replication.ArcStorage;
 import io.kringle.ring.Arc;
 import io.kringle.ring.Bytes;
 import io.kringle.ring.Id;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
 
 /** Lays out metadata, logs and records in sorted tables, for the built-in engines. */
 abstract class TableStorage implements ArcStorage {
@@ -59,6 +61,14 @@ abstract class TableStorage implements ArcStorage {
   public final List<StoredRecord> scan(Arc arc, Optional<RecordKey> after, int maxBytes) {
     return RecordScan.scan(
         (span, visitor) -> visit(Table.RECORDS, span, visitor), arc, after, maxBytes);
+  }
+
+  @Override
+  public final void keys(String prefix, String from, Predicate<String> visitor) {
+    visit(
+        Table.KEYS,
+        Keys.indexed(prefix, from),
+        row -> visitor.test(new String(row.key().array(), StandardCharsets.UTF_8)));
   }
 
   /** {@inheritDoc} Exact on small arcs, and sampled on larger ones: see {@link RecordCount}. */

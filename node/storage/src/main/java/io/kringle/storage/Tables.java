@@ -55,7 +55,8 @@ final class Tables {
   long heapBytes() {
     return rows(Table.META).heapBytes()
         + rows(Table.LOG).heapBytes()
-        + rows(Table.RECORDS).heapBytes();
+        + rows(Table.RECORDS).heapBytes()
+        + rows(Table.KEYS).heapBytes();
   }
 
   /** Returns the number of committed batches. */

@@ -38,6 +38,7 @@ public final class ReplicationContext {
   public final ReplicationConfig config;
   public final ArcStorage storage;
   public final Journal journal;
+  public final KeyIndex keyIndex = new KeyIndex(this);
   public final Replicas replicas;
 
   private final LedgerListeners ledgerListeners = new LedgerListeners();

@@ -20,6 +20,8 @@ public sealed interface WatchMessage extends ClientMessage {
    * @param after the exclusive lower log index; 0: all records; or {@link #FROM_NOW}
    * @param target the inclusive upper log index; 0: the applied index
    * @param hold whether to wait for a change if there is none
+   * @param fromKey lets the leader send the first state of a prefix in key order, from this key on.
+   *     A leader may ignore it
    */
   record WatchRequest(
       Id at,
@@ -29,10 +31,12 @@ public sealed interface WatchMessage extends ClientMessage {
       boolean values,
       long after,
       long target,
-      boolean hold)
+      boolean hold,
+      @Added Optional<String> fromKey)
       implements WatchMessage {
     public WatchRequest {
       FieldRanges.require(FieldRanges.validatePrefix(text));
+      FieldRanges.require(fromKey.flatMap(FieldRanges::validateStart));
       Ranges.atLeast("an index", FROM_NOW, after);
       Ranges.notNegative("an index", target);
     }
@@ -49,6 +53,11 @@ public sealed interface WatchMessage extends ClientMessage {
       return new Arc(at, isHere ? range.to() : to);
     }
 
+    /** Returns a copy that asks for the changes after another log index. */
+    public WatchRequest startingAfter(long index) {
+      return new WatchRequest(at, to, text, exact, values, index, target, hold, fromKey);
+    }
+
     public boolean matches(String key) {
       return exact ? key.equals(text) : key.startsWith(text);
     }
@@ -61,12 +70,22 @@ public sealed interface WatchMessage extends ClientMessage {
    * @param upTo the log index up to which changes are included
    * @param all whether it includes everything that was committed before the request arrived
    * @param reset whether deletions may be missing; the reply is then empty, and the watch restarts
+   * @param nextKey if present, the reply covers only the keys below it, for all ids up to {@code
+   *     arcEnd}
    */
-  record WatchReply(Id end, Id arcEnd, long upTo, boolean all, boolean reset, List<Change> changes)
+  record WatchReply(
+      Id end,
+      Id arcEnd,
+      long upTo,
+      boolean all,
+      boolean reset,
+      List<Change> changes,
+      @Added Optional<String> nextKey)
       implements WatchMessage, Reply {
     public WatchReply {
       Ranges.notNegative("an index", upTo);
       changes = List.copyOf(changes);
+      FieldRanges.require(nextKey.flatMap(FieldRanges::validateStart));
     }
   }
 

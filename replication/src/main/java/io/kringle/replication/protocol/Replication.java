@@ -148,6 +148,7 @@ public final class Replication {
 
   /** Recovers the replicas from storage, and starts listening. Call it once, first. */
   public void start() {
+    node.keyIndex.load();
     for (ArcStorage.Meta stored : node.storage.metas()) {
       Message meta = node.codec.decode(stored.meta().array());
       if (meta instanceof RemovedReplica removed) {
@@ -340,6 +341,10 @@ public final class Replication {
     staleReplicas.checkAll();
     merger.check();
     fencing.check();
+    // Earlier writes would raise the sequence number by which the check detects an old disk.
+    if (hasReplicas() && diskCheck.hasPassed()) {
+      node.keyIndex.maintain();
+    }
     diskGossip.send(groups.all());
     node.memberDisks.save(node.storage);
     node.world.after(TICK, this::tick);

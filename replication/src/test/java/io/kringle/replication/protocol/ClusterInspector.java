@@ -3,6 +3,8 @@ package io.kringle.replication.protocol;
 import io.kringle.replication.ArcStorage;
 import io.kringle.replication.internal.group.RaftGroup;
 import io.kringle.replication.messages.Configuration;
+import io.kringle.replication.messages.RecordChecksum;
+import io.kringle.replication.messages.StoredState;
 import io.kringle.ring.Arc;
 import io.kringle.ring.Id;
 import io.kringle.ring.Peer;
@@ -10,7 +12,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 
 /** Inspects the replicas of a {@link Cluster}: their leaders, placement and records. */
 record ClusterInspector(Cluster cluster) {
@@ -83,20 +87,39 @@ record ClusterInspector(Cluster cluster) {
     return replicas == members;
   }
 
-  /** Whether every replica of an arc holds the same records. */
+  /**
+   * Whether every replica of an arc holds the same records, and has those with a value in its key
+   * index.
+   */
   boolean replicasAgree() {
     for (RaftGroup leader : leaders()) {
       List<ArcStorage.StoredRecord> reference = records(leader, leader.replica.range());
       for (Peer voter : leader.replica.configuration().voters()) {
         for (RaftGroup group : cluster.nodes.get(voter.id()).groups()) {
           if (group.replica.arc == leader.replica.arc
-              && !records(group, leader.replica.range()).equals(reference)) {
+              && !(records(group, leader.replica.range()).equals(reference)
+                  && isIndexed(group, reference))) {
             return false;
           }
         }
       }
     }
     return true;
+  }
+
+  private static boolean isIndexed(RaftGroup group, List<ArcStorage.StoredRecord> records) {
+    Set<String> keys = new TreeSet<>();
+    group.replica.node.storage.keys("", "", keys::add);
+    return records.stream()
+        .allMatch(
+            each ->
+                RecordChecksum.open(group.replica.node.codec, each.record())
+                    .map(
+                        stored ->
+                            keys.contains(each.key())
+                                == (stored instanceof StoredState state
+                                    && state.value().isPresent()))
+                    .orElse(true));
   }
 
   private static List<ArcStorage.StoredRecord> records(RaftGroup group, Arc arc) {

@@ -1,6 +1,7 @@
 package io.kringle.replication.protocol;
 
 import io.kringle.replication.ArcStorage;
+import io.kringle.replication.KeyScan;
 import io.kringle.replication.SpaceLevel;
 import io.kringle.replication.StorageSpace;
 import io.kringle.replication.messages.StorageKeys;
@@ -19,7 +20,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
 
@@ -36,6 +39,7 @@ public final class Disk {
   private Duration flushTime = Duration.ofMillis(1);
   private Optional<Tables> opened = Optional.empty();
   private long reads;
+  private long rows;
 
   /** How long a batch takes to become durable from now on. */
   void flushesIn(Duration time) {
@@ -103,6 +107,26 @@ public final class Disk {
     return reads;
   }
 
+  /** How many records and keys of the index were read so far, in any way. */
+  long rowsRead() {
+    return reads + rows;
+  }
+
+  /** How often the key index was changed since the disk was opened. */
+  long keyWrites() {
+    return opened.orElseThrow().keyWrites;
+  }
+
+  /** The key index, without its markers. */
+  List<String> keys() {
+    return opened.orElseThrow().keys.stream().filter(key -> !StorageKeys.isReserved(key)).toList();
+  }
+
+  /** Makes the disk one that a version without a key index has written. The node must be down. */
+  void dropKeyIndex() {
+    flushed.keys.clear();
+  }
+
   /** The node dies; the first few unflushed batches may have made it. */
   void crash(RandomGenerator random) {
     int kept = random.nextInt(unflushed.size() + 1);
@@ -116,7 +140,9 @@ public final class Disk {
     final TreeMap<Long, Bytes> metas = new TreeMap<>();
     final TreeMap<Long, TreeMap<Long, Bytes>> logs = new TreeMap<>();
     final TreeMap<ArcStorage.RecordKey, Bytes> records = new TreeMap<>(ORDER);
+    final TreeSet<String> keys = new TreeSet<>(KeyScan.ORDER);
     long sequence;
+    long keyWrites;
 
     long bytes() {
       return Stream.concat(
@@ -132,6 +158,7 @@ public final class Disk {
       copy.metas.putAll(metas);
       logs.forEach((arc, log) -> copy.logs.put(arc, new TreeMap<>(log)));
       copy.records.putAll(records);
+      copy.keys.addAll(keys);
       return copy;
     }
   }
@@ -184,6 +211,24 @@ public final class Disk {
     @Override
     public void removeRecords(Arc arc) {
       changes.add(tables -> tables.records.keySet().removeIf(key -> arc.contains(key.id())));
+    }
+
+    @Override
+    public void putKey(String key) {
+      changes.add(
+          tables -> {
+            tables.keys.add(key);
+            tables.keyWrites++;
+          });
+    }
+
+    @Override
+    public void removeKey(String key) {
+      changes.add(
+          tables -> {
+            tables.keys.remove(key);
+            tables.keyWrites++;
+          });
     }
   }
 
@@ -268,7 +313,19 @@ public final class Disk {
         bytes += each.getValue().size();
         found.add(new StoredRecord(each.getKey().id(), each.getKey().key(), each.getValue()));
       }
+      rows += found.size();
       return found;
+    }
+
+    @Override
+    public void keys(String prefix, String from, Predicate<String> visitor) {
+      for (String key :
+          tables.keys.tailSet(KeyScan.ORDER.compare(prefix, from) < 0 ? from : prefix)) {
+        rows++;
+        if (!key.startsWith(prefix) || !visitor.test(key)) {
+          return;
+        }
+      }
     }
 
     @Override

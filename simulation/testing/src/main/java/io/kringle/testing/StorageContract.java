@@ -363,6 +363,38 @@ public abstract class StorageContract {
     assertThat(storage.scan(Arc.CIRCLE, Optional.empty(), PLENTY)).isEmpty();
   }
 
+  private List<String> indexed(String prefix, String from, int limit) {
+    List<String> keys = new ArrayList<>();
+    storage.keys(prefix, from, key -> keys.add(key) && keys.size() < limit);
+    return keys;
+  }
+
+  @Test
+  void theKeyIndexIsASetInTheOrderOfUtf8() throws Exception {
+    List<String> keys = List.of("a", "b", "b/1", "b/\uFFFD", "b/\uDBFF\uDFFF", "c");
+    commit(
+        batch -> {
+          batch.putKey("b/gone");
+          batch.putKey("c");
+          keys.forEach(batch::putKey);
+        });
+    commit(
+        batch -> {
+          batch.removeKey("b/gone");
+          batch.removeRecords(Arc.CIRCLE);
+        });
+    assertThat(indexed("", "", PLENTY)).isEqualTo(keys);
+    assertThat(indexed("b/", "a", PLENTY)).isEqualTo(keys.subList(2, 5));
+    assertThat(indexed("b", "b/1", 2)).isEqualTo(keys.subList(2, 4));
+    assertThat(indexed("b", "c", PLENTY)).isEmpty();
+    storage.close();
+    Optional<ArcStorage> again = reopen();
+    if (again.isPresent()) {
+      storage = again.get();
+      assertThat(indexed("", "", PLENTY)).isEqualTo(keys);
+    }
+  }
+
   @Test
   void anEmptyRecordIsNotTheSameAsNone() {
     commit(batch -> batch.putRecord(LOW, "", Bytes.EMPTY));

@@ -298,7 +298,7 @@ public final class LogApplier {
     ArcStorage.Batch batch = node.storage.batch();
     Consumer<Result<Void>> saved = replica.save(batch);
     if (isLost) {
-      batch.removeRecords(half.configuration().arc());
+      node.keyIndex.removeRecords(batch, half.configuration().arc());
     }
     batch.putMeta(number, Bytes.of(node.codec.encode(half)));
     node.storage.commit(batch, saved);

@@ -246,6 +246,11 @@ public final class DiskCheck implements ReplicationContext.PromiseGate {
     return new DiskState(bootId, start, node.storage.sequence());
   }
 
+  /** Whether the voters of every arc have confirmed the disk. */
+  public boolean hasPassed() {
+    return closed.isEmpty() && !isInDoubt();
+  }
+
   /** Whether writes were lost, and the consequence is still undecided. */
   private boolean isInDoubt() {
     return known > start && !lossAccepted;

@@ -168,7 +168,7 @@ public final class Merges {
           replica.arc, Math.max(merge.term(), term), merge, replica.splits.all(), batch);
       replica.log.erase(batch);
       if (!keepsRecords) {
-        batch.removeRecords(replica.range());
+        node.keyIndex.removeRecords(batch, replica.range());
       }
     }
     begun.forEach(each -> each.store(node, batch));

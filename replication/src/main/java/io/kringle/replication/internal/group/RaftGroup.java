@@ -349,7 +349,7 @@ public final class RaftGroup implements RoleTransitions {
     ArcStorage.Batch batch = node.storage.batch();
     node.removedReplicas.add(replica.arc, replica.term(), generation, batch);
     replica.log.erase(batch);
-    batch.removeRecords(replica.range());
+    node.keyIndex.removeRecords(batch, replica.range());
     List<SkippedArc> missed = SkippedArc.of(replica, passed);
     missed.forEach(half -> half.store(node, batch));
     node.storage.commit(batch, result -> {});

@@ -15,7 +15,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Reads one page of a scan at the leader, within one arc. Later pages cover the rest.
+ * Reads one page of a scan in id order at the leader, within one arc. It serves nodes from before
+ * 0.5.0, and all nodes while the key index is being built.
  *
  * <p>A ledger and its items sort after all records of the same id ({@link StorageKeys}), so at the
  * first of them the scan skips to the next id.
@@ -124,7 +125,7 @@ final class PageReader {
   }
 
   /** Returns the rest of the arc from {@code id} on, without wrapping around. */
-  private static Arc part(Arc arc, Id id) {
+  static Arc part(Arc arc, Id id) {
     boolean wraps = arc.isCircle() || arc.to().compareTo(id) <= 0;
     return new Arc(id, wraps ? Id.ZERO : arc.to());
   }

@@ -21,7 +21,8 @@ import java.util.TreeMap;
 
 /**
  * Finds the records that changed after a Raft log index, for watchers. Every record stores the
- * index of its version. Recently changed keys are cached; older changes need a chunked scan.
+ * index of its version. Recently changed keys are cached; older changes need a chunked scan. The
+ * first state of a prefix comes from the key index.
  *
  * <p>Invariants: each key that changed after {@code since} is cached under its latest index; there
  * are at most {@value #MAX_KEYS}.
@@ -92,14 +93,19 @@ final class RecordChanges {
     if (request.exact()) {
       return keyChange(arc, request);
     }
-    return request.target() == 0 && after >= since
-        ? recentChanges(arc, request)
+    if (request.target() == 0 && after >= since) {
+      return recentChanges(arc, request);
+    }
+    // The index has no tombstones, which only the first state can do without.
+    return after == 0 && request.fromKey().isPresent() && replica.node.keyIndex.isComplete()
+        ? walkByKey(arc, request)
         : walk(arc, request);
   }
 
   private static WatchMessage.WatchReply reply(
       Arc arc, long upTo, boolean all, boolean reset, List<WatchMessage.Change> changes) {
-    return new WatchMessage.WatchReply(arc.to(), arc.to(), upTo, all, reset, changes);
+    return new WatchMessage.WatchReply(
+        arc.to(), arc.to(), upTo, all, reset, changes, Optional.empty());
   }
 
   /** Reports the state of a key if it has changed, or if its tombstone may have been collected. */
@@ -167,7 +173,27 @@ final class RecordChanges {
     }
     Id end = chunk.isEmpty() ? arc.to() : chunk.get(chunk.size() - 1).id().next();
     boolean all = request.target() == 0 && end.equals(arc.to());
-    return Optional.of(new WatchMessage.WatchReply(end, arc.to(), target, all, false, changes));
+    return Optional.of(
+        new WatchMessage.WatchReply(end, arc.to(), target, all, false, changes, Optional.empty()));
+  }
+
+  /** As {@link #walk}, but reads only the records with the prefix. */
+  private Optional<WatchMessage.WatchReply> walkByKey(Arc arc, WatchMessage.WatchRequest request) {
+    long target = request.target() == 0 ? replica.known() : request.target();
+    List<WatchMessage.Change> changes = new ArrayList<>();
+    KeyWalk walk =
+        new KeyWalk(
+            replica,
+            arc,
+            MAX_KEYS,
+            request.values(),
+            (key, state) -> state.changed() <= target && changes.add(change(key, state, request)));
+    Optional<String> next = walk.run(request.text(), request.fromKey().orElseThrow(), key -> false);
+    boolean all = request.target() == 0 && next.isEmpty();
+    return walk.isDamaged()
+        ? Optional.empty()
+        : Optional.of(
+            new WatchMessage.WatchReply(arc.to(), arc.to(), target, all, false, changes, next));
   }
 
   /** A watch that has received nothing yet needs no tombstones. */

@@ -44,6 +44,9 @@ public final class WatchHub {
   /** Created by the first request. */
   private Optional<RecordChanges> changes = Optional.empty();
 
+  /** No held request for a prefix has a change up to this log index. */
+  private long quietUpTo;
+
   private Arc range;
   private Timer timer = NONE;
 
@@ -128,6 +131,7 @@ public final class WatchHub {
       }
       release(List.copyOf(concerned));
     }
+    quietUpTo = replica.known();
   }
 
   private void onTimeout() {
@@ -147,7 +151,12 @@ public final class WatchHub {
   /** Removes all requests before replying, as a reply may trigger the next request. */
   private void release(List<Held> some) {
     some.forEach(this::drop);
-    some.forEach(each -> each.done.accept(answer(each.request)));
+    some.forEach(each -> each.done.accept(answer(advanced(each.request))));
+  }
+
+  /** Skips the changes of other keys. On a busy arc they leave the cache, which forces a scan. */
+  private WatchMessage.WatchRequest advanced(WatchMessage.WatchRequest request) {
+    return request.exact() ? request : request.startingAfter(Math.max(request.after(), quietUpTo));
   }
 
   private void drop(Held waiting) {

@@ -112,7 +112,7 @@ public final class RecordMachine {
     }
     StoredState before = state.asOf(put.time(), index);
     WriteOutcome outcome = before.evaluate(put.write(), watermark);
-    buffer.put(id, put.write().key(), before.after(index, put, outcome));
+    buffer.replace(id, put.write().key(), state, before.after(index, put, outcome));
     return new RecordMessage.WriteReply(outcome, index);
   }
 
@@ -141,7 +141,8 @@ public final class RecordMachine {
     Optional<StoredState> state = current(id, expire.key());
     state
         .filter(before -> before.index() < index && before.isExpired(expire.time()))
-        .ifPresent(before -> buffer.put(id, expire.key(), before.asOf(expire.time(), index)));
+        .ifPresent(
+            before -> buffer.replace(id, expire.key(), before, before.asOf(expire.time(), index)));
     return state.isPresent();
   }
 
@@ -152,8 +153,12 @@ public final class RecordMachine {
       if (!isRecordKey(configuration, id, tombstone.key())) {
         continue;
       }
-      boolean isAhead = current(id, tombstone.key()).filter(s -> s.index() > index).isPresent();
-      if (!isAhead) {
+      Optional<StoredState> state = current(id, tombstone.key());
+      if (state.filter(each -> each.index() > index).isEmpty()) {
+        // A corrupt record, or one that a replay has recreated, may be in the key index.
+        if (state.filter(each -> each.value().isEmpty()).isEmpty()) {
+          buffer.unindex(tombstone.key());
+        }
         buffer.remove(id, tombstone.key());
       }
     }
@@ -174,7 +179,9 @@ public final class RecordMachine {
       state
           .filter(before -> before.index() < index)
           .ifPresent(
-              before -> buffer.put(id, row.key(), before.replacedBy(index, restored, watermark)));
+              before ->
+                  buffer.replace(
+                      id, row.key(), before, before.replacedBy(index, restored, watermark)));
       return state.isPresent();
     }
     if (row.value() instanceof Stored.CollectionItem item) {

@@ -3,6 +3,7 @@ package io.kringle.replication.internal.machine;
 import io.kringle.replication.ArcStorage;
 import io.kringle.replication.messages.RecordChecksum;
 import io.kringle.replication.messages.Stored;
+import io.kringle.replication.messages.StoredState;
 import io.kringle.ring.Bytes;
 import io.kringle.ring.Codec;
 import io.kringle.ring.Id;
@@ -24,6 +25,9 @@ public final class WriteBuffer {
 
   /** The pending changes; an empty value is a delete. */
   private Map<ArcStorage.RecordKey, Optional<Stored>> changed = new LinkedHashMap<>();
+
+  /** The pending changes of the key index: whether each key now has a value. */
+  private Map<String, Boolean> indexed = new LinkedHashMap<>();
 
   /**
    * The records that the leader has read for unapplied writes; an empty value is an absent record.
@@ -96,6 +100,18 @@ public final class WriteBuffer {
     change(id, key, Optional.of(stored));
   }
 
+  /** Replaces a key-value record, and changes the key index if a value appears or disappears. */
+  void replace(Id id, String key, StoredState before, StoredState after) {
+    put(id, key, after);
+    if (before.value().isPresent() != after.value().isPresent()) {
+      indexed.put(key, after.value().isPresent());
+    }
+  }
+
+  void unindex(String key) {
+    indexed.put(key, false);
+  }
+
   void remove(Id id, String key) {
     change(id, key, Optional.empty());
   }
@@ -112,6 +128,7 @@ public final class WriteBuffer {
 
   void clear() {
     changed.clear();
+    indexed.clear();
     ahead.clear();
   }
 
@@ -126,5 +143,16 @@ public final class WriteBuffer {
                 },
                 () -> batch.removeRecord(at.id(), at.key())));
     changed = new LinkedHashMap<>();
+    if (!indexed.isEmpty()) {
+      indexed.forEach(
+          (key, hasValue) -> {
+            if (hasValue) {
+              batch.putKey(key);
+            } else {
+              batch.removeKey(key);
+            }
+          });
+      indexed = new LinkedHashMap<>();
+    }
   }
 }

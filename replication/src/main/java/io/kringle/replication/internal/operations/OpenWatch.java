@@ -101,6 +101,8 @@ final class OpenWatch implements Watch {
   }
 
   private void take(WatchRange range, long sentAt, WatchMessage.WatchReply reply) {
+    List<WatchMessage.Change> changes =
+        reply.changes().stream().filter(change -> !range.hasCovered(change.key())).toList();
     range
         .took(reply)
         .ifPresent(
@@ -114,7 +116,7 @@ final class OpenWatch implements Watch {
       last = Optional.empty();
       events.add(new WatchEvent.Reset(range.arc()));
     }
-    reply.changes().forEach(change -> event(change).ifPresent(events::add));
+    changes.forEach(change -> event(change).ifPresent(events::add));
     if (!isCurrent && ranges.values().stream().allMatch(WatchRange::isConfirmed)) {
       isCurrent = true;
       events.add(new WatchEvent.Current());

@@ -1,5 +1,6 @@
 package io.kringle.replication.internal.operations;
 
+import io.kringle.replication.KeyScan;
 import io.kringle.replication.WatchTarget;
 import io.kringle.replication.messages.WatchMessage;
 import io.kringle.ring.Arc;
@@ -11,7 +12,8 @@ import java.util.OptionalLong;
  * Tracks which changes a watcher has received from one leader's range of ids.
  *
  * <p>Invariants: all changes up to {@code index} were delivered, and for the ids before {@code
- * done} all changes up to {@code target}; without a target, {@code done} is the start of the range.
+ * done} and the keys before {@code doneKey} all changes up to {@code target}; without a target,
+ * both are at their start.
  */
 final class WatchRange {
   private final Id from;
@@ -19,6 +21,7 @@ final class WatchRange {
   private long index;
   private long target;
   private Id done;
+  private String doneKey = "";
   private boolean confirmed;
   private OptionalLong asOf = OptionalLong.empty();
 
@@ -40,7 +43,20 @@ final class WatchRange {
   /** Returns the next poll. */
   WatchMessage.WatchRequest request(WatchTarget what) {
     return new WatchMessage.WatchRequest(
-        done, to, what.text(), !what.isPrefix(), what.withValues(), index, target, confirmed);
+        done,
+        to,
+        what.text(),
+        !what.isPrefix(),
+        what.withValues(),
+        index,
+        target,
+        confirmed,
+        Optional.of(doneKey).filter(key -> what.isPrefix() && index == 0));
+  }
+
+  /** Whether an earlier reply covered a key. A leader without a key index sends it again. */
+  boolean hasCovered(String key) {
+    return KeyScan.ORDER.compare(key, doneKey) < 0;
   }
 
   /** Advances by a reply; returns the rest of the range beyond the leader's arc, if any. */
@@ -51,11 +67,16 @@ final class WatchRange {
       index = 0;
       target = 0;
       done = from;
+      doneKey = "";
       confirmed = false;
+    } else if (reply.nextKey().isPresent()) {
+      target = reply.upTo();
+      doneKey = reply.nextKey().get();
     } else if (reply.end().equals(to)) {
       index = reply.upTo();
       target = 0;
       done = from;
+      doneKey = "";
       confirmed |= reply.all();
     } else {
       target = reply.upTo();
@@ -67,6 +88,7 @@ final class WatchRange {
   private WatchRange cut(WatchMessage.WatchReply reply) {
     WatchRange rest = new WatchRange(reply.arcEnd(), to, index);
     rest.target = target;
+    rest.doneKey = doneKey;
     rest.confirmed = confirmed;
     rest.asOf = asOf;
     to = reply.arcEnd();

@@ -218,7 +218,9 @@ public final class Repair {
     }
     ArcStorage.Batch batch = node.storage.batch();
     removeOwn(part, reply, batch);
-    reply.records().forEach(item -> batch.putRecord(item.id(), item.key(), item.record()));
+    reply
+        .records()
+        .forEach(item -> node.keyIndex.putRecord(batch, item.id(), item.key(), item.record()));
     node.storage.commit(batch, replica::checked);
     if (!replica.isAlive()) {
       return;
@@ -254,7 +256,7 @@ public final class Repair {
         if (last.filter(end -> isBehind(part, each, StorageKeys.of(end))).isPresent()) {
           return;
         }
-        batch.removeRecord(each.id(), each.key());
+        node.keyIndex.removeRecord(batch, each.id(), each.key());
       }
       at = Optional.of(ArcStorage.StoredRecord.lastKey(own));
       own = node.storage.scan(part, at, CHUNK_BYTES);

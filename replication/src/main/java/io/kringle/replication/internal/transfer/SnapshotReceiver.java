@@ -120,8 +120,8 @@ public final class SnapshotReceiver {
       return;
     }
     ArcStorage.Batch batch = node.storage.batch();
-    batch.removeRecords(replica.range());
-    batch.removeRecords(offer.configuration().arc());
+    node.keyIndex.removeRecords(batch, replica.range());
+    node.keyIndex.removeRecords(batch, offer.configuration().arc());
     List<SkippedArc> missed = SkippedArc.of(replica, offer.splits());
     missed.forEach(half -> half.store(node, batch));
     node.world.report(replica.event("snapshot-installing").with(from));
@@ -136,7 +136,9 @@ public final class SnapshotReceiver {
 
   private void store(SnapshotMessage.Chunk chunk) {
     ArcStorage.Batch batch = node.storage.batch();
-    chunk.records().forEach(item -> batch.putRecord(item.id(), item.key(), item.record()));
+    chunk
+        .records()
+        .forEach(item -> node.keyIndex.putRecord(batch, item.id(), item.key(), item.record()));
     if (chunk.last()) {
       replica.installed();
       node.world.report(replica.event("snapshot-installed"));

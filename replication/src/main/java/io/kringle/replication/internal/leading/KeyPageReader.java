@@ -1,0 +1,88 @@
+package io.kringle.replication.internal.leading;
+
+import io.kringle.Names;
+import io.kringle.replication.KeyScan;
+import io.kringle.replication.Scan;
+import io.kringle.replication.internal.consensus.Replica;
+import io.kringle.replication.messages.RecordMessage;
+import io.kringle.replication.messages.StoredState;
+import io.kringle.ring.Arc;
+import io.kringle.ring.Bytes;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/** Reads an arc's share of one page of a scan in key order, at the leader. */
+final class KeyPageReader {
+  /** The lowest key above all internal keys. */
+  private static final String AFTER_INTERNAL = Names.INTERNAL.replace('/', (char) ('/' + 1));
+
+  private final Replica replica;
+  private final String prefix;
+  private final RecordMessage.InKeyOrder order;
+  private final List<String> expired;
+  private final Arc ids;
+  private final int limit;
+  private final List<Scan.Listed> found = new ArrayList<>();
+  private int count;
+
+  /** {@code expired} collects the omitted expired keys, which must be deleted before the reply. */
+  KeyPageReader(
+      Replica replica,
+      RecordMessage.ScanRequest request,
+      RecordMessage.InKeyOrder order,
+      List<String> expired) {
+    this.replica = replica;
+    this.prefix = request.prefix();
+    this.order = order;
+    this.expired = expired;
+    Arc here = PageReader.part(replica.range(), request.id());
+    this.ids = here.canSplit(order.to()) ? new Arc(here.from(), order.to()) : here;
+    this.limit = Math.min(request.limit(), Scan.MAX_LIMIT);
+  }
+
+  /** Returns the page; empty if a record is corrupt. */
+  Optional<RecordMessage.KeyPage> page() {
+    boolean withValues = !order.keysOnly() && !order.countOnly();
+    int wanted = order.countOnly() ? limit : share();
+    KeyWalk walk = new KeyWalk(replica, ids, wanted, withValues, this::list);
+    Optional<String> next = walk.run(prefix, order.from(), key -> !KeyScan.matches(prefix, key));
+    if (next.filter(key -> !KeyScan.matches(prefix, key)).isPresent() && !walk.isDamaged()) {
+      next = walk.run(prefix, AFTER_INTERNAL, key -> false);
+    }
+    return walk.isDamaged()
+        ? Optional.empty()
+        : Optional.of(new RecordMessage.KeyPage(found, count, ids.to(), next));
+  }
+
+  /**
+   * Returns how many of the page's keys these ids rarely exceed: ids are hashes, so that number is
+   * binomial, and this is its mean plus at least two standard deviations.
+   */
+  private int share() {
+    double mean =
+        limit * (ids.isCircle() ? 1 : (ids.to().minus(ids.from()).high() >>> 1) * 0x1p-63);
+    return Math.min(limit, 1 + (int) (mean + 2 * Math.sqrt(mean)));
+  }
+
+  private boolean list(String key, StoredState state) {
+    long now = replica.clock.now();
+    if (state.isExpired(now)) {
+      expired.add(key);
+      return false;
+    }
+    count++;
+    if (!order.countOnly()) {
+      Bytes value = order.keysOnly() ? Bytes.EMPTY : state.value().orElseThrow();
+      found.add(
+          new Scan.Listed(
+              key,
+              state.version(),
+              value,
+              state.contentType(),
+              state.timeToLive(now),
+              state.fence()));
+    }
+    return true;
+  }
+}

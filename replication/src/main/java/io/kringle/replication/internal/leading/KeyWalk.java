@@ -1,0 +1,111 @@
+package io.kringle.replication.internal.leading;
+
+import io.kringle.replication.Scan;
+import io.kringle.replication.internal.consensus.Replica;
+import io.kringle.replication.messages.FieldRanges;
+import io.kringle.replication.messages.StorageKeys;
+import io.kringle.replication.messages.StoredState;
+import io.kringle.ring.Arc;
+import io.kringle.ring.Bytes;
+import io.kringle.ring.Id;
+import java.util.Optional;
+import java.util.function.BiPredicate;
+import java.util.function.Predicate;
+
+/**
+ * Visits the records with a value in key order, by the node's key index, as far as one reply can
+ * hold them. The index also has the keys of other arcs, and of dropped ones; they are skipped.
+ */
+final class KeyWalk {
+  /** Limits the work of one step. It is enough keys of any arcs to fill a page twice. */
+  private static final int MAX_KEYS = 2 * Scan.MAX_LIMIT;
+
+  private static final int MAX_READ_BYTES = 2 << 20;
+
+  /** Limits the reply, unless it has a single record. */
+  private static final int MAX_REPLY_BYTES = 256 * 1024;
+
+  /** An upper bound of what a reply holds per record, besides key, content type and value. */
+  private static final int RECORD_OVERHEAD = 64;
+
+  private final Replica replica;
+  private final Arc ids;
+  private final int limit;
+  private final boolean withValues;
+  private final BiPredicate<String, StoredState> each;
+  private int keys;
+  private int records;
+  private int readBytes;
+  private int replyBytes;
+  private Optional<String> next = Optional.empty();
+  private Optional<Id> damaged = Optional.empty();
+
+  /**
+   * Creates a walk over the records on {@code ids}, until {@code each} has accepted {@code limit}.
+   */
+  KeyWalk(
+      Replica replica,
+      Arc ids,
+      int limit,
+      boolean withValues,
+      BiPredicate<String, StoredState> each) {
+    this.replica = replica;
+    this.ids = ids;
+    this.limit = limit;
+    this.withValues = withValues;
+    this.each = each;
+  }
+
+  /** Walks until a limit or a key to stop at; returns the first key that it did not visit. */
+  Optional<String> run(String prefix, String from, Predicate<String> stopsAt) {
+    next = Optional.empty();
+    replica.node.storage.keys(
+        prefix,
+        from,
+        key -> {
+          if (StorageKeys.isReserved(key)) {
+            return false;
+          }
+          next = stopsAt.test(key) || !visit(key) ? Optional.of(key) : Optional.empty();
+          return next.isEmpty();
+        });
+    damaged.ifPresent(replica::damaged);
+    return next;
+  }
+
+  /** Whether the walk has ended at a corrupt record. */
+  boolean isDamaged() {
+    return damaged.isPresent();
+  }
+
+  /** Returns false if the key must wait for the next request. */
+  private boolean visit(String key) {
+    if (keys++ >= MAX_KEYS || readBytes >= MAX_READ_BYTES) {
+      return false;
+    }
+    Id id = Id.ofKey(key);
+    if (!ids.contains(id)) {
+      return true;
+    }
+    if (records == limit) {
+      return false;
+    }
+    Optional<StoredState> state = replica.read(id, key);
+    if (state.isEmpty()) {
+      damaged = Optional.of(id);
+      return false;
+    }
+    return state.get().value().map(value -> take(key, state.get(), value)).orElse(true);
+  }
+
+  private boolean take(String key, StoredState state, Bytes value) {
+    readBytes += value.size();
+    replyBytes += RECORD_OVERHEAD + FieldRanges.bytes(key) + (withValues ? value.size() : 0);
+    replyBytes += state.contentType().map(String::length).orElse(0);
+    if (records > 0 && replyBytes > MAX_REPLY_BYTES) {
+      return false;
+    }
+    records += each.test(key, state) ? 1 : 0;
+    return true;
+  }
+}

@@ -1,0 +1,336 @@
+package io.kringle.replication.protocol;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.kringle.WriteCondition;
+import io.kringle.replication.KeyScan;
+import io.kringle.replication.Ledgers;
+import io.kringle.replication.Scan;
+import io.kringle.replication.SpaceLevel;
+import io.kringle.replication.WatchTarget;
+import io.kringle.replication.Write;
+import io.kringle.replication.WriteOutcome;
+import io.kringle.ring.Bytes;
+import io.kringle.ring.Failure;
+import io.kringle.ring.Id;
+import io.kringle.ring.Result;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.function.IntConsumer;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Scans in key order, and the key index behind them. */
+class KeyScanTest {
+  private static final Duration A_WHILE = Duration.ofSeconds(3);
+
+  private final Cluster cluster = new Cluster(1);
+
+  private void grow(int nodes) {
+    cluster.grow(nodes);
+    assertThat(cluster.settles(Duration.ofSeconds(60))).isTrue();
+    cluster.run(A_WHILE.multipliedBy(2));
+  }
+
+  private static <T> T ok(Result<T> result) {
+    return result.fold(
+        value -> value,
+        failure -> {
+          throw new AssertionError(failure.toString());
+        });
+  }
+
+  private static List<String> keys(String prefix, int count) {
+    return IntStream.range(0, count).mapToObj(i -> prefix + (10_000 + i)).toList();
+  }
+
+  private List<String> write(List<String> keys, Function<String, Optional<Bytes>> value) {
+    List<Write> writes =
+        keys.stream().map(key -> new Write(key, WriteCondition.NONE, value.apply(key))).toList();
+    Cluster.Node at = cluster.live().get(0);
+    assertThat(
+            ok(
+                at.<List<Result<WriteOutcome>>>call(
+                    done -> at.replication.records().writeAll(writes, Cluster.TIMEOUT, done))))
+        .allMatch(Result::isOk);
+    return keys;
+  }
+
+  private List<String> put(List<String> keys) {
+    return write(keys, key -> Optional.of(Bytes.utf8("of " + key)));
+  }
+
+  private Result<KeyScan.Page> page(KeyScan scan) {
+    Cluster.Node at = cluster.live().get(0);
+    return at.call(done -> at.replication.records().scan(scan, Cluster.TIMEOUT, done));
+  }
+
+  private long count(String prefix, String from) {
+    Cluster.Node at = cluster.live().get(0);
+    return ok(
+        at.<Long>call(done -> at.replication.records().count(prefix, from, Cluster.TIMEOUT, done)));
+  }
+
+  private List<String> list(String prefix, int limit, IntConsumer afterPage) {
+    List<String> listed = new ArrayList<>();
+    Optional<String> from = Optional.of("");
+    for (int pages = 1; from.isPresent(); pages++) {
+      KeyScan.Page page = ok(page(new KeyScan(prefix, from.get(), limit, false)));
+      for (Scan.Listed each : page.records()) {
+        listed.add(each.key());
+        assertThat(each.value()).isEqualTo(Bytes.utf8("of " + each.key()));
+      }
+      from = page.next();
+      if (from.isPresent()) {
+        assertThat(page.records()).hasSize(limit);
+        assertThat(KeyScan.matches(prefix, from.get())).isTrue();
+      }
+      afterPage.accept(pages);
+    }
+    return listed;
+  }
+
+  private List<String> list(String prefix, int limit) {
+    return list(prefix, limit, pages -> {});
+  }
+
+  private long rowsReadBy(Runnable action) {
+    long before = cluster.live().stream().mapToLong(node -> node.disk.rowsRead()).sum();
+    action.run();
+    return cluster.live().stream().mapToLong(node -> node.disk.rowsRead()).sum() - before;
+  }
+
+  private WatchObserver watch(String prefix) {
+    List<WatchObserver> opened = new ArrayList<>();
+    Cluster.Node at = cluster.live().get(0);
+    at.later(Duration.ZERO, () -> opened.add(new WatchObserver(at, WatchTarget.prefix(prefix))));
+    assertThat(cluster.run(() -> !opened.isEmpty(), A_WHILE)).isTrue();
+    return opened.get(0);
+  }
+
+  private WatchObserver current(WatchObserver watch) {
+    assertThat(cluster.run(() -> watch.isCurrent, Duration.ofSeconds(30))).isTrue();
+    return watch;
+  }
+
+  /** A node without space does not build the index, and so replies as version 0.4.0 does. */
+  private void restartWithoutIndex(List<Cluster.Node> nodes) {
+    cluster.live().forEach(node -> node.disk.level(SpaceLevel.FULL));
+    for (Cluster.Node node : nodes) {
+      node.kill();
+      node.disk.dropKeyIndex();
+    }
+    nodes.forEach(Cluster.Node::restart);
+    cluster.run(A_WHILE);
+  }
+
+  private void assertIndexesHaveExactly(List<String> keys) {
+    for (Cluster.Node node : cluster.live()) {
+      assertThat(node.disk.keys())
+          .isEqualTo(
+              keys.stream()
+                  .filter(
+                      key ->
+                          node.groups().stream()
+                              .anyMatch(group -> group.replica.range().contains(Id.ofKey(key))))
+                  .toList());
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {1, 5})
+  void keysAreListedInTheOrderOfTheirBytesOnFullPages(int nodes) {
+    grow(nodes);
+    List<String> keys = new ArrayList<>(List.of(".a", ".kringle", ".kringle0"));
+    keys.addAll(keys("k/", 60));
+    keys.addAll(List.of("z", "z\uFFFD", "z\uD83D\uDE00"));
+    put(keys);
+    List<String> internal = put(keys(".kringle/", 5));
+    for (int limit : List.of(1, 7, 1_000)) {
+      assertThat(list("", limit)).isEqualTo(keys);
+    }
+    assertThat(list("k/", 7)).isEqualTo(keys("k/", 60));
+    assertThat(list(".kringle/", 2)).isEqualTo(internal);
+    assertThat(list("none", 2)).isEmpty();
+    assertThat(list("\uDBFF\uDFFF", 2)).isEmpty();
+    assertThat(count("", "")).isEqualTo(keys.size());
+    assertThat(count("k/", "k/10050")).isEqualTo(10);
+    assertThat(ok(page(new KeyScan("k/", "k/10058", 5, true))).records())
+        .extracting(each -> each.key() + each.value().toUtf8())
+        .containsExactly("k/10058", "k/10059");
+  }
+
+  @Test
+  void aPageHasAtMostFourMebibytes() {
+    grow(2);
+    List<String> keys = write(keys("k", 7), key -> Optional.of(Bytes.of(new byte[800_000])));
+    KeyScan.Page page = ok(page(new KeyScan("", "", 100, false)));
+    assertThat(page.records()).extracting(Scan.Listed::key).isEqualTo(keys.subList(0, 5));
+    assertThat(page.next()).contains(keys.get(5));
+    assertThat(ok(page(new KeyScan("", "", 100, true))).records()).hasSize(7);
+  }
+
+  @Test
+  void aScanSurvivesSplitsMergesAndDeadLeadersAndTheIndexFollows() {
+    grow(3);
+    List<String> keys = put(keys("k", 700));
+    IntConsumer churn =
+        pages -> {
+          switch (pages) {
+            case 2, 4, 6 -> cluster.add();
+            case 5, 9 -> cluster.run(A_WHILE);
+            case 7 -> cluster.node(1).leave();
+            case 11 -> cluster.node(2).kill();
+            default -> cluster.run(Duration.ofMillis(100));
+          }
+        };
+    assertThat(list("", 50, churn)).isEqualTo(keys);
+    cluster.node(2).restart();
+    assertThat(cluster.settles(Duration.ofSeconds(120))).isTrue();
+    cluster.run(A_WHILE);
+    assertThat(count("", "")).isEqualTo(keys.size());
+    assertIndexesHaveExactly(keys);
+  }
+
+  @Test
+  void aPageFailsIfAnArcIsUnavailableOrTheStartIsTooLong() {
+    grow(3);
+    assertThat(
+            page(new KeyScan("", "k".repeat(1_025), 1, false))
+                .<Object>fold(page -> page, Failure::kind))
+        .isEqualTo(Failure.Kind.INVALID);
+    cluster.node(1).kill();
+    cluster.node(2).kill();
+    cluster.run(A_WHILE);
+    assertThat(page(new KeyScan("", "", 1, false)).<Object>fold(page -> page, Failure::kind))
+        .isEqualTo(Failure.Kind.UNAVAILABLE);
+  }
+
+  @Test
+  void onlyAKeyThatAppearsOrDisappearsChangesTheIndex() {
+    grow(1);
+    cluster.run(A_WHILE);
+    Cluster.Node node = cluster.node(0);
+    long before = node.disk.keyWrites();
+    put(List.of("a", "b"));
+    put(List.of("a", "b"));
+    node.delete("a");
+    node.delete("never written");
+    ok(
+        node.<Ledgers.Appended>call(
+            done ->
+                node.replication
+                    .ledgers()
+                    .append(Id.ofKey("l"), Bytes.EMPTY, Cluster.TIMEOUT, done)));
+    assertThat(node.disk.keyWrites() - before).isEqualTo(3);
+    node.write(
+        new Write(
+            "c",
+            WriteCondition.NONE,
+            Optional.of(Bytes.EMPTY),
+            Optional.of(Duration.ofMillis(100))),
+        Cluster.TIMEOUT);
+    cluster.run(A_WHILE);
+    assertThat(node.disk.keyWrites() - before).isEqualTo(5);
+    assertIndexesHaveExactly(List.of("b"));
+  }
+
+  @Test
+  void theRowsReadDependOnTheResultAndNotOnOtherOrDeletedKeys() {
+    grow(3);
+    List<String> wanted = put(keys("m/", 10));
+    Runnable listing = () -> assertThat(list("m/", 100)).isEqualTo(wanted);
+    put(keys("z/", 1));
+    cluster.run(A_WHILE);
+    long alone = rowsReadBy(listing);
+    List<String> others = put(keys("a/", 2_400));
+    write(put(keys("m/deleted", 300)), key -> Optional.empty());
+    cluster.run(Duration.ofMillis(100));
+
+    assertThat(rowsReadBy(listing)).isEqualTo(alone);
+    // The first watch of a term makes each leader read the keys at the end of its log.
+    current(watch("z/"));
+    assertThat(rowsReadBy(() -> assertThat(current(watch("m/")).last).containsOnlyKeys(wanted)))
+        .isLessThan(2 * alone);
+    assertThat(rowsReadBy(() -> assertThat(list("a/", 400)).isEqualTo(others)))
+        .isLessThan(8L * others.size());
+  }
+
+  @Test
+  void aWatchOfAQuietPrefixReadsNothingWhileOtherKeysChange() {
+    grow(1);
+    put(keys("m/", 1));
+    cluster.run(A_WHILE);
+    WatchObserver watch = current(watch("m/"));
+    cluster.run(Duration.ofMillis(100));
+    put(keys("a/", 600));
+    put(keys("b/", 600));
+    assertThat(rowsReadBy(() -> cluster.run(A_WHILE))).isZero();
+    put(List.of("m/new"));
+    assertThat(cluster.run(() -> watch.last.containsKey("m/new"), A_WHILE)).isTrue();
+  }
+
+  @Test
+  void aWatchGetsEachKeyOnceIfItsLeaderLosesTheIndexMidway() {
+    grow(1);
+    List<String> keys = put(keys("k", 2_500));
+    grow(2);
+    WatchObserver watch = watch("k");
+    assertThat(cluster.run(() -> !watch.last.isEmpty(), A_WHILE)).isTrue();
+    assertThat(watch.isCurrent).isFalse();
+    restartWithoutIndex(List.of(cluster.node(1)));
+    assertThat(current(watch).last.keySet()).containsExactlyElementsOf(keys);
+  }
+
+  @Test
+  void leadersWithoutAnIndexServeScansUntilTheyHaveBuiltIt() {
+    grow(4);
+    List<String> keys = put(keys("k", 50));
+    put(List.of(".kringle/token"));
+    write(put(List.of("deleted")), key -> Optional.empty());
+    cluster.run(A_WHILE);
+    restartWithoutIndex(cluster.live().subList(0, 3));
+    assertThat(cluster.node(0).disk.keys()).isEmpty();
+    assertThat(list("", 7)).isEqualTo(keys);
+    assertThat(count("", "k10040")).isEqualTo(10);
+
+    cluster.live().forEach(node -> node.disk.level(SpaceLevel.OK));
+    cluster.node(0).delete(".kringle/token");
+    cluster.run(A_WHILE);
+    assertIndexesHaveExactly(keys);
+    assertThat(list("", 7)).isEqualTo(keys);
+  }
+
+  @Test
+  void anInterruptedBuildStartsOver() {
+    grow(1);
+    Cluster.Node node = cluster.node(0);
+    List<String> keys = write(keys("k", 40), key -> Optional.of(Bytes.of(new byte[20_000])));
+    cluster.run(A_WHILE);
+    restartWithoutIndex(List.of(node));
+    node.disk.level(SpaceLevel.OK);
+    assertThat(cluster.run(() -> node.disk.keys().size() > 10, A_WHILE)).isTrue();
+    assertThat(node.disk.keys()).hasSizeLessThan(keys.size());
+    node.kill();
+    node.restart();
+    assertThat(count("", "")).isEqualTo(keys.size());
+    cluster.run(A_WHILE);
+    assertIndexesHaveExactly(keys);
+  }
+
+  @Test
+  void aScanThatMeetsACorruptRecordGetsItFromAnotherReplica() {
+    grow(3);
+    List<String> keys = put(keys("k", 20));
+    cluster.run(A_WHILE);
+    keys.forEach(cluster.node(1).disk::rot);
+    assertThat(list("", 100)).isEqualTo(keys);
+    cluster.run(A_WHILE);
+    assertIndexesHaveExactly(keys);
+  }
+}
