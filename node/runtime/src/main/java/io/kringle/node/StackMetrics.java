@@ -1,5 +1,6 @@
 package io.kringle.node;
 
+import io.kringle.ring.placement.Zones;
 import io.kringle.node.spi.MetricsSnapshot;
 import io.kringle.replication.ReplicationStats;
 import io.kringle.replication.SpaceLevel;
@@ -17,6 +18,7 @@ final class StackMetrics {
     metrics
         .gauge("ring.active", ring.isActive() ? 1 : 0)
         .gauge("ring.leaves", ring.leafSet().peers().size())
+        .gauge("ring.zones", (double) Zones.countNear(ring))
         .gauge("ring.probing", ring.probing())
         .gauge("ring.failed", ring.failed());
   }

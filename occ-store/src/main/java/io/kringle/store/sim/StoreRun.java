@@ -65,6 +65,9 @@ final class StoreRun {
   /** Watches send their own messages, so most runs have none. */
   private static final int WATCHED_INTERVAL = 7;
 
+  /** In the other runs, each node is in its own zone. */
+  private static final int ZONED_INTERVAL = 4;
+
   /** Longer than any time to live, on any clock. */
   private static final Duration LAST_EXPIRY = StoreClient.MAX_TTL.multipliedBy(2);
 
@@ -90,6 +93,9 @@ final class StoreRun {
     settings = StackSettings.draw(random);
     StackNodeFactory stack =
         new StackNodeFactory(codec, settings.stack(), config.filter(), node -> {});
+    if (config.seed() % ZONED_INTERVAL == ZONED_INTERVAL - 1) {
+      stack.setZones(random.between(2, 4));
+    }
     harness = new StackHarness(context, stack, config.nodes(), POLL_INTERVAL);
     ring = harness.ring();
     history = new StoreHistory(simulation::now, measured);

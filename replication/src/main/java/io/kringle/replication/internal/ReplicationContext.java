@@ -1,5 +1,6 @@
 package io.kringle.replication.internal;
 
+import io.kringle.ring.BoundedMap;
 import io.kringle.replication.ArcStorage;
 import io.kringle.replication.Ledgers;
 import io.kringle.replication.ReplicationConfig;
@@ -31,6 +32,8 @@ public final class ReplicationContext {
   /** About 146 years, so that differences of two times do not overflow. */
   private static final Duration MAX_TIMEOUT = Duration.ofNanos(Long.MAX_VALUE / 2);
 
+  private static final int MAX_DEPARTED = 64;
+
   public final World world;
   public final Codec codec;
   public final RingView ring;
@@ -59,6 +62,9 @@ public final class ReplicationContext {
 
   /** When each dead leaf was first seen dead; it stays a member for a while. */
   public final Map<Id, Long> deadSince = new TreeMap<>();
+
+  /** When each recent leaf departed, whether or not it shared a group with this node. */
+  private final Map<Peer, Long> departedAt = new BoundedMap<>(MAX_DEPARTED);
 
   private OptionalLong lastLowSpaceAt = OptionalLong.empty();
   private StorageSpace space = StorageSpace.Disk.of(SpaceLevel.OK);
@@ -217,6 +223,18 @@ public final class ReplicationContext {
     }
     long since = deadSince.computeIfAbsent(member.id(), id -> world.now());
     return world.now() - since < config.replaceAfter().toNanos();
+  }
+
+  public void noteDeparture(Peer leaf) {
+    departedAt.put(leaf, world.now());
+  }
+
+  /** Returns the former leaves that may be restarting. The ring forgets those that have left. */
+  public List<Peer> absentLeaves() {
+    long since = world.now() - config.stop().keepPlace().toNanos();
+    departedAt.values().removeIf(at -> at < since);
+    departedAt.keySet().removeIf(leaf -> ring.leafSet().contains(leaf.id()));
+    return departedAt.keySet().stream().filter(leaf -> ring.find(leaf.id()).isPresent()).toList();
   }
 
   public boolean isLeaving(Peer member) {

@@ -1,5 +1,6 @@
 package io.kringle.replication.messages;
 
+import io.kringle.ring.RingView;
 import io.kringle.replication.ArcStatus;
 import io.kringle.ring.Added;
 import io.kringle.ring.Arc;
@@ -80,24 +81,32 @@ public interface ClientMessage extends Message {
     }
   }
 
-  /** The sender and its neighbours, clockwise; {@code closed} if they are the whole ring. */
-  record NeighboursReply(List<Peer> nodes, boolean closed) implements Reply {
+  /**
+   * The sender and its neighbours, clockwise.
+   *
+   * @param closed whether they are the whole ring
+   * @param zones the zone of each node; empty from a release without zones
+   */
+  record NeighboursReply(List<Peer> nodes, boolean closed, @Added List<String> zones)
+      implements Reply {
     public NeighboursReply {
       nodes = List.copyOf(nodes);
+      zones = List.copyOf(zones);
       if (nodes.isEmpty()) {
         throw new IllegalArgumentException(
             "the list of nodes in this message is empty, but must contain at least the sender");
       }
     }
 
-    public static NeighboursReply of(LeafSet leaves) {
+    public static NeighboursReply of(RingView ring) {
+      LeafSet leaves = ring.leafSet();
       boolean closed = leaves.isWholeRing();
       List<Peer> left = leaves.counterClockwise();
       Id first = closed ? Id.ZERO : left.get(left.size() - 1).id();
       List<Peer> nodes = new ArrayList<>(leaves.peers());
       nodes.add(leaves.self());
       nodes.sort(Comparator.comparing(each -> each.id().minus(first)));
-      return new NeighboursReply(nodes, closed);
+      return new NeighboursReply(nodes, closed, nodes.stream().map(ring::zoneOf).toList());
     }
 
     /** Returns the range in which these are all the nodes. */

@@ -1,5 +1,6 @@
 package io.kringle.replication.protocol;
 
+import io.kringle.replication.internal.group.ZoneRisk;
 import io.kringle.RecoveryConsent;
 import io.kringle.replication.ArcHealth;
 import io.kringle.replication.ArcStatus;
@@ -398,6 +399,11 @@ public final class Replication {
   /** Returns the health of each arc kept here, without reading any records. */
   public List<ArcHealth> arcHealth() {
     return groups.all().stream().map(ArcHealthCheck::of).toList();
+  }
+
+  /** Returns the zones that an arc led here cannot lose, once for each such arc. */
+  public List<String> criticalZones() {
+    return groups.all().stream().flatMap(group -> ZoneRisk.of(group).stream()).toList();
   }
 
   /** Returns the metrics of this node. */

@@ -1,5 +1,7 @@
 package io.kringle.ring.placement;
 
+import java.util.stream.Stream;
+import io.kringle.ring.RingView;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
@@ -26,6 +28,20 @@ public final class Zones {
   /** Returns whether a node may declare this zone. */
   public static boolean isName(String text) {
     return NAME.matcher(text).matches();
+  }
+
+  /** Returns whether zones affect the choice: the nodes have several, and some share one. */
+  public static <T> boolean areMixed(List<T> nodes, Function<T, String> zoneOf) {
+    long zones = nodes.stream().map(zoneOf).distinct().count();
+    return zones > 1 && zones < nodes.size();
+  }
+
+  /** Counts the zones of a node and its leaves. */
+  public static long countNear(RingView ring) {
+    return Stream.concat(Stream.of(ring.self()), ring.leafSet().peers().stream())
+        .map(ring::zoneOf)
+        .distinct()
+        .count();
   }
 
   /** Returns the clockwise distance of candidate {@code rank} from the owner: 0, 1, -1, 2, ... */

@@ -55,6 +55,7 @@ public final class RingObserver implements RingListener {
 
   @Override
   public void departed(Peer peer, boolean inherited) {
+    node.noteDeparture(peer);
     if (!node.ring.isFailed(peer.id()) && !node.absences.contains(peer)) {
       node.leavingPeers.add(peer, node.world.now());
     }

@@ -21,7 +21,7 @@ import java.util.function.Predicate;
 
 /**
  * Adapts an arc's Raft group to the ring, so that the arc's owner leads and its nearest neighbours
- * hold the replicas. Each step is one log entry that is safe by itself, and the next follows its
+ * in other zones hold the replicas. Each step is one log entry that is safe by itself, and the next follows its
  * commit (Ongaro 2014, chapter 4). This class splits arcs; {@code Merger} merges them.
  */
 public final class MembershipChanger implements Leadership.Placement {

@@ -1,5 +1,10 @@
 package io.kringle.replication.internal.leading;
 
+import io.kringle.replication.messages.Configuration;
+import java.util.stream.Stream;
+import java.util.Collections;
+import java.util.Map;
+import io.kringle.ring.placement.Zones;
 import io.kringle.replication.internal.ReplicationContext;
 import io.kringle.replication.messages.ClientMessage;
 import io.kringle.ring.Arc;
@@ -13,26 +18,32 @@ import java.util.TreeMap;
 /**
  * Computes which nodes should hold an arc's replicas, from the nearby nodes in clockwise order.
  * Dead members that are expected back keep their position; leaving nodes are excluded.
+ *
+ * <p>The candidates for an arc are its owner and the owner's leaves. Another node sees only some of
+ * them, and draws no conclusion that an unseen candidate could change.
  */
 public final class Neighbourhood {
+  private final ReplicationContext node;
+  private final List<Peer> members;
   private final List<Peer> nodes;
 
   /** The range in which all nodes are known. If it is the whole circle, the list wraps around. */
   private final Arc reach;
 
-  private Neighbourhood(List<Peer> nodes, Arc reach) {
-    this.nodes = List.copyOf(nodes);
-    this.reach = reach;
-  }
+  private final Map<Id, String> reportedZones = new TreeMap<>();
 
-  public static Neighbourhood of(ReplicationContext node, List<Peer> members) {
-    return of(node, ClientMessage.NeighboursReply.of(node.ring.leafSet()), members);
-  }
+  /** Whether the owner has reported the nodes, so that no candidate is unseen. */
+  private final boolean isReported;
 
-  /** Returns the neighbourhood that another node has reported. */
-  public static Neighbourhood of(
-      ReplicationContext node, ClientMessage.NeighboursReply reply, List<Peer> members) {
-    Arc reach = reply.reach();
+  private Neighbourhood(
+      ReplicationContext node,
+      ClientMessage.NeighboursReply reply,
+      List<Peer> members,
+      boolean isReported) {
+    this.node = node;
+    this.members = members;
+    this.reach = reply.reach();
+    this.isReported = isReported;
     TreeMap<Id, Peer> byOffset = new TreeMap<>();
     reply.nodes().forEach(each -> byOffset.put(each.id().minus(reach.from()), each));
     for (Peer member : members) {
@@ -41,7 +52,23 @@ public final class Neighbourhood {
       }
     }
     byOffset.values().removeIf(node::isLeaving);
-    return new Neighbourhood(List.copyOf(byOffset.values()), reach);
+    this.nodes = List.copyOf(byOffset.values());
+    // A node that ignores zones must not let a reply bring them back.
+    if (isReported && !node.ring.zoneOf(node.self()).isEmpty()) {
+      for (int i = 0; i < Math.min(reply.nodes().size(), reply.zones().size()); i++) {
+        reportedZones.put(reply.nodes().get(i).id(), reply.zones().get(i));
+      }
+    }
+  }
+
+  public static Neighbourhood of(ReplicationContext node, List<Peer> members) {
+    return new Neighbourhood(node, ClientMessage.NeighboursReply.of(node.ring), members, false);
+  }
+
+  /** Returns the neighbourhood that the owner of an arc has reported. */
+  public static Neighbourhood of(
+      ReplicationContext node, ClientMessage.NeighboursReply reply, List<Peer> members) {
+    return new Neighbourhood(node, reply, members, true);
   }
 
   /** Whether it includes the {@code count} desired replicas of an arc that starts at {@code id}. */
@@ -84,21 +111,75 @@ public final class Neighbourhood {
   }
 
   /**
-   * Returns the owner of {@code id} and its nearest nodes, alternating clockwise and
-   * counter-clockwise. Returns fewer than {@code count} only in a smaller ring, and none if they
-   * are out of reach.
+   * Returns the owner of {@code id} and the nodes that {@link Zones} chooses for it. Returns fewer
+   * than {@code count} only in a smaller ring, and none if they may be out of reach.
    */
   public List<Peer> desiredReplicas(Id id, int count) {
-    int middle = nodes.indexOf(owner(id));
-    int wanted = reach.isCircle() ? Math.min(count, nodes.size()) : count;
-    List<Peer> desired = new ArrayList<>();
-    for (int i = 0; i < wanted; i++) {
-      int at = middle + (i % 2 == 1 ? (i + 1) / 2 : -i / 2);
-      if (!reach.isCircle() && (at < 0 || at >= nodes.size())) {
-        return List.of();
-      }
-      desired.add(nodes.get(Math.floorMod(at, nodes.size())));
+    List<Optional<Peer>> candidates = candidates(id, count);
+    if (candidates.stream().limit(count).anyMatch(Optional::isEmpty)) {
+      return List.of();
     }
-    return desired;
+    List<Peer> seen = candidates.stream().flatMap(Optional::stream).toList();
+    List<Peer> desired = Zones.spread(seen, count, this::zoneOf);
+    boolean isCertain =
+        isReported
+            || seen.size() == candidates.size()
+            || node.isSelf(node.ring.leafSet().closest(id))
+            || crowding(seen.subList(0, count)) == count
+            || !mayChooseUnseen(candidates, count);
+    return isCertain ? withoutNeedlessMoves(desired, seen) : List.of();
+  }
+
+  /** Returns the owner and its leaves, nearest first; empty where they are out of reach. */
+  private List<Optional<Peer>> candidates(Id id, int count) {
+    int middle = nodes.indexOf(owner(id));
+    int most = Math.max(count, 2 * node.ring.leafSet().perSide() + 1);
+    List<Optional<Peer>> candidates = new ArrayList<>();
+    for (int rank = 0; rank < (reach.isCircle() ? Math.min(most, nodes.size()) : most); rank++) {
+      int at = middle + Zones.offset(rank);
+      boolean isSeen = reach.isCircle() || (at >= 0 && at < nodes.size());
+      candidates.add(
+          isSeen ? Optional.of(nodes.get(Math.floorMod(at, nodes.size()))) : Optional.empty());
+    }
+    return candidates;
+  }
+
+  /** Whether an unseen candidate would be chosen if it were in any of the known zones. */
+  private boolean mayChooseUnseen(List<Optional<Peer>> candidates, int count) {
+    return Stream.concat(nodes.stream(), members.stream())
+        .map(this::zoneOf)
+        .distinct()
+        .map(zone -> Zones.spread(candidates, count, each -> each.map(this::zoneOf).orElse(zone)))
+        .anyMatch(chosen -> chosen.contains(Optional.<Peer>empty()));
+  }
+
+  /**
+   * Keeps the current members while a nearby node may be restarting, if they are spread as well as
+   * the desired ones. An absent non-member changes which nodes beyond it are nearest, and this node
+   * may not know the zone of an absent member. Either would move a replica there and back.
+   */
+  private List<Peer> withoutNeedlessMoves(List<Peer> desired, List<Peer> seen) {
+    List<Peer> absent = node.absentLeaves();
+    if ((absent.isEmpty() && members.stream().noneMatch(node::isExpectedBack))
+        || !Zones.areMixed(
+            Stream.concat(nodes.stream(), absent.stream()).distinct().toList(), this::zoneOf)) {
+      return desired;
+    }
+    List<Peer> current =
+        seen.stream()
+            .filter(each -> each.equals(seen.get(0)) || Configuration.contains(members, each))
+            .toList();
+    List<Peer> kept = Zones.spread(current, desired.size(), this::zoneOf);
+    return kept.size() == desired.size() && crowding(kept) <= crowding(desired) ? kept : desired;
+  }
+
+  /** Counts the ordered pairs of nodes that share a zone, including each node with itself. */
+  private long crowding(List<Peer> peers) {
+    List<String> zones = peers.stream().map(this::zoneOf).toList();
+    return zones.stream().mapToLong(zone -> Collections.frequency(zones, zone)).sum();
+  }
+
+  private String zoneOf(Peer peer) {
+    return reportedZones.getOrDefault(peer.id(), node.ring.zoneOf(peer));
   }
 }

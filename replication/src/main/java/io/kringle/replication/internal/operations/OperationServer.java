@@ -1,5 +1,6 @@
 package io.kringle.replication.internal.operations;
 
+import io.kringle.ring.placement.Zones;
 import io.kringle.replication.ItemCollections;
 import io.kringle.replication.Ledgers;
 import io.kringle.replication.Versioned;
@@ -206,7 +207,7 @@ public final class OperationServer {
   private void neighbours(
       ClientMessage.NeighboursRequest request, Consumer<ClientMessage.Reply> reply) {
     remoteLeaders.remember(request.arc(), request.leader(), 0);
-    reply.accept(ClientMessage.NeighboursReply.of(node.ring.leafSet()));
+    reply.accept(ClientMessage.NeighboursReply.of(node.ring));
   }
 
   private ClientMessage.Reply configuration(ClientMessage.ConfigurationRequest vouch) {
@@ -289,12 +290,19 @@ public final class OperationServer {
     List<Peer> others = new ArrayList<>();
     group.ifPresentOrElse(
         each -> others.addAll(each.replica.configuration().voters()),
-        () -> others.addAll(node.ring.leafSet().closest(id, HINTS)));
+        () -> others.addAll(likelyReplicas(id)));
     others.removeIf(node::isSelf);
     Optional<Peer> leader =
         group.isPresent()
             ? group.get().replica.leader()
             : remoteLeaders.find(id).map(LeaderCache.Known::leader);
     return new ClientMessage.NotLeader(leader, others);
+  }
+
+  /** With mixed zones, any leaf may have a replica, and most likely the nearest of its zone. */
+  private List<Peer> likelyReplicas(Id id) {
+    List<Peer> near = node.ring.leafSet().closest(id, Integer.MAX_VALUE);
+    int count = Zones.areMixed(near, node.ring::zoneOf) ? near.size() : HINTS;
+    return Zones.spread(near, count, node.ring::zoneOf);
   }
 }

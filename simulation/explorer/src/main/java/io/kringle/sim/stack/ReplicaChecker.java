@@ -1,5 +1,7 @@
 package io.kringle.sim.stack;
 
+import io.kringle.ring.placement.Zones;
+import io.kringle.ring.RingView;
 import io.kringle.replication.ArcStatus;
 import io.kringle.replication.ArcStorage;
 import io.kringle.ring.Id;
@@ -111,7 +113,17 @@ final class ReplicaChecker {
             .toList();
     return gapOrOverlap(leading)
         .or(() -> leading.stream().flatMap(one -> unequal(one, all).stream()).findFirst())
-        .or(() -> stray(all, leading));
+        .or(() -> stray(all, leading))
+        .or(() -> leading.stream().flatMap(one -> crowded(one).stream()).findFirst());
+  }
+
+  private static Optional<String> crowded(Replica leader) {
+    RingView view = leader.node().ring();
+    List<Peer> members = leader.status().members();
+    long zones = members.stream().map(view::zoneOf).distinct().count();
+    return zones >= Math.min(members.size(), Zones.countNear(view))
+        ? Optional.empty()
+        : Optional.of("the replicas are in fewer zones than they could be: " + leader.status());
   }
 
   private static Optional<String> gapOrOverlap(List<Replica> leading) {

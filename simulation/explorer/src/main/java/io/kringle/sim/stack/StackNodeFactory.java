@@ -40,6 +40,9 @@ public final class StackNodeFactory implements NodeFactory<StackNode> {
   private final Consumer<StackNode> observer;
   private final Map<Endpoint, StackNode> latest = new HashMap<>();
 
+  /** The number of zones; 0 if each node is in its own. */
+  private int zones;
+
   /** The configurations known to nodes that have since lost their disks. */
   private final List<ArcStatus> outlived = new ArrayList<>();
 
@@ -55,6 +58,19 @@ public final class StackNodeFactory implements NodeFactory<StackNode> {
     this.observer = observer;
   }
 
+  /** Deals the nodes that start from now on into this many zones, by their addresses. */
+  public void setZones(int count) {
+    zones = count;
+  }
+
+  boolean hasZones() {
+    return zones > 0;
+  }
+
+  String zoneOf(Peer peer) {
+    return hasZones() ? "zone-" + Math.floorMod(peer.endpoint().host().hashCode(), zones) : "";
+  }
+
   @Override
   public StackNode assemble(
       World world, Peer self, RememberedPeers remembered, SimulatedDisk disk) {
@@ -64,7 +80,8 @@ public final class StackNodeFactory implements NodeFactory<StackNode> {
           .ifPresent(last -> outlived.addAll(last.arcs()));
     }
     ArcStorage storage = self.isClient() ? new NoStorage() : filter.around(disk.open(world));
-    StackNode node = new StackNode(world, codec, self, config, remembered, storage, filter);
+    StackConfig own = config.withZone(zoneOf(self));
+    StackNode node = new StackNode(world, codec, self, own, remembered, storage, filter);
     latest.put(self.endpoint(), node);
     observer.accept(node);
     return node;
