@@ -104,6 +104,9 @@ spec:
               valueFrom: {fieldRef: {fieldPath: metadata.name}}
             - name: NAMESPACE
               valueFrom: {fieldRef: {fieldPath: metadata.namespace}}
+            # Pods on one machine fail together, so the replicas of a record should avoid sharing one.
+            - name: KRINGLE_ZONE
+              valueFrom: {fieldRef: {fieldPath: status.hostIP}}
             # A node rejects requests for host names that it does not know.
             - name: KRINGLE_HTTP_GATEWAY_ALLOWED_HOSTS
               value: kringle,kringle.$(NAMESPACE),kringle.$(NAMESPACE).svc,kringle.$(NAMESPACE).svc.cluster.local

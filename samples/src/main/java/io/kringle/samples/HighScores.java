@@ -145,7 +145,7 @@ public final class HighScores {
         Kringle node =
             Kringle.builder()
                 .name("arcade-2")
-                .tags("gpu", "zone=b")
+                .tags("gpu", "team=b")
                 .seeds(first.endpoint())
                 .beforeJoin(joining -> scores.add(new HighScores(joining)))
                 .startAndWait()) {

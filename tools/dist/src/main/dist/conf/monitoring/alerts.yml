@@ -39,6 +39,15 @@ groups:
           summary: "Arcs of {{ $labels.job }} have a missing or lagging replica"
           description: "Another failure may make keys unavailable. Run kringle status."
 
+      - alert: KringleZoneCritical
+        expr: sum by (job) (kringle_replication_critical_zones) > 0
+        for: 1h
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.job }} would not survive the loss of a zone"
+          description: "Add nodes in another zone. kringle status names the zone."
+
       - alert: KringleStorageFailed
         expr: kringle_replication_broken > 0
         for: 1m
