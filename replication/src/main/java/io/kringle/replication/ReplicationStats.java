@@ -1,5 +1,7 @@
 package io.kringle.replication;
 
+import java.util.List;
+
 /**
  * The replication metrics of one node. Counters run from its start.
  *
@@ -15,6 +17,7 @@ package io.kringle.replication;
  * @param recovered arcs recovered here without a majority
  * @param backupSnapshots current number of snapshots that backups hold
  * @param restoring current number of replicas whose restore is unfinished
+ * @param criticalZones the zones whose loss would make an arc led here unavailable
  * @param space current space of the storage
  */
 public record ReplicationStats(
@@ -30,4 +33,5 @@ public record ReplicationStats(
     long recovered,
     int backupSnapshots,
     int restoring,
+    List<String> criticalZones,
     StorageSpace space) {}

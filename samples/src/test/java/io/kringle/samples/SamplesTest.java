@@ -100,7 +100,7 @@ class SamplesTest {
   void highScores() throws IOException, InterruptedException {
     Process process = run(HighScores.class);
     assertThat(output(process).lines().toList())
-        .startsWith("high score: 900", "arcade-2 [gpu, zone=b] UP");
+        .startsWith("high score: 900", "arcade-2 [gpu, team=b] UP");
     assertThat(process.waitFor()).isZero();
   }
 

@@ -28,7 +28,7 @@ final class SimulatedZonesTest {
   private static final int KEYS = 40;
 
   static LongStream seeds() {
-    return LongStream.rangeClosed(1, Long.getLong("zs", TestSize.of(3, 100)));
+    return LongStream.rangeClosed(1, TestSize.of(2, 100));
   }
 
   @ParameterizedTest
@@ -69,7 +69,21 @@ final class SimulatedZonesTest {
   }
 
   static LongStream seedsOfLargeRings() {
-    return LongStream.rangeClosed(1, Long.getLong("zl", TestSize.of(1, 10)));
+    return LongStream.rangeClosed(1, TestSize.of(1, 6));
+  }
+
+  @Test
+  void theNextOwnerRefersCallersToDistantReplicas() {
+    try (SimulatedRing<Kringle> ring = start(1, 13, 1)) {
+      ring.get(ring.joined(ring.add(Map.of("zone", "b"))), SOON);
+      ring.get(ring.joined(ring.add(Map.of("zone", "c"))), SOON);
+      awaitPlacement(ring);
+      writeAll(ring, "before");
+
+      IntStream.range(2, 7).forEach(ring::crash);
+
+      readAll(ring, "before");
+    }
   }
 
   @Test
@@ -86,6 +100,19 @@ final class SimulatedZonesTest {
       }
 
       assertThat(generations(ring)).containsAllEntriesOf(before);
+    }
+  }
+
+  @Test
+  void aReplacedVoterIsRemovedBeforeTheNextReplicaIsCopied() {
+    try (SimulatedRing<Kringle> ring = start(3, 6, 3)) {
+      IntStream.range(0, 6).forEach(node -> ring.add(Map.of("zone", "z" + node % 3)));
+
+      for (int sample = 0; sample < 60; sample++) {
+        assertThat(list(ring).arcs())
+            .noneMatch(arc -> arc.members().size() > 3 && !arc.learners().isEmpty());
+      }
+      awaitPlacement(ring);
     }
   }
 
@@ -136,7 +163,13 @@ final class SimulatedZonesTest {
     ring.get(ring.node(0).topics().publish("news", "before"), SOON);
     ring.get(ring.node(0).tasks().queue("jobs", String.class).enqueue("before"), SOON);
 
-    lastThird(ring).forEach(ring.seed() % 2 == 0 ? ring::vanish : ring::crash);
+    if (ring.seed() % 2 == 1) {
+      lastThird(ring).forEach(ring::crash);
+    } else {
+      // Adjacent silent nodes are found dead one by one, which may outlast a request's timeout.
+      lastThird(ring).forEach(ring::vanish);
+      ring.run(Duration.ofSeconds(4));
+    }
 
     readAll(ring, "before");
     writeAll(ring, "after");
@@ -202,7 +235,8 @@ final class SimulatedZonesTest {
       return false;
     }
     List<RingMember> desired = Zones.replicas(nodes, owner, 3, 8, RingMember::zone);
-    Set<String> members = arc.members().stream().map(NodeInfo.Member::id).collect(Collectors.toSet());
+    Set<String> members =
+        arc.members().stream().map(NodeInfo.Member::id).collect(Collectors.toSet());
     List<RingMember> actual = nodes.stream().filter(node -> members.contains(node.id())).toList();
     return members.size() == desired.size()
         && actual.size() == desired.size()

@@ -34,7 +34,6 @@ final class ArcMetrics {
         .gauge("replication.unserved", unserved.size())
         .gauge("replication.unserved.longest.seconds", longest.toMillis() / MILLIS)
         .gauge("replication.degraded", (double) degraded)
-        .gauge("replication.critical.zones", (double) replication.criticalZones().stream().distinct().count())
         .gauge("replication.lag.entries", (double) lag);
   }
 }

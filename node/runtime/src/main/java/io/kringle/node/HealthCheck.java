@@ -1,6 +1,5 @@
 package io.kringle.node;
 
-import java.util.TreeSet;
 import io.kringle.Health;
 import io.kringle.replication.ArcHealth;
 import io.kringle.replication.StorageSpace;
@@ -108,7 +107,7 @@ public final class HealthCheck implements RingListener {
           "%d of the %d arcs on this node are degraded: %s"
               .formatted(degraded.size(), arcs.size(), causes));
     }
-    for (String zone : new TreeSet<>(replication.criticalZones())) {
+    for (String zone : replication.stats().criticalZones()) {
       warnings.add(
           ("some keys would be unavailable if zone %s failed, because it holds too many of their"
                   + " replicas: add nodes in another zone, or correct kringle.zone")

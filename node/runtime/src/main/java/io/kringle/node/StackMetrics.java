@@ -1,12 +1,12 @@
 package io.kringle.node;
 
-import io.kringle.ring.placement.Zones;
 import io.kringle.node.spi.MetricsSnapshot;
 import io.kringle.replication.ReplicationStats;
 import io.kringle.replication.SpaceLevel;
 import io.kringle.replication.StorageSpace;
 import io.kringle.ring.membership.Membership;
 import io.kringle.ring.nat.NatStats;
+import io.kringle.ring.placement.Zones;
 import io.kringle.routing.RouterStats;
 
 /** Converts the statistics of the ring, routing and replication to metrics. */
@@ -55,6 +55,7 @@ final class StackMetrics {
         .gauge("replication.pending", stats.pending())
         .gauge("replication.backups", stats.backupSnapshots())
         .gauge("replication.restoring", stats.restoring())
+        .gauge("replication.critical.zones", stats.criticalZones().size())
         .counter("replication.elections", stats.elections())
         .counter("replication.applied", stats.applied())
         .counter("replication.snapshots", stats.snapshots())

@@ -1,6 +1,5 @@
 package io.kringle.replication.internal;
 
-import io.kringle.ring.BoundedMap;
 import io.kringle.replication.ArcStorage;
 import io.kringle.replication.Ledgers;
 import io.kringle.replication.ReplicationConfig;
@@ -14,6 +13,7 @@ import io.kringle.replication.messages.PastMerge;
 import io.kringle.replication.messages.PastSplit;
 import io.kringle.replication.messages.ReplicationMessage;
 import io.kringle.ring.Arc;
+import io.kringle.ring.BoundedMap;
 import io.kringle.ring.Codec;
 import io.kringle.ring.Id;
 import io.kringle.ring.Peer;

@@ -1,6 +1,5 @@
 package io.kringle.replication.messages;
 
-import io.kringle.ring.RingView;
 import io.kringle.replication.ArcStatus;
 import io.kringle.ring.Added;
 import io.kringle.ring.Arc;
@@ -8,6 +7,7 @@ import io.kringle.ring.Id;
 import io.kringle.ring.LeafSet;
 import io.kringle.ring.Message;
 import io.kringle.ring.Peer;
+import io.kringle.ring.RingView;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;

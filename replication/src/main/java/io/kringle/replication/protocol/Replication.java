@@ -1,6 +1,5 @@
 package io.kringle.replication.protocol;
 
-import io.kringle.replication.internal.group.ZoneRisk;
 import io.kringle.RecoveryConsent;
 import io.kringle.replication.ArcHealth;
 import io.kringle.replication.ArcStatus;
@@ -401,11 +400,6 @@ public final class Replication {
     return groups.all().stream().map(ArcHealthCheck::of).toList();
   }
 
-  /** Returns the zones that an arc led here cannot lose, once for each such arc. */
-  public List<String> criticalZones() {
-    return groups.all().stream().flatMap(group -> ZoneRisk.of(group).stream()).toList();
-  }
-
   /** Returns the metrics of this node. */
   public ReplicationStats stats() {
     int leading = 0;
@@ -429,6 +423,7 @@ public final class Replication {
         node.counters.recovered,
         server.openSnapshots(),
         groups.restoring(),
+        groups.criticalZones(),
         node.space());
   }
 

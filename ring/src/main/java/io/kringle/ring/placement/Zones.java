@@ -1,6 +1,5 @@
 package io.kringle.ring.placement;
 
-import java.util.stream.Stream;
 import io.kringle.ring.RingView;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -10,6 +9,7 @@ import java.util.Map;
 import java.util.function.Function;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /**
  * Chooses the nodes that replicate an arc, so that they are in as many zones as possible. A zone is

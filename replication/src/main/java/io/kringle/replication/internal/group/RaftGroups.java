@@ -90,4 +90,13 @@ public final class RaftGroups {
   public int restoring() {
     return (int) all().stream().filter(group -> group.replica.watermark().isRestoring()).count();
   }
+
+  /** Returns the zones whose loss would make an arc led here unavailable, sorted. */
+  public List<String> criticalZones() {
+    return all().stream()
+        .flatMap(group -> ZoneRisk.of(group).stream())
+        .distinct()
+        .sorted()
+        .toList();
+  }
 }

@@ -1,14 +1,13 @@
 package io.kringle.replication.internal.group;
 
-import io.kringle.ring.placement.Zones;
 import io.kringle.replication.messages.Configuration;
 import io.kringle.ring.RingView;
+import io.kringle.ring.placement.Zones;
 import java.util.Collections;
 import java.util.List;
 
-
 /** Finds the zones whose loss would leave an arc without a majority. It only observes. */
-public final class ZoneRisk {
+final class ZoneRisk {
   private ZoneRisk() {}
 
   /**
@@ -16,7 +15,7 @@ public final class ZoneRisk {
    * chosen or cannot change: a ring in a single zone, a group too small to lose any one node, and a
    * group whose members are changing.
    */
-  public static List<String> of(RaftGroup group) {
+  static List<String> of(RaftGroup group) {
     RingView ring = group.replica.node.ring;
     Configuration now = group.replica.configuration();
     if (!group.replica.isLeader()

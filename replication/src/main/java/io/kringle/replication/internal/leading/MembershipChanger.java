@@ -21,8 +21,8 @@ import java.util.function.Predicate;
 
 /**
  * Adapts an arc's Raft group to the ring, so that the arc's owner leads and its nearest neighbours
- * in other zones hold the replicas. Each step is one log entry that is safe by itself, and the next follows its
- * commit (Ongaro 2014, chapter 4). This class splits arcs; {@code Merger} merges them.
+ * in other zones hold the replicas. Each step is one log entry that is safe by itself, and the next
+ * follows its commit (Ongaro 2014, chapter 4). This class splits arcs; {@code Merger} merges them.
  */
 public final class MembershipChanger implements Leadership.Placement {
   private static final long MAX_SILENCE = Duration.ofSeconds(1).toNanos();
@@ -99,7 +99,17 @@ public final class MembershipChanger implements Leadership.Placement {
       return;
     }
     List<Peer> desired = around.desiredReplicas(arc.from(), node.config.replicas());
-    if (!changeMembers(now, desired)) {
+    List<Peer> placed = desired.stream().filter(now::votes).toList();
+    // Until a replaced voter is removed, its zone has two votes, and the arc cannot lose that zone.
+    // So it does not wait for the other desired nodes, whose snapshots may take hours.
+    Predicate<Peer> isReplaced =
+        voter ->
+            now.voters().size() > node.config.replicas()
+                && !Configuration.contains(desired, voter)
+                && around.sharesZone(voter, placed);
+    boolean mustYield =
+        isReplaced.test(node.self()) && placed.stream().anyMatch(peer -> isReady(now, peer));
+    if (mustYield || !(removeVoter(now, isReplaced) || changeMembers(now, desired))) {
       handOver(now, desired);
     }
   }

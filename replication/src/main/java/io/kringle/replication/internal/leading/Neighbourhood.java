@@ -1,19 +1,19 @@
 package io.kringle.replication.internal.leading;
 
-import io.kringle.replication.messages.Configuration;
-import java.util.stream.Stream;
-import java.util.Collections;
-import java.util.Map;
-import io.kringle.ring.placement.Zones;
 import io.kringle.replication.internal.ReplicationContext;
 import io.kringle.replication.messages.ClientMessage;
+import io.kringle.replication.messages.Configuration;
 import io.kringle.ring.Arc;
 import io.kringle.ring.Id;
 import io.kringle.ring.Peer;
+import io.kringle.ring.placement.Zones;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /**
  * Computes which nodes should hold an arc's replicas, from the nearby nodes in clockwise order.
@@ -171,6 +171,12 @@ public final class Neighbourhood {
             .toList();
     List<Peer> kept = Zones.spread(current, desired.size(), this::zoneOf);
     return kept.size() == desired.size() && crowding(kept) <= crowding(desired) ? kept : desired;
+  }
+
+  /** Whether zones matter here, and one of {@code others} is in the zone of {@code peer}. */
+  boolean sharesZone(Peer peer, List<Peer> others) {
+    return others.stream().map(this::zoneOf).anyMatch(zoneOf(peer)::equals)
+        && Zones.areMixed(nodes, this::zoneOf);
   }
 
   /** Counts the ordered pairs of nodes that share a zone, including each node with itself. */

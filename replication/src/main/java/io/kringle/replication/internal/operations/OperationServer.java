@@ -1,6 +1,5 @@
 package io.kringle.replication.internal.operations;
 
-import io.kringle.ring.placement.Zones;
 import io.kringle.replication.ItemCollections;
 import io.kringle.replication.Ledgers;
 import io.kringle.replication.Versioned;
@@ -19,6 +18,7 @@ import io.kringle.replication.messages.RecordMessage;
 import io.kringle.replication.messages.WatchMessage;
 import io.kringle.ring.Id;
 import io.kringle.ring.Peer;
+import io.kringle.ring.placement.Zones;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;

@@ -1,11 +1,11 @@
 package io.kringle.sim.stack;
 
-import io.kringle.ring.placement.Zones;
-import io.kringle.ring.RingView;
 import io.kringle.replication.ArcStatus;
 import io.kringle.replication.ArcStorage;
 import io.kringle.ring.Id;
 import io.kringle.ring.Peer;
+import io.kringle.ring.RingView;
+import io.kringle.ring.placement.Zones;
 import io.kringle.sim.SimulatedCluster;
 import io.kringle.sim.SimulatedProcess;
 import io.kringle.testkit.SimulatedNetwork;

@@ -101,8 +101,8 @@ public final class StackHarness {
     all.add(new SuspensionFaults(context, ring).kinds());
     all.add(new RestartFaults(context, ring).kinds());
     if (stack.hasZones()) {
- all.add(new ZoneFaults(context, ring, stack).kinds());
- }
+      all.add(new ZoneFaults(context, ring, stack).kinds());
+    }
     new ClientFaults(context, ring.clients(), faults, duration).begin();
     all.run(duration, node -> {});
     forgetful.end();
