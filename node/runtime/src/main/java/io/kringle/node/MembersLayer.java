@@ -9,6 +9,7 @@ import io.kringle.node.spi.LayerContext;
 import io.kringle.node.spi.MemberSettings;
 import io.kringle.node.spi.MetricsSnapshot;
 import io.kringle.node.spi.ProtocolStack;
+import io.kringle.ring.Arc;
 import io.kringle.ring.BoundedMap;
 import io.kringle.ring.Id;
 import io.kringle.ring.LeafSet;
@@ -16,7 +17,9 @@ import io.kringle.ring.Message;
 import io.kringle.ring.Peer;
 import io.kringle.ring.Result;
 import io.kringle.ring.RingListener;
+import io.kringle.ring.membership.RingMessage;
 import io.kringle.routing.AskOptions;
+import io.kringle.routing.Routing;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -41,6 +44,7 @@ final class MembersLayer implements Layer, RingListener {
   /** The latest response of each member, to name it when it no longer responds. */
   private final BoundedMap<Id, RingMember> lastSeen = new BoundedMap<>(KringleMembers.MAX_MEMBERS);
 
+  private final IdAssigner ids;
   private State state = State.JOINING;
   private boolean isLearningNames;
   private Supplier<HostStatus> host = () -> HostStatus.NONE;
@@ -49,6 +53,7 @@ final class MembersLayer implements Layer, RingListener {
 
   MembersLayer(LayerContext context) {
     this.context = context;
+    ids = new IdAssigner(context);
   }
 
   static MembersLayer of(ProtocolStack stack) {
@@ -66,6 +71,23 @@ final class MembersLayer implements Layer, RingListener {
     return this;
   }
 
+  /** Registers the handlers that need the whole stack. */
+  void serve(ProtocolStack stack) {
+    Routing routing = context.routing();
+    routing.onDeliver(
+        NodeMessage.DescribeNode.class,
+        (delivery, request, responder) -> responder.reply(describe(stack)));
+    routing.onDeliver(
+        NodeMessage.CountHops.class,
+        (delivery, request, responder) ->
+            responder.reply(new NodeMessage.HopCount(delivery.hops())));
+    ids.serve(
+        (sector, done) ->
+            new RingWalk(
+                    context.world(), routing, lastSeen, sector, (list, nodes) -> done.accept(nodes))
+                .start(describe(stack), IdAssigner.WALK_TIMEOUT));
+  }
+
   private NodeMessage.MemberReply reply() {
     LeafSet leaves = context.ring().leafSet();
     return new NodeMessage.MemberReply(
@@ -80,7 +102,11 @@ final class MembersLayer implements Layer, RingListener {
     List<Peer> stopped =
         farewells.keySet().stream().filter(peer -> farewells.get(peer) == State.STOPPED).toList();
     return NodeMessage.NodeDescription.of(
-        stack, profile(), stopped, NodeMessage.NodeVitals.of(stack.health(), host.get()));
+        stack,
+        profile(),
+        stopped,
+        NodeMessage.NodeVitals.of(stack.health(), host.get()),
+        ids.reserved());
   }
 
   void setHost(Supplier<HostStatus> source) {
@@ -88,7 +114,12 @@ final class MembersLayer implements Layer, RingListener {
   }
 
   void list(ProtocolStack stack, Duration timeout, Consumer<MemberList> done) {
-    new RingWalk(context.world(), context.routing(), lastSeen, done)
+    new RingWalk(
+            context.world(),
+            context.routing(),
+            lastSeen,
+            Arc.CIRCLE,
+            (list, nodes) -> done.accept(list))
         .start(describe(stack), timeout);
   }
 
@@ -145,11 +176,13 @@ final class MembersLayer implements Layer, RingListener {
     monitor = Optional.empty();
   }
 
-  /** Notes a peer's announcement that it departs. Called before the ring drops the peer. */
-  void farewell(Peer from, boolean permanent) {
-    if (context.ring().leafSet().contains(from.id())) {
-      farewells.putNewest(from, permanent ? State.LEFT : State.STOPPED);
+  /** Sees each message before the ring does, and returns whether it is for this layer alone. */
+  boolean intercept(Peer from, RingMessage message) {
+    if (message instanceof RingMessage.Leaving leaving
+        && context.ring().leafSet().contains(from.id())) {
+      farewells.putNewest(from, leaving.permanent() ? State.LEFT : State.STOPPED);
     }
+    return message instanceof RingMessage.JoinRequest request && ids.relay(from, request);
   }
 
   @Override
@@ -162,6 +195,7 @@ final class MembersLayer implements Layer, RingListener {
 
   @Override
   public void arrived(Peer peer) {
+    ids.release(peer);
     farewells.keySet().removeIf(each -> each.id().equals(peer.id()));
     monitor.ifPresent(running -> running.arrived(peer));
     if (isLearningNames) {

@@ -16,6 +16,7 @@ import io.kringle.ring.Ranges;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /** Messages between nodes that belong to no protocol layer. */
 sealed interface NodeMessage extends Message {
@@ -90,6 +91,8 @@ sealed interface NodeMessage extends Message {
    * @param stopped the former leaves that announced a temporary stop, and have not returned
    * @param resources the names that its features report
    * @param vitals empty if the node's release does not report them
+   * @param reserved the ids that it has assigned to nodes that are about to join; empty if its
+   *     release knows no assigned ids
    */
   record NodeDescription(
       Peer self,
@@ -104,7 +107,8 @@ sealed interface NodeMessage extends Message {
       Profile profile,
       List<Peer> stopped,
       @Added List<Resources> resources,
-      @Added Optional<NodeVitals> vitals)
+      @Added Optional<NodeVitals> vitals,
+      @Added Optional<ReservedIds> reserved)
       implements NodeMessage {
 
     public NodeDescription {
@@ -115,8 +119,19 @@ sealed interface NodeMessage extends Message {
       resources = List.copyOf(resources);
     }
 
+    /** Returns the leaves, and the members and learners of the replica groups, with repetitions. */
+    Stream<Peer> peers() {
+      Stream<List<Peer>> groups =
+          arcs.stream().flatMap(arc -> Stream.of(arc.members(), arc.learners()));
+      return Stream.concat(Stream.of(clockwise, counterClockwise), groups).flatMap(List::stream);
+    }
+
     static NodeDescription of(
-        ProtocolStack stack, Profile profile, List<Peer> stopped, NodeVitals vitals) {
+        ProtocolStack stack,
+        Profile profile,
+        List<Peer> stopped,
+        NodeVitals vitals,
+        ReservedIds reserved) {
       LeafSet leaves = stack.ring().leafSet();
       Id self = leaves.self().id();
       Arc owned = leaves.self().isClient() ? new Arc(self, self) : leaves.arc();
@@ -135,7 +150,8 @@ sealed interface NodeMessage extends Message {
           stack.resources().entrySet().stream()
               .map(kind -> new Resources(kind.getKey(), kind.getValue()))
               .toList(),
-          Optional.of(vitals));
+          Optional.of(vitals),
+          Optional.of(reserved));
     }
   }
 
@@ -172,6 +188,45 @@ sealed interface NodeMessage extends Message {
       names = List.copyOf(names);
     }
   }
+
+  /** The id of a present or future member. */
+  record IdClaim(Id id, Endpoint endpoint, String zone) {
+    /** Replaces an absent or malformed zone with the default. */
+    public IdClaim {
+      zone = MemberSettings.isWord(zone) ? zone : endpoint.host();
+    }
+  }
+
+  /** The reservations of an {@link IdAssigner}. */
+  record ReservedIds(List<IdClaim> claims) {
+    public ReservedIds {
+      claims = Ranges.atMost("claims", IdAssigner.MAX_RESERVATIONS, claims);
+    }
+  }
+
+  /**
+   * Asks the owner of a sector's first id for an {@link AssignedId} in that sector.
+   *
+   * @param joiner the new node, with the id that it has so far
+   * @param founders as in the joiner's request
+   * @param sectorBits the sector holds the ids that share this many leading bits with the joiner's
+   */
+  record AssignId(IdClaim joiner, int founders, int sectorBits) implements NodeMessage {
+    static final int MAX_BITS = 24;
+
+    public AssignId {
+      Ranges.within("sectorBits", sectorBits, 0, MAX_BITS);
+    }
+
+    Arc sector() {
+      long size = sectorBits == 0 ? 0 : 1L << (Long.SIZE - sectorBits);
+      long start = joiner.id().high() & -size;
+      return new Arc(Id.fromWords(start, 0, 0), Id.fromWords(start + size, 0, 0));
+    }
+  }
+
+  /** The reply to {@link AssignId}. */
+  record AssignedId(Id id) implements NodeMessage {}
 
   /** Asks the owner of an id for the number of hops that this message took. */
   record CountHops() implements NodeMessage {}

@@ -122,13 +122,7 @@ public final class NodeStack implements ProtocolStack {
     handOver = new LayerHandOver(world, layers);
     health = new HealthCheck(ring, replication, remembered);
     ring.listen(health);
-    router.onDeliver(
-        NodeMessage.DescribeNode.class,
-        (delivery, request, responder) -> responder.reply(members().describe(this)));
-    router.onDeliver(
-        NodeMessage.CountHops.class,
-        (delivery, request, responder) ->
-            responder.reply(new NodeMessage.HopCount(delivery.hops())));
+    members().serve(this);
   }
 
   private List<Peer> knownMembers() {
@@ -304,10 +298,9 @@ public final class NodeStack implements ProtocolStack {
     } else if (message instanceof ReplicationMessage replicated) {
       replication.received(from, replicated);
     } else if (message instanceof RingMessage maintained) {
-      if (maintained instanceof RingMessage.Leaving leaving) {
-        members().farewell(from, leaving.permanent());
+      if (!members().intercept(from, maintained)) {
+        ring.received(from, maintained);
       }
-      ring.received(from, maintained);
     } else if (message instanceof NatMessage signal) {
       nat.received(from, signal);
     } else {

@@ -6,6 +6,7 @@ import io.kringle.NodeInfo;
 import io.kringle.RingMember;
 import io.kringle.RingMember.State;
 import io.kringle.node.NodeMessage.NodeDescription;
+import io.kringle.ring.Arc;
 import io.kringle.ring.BoundedMap;
 import io.kringle.ring.Id;
 import io.kringle.ring.Message;
@@ -17,6 +18,7 @@ import io.kringle.routing.AskOptions;
 import io.kringle.routing.Routing;
 import java.time.Duration;
 import java.util.ArrayDeque;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -25,8 +27,7 @@ import java.util.Map;
 import java.util.Queue;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.function.Consumer;
-import java.util.stream.Stream;
+import java.util.function.BiConsumer;
 
 /**
  * Lists all nodes of the ring by asking each discovered node for its peers. The walk queries every
@@ -45,7 +46,8 @@ final class RingWalk {
   private final World world;
   private final Routing routing;
   private final BoundedMap<Id, RingMember> lastSeen;
-  private final Consumer<MemberList> done;
+  private final Arc sector;
+  private final BiConsumer<MemberList, Collection<NodeDescription>> done;
   private final Set<Peer> named = new HashSet<>();
   private final Queue<Peer> waiting = new ArrayDeque<>();
   private final Map<Id, NodeDescription> responses = new LinkedHashMap<>();
@@ -55,11 +57,14 @@ final class RingWalk {
   private int inFlight;
   private boolean finished;
 
+  /** Creates a walk that queries only the nodes in {@code sector}. */
   RingWalk(
       World world,
       Routing routing,
       BoundedMap<Id, RingMember> lastSeen,
-      Consumer<MemberList> done) {
+      Arc sector,
+      BiConsumer<MemberList, Collection<NodeDescription>> done) {
+    this.sector = sector;
     this.world = world;
     this.routing = routing;
     this.lastSeen = lastSeen;
@@ -79,14 +84,9 @@ final class RingWalk {
   private void accept(NodeDescription node) {
     responses.putIfAbsent(node.self().id(), node);
     silent.remove(node.self().id());
-    Stream<Peer> replicas =
-        node.arcs().stream()
-            .flatMap(arc -> Stream.concat(arc.members().stream(), arc.learners().stream()));
     List<Peer> peers =
-        Stream.concat(
-                Stream.concat(node.clockwise().stream(), node.counterClockwise().stream()),
-                replicas)
-            .filter(peer -> !named.contains(peer))
+        node.peers()
+            .filter(peer -> sector.contains(peer.id()) && !named.contains(peer))
             .distinct()
             .limit(MAX_NEW_PEERS)
             .toList();
@@ -146,7 +146,8 @@ final class RingWalk {
     reports.forEach((id, report) -> members.put(id, report.member()));
     reports.forEach((id, report) -> lastSeen.putNewest(id, report.member()));
     done.accept(
-        new MemberList(List.copyOf(members.values()), List.copyOf(reports.values()), partial));
+        new MemberList(List.copyOf(members.values()), List.copyOf(reports.values()), partial),
+        responses.values());
   }
 
   private RingMember absent(Peer peer) {

@@ -12,6 +12,7 @@ import java.util.Deque;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.Collectors;
 
 /**
@@ -45,6 +46,7 @@ final class JoinSearch {
   private int rounds;
   private int outstanding;
   private boolean isReached;
+  private Optional<Runnable> insteadOfRetry = Optional.empty();
 
   private record CutOff(boolean certain, long since) {}
 
@@ -89,9 +91,17 @@ final class JoinSearch {
     setTimer(strategy.timeout(), this::next);
   }
 
+  /** Makes the search end after this round, with a call of {@code failed}. */
+  void withoutRetry(Runnable failed) {
+    insteadOfRetry = Optional.of(failed);
+  }
+
   private void next() {
     if (!waiting.isEmpty()) {
       ask();
+      return;
+    } else if (insteadOfRetry.isPresent()) {
+      insteadOfRetry.get().run();
       return;
     }
     long longest = FIRST_PAUSE.toNanos() << Math.min(rounds - 1, DOUBLINGS);

@@ -71,7 +71,7 @@ public final class Ring implements Membership {
     joinHandler = new JoinHandler(self, traffic, probes, leafSet);
     gapSearch = new GapSearch(world, leafSet, probes, remembered, joinHandler::nextHopFinder);
     reporter = new LeafReporter(world);
-    RingMessage.JoinRequest request = RingMessage.JoinRequest.of(self);
+    RingMessage.JoinRequest request = RingMessage.JoinRequest.of(self, Optional.empty());
     partitionSearch = new PartitionSearch(world, config, request, leafSet, remembered);
     ReturnAnnouncer returnAnnouncer =
         new ReturnAnnouncer(world, config, traffic, leafSet, this::probe);
@@ -148,6 +148,22 @@ public final class Ring implements Membership {
    */
   public void found(Id newRingId, List<Endpoint> seeds, int expected, Consumer<Result<Id>> done) {
     membership.found(newRingId, seeds, expected, done);
+  }
+
+  /**
+   * Asks the ring of the seeds for an id, without joining. It waits and fails like {@link #found},
+   * or like {@link #join} if {@code expected} is 0.
+   *
+   * @param done receives the assigned id. That is the present id if the ring assigns none, or if
+   *     this node is to create the ring
+   */
+  public void requestId(List<Endpoint> seeds, int expected, Consumer<Result<Id>> done) {
+    membership.requestId(seeds, expected, done);
+  }
+
+  /** Like {@link #requestId}, but asks the seeds only once, and fails within two seconds. */
+  public void requestIdOnce(List<Endpoint> seeds, Consumer<Result<Id>> done) {
+    membership.requestIdOnce(seeds, done);
   }
 
   /**
@@ -237,6 +253,7 @@ public final class Ring implements Membership {
       updater.left(from, leaving);
     } else if (!(message instanceof RingMessage.JoinRefused
         || message instanceof RingMessage.AwaitingQuorum
+        || message instanceof RingMessage.IdReply
         || message instanceof RingMessage.LeavesRequest
         || message instanceof RingMessage.LeavesReply)) {
       // A late refusal, one in response to a partition search, or a message that concerns

@@ -1,6 +1,7 @@
 package io.kringle.ring.membership;
 
 import io.kringle.ring.Endpoint;
+import io.kringle.ring.Event;
 import io.kringle.ring.Failure;
 import io.kringle.ring.Id;
 import io.kringle.ring.Invariant;
@@ -9,6 +10,7 @@ import io.kringle.ring.Result;
 import io.kringle.ring.RingListener;
 import io.kringle.ring.Timer;
 import io.kringle.ring.World;
+import io.kringle.ring.placement.EvenIds;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
@@ -43,6 +45,9 @@ final class RingMembership {
 
   private static final JoinSearch.Strategy RETURNING =
       new JoinSearch.Strategy(false, 3, Duration.ofMillis(300));
+
+  private static final JoinSearch.Strategy ONCE =
+      new JoinSearch.Strategy(false, 16, Duration.ofSeconds(2));
 
   /** The time allowed for sending a node's last messages. */
   private static final Duration LEAVE_DELAY = Duration.ofMillis(100);
@@ -86,6 +91,9 @@ final class RingMembership {
   /** Present while the node seeks a ring that it may create with other seeds. */
   private Optional<FoundingQuorum> founding = Optional.empty();
 
+  /** Present while the node seeks only an id; {@code done} then receives that id. */
+  private Optional<RingMessage.IdRequest> idRequest = Optional.empty();
+
   private Consumer<Result<Id>> done = result -> {};
 
   /** Whether the node may now serve alone if it finds no other node. */
@@ -128,6 +136,7 @@ final class RingMembership {
     List<Endpoint> contactPoints = contactPoints(seeds);
     if (contactPoints.isEmpty()) {
       expectOutside();
+      idRequest = Optional.empty();
       done.accept(Result.failed(onlyItself()));
       return;
     }
@@ -143,10 +152,38 @@ final class RingMembership {
     foundIfDue();
   }
 
+  void requestId(List<Endpoint> seeds, int expected, Consumer<Result<Id>> done) {
+    int founders = expected > 0 && seeds.contains(self.endpoint()) ? seeds.size() : 0;
+    idRequest = Optional.of(new RingMessage.IdRequest(config.zone(), founders));
+    if (expected > 0) {
+      found(Id.ZERO, seeds, expected, done);
+    } else {
+      join(seeds, done);
+    }
+  }
+
+  void requestIdOnce(List<Endpoint> seeds, Consumer<Result<Id>> done) {
+    this.seeds = List.copyOf(seeds);
+    idRequest = Optional.of(new RingMessage.IdRequest(config.zone(), 0));
+    seek(ONCE, contactPoints(seeds).stream().limit(ONCE.concurrency()).toList(), done);
+    joining.ifPresent(search -> search.withoutRetry(this::joinTimedOut));
+  }
+
+  private void onIdReply(RingMessage.IdReply reply) {
+    if (reply.id().isEmpty()) {
+      world.report(Event.of("id-not-assigned").with("reason", reply.reason()));
+    }
+    state = State.OUTSIDE;
+    stopTimers();
+    finish(Result.ok(EvenIds.at(reply.id().orElse(self.id()), self.id())));
+  }
+
   private void foundIfDue() {
     Optional<Id> own =
         founding.filter(count -> count.isDue(world.now())).map(FoundingQuorum::newRingId);
-    if (state == State.SEEKING && own.isPresent()) {
+    if (idRequest.isPresent() && own.isPresent()) {
+      onIdReply(new RingMessage.IdReply(Optional.of(self.id()), ""));
+    } else if (state == State.SEEKING && own.isPresent()) {
       ringId = own;
       activate(contactPoints(seeds));
     }
@@ -180,7 +217,7 @@ final class RingMembership {
     refusing.clear();
     done = whenDone;
     JoinSearch search =
-        new JoinSearch(world, RingMessage.JoinRequest.of(self), strategy, contactPoints);
+        new JoinSearch(world, RingMessage.JoinRequest.of(self, idRequest), strategy, contactPoints);
     joining = Optional.of(search);
     timers.add(new JoinProgressLog(world, this::missing));
     search.start();
@@ -258,6 +295,10 @@ final class RingMembership {
       notYet(request.joiner());
     } else if (message instanceof RingMessage.AwaitingQuorum expecting) {
       onAwaitingQuorum(from, expecting);
+    } else if (message instanceof RingMessage.IdReply reply && idRequest.isPresent()) {
+      onIdReply(reply);
+    } else if (message instanceof RingMessage.JoinReply && idRequest.isPresent()) {
+      onIdReply(new RingMessage.IdReply(Optional.empty(), "the seed runs a version before 0.5.0"));
     } else if (message instanceof RingMessage.JoinReply reply) {
       onJoinReply(from, reply);
     } else if (message instanceof RingMessage.JoinRefused refused) {
@@ -342,6 +383,7 @@ final class RingMembership {
     joining.ifPresent(JoinSearch::stop);
     joining = Optional.empty();
     founding = Optional.empty();
+    idRequest = Optional.empty();
   }
 
   /** Whether this node is a leaf of other nodes. */

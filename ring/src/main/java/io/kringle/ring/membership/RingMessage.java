@@ -6,6 +6,7 @@ import io.kringle.ring.Message;
 import io.kringle.ring.Peer;
 import io.kringle.ring.Ranges;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * The messages for joining, leaving and monitoring the ring. A node sends {@link Probe} and {@link
@@ -20,8 +21,12 @@ public sealed interface RingMessage extends Message {
    *
    * @param joiner a joining node, or a member that searches for partitions
    * @param path the nodes that have forwarded the request, the first hops only
+   * @param idRequest present if the joiner wants an {@link IdReply} first. A node that assigns no
+   *     ids, as in an older release, ignores it
    */
-  record JoinRequest(Peer joiner, int hopsLeft, List<Peer> path) implements RingMessage {
+  record JoinRequest(
+      Peer joiner, int hopsLeft, List<Peer> path, @Added Optional<IdRequest> idRequest)
+      implements RingMessage {
     /** Longer than any real path; ends routing loops. */
     private static final int MAX_HOPS = 128;
 
@@ -30,10 +35,25 @@ public sealed interface RingMessage extends Message {
       path = Ranges.atMost("path", MAX_PEERS, path);
     }
 
-    static JoinRequest of(Peer joiner) {
-      return new JoinRequest(joiner, MAX_HOPS, List.of());
+    JoinRequest(Peer joiner, int hopsLeft, List<Peer> path) {
+      this(joiner, hopsLeft, path, Optional.empty());
+    }
+
+    static JoinRequest of(Peer joiner, Optional<IdRequest> idRequest) {
+      return new JoinRequest(joiner, MAX_HOPS, List.of(), idRequest);
     }
   }
+
+  /**
+   * A new node's request for an id.
+   *
+   * @param zone its configured zone, or empty
+   * @param founders the number of seeds if it is one of them, and already has its id; otherwise 0
+   */
+  record IdRequest(String zone, int founders) {}
+
+  /** Assigns the position of an id, or states why the joiner keeps the id that it has. */
+  record IdReply(Optional<Id> id, String reason) implements RingMessage {}
 
   /**
    * The reply of the node that owns the joiner's id.

@@ -28,7 +28,9 @@ public final class RingWireNumbers {
         .add(18, RingMessage.Suspected.class)
         .add(19, RingMessage.AwaitingQuorum.class)
         .add(20, RingMessage.LeavesRequest.class)
-        .add(21, RingMessage.LeavesReply.class);
+        .add(21, RingMessage.LeavesReply.class)
+        .add(22, RingMessage.IdRequest.class)
+        .add(23, RingMessage.IdReply.class);
     schema.allowFromClients(RingMessage.LeavesRequest.class);
     // The receiver only probes the peer, and only if it is a leaf.
     schema.allowFromClientsIf(

@@ -1,11 +1,11 @@
 package io.kringle.ring.placement;
 
+import io.kringle.ring.Arc;
 import io.kringle.ring.Id;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
-import java.util.function.IntPredicate;
 import java.util.stream.IntStream;
 
 /**
@@ -49,36 +49,74 @@ public final class EvenIds {
         .toArray();
   }
 
+  /** Returns the id of the founder with a rank from 0 to {@code founders - 1}. */
+  public static Id founder(int rank, int founders, Id keyId) {
+    // The last digits of the short id tell a founder from its replacement.
+    return at((rank + 0.5) / founders + keyId.low() * 0x1p-52, keyId);
+  }
+
+  /** Whether an id is about as far from all taken ids as in an even ring of {@code nodes}. */
+  public static boolean isFree(Id id, Collection<Id> taken, int nodes) {
+    double minimum = NEARLY / Math.max(nodes, taken.size() + 1);
+    return taken.stream().allMatch(other -> other.distanceTo(id).fraction() >= minimum);
+  }
+
   /** Returns the id for a new node, near the middle of the largest gap between {@code taken}. */
   public static Id next(Collection<Id> taken, Id keyId) {
-    return next(taken.stream().distinct().sorted().toList(), keyId, gap -> true);
+    return next(taken, List.of(), Arc.CIRCLE, keyId);
   }
 
   /**
-   * Returns the id for a new node, near the middle of the largest gap.
+   * Returns the id for a new node, near the middle of the largest gap between {@code taken}.
    *
-   * @param sorted the taken ids, distinct and ascending; if empty, the result is {@code keyId}
-   * @param preferred breaks ties; tests the gap that follows the id with the given index
+   * <p>Among equal gaps it splits the longest run of adjacent ones near its middle, which lowers
+   * the largest stored share. It leaves an odd number of gaps beside the split, so that splitting
+   * every second gap relieves every node. Remaining ties go to the gap furthest from the node's
+   * zone.
+   *
+   * @param sameZone the taken ids in the zone of the new node
+   * @param sector where the gap must begin; if none does, the result is {@code keyId}
    */
-  public static Id next(List<Id> sorted, Id keyId, IntPredicate preferred) {
-    if (sorted.isEmpty()) {
-      return keyId;
-    }
+  public static Id next(Collection<Id> taken, Collection<Id> sameZone, Arc sector, Id keyId) {
+    List<Id> sorted = taken.stream().distinct().sorted().toList();
     double[] gaps = gaps(sorted);
-    int best = bestGap(gaps, preferred);
-    double jitter = JITTER * keyId.low() / Integer.MAX_VALUE;
-    return at(sorted.get(best).fraction() + gaps[best] * (0.5 + jitter), keyId);
+    for (int i = 0; i < gaps.length; i++) {
+      gaps[i] = sector.contains(sorted.get(i)) ? gaps[i] : 0;
+    }
+    double large = NEARLY * Arrays.stream(gaps).max().orElse(0);
+    double part = 0.5 + JITTER * keyId.low() / Integer.MAX_VALUE;
+    return IntStream.range(0, gaps.length)
+        .filter(i -> large > 0 && gaps[i] >= large)
+        .mapToObj(
+            i ->
+                new Candidate(
+                    at(sorted.get(i).fraction() + part * gaps[i], keyId),
+                    run(gaps, i, -1, large),
+                    run(gaps, i, 1, large),
+                    gap(gaps, i - 1) + gaps[i] + gap(gaps, i + 1)))
+        .max(
+            Comparator.comparingInt((Candidate each) -> each.before + each.after)
+                .thenComparing(each -> each.before % 2 == 1 || each.after % 2 == 1)
+                .thenComparingInt(each -> Math.min(each.before, each.after))
+                .thenComparingDouble(each -> distance(each.id, sameZone))
+                .thenComparingDouble(Candidate::span))
+        .map(Candidate::id)
+        .orElse(keyId);
   }
 
-  private static int bestGap(double[] gaps, IntPredicate preferred) {
-    double large = NEARLY * Arrays.stream(gaps).max().orElseThrow();
-    return IntStream.range(0, gaps.length)
-        .filter(i -> gaps[i] >= large)
-        .boxed()
-        .max(
-            Comparator.<Integer>comparingDouble(i -> gap(gaps, i - 1) + gap(gaps, i + 1))
-                .thenComparing(preferred::test))
-        .orElseThrow();
+  /** A large gap, with the numbers of large gaps beside it, and its size with both neighbours. */
+  private record Candidate(Id id, int before, int after, double span) {}
+
+  private static int run(double[] gaps, int from, int direction, double large) {
+    int count = 0;
+    while (count < gaps.length && gap(gaps, from + (count + 1) * direction) >= large) {
+      count++;
+    }
+    return count;
+  }
+
+  private static double distance(Id id, Collection<Id> others) {
+    return others.stream().mapToDouble(other -> other.distanceTo(id).fraction()).min().orElse(0);
   }
 
   /** Returns the distance from each id to the next, as a fraction of the circle. */

@@ -267,6 +267,11 @@ public final class DataDirectory implements AutoCloseable {
           "the data directory %s belongs to node %s, but its certificate is for node %s: run 'kringle ring-key admit' again with --keep-id %s"
               .formatted(path, identity.id(), id, identity.id()));
     }
+    assignId(id);
+  }
+
+  /** Changes the id of a node that is in no ring and has no replicas. */
+  public void assignId(Id id) {
     Identity changed = new Identity(id, identity.incarnation(), Optional.empty());
     new IdentityFile(path).write(changed, false);
     identity = changed;

@@ -136,6 +136,11 @@ public final class NodeSecurity {
     return identification;
   }
 
+  /** Whether the ring may assign this node's id: no setting, certificate or proof fixes it. */
+  public boolean acceptsAssignedId() {
+    return config.id().isEmpty() && !mode.requiresProof() && !files.hasCertificate();
+  }
+
   /** Returns the id of a node without a data directory; by default one that its key proves. */
   public Id idWithoutData() {
     if (files.hasCertificate() || inPublic.isPresent()) {

@@ -64,8 +64,8 @@ interface NodeInstance {
     NodeInstance begin(Consumer<Throwable> broken);
 
     /**
-     * Prepares another role for a node whose first instance could not join because it cannot be
-     * dialled; returns whether the start should be repeated.
+     * Prepares another id or role for a node that could not join because the ring has assigned it
+     * an id, or cannot dial it. Returns whether the start should be repeated.
      */
     default boolean fallBack(KringleException failure) {
       return false;

@@ -62,6 +62,7 @@ final class ProcessNode implements NodeInstance {
 
   private final NodeConfig config;
   private final NodeSecurity security;
+  private final IdAssignment assignment;
   private final NodeRuntime runtime;
   private final Optional<DataDirectory> data;
   private final Optional<PeersFile> peersFile;
@@ -100,12 +101,14 @@ final class ProcessNode implements NodeInstance {
       Optional<Endpoint> advertised,
       Identity identity,
       NodeSecurity security,
+      IdAssignment assignment,
       NodeRuntime runtime,
       Optional<DataDirectory> data,
       Executor disk,
       Consumer<Throwable> broken) {
     this.config = config;
     this.security = security;
+    this.assignment = assignment;
     this.runtime = runtime;
     this.data = data;
     this.disk = disk;
@@ -267,6 +270,11 @@ final class ProcessNode implements NodeInstance {
     return inbound.cutOff();
   }
 
+  /** Must not be called on the event loop. */
+  boolean hasReplicas() {
+    return CompletableFuture.supplyAsync(() -> !storage.metas().isEmpty(), runtime.loop()).join();
+  }
+
   int listeningPort() {
     return transport.listening().port();
   }
@@ -292,9 +300,12 @@ final class ProcessNode implements NodeInstance {
       entered = create();
     } else if (config.expect() > 0) {
       Id fresh = Id.random(new SecureRandom());
-      entered = ask((target, done) -> target.found(fresh, config.seeds(), config.expect(), done));
+      entered =
+          ask(
+              assignment.before(
+                  (target, done) -> target.found(fresh, config.seeds(), config.expect(), done)));
     } else {
-      entered = ask((target, done) -> target.join(config.seeds(), done));
+      entered = ask(assignment.before((target, done) -> target.join(config.seeds(), done)));
       entered =
           config.mayStartRing() && !self().isClient()
               ? entered.handle(this::orCreate).thenCompose(Function.identity())
@@ -359,6 +370,7 @@ final class ProcessNode implements NodeInstance {
   }
 
   private Id remember(Id ring) {
+    assignment.end();
     data.ifPresent(
         directory -> {
           directory.joinedRing(ring);

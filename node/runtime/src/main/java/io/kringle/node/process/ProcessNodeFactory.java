@@ -30,6 +30,7 @@ final class ProcessNodeFactory implements NodeInstance.Factory {
   private final NodeRuntime runtime;
   private final SecureRandom random = new SecureRandom();
   private final Reachability reachability;
+  private final IdAssignment assignment;
 
   /** Read at the first start, which fails if a file is unusable. */
   private volatile @Nullable NodeSecurity security;
@@ -51,6 +52,7 @@ final class ProcessNodeFactory implements NodeInstance.Factory {
     this.runtime = runtime;
     listen = config.listen();
     reachability = new Reachability(config);
+    assignment = new IdAssignment(config);
   }
 
   List<String> warnings() {
@@ -87,12 +89,14 @@ final class ProcessNodeFactory implements NodeInstance.Factory {
 
   private NodeInstance begin(Optional<DataDirectory> data, Consumer<Throwable> broken) {
     NodeConfig role = reachability.config();
-    Identity identity =
+    Identity stored =
         data.map(DataDirectory::identity)
             .map(kept -> role.persistsRecords() ? kept : kept.withIncarnation(random.nextLong()))
             .orElseGet(
                 () ->
                     new Identity(security().idWithoutData(), random.nextLong(), Optional.empty()));
+    Identity identity =
+        assignment.apply(stored, data, !role.client() && security().acceptsAssignedId());
     Function<Endpoint, ProcessNode> startAt =
         at ->
             new ProcessNode(
@@ -101,6 +105,7 @@ final class ProcessNodeFactory implements NodeInstance.Factory {
                 reachability.advertised(identity.id()),
                 identity,
                 security(),
+                assignment,
                 runtime,
                 data,
                 disk,
@@ -109,11 +114,18 @@ final class ProcessNodeFactory implements NodeInstance.Factory {
         startAtPreviousPort(data, startAt).orElseGet(() -> startAt.apply(listen));
     listen = new Endpoint(listen.host(), instance.listeningPort());
     last = instance;
+    if (assignment.requestEarly(instance)) {
+      instance.close();
+      return begin(data, broken);
+    }
     return instance;
   }
 
   @Override
   public boolean fallBack(KringleException failure) {
+    if (assignment.isPending()) {
+      return true;
+    }
     boolean wasRefused =
         failure.getCause() instanceof KringleException cause
             && cause.kind() == KringleException.Kind.REFUSED;

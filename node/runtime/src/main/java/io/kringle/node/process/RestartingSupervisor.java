@@ -82,7 +82,8 @@ final class RestartingSupervisor implements Supervisor {
       return startInstance();
     } catch (KringleException failed) {
       if (factory.fallBack(failed)) {
-        return startInstance();
+        calls.disconnect();
+        return startFirst();
       }
       throw failed;
     }
