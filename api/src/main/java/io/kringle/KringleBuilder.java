@@ -77,7 +77,7 @@ public interface KringleBuilder {
 
   /**
    * Sets the node's id, as 40 hexadecimal digits. By default, the node uses the id stored in its
-   * data directory, or generates a random id.
+   * data directory or certificate, or the ring assigns it one that keeps the shares even.
    */
   default KringleBuilder id(String id) {
     return set("id", id);
@@ -197,7 +197,8 @@ public interface KringleBuilder {
   /**
    * Adds a callback that registers handlers before the node joins its ring. A node owns keys as
    * soon as it has joined, so the first requests to a service that is registered after {@link
-   * #start} fail with {@code NO_SERVICE}.
+   * #start} fail with {@code NO_SERVICE}. If no seed responds before the callback, the {@linkplain
+   * Kringle#id id} of a new member may still change until it has joined.
    *
    * <pre>{@code
    * Kringle.builder()

@@ -7,10 +7,13 @@ import io.kringle.cli.support.Exit;
 import io.kringle.node.files.NodeKeyFile;
 import io.kringle.node.files.SecretFile;
 import io.kringle.ring.Endpoint;
+import io.kringle.ring.Id;
 import io.kringle.ring.identity.Credentials;
 import io.kringle.ring.identity.Invitation;
 import io.kringle.ring.identity.Revocation;
 import io.kringle.ring.identity.RingKey;
+import io.kringle.ring.identity.SigningKey;
+import io.kringle.ring.placement.EvenIds;
 import io.kringle.testkit.Await;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
@@ -27,9 +30,11 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Isolated;
@@ -261,5 +266,71 @@ class RingKeyCommandTest {
     assertThat(run("ring-key", "admit", "--key", key(), "--node", member, "--client"))
         .isEqualTo(Exit.USAGE);
     assertThat(err.toString()).contains("has a member's certificate, which would stay valid");
+  }
+
+  private static double[] shares(Stream<Id> ids) {
+    return EvenIds.ledShares(ids.sorted().toList());
+  }
+
+  @Test
+  void foundersAreEvenlySpacedAndARevokedMemberFreesItsPlace() {
+    output("ring-key", "create", "--key", key());
+    Id first = admit(1, "--expect", "3").id();
+    admit(9, "--client");
+    Id second = admit(2, "--expect", "3", "--name", "second").id();
+    Id third = admit(3, "--expect", "3").id();
+    assertThat(Arrays.stream(shares(Stream.of(first, second, third))))
+        .allMatch(share -> Math.abs(share - 1 / 3.0) < 0.001);
+
+    output("ring-key", "revoke", "--key", key(), "second");
+    assertThat(admit(4).id().distanceTo(second).fraction()).isLessThan(0.001);
+    assertThat(admit(5, "--expect", "3").id().distanceTo(first).fraction()).isGreaterThan(0.16);
+  }
+
+  @Test
+  void concurrentAdmissionsGetDifferentGapsBesideUnlistedMembers() throws IOException {
+    output("ring-key", "create", "--key", key());
+    Id unlisted = Id.ofKey("unlisted");
+    Path members =
+        Files.writeString(directory.resolve("status.json"), "{\"id\":\"" + unlisted + "\"}");
+    List<CompletableFuture<Integer>> runs =
+        Stream.generate(() -> SigningKey.create().publicText())
+            .limit(7)
+            .map(
+                node ->
+                    CompletableFuture.supplyAsync(
+                        () ->
+                            run(
+                                "ring-key",
+                                "admit",
+                                "--key",
+                                key(),
+                                "--node",
+                                node,
+                                "--members",
+                                members.toString()),
+                        task -> new Thread(task).start()))
+            .toList();
+    assertThat(runs).allMatch(each -> each.join() == Exit.DONE);
+
+    Stream<Id> ids =
+        output("ring-key", "list", "--key", key())
+            .lines()
+            .map(line -> Id.ofHex(line.split("\t")[1]));
+    assertThat(Arrays.stream(shares(Stream.concat(ids, Stream.of(unlisted)))))
+        .allMatch(share -> Math.abs(share - 0.125) < 0.002);
+    Files.writeString(members, "{}");
+    assertThat(
+            run(
+                "ring-key",
+                "invite",
+                "--key",
+                key(),
+                "--at",
+                "127.0.0.1:0",
+                "--members",
+                members.toString()))
+        .isEqualTo(Exit.USAGE);
+    assertThat(err.toString()).contains("contains no node id");
   }
 }

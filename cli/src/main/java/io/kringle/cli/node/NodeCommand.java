@@ -98,7 +98,8 @@ final class NodeCommand implements Callable<Integer> {
       names = "--id",
       paramLabel = "HEX",
       description =
-          "Node id, as 40 hexadecimal digits. Default: taken from the node's key or certificate.")
+          "Node id, as 40 hexadecimal digits. Default: from its certificate, or assigned by the"
+              + " ring.")
   private Optional<String> id = Optional.empty();
 
   @Option(

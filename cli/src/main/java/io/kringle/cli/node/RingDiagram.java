@@ -93,6 +93,11 @@ public final class RingDiagram {
     return fraction(node(node).arc());
   }
 
+  /** Returns the fraction of all ids in an arc. */
+  static double share(RingJson.Replica arc) {
+    return fraction(new Arc(Id.ofHex(arc.from()), Id.ofHex(arc.to())));
+  }
+
   private static double fraction(Arc arc) {
     return arc.isCircle() ? 1 : turn(arc.to().minus(arc.from()));
   }

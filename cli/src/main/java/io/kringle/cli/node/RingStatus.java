@@ -5,8 +5,10 @@ import io.kringle.http.model.RingJson;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.DoubleSummaryStatistics;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -21,13 +23,26 @@ import java.util.stream.Stream;
  * @param health {@code ok}, {@code degraded} if there is a problem, or {@code unavailable} if some
  *     keys cannot be served
  * @param nodes by name, including the nodes that did not respond
+ * @param hints advice about a ring that works
  */
-record RingStatus(String health, List<Row> nodes, List<String> problems, List<String> warnings) {
+record RingStatus(
+    String health,
+    List<Row> nodes,
+    List<String> problems,
+    List<String> warnings,
+    List<String> hints) {
   private static final String OK = "ok";
   private static final String DEGRADED = "degraded";
   private static final String UNAVAILABLE = "unavailable";
 
-  /** One node; {@code share} is the fraction of all ids that it owns. */
+  /** Multiples of the mean share. A ring that has only grown stays between them. */
+  private static final double MIN_SHARE = 0.45;
+
+  private static final double MAX_SHARE = 1.7;
+
+  /**
+   * One node, which leads a {@code share} of all ids, and has replicas of a {@code storedShare}.
+   */
   record Row(
       String name,
       String id,
@@ -35,6 +50,7 @@ record RingStatus(String health, List<Row> nodes, List<String> problems, List<St
       String version,
       String state,
       Optional<Double> share,
+      Optional<Double> storedShare,
       OptionalLong storedBytes,
       OptionalLong freeDiskBytes,
       Optional<Instant> certificateExpiry) {
@@ -46,6 +62,7 @@ record RingStatus(String health, List<Row> nodes, List<String> problems, List<St
           node.version(),
           node.state(),
           Optional.of(RingDiagram.share(node)).filter(share -> node.active()),
+          Optional.of(node.arcs().stream().mapToDouble(RingDiagram::share).sum()),
           node.storedBytes(),
           node.freeDiskBytes(),
           node.certificateExpiry());
@@ -58,6 +75,7 @@ record RingStatus(String health, List<Row> nodes, List<String> problems, List<St
           node.endpoint(),
           node.version(),
           node.state(),
+          Optional.empty(),
           Optional.empty(),
           OptionalLong.empty(),
           OptionalLong.empty(),
@@ -89,7 +107,28 @@ record RingStatus(String health, List<Row> nodes, List<String> problems, List<St
             .sorted(Comparator.comparing(Row::name).thenComparing(Row::id))
             .toList();
     String health = problems.isEmpty() ? OK : DEGRADED;
-    return new RingStatus(isUnavailable ? UNAVAILABLE : health, rows, problems, warnings);
+    return new RingStatus(
+        isUnavailable ? UNAVAILABLE : health,
+        rows,
+        problems,
+        warnings,
+        problems.isEmpty() ? unevenness(rows) : List.of());
+  }
+
+  private static List<String> unevenness(List<Row> rows) {
+    DoubleSummaryStatistics shares =
+        rows.stream()
+            .flatMap(row -> row.share().stream())
+            .mapToDouble(share -> share * rows.size())
+            .summaryStatistics();
+    return shares.getMin() >= MIN_SHARE && shares.getMax() <= MAX_SHARE
+        ? List.of()
+        : List.of(
+            String.format(
+                Locale.ROOT,
+                "the nodes lead %.1f to %.1f times the mean share: see 'kringle rebalance'",
+                shares.getMin(),
+                shares.getMax()));
   }
 
   /** An arc whose replicas are all down is not reported by anyone, and shows as a gap. */

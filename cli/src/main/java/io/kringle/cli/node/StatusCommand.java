@@ -10,6 +10,7 @@ import java.time.LocalDate;
 import java.time.ZoneOffset;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
@@ -42,14 +43,16 @@ final class StatusCommand implements Callable<Integer> {
 
   static String format(RingStatus status) {
     TextTable table =
-        new TextTable("NAME", "ADDRESS", "VERSION", "STATE", "SHARE", "DATA", "FREE", "CERT UNTIL");
+        new TextTable(
+            "NAME", "ADDRESS", "VERSION", "STATE", "LEADS", "STORES", "DATA", "FREE", "CERT UNTIL");
     for (RingStatus.Row row : status.nodes()) {
       table.add(
           row.name(),
           row.endpoint(),
           row.version(),
           row.state(),
-          row.share().map(share -> String.format(Locale.ROOT, "%.0f%%", 100 * share)).orElse(NONE),
+          percent(row.share()),
+          percent(row.storedShare()),
           size(row.storedBytes()),
           size(row.freeDiskBytes()),
           row.certificateExpiry()
@@ -60,6 +63,7 @@ final class StatusCommand implements Callable<Integer> {
         + "\n\n"
         + lines("problem: ", status.problems())
         + lines("warning: ", status.warnings())
+        + lines("hint: ", status.hints())
         + status.health()
         + ": "
         + Plural.of(status.nodes().size(), "node")
@@ -67,6 +71,10 @@ final class StatusCommand implements Callable<Integer> {
         + Plural.of(status.problems().size(), "problem")
         + ", "
         + Plural.of(status.warnings().size(), "warning");
+  }
+
+  private static String percent(Optional<Double> share) {
+    return share.map(part -> String.format(Locale.ROOT, "%.0f%%", 100 * part)).orElse(NONE);
   }
 
   private static String size(OptionalLong bytes) {

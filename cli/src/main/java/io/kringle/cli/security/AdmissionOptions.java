@@ -10,6 +10,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** Holds the command-line options for node certificates, and issues certificates with them. */
@@ -46,14 +47,22 @@ final class AdmissionOptions {
               + " keeps this role.")
   private boolean client;
 
+  @Mixin private final IdOptions ids = new IdOptions();
+
   /**
    * Signs a certificate and records it next to the ring key. By default, a node that was admitted
-   * before keeps its id, name and role, and a new node gets a random id and is named after its key.
+   * before keeps its id, name and role, and a new node gets an id in the largest gap and is named
+   * after its key.
    *
    * @throws IllegalArgumentException if a name or tag is malformed, another node has the name, or
    *     the node's key was revoked, or a member's key is to become a client's
    */
   Admitted admit(
+      RingKeyFile file, RingKey key, PublicKey node, Optional<String> name, Optional<Id> keptId) {
+    return file.locked(() -> issue(file, key, node, name, keptId));
+  }
+
+  private Admitted issue(
       RingKeyFile file, RingKey key, PublicKey node, Optional<String> name, Optional<Id> keptId) {
     String text = SigningKey.text(node);
     List<RingKeyFile.Issued> all = file.allIssued();
@@ -82,7 +91,8 @@ final class AdmissionOptions {
                 issued ->
                     issued.isClient()
                         && (issued.node().equals(text) || idText.equals(Optional.of(issued.id()))));
-    Admission admission = new Admission(node, nodeId, nodeName, expires, tags, hosts);
+    Optional<Id> id = client || wasClient ? nodeId : nodeId.or(() -> Optional.of(ids.next(file)));
+    Admission admission = new Admission(node, id, nodeName, expires, tags, hosts);
     Instant now = Instant.now();
     Admitted admitted =
         client || wasClient ? key.admitClient(admission, now) : key.admit(admission, now);
@@ -95,6 +105,11 @@ final class AdmissionOptions {
             admitted.until(),
             admitted.isClient()));
     return admitted;
+  }
+
+  /** Fails on malformed options, before any node is invited. */
+  void check() {
+    ids.check();
   }
 
   /** Names must be unique, so that a node can be revoked by name. */

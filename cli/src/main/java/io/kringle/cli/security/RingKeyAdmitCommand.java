@@ -42,12 +42,12 @@ final class RingKeyAdmitCommand implements Runnable {
       paramLabel = "HEX",
       description =
           "Node id to put in the certificate, so that an existing node keeps its id."
-              + " Default: a random id, which prevents a node from choosing the records that it"
-              + " stores.")
+              + " Default: its previous id, or the middle of the largest gap between members.")
   private Optional<String> keepId = Optional.empty();
 
   @Override
   public void run() {
+    options.check();
     RingKey key = file.read();
     Admitted admitted =
         ArgumentChecks.parsed(

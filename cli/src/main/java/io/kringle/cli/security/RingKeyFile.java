@@ -3,16 +3,22 @@ package io.kringle.cli.security;
 import io.kringle.cli.support.CommandFailure;
 import io.kringle.cli.support.SecretFileReader;
 import io.kringle.node.files.SecretFile;
+import io.kringle.ring.Id;
 import io.kringle.ring.identity.Revocation;
 import io.kringle.ring.identity.RingKey;
 import io.kringle.ring.identity.SigningKey;
 import java.io.IOException;
 import java.math.BigInteger;
+import java.nio.channels.FileChannel;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.time.Instant;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import picocli.CommandLine.Option;
@@ -106,6 +112,30 @@ final class RingKeyFile {
           : List.of();
     } catch (IOException | RuntimeException unusable) {
       throw failure("cannot read ", admissions(), unusable);
+    }
+  }
+
+  /** Returns the ids of the admitted members that are not revoked, as last certified. */
+  List<Id> memberIds() {
+    Map<String, Issued> latest = new LinkedHashMap<>();
+    allIssued().forEach(issued -> latest.put(issued.node(), issued));
+    return latest.values().stream()
+        .filter(issued -> !issued.isClient() && !isRevoked(issued))
+        .map(issued -> Id.ofHex(issued.id()))
+        .toList();
+  }
+
+  /** Runs an action while no other thread or process issues a certificate with this key. */
+  <T> T locked(Supplier<T> action) {
+    Path lock = file.resolveSibling(file.getFileName() + ".lock");
+    synchronized (RingKeyFile.class) {
+      append(lock, "");
+      try (FileChannel channel = FileChannel.open(lock, StandardOpenOption.WRITE)) {
+        var unusedUntilClosed = channel.lock();
+        return action.get();
+      } catch (IOException unusable) {
+        throw failure("cannot lock ", lock, unusable);
+      }
     }
   }
 

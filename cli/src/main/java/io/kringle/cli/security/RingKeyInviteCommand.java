@@ -51,6 +51,7 @@ final class RingKeyInviteCommand implements Runnable {
 
   @Override
   public void run() {
+    options.check();
     RingKey key = file.read();
     Instant now = Instant.now();
     Endpoint address = ArgumentChecks.parsed(() -> Endpoint.parse(at));

@@ -28,11 +28,14 @@ class RingStatusTest {
       assertThat(whole.nodes().stream().mapToDouble(row -> row.share().orElseThrow()).sum())
           .isBetween(0.999, 1.001);
 
+      assertThat(whole.nodes())
+          .allSatisfy(row -> assertThat(row.storedShare().orElseThrow()).isBetween(0.999, 1.001));
+
       ring.crash(1);
       RingStatus degraded = statusAfterAWhile(ring);
       assertThat(degraded.exitCode()).isEqualTo(Exit.FAILED);
       assertThat(StatusCommand.format(degraded))
-          .containsPattern("unreachable +- +- +- +-")
+          .containsPattern("unreachable +- +- +- +- +-")
           .contains("arcs are degraded", "degraded: 3 nodes");
 
       ring.crash(2);
@@ -66,6 +69,18 @@ class RingStatusTest {
       ring.fullDisk(1, true);
       assertThat(statusAfterAWhile(ring).problems())
           .anyMatch(line -> line.startsWith(ring.node(1).members().self().name() + ": "));
+    }
+  }
+
+  @Test
+  void randomIdsGetAHintThatIsNoWarning() {
+    try (SimulatedRing<Kringle> ring = SimulatedRing.builder().nodes(9).seed(1).start()) {
+      RingStatus status = statusAfterAWhile(ring);
+      assertThat(status.nodes().stream().mapToDouble(row -> row.storedShare().orElseThrow()).sum())
+          .isBetween(2.999, 3.001);
+      assertThat(StatusCommand.format(status))
+          .contains("LEADS", "STORES", "hint: the nodes lead", "kringle rebalance", "ok: 9 nodes");
+      assertThat(status.exitCode()).isEqualTo(Exit.DONE);
     }
   }
 }

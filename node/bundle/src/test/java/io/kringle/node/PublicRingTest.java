@@ -21,6 +21,7 @@ import java.nio.file.Path;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -103,6 +104,23 @@ class PublicRingTest {
 
     assertThatThrownBy(open::startAndWait)
         .hasMessageContaining("in a public ring each node must prove");
+  }
+
+  @Test
+  void aNodeJoinsWithTheIdOfItsProofOfWork() {
+    Path data = temporary.resolve("worked");
+    try (Kringle first = inPublic().startAndWait();
+        Kringle node = inPublic().data(data).seeds(first.endpoint()).startAndWait()) {
+      SigningKey key = NodeKeyFile.readOrCreate(data);
+      long nonce =
+          LongStream.iterate(1, next -> next + 1)
+              .filter(
+                  each ->
+                      ProofOfWork.id(key, each).toString().equals(node.id()) || each == 1_000_000)
+              .findFirst()
+              .orElseThrow();
+      assertThat(ProofOfWork.id(key, nonce)).hasToString(node.id());
+    }
   }
 
   private static String answerTo(Socket socket, String claimed) throws IOException {

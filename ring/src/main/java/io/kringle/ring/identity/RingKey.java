@@ -95,8 +95,7 @@ public final class RingKey {
    * The content of a node certificate. Name, tags and hosts follow the rule for ring names.
    *
    * @param node the node's public key
-   * @param keptId the id of an existing node; if empty, the id is random, so that no node can
-   *     choose a position next to a key
+   * @param keptId the id to certify; if empty, the id is random
    * @param validity at least a minute
    * @param tags for people and programs that read the certificate
    * @param hosts the names and addresses that clients use, so that the certificate also serves

@@ -86,6 +86,7 @@ function Health({ ring }) {
 
 function Nodes({ ring }) {
   const reported = (cell) => (node) => (node.isAbsent ? '–' : cell(node));
+  const percent = (ranges) => reported((node) => `${(100 * ranges(node).reduce((sum, range) => sum + share(range), 0)).toFixed(1)}%`);
   const size = (title, field) => ring.nodes.some((node) => field in node) && {
     title, kind: 'number optional', cell: (node) => (field in node ? format.bytes(node[field]) : '–'),
   };
@@ -94,7 +95,8 @@ function Nodes({ ring }) {
       <${NodeName} node=${node} />${node.isLocal && html` <small class="muted">this node</small>`}
       <code class="address" title="Version ${node.version}">${node.endpoint}</code>` },
     { title: 'State', cell: (node) => html`<${Badge} tone=${STATE_TONES[node.state]}>${node.state}<//>` },
-    { title: 'Share', kind: 'number', cell: reported((node) => `${(100 * share(node.arc)).toFixed(1)}%`) },
+    { title: 'Leads', kind: 'number', cell: percent((node) => [node.arc]) },
+    { title: 'Stores', kind: 'number', cell: percent((node) => node.arcs) },
     { title: 'Records', kind: 'number', cell: reported((node) => format.count(node.arcs.reduce((sum, arc) => sum + arc.records, 0))) },
     size('Data', 'storedBytes'),
     size('Free disk', 'freeDiskBytes'),

@@ -27,6 +27,7 @@ final class EventLog {
       Set.of(
           "node-dead",
           "node-failed",
+          "id-not-assigned",
           "arc-unavailable",
           "arc-recovered",
           "replica-failed",
