@@ -69,10 +69,10 @@ public final class EvenIds {
   /**
    * Returns the id for a new node, near the middle of the largest gap between {@code taken}.
    *
-   * <p>Among equal gaps it splits the longest run of adjacent ones near its middle, which lowers
-   * the largest stored share. It leaves an odd number of gaps beside the split, so that splitting
-   * every second gap relieves every node. Remaining ties go to the gap furthest from the node's
-   * zone.
+   * <p>Among equal gaps it prefers one between two other large gaps, and then, in a ring with
+   * zones, the furthest from the node's zone. Next it splits the longest run of large gaps near its
+   * middle, which lowers the largest stored share. It leaves an odd number of gaps beside the
+   * split, so that splitting every second gap relieves every node.
    *
    * @param sameZone the taken ids in the zone of the new node
    * @param sector where the gap must begin; if none does, the result is {@code keyId}
@@ -84,6 +84,7 @@ public final class EvenIds {
       gaps[i] = sector.contains(sorted.get(i)) ? gaps[i] : 0;
     }
     double large = NEARLY * Arrays.stream(gaps).max().orElse(0);
+    boolean isMixed = sameZone.size() < sorted.size();
     double part = 0.5 + JITTER * keyId.low() / Integer.MAX_VALUE;
     return IntStream.range(0, gaps.length)
         .filter(i -> large > 0 && gaps[i] >= large)
@@ -95,10 +96,12 @@ public final class EvenIds {
                     run(gaps, i, 1, large),
                     gap(gaps, i - 1) + gaps[i] + gap(gaps, i + 1)))
         .max(
-            Comparator.comparingInt((Candidate each) -> each.before + each.after)
+            Comparator.comparingInt(
+                    (Candidate each) -> Math.min(each.before, 1) + Math.min(each.after, 1))
+                .thenComparingDouble(each -> isMixed ? distance(each.id, sameZone) : 0)
+                .thenComparingInt(each -> each.before + each.after)
                 .thenComparing(each -> each.before % 2 == 1 || each.after % 2 == 1)
                 .thenComparingInt(each -> Math.min(each.before, each.after))
-                .thenComparingDouble(each -> distance(each.id, sameZone))
                 .thenComparingDouble(Candidate::span))
         .map(Candidate::id)
         .orElse(keyId);

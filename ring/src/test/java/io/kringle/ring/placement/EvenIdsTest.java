@@ -53,7 +53,6 @@ class EvenIdsTest {
                 Math.max(worst.stored(), size * Arrays.stream(stored).max().orElseThrow() / 3));
       }
     }
-    System.out.println("X " + founders + " " + zoneOf.apply(7) + " " + worst);
     return worst;
   }
 
@@ -71,12 +70,10 @@ class EvenIdsTest {
   @ParameterizedTest
   @ValueSource(ints = {1, 3, 5})
   void threeZonesKeepLedSharesEven(int founders) {
-    for (int run = 0; run < 5; run++) {
-      Worst worst = grow(founders, node -> "zone" + node % 3);
-      assertThat(worst.ledUpToTen()).isLessThan(1.4 + ROUNDING);
-      assertThat(worst.led()).isLessThan(1.7);
-      assertThat(worst.stored()).isLessThan(3);
-    }
+    Worst worst = grow(founders, node -> "zone" + node % 3);
+    assertThat(worst.ledUpToTen()).isLessThan(1.4 + ROUNDING);
+    assertThat(worst.led()).isLessThan(1.7);
+    assertThat(worst.stored()).isLessThan(2.2);
   }
 
   @Test
