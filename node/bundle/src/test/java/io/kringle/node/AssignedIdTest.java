@@ -31,7 +31,7 @@ final class AssignedIdTest {
   }
 
   private static KringleBuilder builder() {
-    return Kringle.builder().set("stop-timeout", "1s");
+    return Kringle.builder().set("stop-timeout", "100ms");
   }
 
   private Kringle started(CompletionStage<Kringle> starting) {

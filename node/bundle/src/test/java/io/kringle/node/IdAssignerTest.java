@@ -137,8 +137,6 @@ final class IdAssignerTest {
           Arrays.stream(EvenIds.ledShares(List.copyOf(members.keySet()))).max().orElseThrow();
       double stored =
           members.values().stream().mapToDouble(IdAssignerTest::stored).max().orElseThrow();
-      System.out.println(
-          "X " + founders + " " + count + " " + led * count + " " + stored * count / 3);
       assertThat(led * count)
           .as("led share of %d, seed %d", count, SEED)
           .isLessThan(count <= 10 ? 1.4001 : 1.7);
@@ -202,6 +200,7 @@ final class IdAssignerTest {
     simulation.run(Duration.ofSeconds(30));
 
     assertThat(request(newcomer()).distanceTo(stopped.id()).fraction()).isGreaterThan(0.1);
+    simulation.run(Duration.ofMinutes(3));
     Id replacement = request(new Peer(Id.random(random), stopped.endpoint(), 2));
     assertThat(isNear(replacement, stopped.id())).isTrue();
   }
