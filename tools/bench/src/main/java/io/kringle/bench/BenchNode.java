@@ -28,6 +28,7 @@ final class BenchNode {
       switch (NodeRole.valueOf(given[6])) {
         case PLAIN -> {}
         case LEASE_HOLDER -> commands = LeaseBenchmark.holder(node);
+        case UPDATER -> commands = ContentionBenchmark.writers(node);
         case ECHO -> EncryptionBenchmark.serve(node);
         case SUBSCRIBER -> TopicBenchmark.subscribe(node);
         case WORKER -> TaskBenchmark.work(node);
