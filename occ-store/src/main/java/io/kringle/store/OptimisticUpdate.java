@@ -4,7 +4,7 @@ import io.kringle.Names;
 import io.kringle.Update;
 import io.kringle.WriteCondition;
 import io.kringle.replication.Edit;
-import io.kringle.replication.Versioned;
+import io.kringle.replication.UpdateAttempt;
 import io.kringle.replication.Write;
 import io.kringle.replication.WriteOutcome;
 import io.kringle.ring.BackOff;
@@ -21,10 +21,22 @@ import java.util.function.Consumer;
 
 /**
  * Runs one optimistic update of a key: reads the value, computes the new one, and writes it if the
- * version is unchanged. After a conflict it backs off and reads again, because a conflict reports
- * the version but not the value.
+ * version is unchanged. It waits for the node's earlier updates of the key ({@link UpdateQueues}).
+ *
+ * <p>An update skips its read if its predecessor read the key after this update had arrived. What
+ * the predecessor read or wrote was then current at some time during this update, so a result that
+ * writes nothing is linearizable too. The record that a conflict brings counts as a read.
  */
 final class OptimisticUpdate {
+  /**
+   * How long a resolver may delay the queue, per attempt so far. Then the queue goes on without it,
+   * because the resolver may be waiting for an update behind it.
+   */
+  static final Duration RESOLVER_TURN = Duration.ofMillis(100);
+
+  /** Conflicts that are retried at once. Passing a turn between nodes causes up to two. */
+  private static final int IMMEDIATE_RETRIES = 4;
+
   private final Store store;
   private final String key;
   private final AsyncResolver resolver;
@@ -34,7 +46,20 @@ final class OptimisticUpdate {
   private final long startedAt;
 
   private int attempts;
-  private long readAt;
+  private boolean isQueued;
+  private long arrival;
+  private Timer queueTimeout = () -> {};
+  private Optional<Known> known = Optional.empty();
+
+  /**
+   * The latest state of the key that a series of updates has read or written, or its failure to
+   * read, which spares each waiting update a timeout of its own.
+   *
+   * @param at when the entry's time to live was valid
+   * @param arrivals the updates up to this number had arrived before the last read was sent
+   * @param token the series' fencing token; only its own writes keep the entry's fence up to date
+   */
+  private record Known(Result<Entry> entry, long at, long arrivals, long token) {}
 
   OptimisticUpdate(
       Store store,
@@ -51,17 +76,62 @@ final class OptimisticUpdate {
     this.startedAt = store.world.now();
   }
 
-  void begin() {
-    store.records.read(key, store.timeout, this::onRead);
+  void enqueue() {
+    boolean isFirst = store.queues.add(key, this);
+    isQueued = true;
+    arrival = store.queues.arrivals();
+    if (isFirst) {
+      read();
+    } else {
+      queueTimeout = store.world.after(timeLeft(), this::waitedTooLong);
+    }
   }
 
-  private void onRead(Result<Versioned> read) {
-    read.proceed(done, found -> resolve(Store.entry(key, found)));
+  private void waitedTooLong() {
+    fail(
+        Failure.of(
+            Failure.Kind.UNAVAILABLE,
+            "the update of "
+                + Names.abbreviate(key)
+                + " waited for "
+                + wholeTimeout()
+                + " behind other updates of that key; update it less often, or use increment"));
+  }
+
+  private void dequeue() {
+    if (isQueued) {
+      isQueued = false;
+      store.queues.remove(key, this).ifPresent(next -> next.follow(known));
+    }
+  }
+
+  /** Starts in a later step, so that a long queue does not become a deep recursion. */
+  private void follow(Optional<Known> earlier) {
+    queueTimeout.cancel();
+    known = earlier.filter(each -> arrival <= each.arrivals() && each.token() == options.token());
+    store.later.add(() -> known.ifPresentOrElse(this::attempt, this::read));
+  }
+
+  private void read() {
+    long arrivals = store.queues.arrivals();
+    store.records.read(
+        key,
+        store.timeout,
+        read -> attempt(learn(read.map(found -> Store.entry(key, found)), arrivals)));
+  }
+
+  private Known learn(Result<Entry> entry, long arrivals) {
+    known = Optional.of(new Known(entry, store.world.now(), arrivals, options.token()));
+    return known.get();
+  }
+
+  private void attempt(Known from) {
+    from.entry().proceed(this::finish, entry -> resolve(entry.after(since(from.at()))));
   }
 
   private void resolve(Entry current) {
     attempts++;
-    readAt = store.world.now();
+
     Resolving resolving = new Resolving(current);
     resolver.resolve(current, resolving);
     resolving.await();
@@ -80,9 +150,14 @@ final class OptimisticUpdate {
     /** Starts the timeout, unless the resolver has already completed. */
     void await() {
       if (!over) {
-        Duration left = wholeTimeout().minus(elapsed());
-        late = Optional.of(store.world.after(left.isNegative() ? Duration.ZERO : left, this::late));
+        Duration turn = RESOLVER_TURN.multipliedBy(attempts);
+        late = Optional.of(store.world.after(turn, this::slow));
       }
+    }
+
+    private void slow() {
+      dequeue();
+      late = Optional.of(store.world.after(timeLeft(), this::late));
     }
 
     private void late() {
@@ -121,14 +196,33 @@ final class OptimisticUpdate {
       return;
     }
     Write write = writeFor(current, update).guardedBy(options.token());
-    store
-        .limits
-        .ofWrite(write)
-        .ifPresentOrElse(
-            this::fail,
-            () ->
-                store.records.write(
-                    write, store.timeout, result -> onWrite(current, write, result)));
+    store.limits.ofWrite(write).ifPresentOrElse(this::fail, () -> send(write));
+  }
+
+  private void send(Write write) {
+    Known from = known.orElseThrow();
+    known = Optional.empty();
+    long arrivals = store.queues.arrivals();
+    store.records.update(
+        write,
+        new UpdateAttempt(attempts, store.queues.hasWaiting(key)),
+        store.timeout,
+        result ->
+            result.proceed(
+                this::finish,
+                outcome -> {
+                  if (outcome.write() instanceof WriteOutcome.Written written) {
+                    from.entry()
+                        .proceed(
+                            this::finish,
+                            previous -> onWritten(from, previous, write, written.version()));
+                  } else {
+                    onConflict(
+                        outcome
+                            .current()
+                            .map(found -> learn(Result.ok(Store.entry(key, found)), arrivals)));
+                  }
+                }));
   }
 
   /**
@@ -137,13 +231,14 @@ final class OptimisticUpdate {
    */
   private void keep(Entry current) {
     if (options.token() == 0 || options.token() == current.fence()) {
-      done.accept(Result.ok(new Updated(current, false, attempts)));
+      finish(Result.ok(new Updated(current, false, attempts)));
       return;
     }
+    known = Optional.empty();
     store.records.write(
         Write.of(key, new Edit.RaiseFence()).guardedBy(options.token()),
         store.timeout,
-        result -> result.proceed(done, outcome -> onFenceRaised(current, outcome)));
+        result -> result.proceed(this::finish, outcome -> onFenceRaised(current, outcome)));
   }
 
   private void onFenceRaised(Entry read, WriteOutcome outcome) {
@@ -157,7 +252,7 @@ final class OptimisticUpdate {
               read.timeToLive(),
               options.token()));
     } else {
-      onConflict();
+      onConflict(Optional.empty());
     }
   }
 
@@ -178,26 +273,20 @@ final class OptimisticUpdate {
         0);
   }
 
-  private void onWrite(Entry previous, Write write, Result<WriteOutcome> result) {
-    if (result instanceof Result.Failed<WriteOutcome> failed) {
-      fail(failed.failure());
-    } else if (result instanceof Result.Ok<WriteOutcome> ok
-        && ok.value() instanceof WriteOutcome.Written written) {
-      Optional<Duration> timeToLive =
-          write.is(Edit.KeepExpiry.class)
-              ? previous.after(Duration.ofNanos(store.world.now() - readAt)).timeToLive()
-              : write.timeToLive();
-      long fence = write.token() > 0 ? write.token() : previous.fence();
-      Entry entry =
-          new Entry(key, written.version(), write.value(), write.contentType(), timeToLive, fence);
-      done.accept(Result.ok(new Updated(entry, true, attempts)));
-    } else {
-      onConflict();
-    }
+  private void onWritten(Known from, Entry previous, Write write, long version) {
+    // Ageing rounds down, so a kept time to live is passed on with its original time.
+    boolean keepsExpiry = write.is(Edit.KeepExpiry.class);
+    Optional<Duration> timeToLive = keepsExpiry ? previous.timeToLive() : write.timeToLive();
+    long at = keepsExpiry ? from.at() : store.world.now();
+    long fence = write.token() > 0 ? write.token() : previous.fence();
+    Entry entry = new Entry(key, version, write.value(), write.contentType(), timeToLive, fence);
+    known = Optional.of(new Known(Result.ok(entry), at, from.arrivals(), from.token()));
+    finish(Result.ok(new Updated(keepsExpiry ? entry.after(since(at)) : entry, true, attempts)));
   }
 
-  private void onConflict() {
-    Duration wait = backOff.next();
+  private void onConflict(Optional<Known> current) {
+    boolean isImmediate = current.isPresent() && attempts <= IMMEDIATE_RETRIES;
+    Duration wait = isImmediate ? Duration.ZERO : backOff.next();
     if (attempts == options.attempts()) {
       fail(
           Failure.of(
@@ -216,13 +305,26 @@ final class OptimisticUpdate {
                   + " conflicted with other writes for "
                   + elapsed().toMillis()
                   + " ms"));
+    } else if (!isQueued) {
+      enqueue();
+    } else if (isImmediate) {
+      attempt(current.get());
     } else {
-      store.world.after(wait, this::begin);
+      store.world.after(wait, this::read);
     }
   }
 
+  private Duration since(long nanos) {
+    return Duration.ofNanos(store.world.now() - nanos);
+  }
+
   private Duration elapsed() {
-    return Duration.ofNanos(store.world.now() - startedAt);
+    return since(startedAt);
+  }
+
+  private Duration timeLeft() {
+    Duration left = wholeTimeout().minus(elapsed());
+    return left.isNegative() ? Duration.ZERO : left;
   }
 
   private Duration wholeTimeout() {
@@ -230,6 +332,11 @@ final class OptimisticUpdate {
   }
 
   private void fail(Failure failure) {
-    done.accept(Result.failed(failure));
+    finish(Result.failed(failure));
+  }
+
+  private void finish(Result<Updated> result) {
+    dequeue();
+    done.accept(result);
   }
 }

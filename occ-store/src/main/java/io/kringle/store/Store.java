@@ -10,6 +10,7 @@ import io.kringle.replication.WatchListener;
 import io.kringle.replication.WatchTarget;
 import io.kringle.replication.Write;
 import io.kringle.replication.WriteOutcome;
+import io.kringle.ring.DeferredCalls;
 import io.kringle.ring.Failure;
 import io.kringle.ring.Result;
 import io.kringle.ring.World;
@@ -41,12 +42,15 @@ public final class Store implements KeyValues {
   final Records records;
   final Duration timeout;
   final StoreLimits limits;
+  final UpdateQueues queues = new UpdateQueues();
+  final DeferredCalls later;
 
   private int updatesInFlight;
 
   public Store(World world, Records records, StoreConfig config) {
     this.world = world;
     this.records = records;
+    this.later = new DeferredCalls(world);
     this.timeout = config.timeout();
     this.limits = new StoreLimits(config);
   }
@@ -147,7 +151,7 @@ public final class Store implements KeyValues {
           updatesInFlight--;
           done.accept(result);
         };
-    new OptimisticUpdate(this, key, resolver, options, finish).begin();
+    new OptimisticUpdate(this, key, resolver, options, finish).enqueue();
   }
 
   private Optional<Failure> tooManyUpdates() {

@@ -6,6 +6,7 @@ import io.kringle.replication.ArcStatus;
 import io.kringle.replication.KeyScan;
 import io.kringle.replication.Records;
 import io.kringle.replication.Scan;
+import io.kringle.replication.UpdateAttempt;
 import io.kringle.replication.Versioned;
 import io.kringle.replication.Watch;
 import io.kringle.replication.WatchListener;
@@ -49,6 +50,9 @@ final class FakeRecords implements Records {
    * The watches of this node, which tell what its own writes do, and what the test has them tell.
    */
   final FakeWatches watches = new FakeWatches();
+
+  /** False imitates a leader that is older than 0.5.0. */
+  boolean conflictsBringTheRecord = true;
 
   /** Every operation that was called for, in order. */
   final List<String> calls = new ArrayList<>();
@@ -182,6 +186,28 @@ final class FakeRecords implements Records {
               failure.<Result<WriteOutcome>>map(Result::failed).orElse(result);
           world.after(ONE_WAY, () -> done.accept(told));
         });
+  }
+
+  @Override
+  public void update(
+      Write write,
+      UpdateAttempt attempt,
+      Duration timeout,
+      Consumer<Result<UpdateAttempt.Outcome>> done) {
+    write(
+        write,
+        timeout,
+        result ->
+            done.accept(
+                result.map(
+                    outcome ->
+                        new UpdateAttempt.Outcome(
+                            outcome,
+                            Optional.of(stored(write.key()))
+                                .filter(
+                                    current ->
+                                        conflictsBringTheRecord
+                                            && outcome instanceof WriteOutcome.Conflict)))));
   }
 
   @Override

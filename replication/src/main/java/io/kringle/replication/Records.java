@@ -50,6 +50,16 @@ public interface Records {
   void write(Write write, Duration timeout, Consumer<Result<WriteOutcome>> done);
 
   /**
+   * Writes a record like {@link #write}, as one attempt of an update. Nodes whose attempts conflict
+   * take turns, so the leader may delay the write or its outcome by a fraction of a second.
+   */
+  void update(
+      Write write,
+      UpdateAttempt attempt,
+      Duration timeout,
+      Consumer<Result<UpdateAttempt.Outcome>> done);
+
+  /**
    * Reads several records. Each read is linearizable, but together they are no snapshot. Each
    * leader gets one request, as long as its reply fits a message.
    *

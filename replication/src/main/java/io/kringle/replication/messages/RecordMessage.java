@@ -3,6 +3,7 @@ package io.kringle.replication.messages;
 import io.kringle.replication.KeyScan;
 import io.kringle.replication.Records;
 import io.kringle.replication.Scan;
+import io.kringle.replication.UpdateAttempt;
 import io.kringle.replication.Versioned;
 import io.kringle.replication.Write;
 import io.kringle.replication.WriteOutcome;
@@ -86,8 +87,15 @@ public sealed interface RecordMessage extends ClientMessage {
    *     record has forgotten since then may have been this one
    * @param endedBefore the session's operations with a lower counter have ended, so records need
    *     not remember them; 0: no information
+   * @param update present if the write belongs to an update, which takes turns with the updates of
+   *     other nodes and needs the current record after a conflict
    */
-  record WriteRequest(OpId op, Write write, long born, @Added long endedBefore)
+  record WriteRequest(
+      OpId op,
+      Write write,
+      long born,
+      @Added long endedBefore,
+      @Added Optional<UpdateAttempt> update)
       implements ByKey, Mutation, SentOnce {
     private static final int ENVELOPE_BYTES = 64;
 
@@ -102,9 +110,14 @@ public sealed interface RecordMessage extends ClientMessage {
           endedBefore);
     }
 
+    /** Creates a request that belongs to no update. */
+    public WriteRequest(OpId op, Write write, long born, long endedBefore) {
+      this(op, write, born, endedBefore, Optional.empty());
+    }
+
     @Override
     public WriteRequest bornAt(long applied) {
-      return new WriteRequest(op, write, Math.max(born, applied), endedBefore);
+      return new WriteRequest(op, write, Math.max(born, applied), endedBefore, update);
     }
 
     @Override
@@ -222,10 +235,20 @@ public sealed interface RecordMessage extends ClientMessage {
     }
   }
 
-  /** The outcome of a committed write, with the current log index. */
-  record WriteReply(WriteOutcome outcome, long applied) implements RecordMessage, MutationReply {
+  /**
+   * The outcome of a committed write, with the current log index.
+   *
+   * @param current the record after the conflict of an update; see {@link UpdateAttempt.Outcome}
+   */
+  record WriteReply(WriteOutcome outcome, long applied, @Added Optional<ReadReply> current)
+      implements RecordMessage, MutationReply {
     public WriteReply {
       Ranges.notNegative("an index", applied);
+    }
+
+    /** Creates a reply without the record. */
+    public WriteReply(WriteOutcome outcome, long applied) {
+      this(outcome, applied, Optional.empty());
     }
   }
 

@@ -74,7 +74,8 @@ public final class OperationServer {
         BackupMessage.WriteRows::at,
         (here, request, reply) -> here.restore().write(request, reply));
     on(BackupMessage.ReadPage.class, this::readPage);
-    on(RecordMessage.WriteRequest.class, this::write);
+    UpdateTurns turns = new UpdateTurns(node.world, this);
+    on(RecordMessage.WriteRequest.class, turns::write);
     on(RecordMessage.ReadAll.class, this::readAll);
     on(RecordMessage.WriteAll.class, this::writeAll);
     on(RecordMessage.ReadStale.class, (read, reply) -> reply.accept(staleReply(read.key())));
@@ -163,7 +164,7 @@ public final class OperationServer {
     Objects.requireNonNull(handlers.get(request.getClass())).accept(request, reply);
   }
 
-  private void write(RecordMessage.WriteRequest request, Consumer<ClientMessage.Reply> reply) {
+  void write(RecordMessage.WriteRequest request, Consumer<ClientMessage.Reply> reply) {
     Id id = Id.ofKey(request.key());
     leading(id, reply).ifPresent(here -> here.write(id, request, reply));
   }
@@ -253,7 +254,7 @@ public final class OperationServer {
     WriteReplies replies = new WriteReplies(count, reply);
     for (int i = 0; i < count; i++) {
       int position = i;
-      serve(all.writes().get(i), each -> replies.take(position, each));
+      write(all.writes().get(i), each -> replies.take(position, each));
     }
   }
 

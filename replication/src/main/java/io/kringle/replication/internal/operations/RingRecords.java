@@ -6,6 +6,7 @@ import io.kringle.replication.KeyScan;
 import io.kringle.replication.Records;
 import io.kringle.replication.ReplicationConfig;
 import io.kringle.replication.Scan;
+import io.kringle.replication.UpdateAttempt;
 import io.kringle.replication.Versioned;
 import io.kringle.replication.Watch;
 import io.kringle.replication.WatchListener;
@@ -77,17 +78,44 @@ public final class RingRecords implements Records {
 
   @Override
   public void write(Write write, Duration timeout, Consumer<Result<WriteOutcome>> done) {
+    send(write, Optional.empty(), timeout, RecordMessage.WriteReply::outcome, done);
+  }
+
+  @Override
+  public void update(
+      Write write,
+      UpdateAttempt attempt,
+      Duration timeout,
+      Consumer<Result<UpdateAttempt.Outcome>> done) {
+    send(
+        write,
+        Optional.of(attempt),
+        timeout,
+        reply ->
+            new UpdateAttempt.Outcome(
+                reply.outcome(), reply.current().map(RecordMessage.ReadReply::versioned)),
+        done);
+  }
+
+  private <T> void send(
+      Write write,
+      Optional<UpdateAttempt> update,
+      Duration timeout,
+      Function<RecordMessage.WriteReply, T> value,
+      Consumer<Result<T>> done) {
     if (passes(ofWrite(write), done)) {
-      RecordMessage.WriteRequest pending = session.begin(write);
+      RecordMessage.WriteRequest pending = session.begin(write, update);
       client.call(
           Id.ofKey(write.key()),
           pending,
           timeout,
           RecordMessage.WriteReply.class,
-          RecordMessage.WriteReply::outcome,
+          Function.identity(),
           result -> {
             session.end(pending);
-            done.accept(result.then(outcome -> checked(write, outcome)));
+            done.accept(
+                result.then(
+                    reply -> checked(write, reply.outcome()).map(ok -> value.apply(reply))));
           });
     }
   }
@@ -132,7 +160,7 @@ public final class RingRecords implements Records {
             request(
                 ofWrite(write),
                 () -> {
-                  begun.add(session.begin(write));
+                  begun.add(session.begin(write, Optional.empty()));
                   return begun.get(begun.size() - 1);
                 }),
         timeout,

@@ -1,9 +1,11 @@
 package io.kringle.replication.internal.operations;
 
+import io.kringle.replication.UpdateAttempt;
 import io.kringle.replication.Write;
 import io.kringle.replication.messages.OpId;
 import io.kringle.replication.messages.RecordMessage;
 import java.util.LinkedHashSet;
+import java.util.Optional;
 import java.util.Set;
 
 /**
@@ -23,11 +25,11 @@ final class Session {
   }
 
   /** Starts a write. Until {@link #end}, all its attempts get the same reply. */
-  RecordMessage.WriteRequest begin(Write write) {
+  RecordMessage.WriteRequest begin(Write write, Optional<UpdateAttempt> update) {
     long counter = next++;
     inFlight.add(counter);
     return new RecordMessage.WriteRequest(
-        new OpId(number, counter), write, 0, inFlight.iterator().next());
+        new OpId(number, counter), write, 0, inFlight.iterator().next(), update);
   }
 
   /** Ends a write. No further attempt is sent, though an earlier one may still arrive. */
