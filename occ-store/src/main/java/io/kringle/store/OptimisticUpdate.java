@@ -32,7 +32,7 @@ final class OptimisticUpdate {
    * How long a resolver may delay the queue, per attempt so far. Then the queue goes on without it,
    * because the resolver may be waiting for an update behind it.
    */
-  static final Duration RESOLVER_TURN = Duration.ofMillis(100);
+  private static final Duration RESOLVER_TURN = Duration.ofMillis(100);
 
   /** Conflicts that are retried at once. Passing a turn between nodes causes up to two. */
   private static final int IMMEDIATE_RETRIES = 4;
@@ -150,7 +150,7 @@ final class OptimisticUpdate {
     /** Starts the timeout, unless the resolver has already completed. */
     void await() {
       if (!over) {
-        Duration turn = RESOLVER_TURN.multipliedBy(attempts);
+        Duration turn = BackOff.grow(RESOLVER_TURN, attempts, timeLeft());
         late = Optional.of(store.world.after(turn, this::slow));
       }
     }

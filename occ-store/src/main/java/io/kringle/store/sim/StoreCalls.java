@@ -226,7 +226,17 @@ final class StoreCalls {
   }
 
   Request update(SimulatedProcess<StackNode> at, String key) {
-    return new Updating(key).begin(at);
+    return new Updating(key, true).begin(at, () -> {});
+  }
+
+  /**
+   * Starts updates that queue up at one node. Those that write nothing would expose a stale value,
+   * and one of them arrives while the queue is already running.
+   */
+  Request updateConcurrently(SimulatedProcess<StackNode> at, String key) {
+    new Updating(key, true).begin(at, () -> new Updating(key, false).begin(at, () -> {}));
+    new Updating(key, false).begin(at, () -> {});
+    return update(at, key);
   }
 
   /**
@@ -235,24 +245,37 @@ final class StoreCalls {
    */
   private final class Updating {
     private final String key;
+    private final boolean writes;
     private final List<Observation> noticed = new ArrayList<>();
     private Optional<Write> latest = Optional.empty();
 
-    Updating(String key) {
+    Updating(String key, boolean writes) {
       this.key = key;
+      this.writes = writes;
     }
 
-    Request begin(SimulatedProcess<StackNode> at) {
+    Request begin(SimulatedProcess<StackNode> at, Runnable then) {
       String value = newValue();
-      Request request = request(at, key, new Write(Optional.of(value), new Always()));
+      Request request =
+          request(at, key, writes ? new Write(Optional.of(value), new Always()) : new Get());
       store(at)
-          .update(key, entry -> resolve(entry, value), UPDATE, result -> complete(request, result));
+          .update(
+              key,
+              entry -> resolve(entry, value),
+              UPDATE,
+              result -> {
+                complete(request, result);
+                then.run();
+              });
       return request;
     }
 
     private Update<Bytes> resolve(KeyValues.Entry current, String value) {
       latest.ifPresent(write -> noticed.add(new Observation(key, write, new Conflict())));
       noticed.add(new Observation(key, new Get(), read(current)));
+      if (!writes) {
+        return Update.none();
+      }
       latest = Optional.of(new Write(Optional.of(value), new IfVersion(current.version())));
       return Update.set(bytes(value)).withoutExpiry();
     }

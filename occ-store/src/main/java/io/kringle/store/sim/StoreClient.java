@@ -13,8 +13,9 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * A simulated client that issues random store operations, one at a time. Half of them go to a home
- * node, so that this node gets requests right after a restart. The rest go to any healthy node.
+ * A simulated client that issues random store operations, one call or burst at a time. Half of them
+ * go to a home node, so that this node gets requests right after a restart. The rest go to any
+ * healthy node.
  */
 final class StoreClient {
   /** The key of the clients that increment. Its values are not unique, so others only scan it. */
@@ -93,6 +94,7 @@ final class StoreClient {
       case 9 -> calls.delete(at, key, new Always());
       case 10 -> calls.delete(at, key, new IfVersion(calls.lastVersion(key)));
       case 11 -> walk.step(at, context.random());
+      case 12 -> calls.updateConcurrently(at, key);
       default -> calls.update(at, key);
     };
   }
