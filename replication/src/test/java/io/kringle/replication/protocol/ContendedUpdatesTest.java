@@ -1,0 +1,140 @@
+package io.kringle.replication.protocol;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.kringle.WriteCondition;
+import io.kringle.replication.UpdateAttempt;
+import io.kringle.replication.Versioned;
+import io.kringle.replication.Write;
+import io.kringle.replication.WriteOutcome;
+import io.kringle.ring.Bytes;
+import io.kringle.ring.Result;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Nodes whose updates of one key conflict take turns at its leader. */
+final class ContendedUpdatesTest {
+  private static final String KEY = "k";
+
+  private final Cluster cluster = new Cluster(1);
+  private boolean stopped;
+
+  private void grow(int nodes) {
+    cluster.grow(nodes);
+    assertThat(cluster.settles(Duration.ofSeconds(120))).isTrue();
+  }
+
+  private static Write write(long version, String value) {
+    return new Write(KEY, WriteCondition.version(version), Optional.of(Bytes.utf8(value)));
+  }
+
+  private Result<UpdateAttempt.Outcome> attempt(int node, int number, long version) {
+    Cluster.Node at = cluster.node(node);
+    return at.call(
+        done ->
+            at.replication
+                .records()
+                .update(
+                    write(version, "update"),
+                    new UpdateAttempt(number, false),
+                    Cluster.TIMEOUT,
+                    done));
+  }
+
+  private static Result<UpdateAttempt.Outcome> conflict(long version, String value) {
+    return Result.ok(
+        new UpdateAttempt.Outcome(
+            new WriteOutcome.Conflict(version, true),
+            Optional.of(new Versioned(version, Optional.of(Bytes.utf8(value))))));
+  }
+
+  private static Result<UpdateAttempt.Outcome> written(long version) {
+    return Result.ok(
+        new UpdateAttempt.Outcome(new WriteOutcome.Written(version, false), Optional.empty()));
+  }
+
+  @Test
+  void aConflictBringsTheRecordAndAPlainWriteIgnoresTheTurn() {
+    grow(3);
+    cluster.node(0).put(KEY, "first");
+    assertThat(attempt(1, 4, 0)).isEqualTo(conflict(1, "first"));
+    Cluster.Answer<WriteOutcome> plain = cluster.node(2).write(write(1, "plain"), Cluster.TIMEOUT);
+    cluster.run(Duration.ofMillis(50));
+    assertThat(plain.get()).isEqualTo(Result.ok(new WriteOutcome.Written(2, false)));
+    assertThat(attempt(1, 5, 1)).isEqualTo(conflict(2, "plain"));
+  }
+
+  @Test
+  void aTurnThatIsNotUsedEnds() {
+    grow(3);
+    cluster.node(0).put(KEY, "first");
+    assertThat(attempt(1, Integer.MAX_VALUE, 0)).isEqualTo(conflict(1, "first"));
+    long begun = cluster.simulation.now();
+    assertThat(attempt(2, 1, 1)).isEqualTo(written(2));
+    assertThat(Duration.ofNanos(cluster.simulation.now() - begun))
+        .isBetween(Duration.ofMillis(140), Duration.ofMillis(200));
+  }
+
+  /** With 20 nodes, a record cannot remember the writes of all. */
+  @ParameterizedTest
+  @CsvSource({"3, true", "3, false", "20, true"})
+  void everyNodeGetsItsShareWithFewAttempts(int nodes, boolean moreFollow) {
+    grow(nodes);
+    List<Writer> writers = cluster.all().stream().map(at -> new Writer(at, moreFollow)).toList();
+    writers.forEach(each -> each.at.later(Duration.ZERO, () -> each.attempt(1, 0)));
+    cluster.run(Duration.ofSeconds(3));
+    stopped = true;
+    cluster.run(Duration.ofSeconds(2));
+
+    int total = writers.stream().mapToInt(each -> each.written).sum();
+    assertThat(cluster.node(0).get(KEY).map(Versioned::version)).isEqualTo(Result.ok((long) total));
+    assertThat(writers)
+        .allSatisfy(
+            each -> {
+              assertThat(each.failures).isZero();
+              assertThat(each.written).isGreaterThan(total / nodes / 2);
+              assertThat(each.mostAttempts).isLessThanOrEqualTo(5);
+            });
+  }
+
+  /** Writes without a pause, each time on the latest version that it knows. */
+  private final class Writer {
+    private final Cluster.Node at;
+    private final boolean moreFollow;
+    private int written;
+    private int failures;
+    private int mostAttempts;
+
+    Writer(Cluster.Node at, boolean moreFollow) {
+      this.at = at;
+      this.moreFollow = moreFollow;
+    }
+
+    void attempt(int number, long version) {
+      if (stopped) {
+        return;
+      }
+      mostAttempts = Math.max(mostAttempts, number);
+      at.replication
+          .records()
+          .update(
+              write(version, "update"),
+              new UpdateAttempt(number, moreFollow),
+              Cluster.TIMEOUT,
+              result -> result.proceed(failed -> failures++, outcome -> next(number, outcome)));
+    }
+
+    private void next(int number, UpdateAttempt.Outcome outcome) {
+      if (outcome.write() instanceof WriteOutcome.Written done) {
+        written++;
+        attempt(1, done.version());
+      } else {
+        attempt(number + 1, outcome.current().orElseThrow().version());
+      }
+    }
+  }
+}
