@@ -1,5 +1,6 @@
 package io.kringle.replication.messages;
 
+import io.kringle.replication.UpdateAttempt;
 import io.kringle.Retention;
 import io.kringle.WriteCondition;
 import io.kringle.replication.ArcHealth;
@@ -163,7 +164,8 @@ public final class ReplicationWireNumbers {
         .addCarried(341, LedgerMessage.LedgerSummary.class)
         .add(342, Ledgers.Summary.class)
         .add(343, RecordMessage.InKeyOrder.class)
-        .addCarried(344, RecordMessage.KeyPage.class);
+        .addCarried(344, RecordMessage.KeyPage.class)
+ .add(349, UpdateAttempt.class);
     schema.allowFromClients(
         ClientMessage.Locate.class,
         WatchMessage.WatchRequest.class,

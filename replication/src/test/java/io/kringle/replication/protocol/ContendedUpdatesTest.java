@@ -61,11 +61,11 @@ final class ContendedUpdatesTest {
   void aConflictBringsTheRecordAndAPlainWriteIgnoresTheTurn() {
     grow(3);
     cluster.node(0).put(KEY, "first");
-    assertThat(attempt(1, 4, 0)).isEqualTo(conflict(1, "first"));
+    assertThat(attempt(1, 19, 0)).isEqualTo(conflict(1, "first"));
     Cluster.Answer<WriteOutcome> plain = cluster.node(2).write(write(1, "plain"), Cluster.TIMEOUT);
-    cluster.run(Duration.ofMillis(50));
+    cluster.run(Duration.ofMillis(100));
     assertThat(plain.get()).isEqualTo(Result.ok(new WriteOutcome.Written(2, false)));
-    assertThat(attempt(1, 5, 1)).isEqualTo(conflict(2, "plain"));
+    assertThat(attempt(1, 20, 1)).isEqualTo(conflict(2, "plain"));
   }
 
   @Test
@@ -76,7 +76,7 @@ final class ContendedUpdatesTest {
     long begun = cluster.simulation.now();
     assertThat(attempt(2, 1, 1)).isEqualTo(written(2));
     assertThat(Duration.ofNanos(cluster.simulation.now() - begun))
-        .isBetween(Duration.ofMillis(140), Duration.ofMillis(200));
+        .isBetween(Duration.ofMillis(150), Duration.ofMillis(300));
   }
 
   /** With 20 nodes, a record cannot remember the writes of all. */

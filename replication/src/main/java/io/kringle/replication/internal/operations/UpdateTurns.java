@@ -1,5 +1,6 @@
 package io.kringle.replication.internal.operations;
 
+import io.kringle.ring.BackOff;
 import io.kringle.replication.UpdateAttempt;
 import io.kringle.replication.WriteOutcome;
 import io.kringle.replication.messages.ClientMessage.Reply;
@@ -28,10 +29,13 @@ import java.util.function.Consumer;
  * correctness does not depend on them: the log still evaluates every condition.
  */
 final class UpdateTurns {
-  /** The timeout of a turn. It doubles with each attempt, for slow functions and distant nodes. */
-  private static final Duration TURN_TIMEOUT = Duration.ofMillis(20);
+  /** The time that a first attempt gets for its function. Each further attempt gets more. */
+  private static final Duration MIN_TURN = Duration.ofMillis(10);
 
-  private static final int MAX_DOUBLINGS = 3;
+  private static final Duration MAX_TURN = Duration.ofMillis(200);
+
+  /** A turn allows for two attempts, each a round trip and a commit, which take about as long. */
+  private static final int COMMITS_PER_TURN = 5;
 
   /** The time that the nodes with further updates share before each has had a turn. */
   private static final long ROUND_NANOS = Duration.ofMillis(10).toNanos();
@@ -49,7 +53,7 @@ final class UpdateTurns {
 
   private record Call(WriteRequest request, UpdateAttempt attempt, Consumer<Reply> done) {}
 
-  private record Conflict(Call call, WriteReply reply, long since) {}
+  private record Conflict(Call call, WriteReply reply, long since, long commitNanos) {}
 
   /** One node's turn at a key, with the writes that wait for its end and the next nodes in line. */
   private record Turn(
@@ -80,13 +84,14 @@ final class UpdateTurns {
   }
 
   private void propose(Call call) {
-    server.write(call.request(), reply -> onReply(call, reply));
+    long proposedAt = world.now();
+ server.write(call.request(), reply -> onReply(call, proposedAt, reply));
   }
 
-  private void onReply(Call call, Reply reply) {
+  private void onReply(Call call, long proposedAt, Reply reply) {
     Turn turn = turns.get(call.request().key());
     if (reply instanceof WriteReply decided && decided.outcome() instanceof WriteOutcome.Conflict) {
-      Conflict conflict = new Conflict(call, decided, world.now());
+      Conflict conflict = new Conflict(call, decided, world.now(), world.now() - proposedAt);
       if (turn == null) {
         begin(conflict, new ArrayDeque<>());
       } else if (!turn.isOf(call) && reserve(call)) {
@@ -109,9 +114,9 @@ final class UpdateTurns {
 
   private void begin(Conflict conflict, Queue<Conflict> next) {
     WriteRequest request = conflict.call().request();
-    int doublings = Math.min(conflict.call().attempt().number() - 1, MAX_DOUBLINGS);
-    Timer timeout =
-        world.after(TURN_TIMEOUT.multipliedBy(1L << doublings), () -> end(request.key()));
+    Duration first = MIN_TURN.plusNanos(COMMITS_PER_TURN * conflict.commitNanos());
+    Duration length = BackOff.grow(first, conflict.call().attempt().number(), MAX_TURN);
+    Timer timeout = world.after(length, () -> end(request.key()));
     turns.put(
         request.key(),
         new Turn(request.op().session(), world.now(), timeout, new ArrayList<>(), next));
