@@ -274,6 +274,10 @@ public interface KringleStore {
    * starts again with the newer value, up to 20 times. The function can also delete the value or
    * write nothing, and a new value keeps expiry and content type; see {@link Update}.
    *
+   * <p>Concurrent updates of one key take turns, so they rarely conflict. At one node they run in
+   * the order of their calls, except that later updates overtake a function that blocks for 100 ms
+   * or more. The wait counts towards the update's timeout.
+   *
    * <p>Fails with {@code RETRIES_EXHAUSTED} after the last conflict, with {@code REFUSED} if {@code
    * change} throws, and with {@code UNAVAILABLE} if the whole update takes more than ten times
    * {@code kringle.store.timeout}. If {@code change} throws a {@link ServiceException}, the update

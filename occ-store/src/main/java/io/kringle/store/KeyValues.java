@@ -82,7 +82,7 @@ public interface KeyValues {
 
   /**
    * Reads a value, applies {@code resolver}, and writes the result if no other write intervened.
-   * Retries with back-off after a conflict.
+   * Retries after a conflict. This node's updates of one key run one at a time, in order.
    *
    * @param done receives the current entry, even if the resolver wrote nothing; {@code
    *     RETRIES_EXHAUSTED} after {@link UpdateOptions#attempts} conflicts; {@code REFUSED} if the

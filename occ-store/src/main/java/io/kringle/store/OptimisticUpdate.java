@@ -34,7 +34,10 @@ final class OptimisticUpdate {
    */
   private static final Duration RESOLVER_TURN = Duration.ofMillis(100);
 
-  /** Conflicts that are retried at once. Passing a turn between nodes causes up to two. */
+  /**
+   * Conflicts that are retried at once, to use the turn that the leader grants with each. Later,
+   * every second retry backs off, because plain writes do not take turns.
+   */
   private static final int IMMEDIATE_RETRIES = 4;
 
   private final Store store;
@@ -285,8 +288,10 @@ final class OptimisticUpdate {
   }
 
   private void onConflict(Optional<Known> current) {
-    boolean isImmediate = current.isPresent() && attempts <= IMMEDIATE_RETRIES;
-    Duration wait = isImmediate ? Duration.ZERO : backOff.next();
+    boolean isImmediate =
+        current.isPresent() && (attempts <= IMMEDIATE_RETRIES || attempts % 2 == 0);
+    Duration pause = backOff.next();
+    Duration wait = isImmediate ? Duration.ZERO : pause;
     if (attempts == options.attempts()) {
       fail(
           Failure.of(

@@ -161,7 +161,7 @@ final class UpdateTest {
   @Test
   void anUpdateAsAWholeIsGivenUpAfterTenTimeouts() {
     records.conflictsBringTheRecord = false;
- records.readsTake(Duration.ofMillis(2_400));
+    records.readsTake(Duration.ofMillis(2_400));
     records.overtakeNextWrites("k", 1_000);
     long begun = fixture.simulation.now();
     List<Long> endedAt = new ArrayList<>();

@@ -2,6 +2,7 @@ package io.kringle.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.kringle.replication.messages.RecordMessage;
 import io.kringle.ring.Codec;
 import io.kringle.ring.Message;
 import io.kringle.ring.wire.KryoCodec;
@@ -97,6 +98,18 @@ class GoldenBytesTest {
     Message before = codec.decode(HexFormat.of().parseHex(hex));
     assertThat(before.toString()).contains("contentType=Optional.empty");
     assertThat(codec.decode(codec.encode(before))).isEqualTo(before);
+  }
+
+  @Test
+  void aWriteAndItsReplyFromBeforeUpdatesTookTurnsAreRead() {
+    Message request =
+        codec.decode(
+            HexFormat.of()
+                .parseHex(
+                    "8901e0c508e0c5080008736e6f7720e298837d000000030100010003e0c508e0c5080103e0c508"));
+    Message reply = codec.decode(HexFormat.of().parseHex("8c01bc0200e0c50800"));
+    assertThat(((RecordMessage.WriteRequest) request).update()).isEmpty();
+    assertThat(((RecordMessage.WriteReply) reply).current()).isEmpty();
   }
 
   @Test

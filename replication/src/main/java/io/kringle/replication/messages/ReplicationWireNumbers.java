@@ -1,6 +1,5 @@
 package io.kringle.replication.messages;
 
-import io.kringle.replication.UpdateAttempt;
 import io.kringle.Retention;
 import io.kringle.WriteCondition;
 import io.kringle.replication.ArcHealth;
@@ -9,6 +8,7 @@ import io.kringle.replication.Edit;
 import io.kringle.replication.ItemCollections;
 import io.kringle.replication.Ledgers;
 import io.kringle.replication.Scan;
+import io.kringle.replication.UpdateAttempt;
 import io.kringle.replication.Write;
 import io.kringle.replication.WriteOutcome;
 import io.kringle.ring.Arc;
@@ -165,7 +165,7 @@ public final class ReplicationWireNumbers {
         .add(342, Ledgers.Summary.class)
         .add(343, RecordMessage.InKeyOrder.class)
         .addCarried(344, RecordMessage.KeyPage.class)
- .add(349, UpdateAttempt.class);
+        .add(349, UpdateAttempt.class);
     schema.allowFromClients(
         ClientMessage.Locate.class,
         WatchMessage.WatchRequest.class,

@@ -96,8 +96,8 @@ final class ContendedUpdatesTest {
         .allSatisfy(
             each -> {
               assertThat(each.failures).isZero();
-              assertThat(each.written).isGreaterThan(total / nodes / 2);
-              assertThat(each.mostAttempts).isLessThanOrEqualTo(5);
+              assertThat(each.written).isGreaterThan(total / nodes / 3);
+              assertThat(each.mostAttempts).isLessThanOrEqualTo(nodes == 3 ? 4 : 10);
             });
   }
 

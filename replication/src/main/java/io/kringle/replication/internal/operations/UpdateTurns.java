@@ -1,12 +1,12 @@
 package io.kringle.replication.internal.operations;
 
-import io.kringle.ring.BackOff;
 import io.kringle.replication.UpdateAttempt;
 import io.kringle.replication.WriteOutcome;
 import io.kringle.replication.messages.ClientMessage.Reply;
 import io.kringle.replication.messages.RecordMessage;
 import io.kringle.replication.messages.RecordMessage.WriteReply;
 import io.kringle.replication.messages.RecordMessage.WriteRequest;
+import io.kringle.ring.BackOff;
 import io.kringle.ring.Id;
 import io.kringle.ring.Timer;
 import io.kringle.ring.World;
@@ -85,7 +85,7 @@ final class UpdateTurns {
 
   private void propose(Call call) {
     long proposedAt = world.now();
- server.write(call.request(), reply -> onReply(call, proposedAt, reply));
+    server.write(call.request(), reply -> onReply(call, proposedAt, reply));
   }
 
   private void onReply(Call call, long proposedAt, Reply reply) {
