@@ -25,7 +25,7 @@ final class ContendedUpdatesTest {
 
   private void grow(int nodes) {
     cluster.grow(nodes);
-    assertThat(cluster.settles(Duration.ofSeconds(120))).isTrue();
+    assertThat(cluster.settles(Duration.ofMinutes(2))).isTrue();
   }
 
   private static Write write(long version, String value) {

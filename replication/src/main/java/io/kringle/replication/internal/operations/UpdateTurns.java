@@ -16,6 +16,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.function.Consumer;
@@ -125,7 +126,7 @@ final class UpdateTurns {
 
   /** Passes the turn on before it responds, because a local caller may write again at once. */
   private void end(String key) {
-    Turn turn = turns.remove(key);
+    Turn turn = Objects.requireNonNull(turns.remove(key));
     turn.timeout().cancel();
     List<Conflict> overdue = new ArrayList<>();
     while (!turn.next().isEmpty()) {
