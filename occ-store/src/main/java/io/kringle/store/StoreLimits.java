@@ -3,8 +3,8 @@ package io.kringle.store;
 import io.kringle.Names;
 import io.kringle.ScanOptions;
 import io.kringle.WriteCondition;
+import io.kringle.replication.KeyScan;
 import io.kringle.replication.Records;
-import io.kringle.replication.Scan;
 import io.kringle.replication.Write;
 import io.kringle.ring.Bytes;
 import io.kringle.ring.Failure;
@@ -56,9 +56,9 @@ final class StoreLimits {
               + " scan again if that page came from a node older than 0.5.0");
     }
     int limit = options.limit();
-    if (limit < 1 || limit > Scan.MAX_LIMIT) {
+    if (limit < 1 || limit > KeyScan.MAX_LIMIT) {
       return invalid(
-          "the limit of a page must be between 1 and " + Scan.MAX_LIMIT + ", was " + limit);
+          "the limit of a page must be between 1 and " + KeyScan.MAX_LIMIT + ", was " + limit);
     }
     return Optional.empty();
   }

@@ -5,7 +5,6 @@ import io.kringle.replication.ArcHealth;
 import io.kringle.replication.ArcStatus;
 import io.kringle.replication.KeyScan;
 import io.kringle.replication.Records;
-import io.kringle.replication.Scan;
 import io.kringle.replication.UpdateAttempt;
 import io.kringle.replication.Versioned;
 import io.kringle.replication.Watch;
@@ -23,7 +22,6 @@ import io.kringle.ring.World;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -128,41 +126,6 @@ final class FakeRecords implements Records {
   }
 
   @Override
-  public void scan(Scan scan, Duration timeout, Consumer<Result<Scan.Page>> done) {
-    calls.add("scan from " + scan.from() + " within " + timeout.toMillis());
-    List<Scan.Listed> found = new ArrayList<>();
-    records.keySet().stream()
-        .filter(key -> key.startsWith(scan.prefix()))
-        .filter(key -> isAfter(key, scan.from()))
-        .sorted(Comparator.comparing(Id::ofKey))
-        .limit(scan.limit())
-        .forEach(
-            key ->
-                stored(key)
-                    .value()
-                    .ifPresent(
-                        value ->
-                            found.add(
-                                new Scan.Listed(
-                                    key,
-                                    stored(key).version(),
-                                    value,
-                                    Optional.empty(),
-                                    Optional.empty(),
-                                    0))));
-    Optional<Scan.Position> next =
-        found.stream()
-            .reduce((one, other) -> other)
-            .map(last -> new Scan.Position(Id.ofKey(last.key()), last.key()));
-    world.after(ONE_WAY, () -> done.accept(Result.ok(new Scan.Page(found, next))));
-  }
-
-  private static boolean isAfter(String key, Scan.Position place) {
-    int byId = Id.ofKey(key).compareTo(place.id());
-    return byId > 0 || (byId == 0 && key.compareTo(place.key()) > 0);
-  }
-
-  @Override
   public void write(Write write, Duration timeout, Consumer<Result<WriteOutcome>> done) {
     if (isRefused(FieldRanges.validateKey(write.key()), done)
         || isRefused(FieldRanges.validateTtl(write.timeToLive()), done)) {
@@ -256,8 +219,8 @@ final class FakeRecords implements Records {
   @Override
   public void scan(KeyScan scan, Duration timeout, Consumer<Result<KeyScan.Page>> done) {
     calls.add("scan from " + scan.from() + " within " + timeout.toMillis());
-    List<Scan.Listed> all = listed(scan.prefix(), scan.from());
-    Optional<String> next = all.stream().skip(scan.limit()).findFirst().map(Scan.Listed::key);
+    List<KeyScan.Listed> all = listed(scan.prefix(), scan.from());
+    Optional<String> next = all.stream().skip(scan.limit()).findFirst().map(KeyScan.Listed::key);
     KeyScan.Page page = new KeyScan.Page(all.stream().limit(scan.limit()).toList(), next);
     world.after(ONE_WAY, () -> done.accept(Result.ok(page)));
   }
@@ -268,7 +231,7 @@ final class FakeRecords implements Records {
     world.after(ONE_WAY, () -> done.accept(Result.ok(count)));
   }
 
-  private List<Scan.Listed> listed(String prefix, String from) {
+  private List<KeyScan.Listed> listed(String prefix, String from) {
     return records.keySet().stream()
         .filter(key -> key.startsWith(prefix) && KeyScan.ORDER.compare(key, from) >= 0)
         .sorted(KeyScan.ORDER)
@@ -277,7 +240,7 @@ final class FakeRecords implements Records {
                 stored(key).value().stream()
                     .map(
                         value ->
-                            new Scan.Listed(
+                            new KeyScan.Listed(
                                 key,
                                 stored(key).version(),
                                 value,

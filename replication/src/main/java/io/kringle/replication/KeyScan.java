@@ -1,6 +1,11 @@
 package io.kringle.replication;
 
 import io.kringle.Names;
+import io.kringle.ring.Added;
+import io.kringle.ring.Bytes;
+import io.kringle.ring.Message;
+import io.kringle.spi.MediaType;
+import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -13,16 +18,22 @@ import java.util.Optional;
  * @param prefix the key prefix; empty matches all keys. Keys under {@link Names#INTERNAL} match
  *     only a prefix that starts with it
  * @param from the lowest key to return; empty starts at the first key with the prefix
- * @param limit the maximum number of records, 1 to {@value Scan#MAX_LIMIT}
+ * @param limit the maximum number of records, 1 to {@value #MAX_LIMIT}
  * @param keysOnly whether each record has a value of zero bytes in place of its own
  */
 public record KeyScan(String prefix, String from, int limit, boolean keysOnly) {
+  /** The maximum page size. */
+  public static final int MAX_LIMIT = 1_000;
+
   /** The order of keys: by their bytes in UTF-8, which is the order of their code points. */
   public static final Comparator<String> ORDER = KeyScan::compare;
 
   /** Checks the limit. */
   public KeyScan {
-    Scan.checkLimit(limit);
+    if (limit < 1 || limit > MAX_LIMIT) {
+      throw new IllegalArgumentException(
+          "the page limit must be between 1 and " + MAX_LIMIT + ", was " + limit);
+    }
   }
 
   /** Whether a scan with this prefix lists a key. */
@@ -42,12 +53,39 @@ public record KeyScan(String prefix, String from, int limit, boolean keysOnly) {
   }
 
   /**
+   * A record that has a value, with its optional content type, remaining time to live and fence.
+   */
+  public record Listed(
+      String key,
+      long version,
+      Bytes value,
+      @Added Optional<String> contentType,
+      @Added Optional<Duration> timeToLive,
+      @Added(omitZero = true) long fence)
+      implements Message {
+    /** Checks the content type. */
+    public Listed {
+      MediaType.check(contentType);
+    }
+
+    /** Returns a copy with another value. */
+    public Listed withValue(Bytes other) {
+      return new Listed(key, version, other, contentType, timeToLive, fence);
+    }
+
+    /** Returns the approximate size. */
+    public int bytes() {
+      return key.length() + value.size();
+    }
+  }
+
+  /**
    * A page of records in key order.
    *
    * @param next the {@code from} of the next page, or empty after the last page. It has the prefix
    *     and is above all keys of this page, but need not have a value
    */
-  public record Page(List<Scan.Listed> records, Optional<String> next) {
+  public record Page(List<Listed> records, Optional<String> next) {
     public Page {
       records = List.copyOf(records);
     }

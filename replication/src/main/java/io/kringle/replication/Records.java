@@ -81,15 +81,6 @@ public interface Records {
       List<Write> writes, Duration timeout, Consumer<Result<List<Result<WriteOutcome>>>> done);
 
   /**
-   * Reads a page of the records that have a value, in id order. Each record is read linearizably.
-   *
-   * @param done a page with the requested number of records or 4 MiB, unless it is the last. A page
-   *     ends early after half the timeout, or at an unavailable arc. {@code UNAVAILABLE} after the
-   *     timeout, {@code INVALID} if the prefix is longer than a key
-   */
-  void scan(Scan scan, Duration timeout, Consumer<Result<Scan.Page>> done);
-
-  /**
    * Reads a page of the records that have a value, in key order. Each record is read linearizably.
    * The cost is about that of the page, plus one request per arc.
    *

@@ -9,7 +9,7 @@ import io.kringle.ring.settings.SettingsReader;
  *
  * @param cacheBytes size of the block cache, 1 MiB to 1 TiB
  * @param memtableBytes size of a memtable, 1 MiB to 1 GiB; the log and the records have two each,
- *     and the key index has two of a quarter of the size
+ *     and the key index has one more
  */
 public record RocksMemory(long cacheBytes, long memtableBytes) {
   private static final long MIN_BYTES = 1L << 20;

@@ -237,6 +237,7 @@ public final class RocksStorage extends TableStorage {
     StorageSpace space = new StorageSpace.Disk(fault.isPresent() ? 0 : freeBytes, reserveBytes);
     if (fault.isEmpty() && !closed) {
       reclaimer.check(space.isLow());
+      unlessFaulty(tables::flushIdleDeletes);
     }
     return space;
   }

@@ -8,6 +8,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.TimeUnit;
 import org.rocksdb.ColumnFamilyDescriptor;
 import org.rocksdb.ColumnFamilyHandle;
 import org.rocksdb.CompactRangeOptions;
@@ -26,6 +27,8 @@ import org.rocksdb.WriteBatch;
  * {@link #flush} and {@link #compact}.
  */
 final class RocksTables implements AutoCloseable {
+  private static final long IDLE_NANOS = TimeUnit.SECONDS.toNanos(1);
+
   private final RocksTuning tuning;
   private final RocksDB database;
 
@@ -36,6 +39,14 @@ final class RocksTables implements AutoCloseable {
 
   private long writtenBytes;
   private int openViews;
+
+  /**
+   * The deletes from the key index since {@link #flushIdleDeletes} flushed, and the last one's
+   * time.
+   */
+  private long keyDeletes;
+
+  private long keyDeletedAt;
 
   private RocksTables(RocksTuning tuning, RocksDB database, List<ColumnFamilyHandle> families) {
     this.tuning = tuning;
@@ -164,6 +175,10 @@ final class RocksTables implements AutoCloseable {
       batch.put(family, put.key().array(), put.value().array());
     } else if (change instanceof Change.Remove remove) {
       batch.delete(family, remove.key().array());
+      if (remove.table() == Table.KEYS) {
+        keyDeletes++;
+        keyDeletedAt = System.nanoTime();
+      }
     } else if (change instanceof Change.RemoveSpan remove) {
       batch.deleteRange(family, remove.span().from().array(), remove.span().to().array());
     }
@@ -199,6 +214,21 @@ final class RocksTables implements AutoCloseable {
   void flush() throws RocksDBException {
     try (FlushOptions options = new FlushOptions().setWaitForFlush(true)) {
       database.flush(options, families);
+    }
+  }
+
+  /**
+   * Starts a flush of the key index after a burst of deletes, so that their markers get compacted.
+   * RocksDB itself flushes only during further writes.
+   */
+  void flushIdleDeletes() throws RocksDBException {
+    if (keyDeletes >= RocksTuning.MANY_DELETES && System.nanoTime() - keyDeletedAt >= IDLE_NANOS) {
+      keyDeletes = 0;
+      try (FlushOptions options =
+          new FlushOptions().setWaitForFlush(false).setAllowWriteStall(true)) {
+        // Without a write-ahead log, batches stay atomic only if all tables are flushed together.
+        database.flush(options, tuning.write.disableWAL() ? families : List.of(family(Table.KEYS)));
+      }
     }
   }
 

@@ -36,8 +36,11 @@ final class RocksTuning implements AutoCloseable {
    */
   private static final int MEMTABLES_PER_COMPACTION = 4;
 
-  /** The key index has small rows, and a small memtable holds few delete markers. */
-  private static final int KEYS_MEMTABLE_DIVISOR = 4;
+  /** The key index divides one memtable's size, because a small one holds few delete markers. */
+  private static final int KEYS_MEMTABLES = 4;
+
+  /** The number of consecutive delete markers that slows a scan noticeably. */
+  static final int MANY_DELETES = 1_000;
 
   private static final long INFO_LOG_BYTES = 1L << 20;
   private static final int INFO_LOG_FILES = 2;
@@ -90,10 +93,10 @@ final class RocksTuning implements AutoCloseable {
         .setWriteBufferSize(
             switch (table) {
               case META -> META_MEMTABLE_BYTES;
-              case KEYS -> memtableBytes / KEYS_MEMTABLE_DIVISOR;
+              case KEYS -> memtableBytes / KEYS_MEMTABLES;
               case LOG, RECORDS -> memtableBytes;
             })
-        .setMaxWriteBufferNumber(MEMTABLES)
+        .setMaxWriteBufferNumber(table == Table.KEYS ? KEYS_MEMTABLES : MEMTABLES)
         .setTargetFileSizeBase(memtableBytes)
         .setMaxBytesForLevelBase(MEMTABLES_PER_COMPACTION * memtableBytes)
         .setMaxCompactionBytes(MEMTABLES_PER_COMPACTION * memtableBytes)
@@ -108,16 +111,19 @@ final class RocksTuning implements AutoCloseable {
    */
   private ColumnFamilyOptions purgingDeletes() {
     Properties option = new Properties();
-    option.setProperty("memtable_op_scan_flush_trigger", "1000");
+    option.setProperty("memtable_op_scan_flush_trigger", String.valueOf(MANY_DELETES));
     option.setProperty(
         "table_properties_collectors",
-        "{id=CompactOnDeletionCollector;window_size=1000;deletion_trigger=500}");
+        "{id=CompactOnDeletionCollector;window_size=%s;deletion_trigger=%s}"
+            .formatted(MANY_DELETES, MANY_DELETES / 2));
     ColumnFamilyOptions options =
         ColumnFamilyOptions.getColumnFamilyOptionsFromProps(keep(new ConfigOptions()), option);
     if (options == null) {
       throw new IllegalStateException("RocksDB does not support the options " + option);
     }
-    return options;
+    // With equal compression, a new file that overlaps no other is only moved, markers and all.
+    return options.setCompressionPerLevel(
+        List.of(CompressionType.NO_COMPRESSION, CompressionType.LZ4_COMPRESSION));
   }
 
   /**

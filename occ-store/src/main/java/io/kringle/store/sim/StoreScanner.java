@@ -4,7 +4,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.kringle.replication.KeyScan;
 import io.kringle.replication.Records;
-import io.kringle.replication.Scan;
 import io.kringle.ring.Result;
 import io.kringle.sim.SeededRandom;
 import io.kringle.sim.SimulatedProcess;
@@ -104,7 +103,7 @@ final class StoreScanner {
 
   private List<Observation> read(KeyScan scan, KeyScan.Page page) {
     List<String> range = range(scan, page.next());
-    List<String> listed = page.records().stream().map(Scan.Listed::key).toList();
+    List<String> listed = page.records().stream().map(KeyScan.Listed::key).toList();
     boolean isValid =
         listed.equals(range.stream().filter(listed::contains).toList())
             && listed.size() <= scan.limit()
@@ -119,7 +118,7 @@ final class StoreScanner {
     }
     next = page.next().map(key -> new KeyScan(scan.prefix(), key, scan.limit(), scan.keysOnly()));
     List<Observation> observed = new ArrayList<>();
-    for (Scan.Listed each : page.records()) {
+    for (KeyScan.Listed each : page.records()) {
       Read read = new Read(each.version(), Optional.of(StoreCalls.text(each.value())));
       observed.add(
           scan.keysOnly() ? present(each.key()) : new Observation(each.key(), new Get(), read));

@@ -17,7 +17,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Maintains a node's sorted index of the keys that have a value (ADR 37). In the background, it
+ * Maintains a node's sorted index of the keys that have a value (ADR 41). In the background, it
  * builds the index for data from before 0.5.0, and removes the keys of dropped replicas.
  *
  * <p>Invariants: once the index is complete, it has every stored key with a value. If it has a key

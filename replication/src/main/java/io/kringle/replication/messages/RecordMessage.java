@@ -2,7 +2,6 @@ package io.kringle.replication.messages;
 
 import io.kringle.replication.KeyScan;
 import io.kringle.replication.Records;
-import io.kringle.replication.Scan;
 import io.kringle.replication.UpdateAttempt;
 import io.kringle.replication.Versioned;
 import io.kringle.replication.Write;
@@ -60,7 +59,7 @@ public sealed interface RecordMessage extends ClientMessage {
   }
 
   /**
-   * Reads at most {@code limit} records after a position; see {@link Scan}.
+   * Reads at most {@code limit} records after a position, ordered by id and then by key.
    *
    * @param order asks for a {@link KeyPage} instead. A leader without a key index, such as one
    *     before 0.5.0, ignores it
@@ -201,15 +200,14 @@ public sealed interface RecordMessage extends ClientMessage {
     }
   }
 
-  /** A page of a scan, with the position to continue after; {@code next} is empty at the end. */
-  record ScanReply(List<Scan.Listed> records, Optional<Id> next, String nextKey)
+  /**
+   * A page of a scan in id order, with the position to continue after; {@code next} is empty at the
+   * end.
+   */
+  record ScanReply(List<KeyScan.Listed> records, Optional<Id> next, String nextKey)
       implements RecordMessage, Reply {
     public ScanReply {
       records = List.copyOf(records);
-    }
-
-    public Scan.Page page() {
-      return new Scan.Page(records, next.map(id -> new Scan.Position(id, nextKey)));
     }
   }
 
@@ -220,7 +218,7 @@ public sealed interface RecordMessage extends ClientMessage {
    * @param end the end of the ids that the reply covers
    * @param next the lowest key that the leader has not examined; empty if there is none
    */
-  record KeyPage(List<Scan.Listed> records, int count, Id end, Optional<String> next)
+  record KeyPage(List<KeyScan.Listed> records, int count, Id end, Optional<String> next)
       implements RecordMessage, Reply {
     public KeyPage {
       records = List.copyOf(records);

@@ -6,8 +6,8 @@ import io.kringle.replication.ArcHealth;
 import io.kringle.replication.ArcStatus;
 import io.kringle.replication.Edit;
 import io.kringle.replication.ItemCollections;
+import io.kringle.replication.KeyScan;
 import io.kringle.replication.Ledgers;
-import io.kringle.replication.Scan;
 import io.kringle.replication.UpdateAttempt;
 import io.kringle.replication.Write;
 import io.kringle.replication.WriteOutcome;
@@ -81,7 +81,7 @@ public final class ReplicationWireNumbers {
         .add(151, RepairMessage.DigestMismatch.class)
         .add(152, RepairMessage.RepairRequest.class)
         .add(153, RepairMessage.RepairReply.class)
-        .addCarried(154, Scan.Listed.class)
+        .addCarried(154, KeyScan.Listed.class)
         .addCarried(155, RecordMessage.ReadAll.class)
         .addCarried(156, RecordMessage.ReadAllReply.class)
         .addCarried(157, RecordMessage.ReadAllReply.At.class)

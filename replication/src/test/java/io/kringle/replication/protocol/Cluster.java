@@ -4,7 +4,6 @@ import io.kringle.RecoveryConsent;
 import io.kringle.WriteCondition;
 import io.kringle.replication.Recovery;
 import io.kringle.replication.ReplicationConfig;
-import io.kringle.replication.Scan;
 import io.kringle.replication.Versioned;
 import io.kringle.replication.Write;
 import io.kringle.replication.WriteOutcome;
@@ -22,6 +21,7 @@ import io.kringle.ring.Result;
 import io.kringle.ring.Schema;
 import io.kringle.ring.World;
 import io.kringle.ring.wire.KryoCodec;
+import io.kringle.routing.AskOptions;
 import io.kringle.testkit.CheckedWorld;
 import io.kringle.testkit.Latencies;
 import io.kringle.testkit.Simulation;
@@ -275,10 +275,23 @@ public final class Cluster {
       return wait(answer);
     }
 
-    Result<Scan.Page> scan(Scan scan) {
-      Answer<Scan.Page> answer = new Answer<>();
-      world.after(Duration.ZERO, () -> replication.records().scan(scan, TIMEOUT, answer));
-      return wait(answer);
+    /** Sends a request to the present leader of an id, and returns its reply. */
+    Message askLeader(Id id, Message request) {
+      Peer leader =
+          leaders().stream()
+              .filter(group -> group.replica.range().contains(id))
+              .findFirst()
+              .orElseThrow()
+              .replica
+              .node
+              .self();
+      return this.<Message>call(
+              done -> routing.ask(leader, request, new AskOptions(TIMEOUT, TIMEOUT), done))
+          .fold(
+              reply -> reply,
+              failure -> {
+                throw new AssertionError(failure);
+              });
     }
 
     Result<Recovery> recover(long arc, RecoveryConsent consent) {

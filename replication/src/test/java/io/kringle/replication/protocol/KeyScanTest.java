@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.kringle.WriteCondition;
 import io.kringle.replication.KeyScan;
 import io.kringle.replication.Ledgers;
-import io.kringle.replication.Scan;
 import io.kringle.replication.SpaceLevel;
 import io.kringle.replication.WatchTarget;
 import io.kringle.replication.Write;
@@ -81,7 +80,7 @@ class KeyScanTest {
     Optional<String> from = Optional.of("");
     for (int pages = 1; from.isPresent(); pages++) {
       KeyScan.Page page = ok(page(new KeyScan(prefix, from.get(), limit, false)));
-      for (Scan.Listed each : page.records()) {
+      for (KeyScan.Listed each : page.records()) {
         listed.add(each.key());
         assertThat(each.value()).isEqualTo(Bytes.utf8("of " + each.key()));
       }
@@ -170,7 +169,7 @@ class KeyScanTest {
     grow(2);
     List<String> keys = write(keys("k", 7), key -> Optional.of(Bytes.of(new byte[800_000])));
     KeyScan.Page page = ok(page(new KeyScan("", "", 100, false)));
-    assertThat(page.records()).extracting(Scan.Listed::key).isEqualTo(keys.subList(0, 5));
+    assertThat(page.records()).extracting(KeyScan.Listed::key).isEqualTo(keys.subList(0, 5));
     assertThat(page.next()).contains(keys.get(5));
     assertThat(ok(page(new KeyScan("", "", 100, true))).records()).hasSize(7);
   }

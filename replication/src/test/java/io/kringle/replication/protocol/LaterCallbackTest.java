@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kringle.Retention;
 import io.kringle.WriteCondition;
+import io.kringle.replication.KeyScan;
 import io.kringle.replication.Ledgers;
 import io.kringle.replication.Records;
 import io.kringle.replication.ReplicationConfig;
-import io.kringle.replication.Scan;
 import io.kringle.replication.Write;
 import io.kringle.ring.Bytes;
 import io.kringle.ring.Id;
@@ -52,7 +52,8 @@ class LaterCallbackTest {
     calls.put("readAll of none", done -> records.readAll(List.of(), TIMEOUT, done::accept));
     calls.put(
         "writeAll", done -> records.writeAll(List.of(write("a", small)), TIMEOUT, done::accept));
-    calls.put("scan", done -> records.scan(new Scan(Scan.START, "", 1), TIMEOUT, done::accept));
+    calls.put("scan", done -> records.scan(new KeyScan("", "", 1, false), TIMEOUT, done::accept));
+    calls.put("count", done -> records.count("", "", TIMEOUT, done::accept));
     calls.put("locate", done -> records.locate("a", TIMEOUT, done::accept));
     calls.put("append", done -> ledgers.append(LEDGER, small, TIMEOUT, done::accept));
     calls.put("append much", done -> ledgers.append(LEDGER, TOO_LARGE, TIMEOUT, done::accept));

@@ -3,12 +3,12 @@ package io.kringle.replication.protocol;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kringle.Retention;
+import io.kringle.replication.KeyScan;
 import io.kringle.replication.Ledgers;
 import io.kringle.replication.Ledgers.Appended;
 import io.kringle.replication.Ledgers.Item;
 import io.kringle.replication.Ledgers.Page;
 import io.kringle.replication.ReplicationConfig;
-import io.kringle.replication.Scan;
 import io.kringle.replication.Versioned;
 import io.kringle.replication.WriteOutcome;
 import io.kringle.replication.internal.group.RaftGroup;
@@ -426,14 +426,11 @@ final class LedgerTest {
     append(anyNode(), "an item");
     assertThat(anyNode().get(NAME))
         .isEqualTo(Result.ok(new Versioned(1, Optional.of(Bytes.utf8("a record")))));
-    List<String> keys = new ArrayList<>();
-    Optional<Scan.Position> next = Optional.of(Scan.START);
-    while (next.isPresent()) {
-      Scan.Page page = valueOf(anyNode().scan(new Scan(next.get(), "", 100)));
-      page.records().forEach(each -> keys.add(each.key()));
-      next = page.next();
-    }
-    assertThat(keys).containsExactly(NAME);
+    Cluster.Node at = anyNode();
+    KeyScan all = new KeyScan("", "", 100, false);
+    KeyScan.Page page =
+        valueOf(at.call(done -> at.replication.records().scan(all, Cluster.TIMEOUT, done)));
+    assertThat(page.records()).extracting(KeyScan.Listed::key).containsExactly(NAME);
   }
 
   @Test

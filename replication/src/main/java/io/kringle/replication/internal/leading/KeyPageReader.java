@@ -2,7 +2,6 @@ package io.kringle.replication.internal.leading;
 
 import io.kringle.Names;
 import io.kringle.replication.KeyScan;
-import io.kringle.replication.Scan;
 import io.kringle.replication.internal.consensus.Replica;
 import io.kringle.replication.messages.RecordMessage;
 import io.kringle.replication.messages.StoredState;
@@ -23,7 +22,7 @@ final class KeyPageReader {
   private final List<String> expired;
   private final Arc ids;
   private final int limit;
-  private final List<Scan.Listed> found = new ArrayList<>();
+  private final List<KeyScan.Listed> found = new ArrayList<>();
   private int count;
 
   /** {@code expired} collects the omitted expired keys, which must be deleted before the reply. */
@@ -38,7 +37,7 @@ final class KeyPageReader {
     this.expired = expired;
     Arc here = PageReader.part(replica.range(), request.id());
     this.ids = here.canSplit(order.to()) ? new Arc(here.from(), order.to()) : here;
-    this.limit = Math.min(request.limit(), Scan.MAX_LIMIT);
+    this.limit = Math.min(request.limit(), KeyScan.MAX_LIMIT);
   }
 
   /** Returns the page; empty if a record is corrupt. */
@@ -75,7 +74,7 @@ final class KeyPageReader {
     if (!order.countOnly()) {
       Bytes value = order.keysOnly() ? Bytes.EMPTY : state.value().orElseThrow();
       found.add(
-          new Scan.Listed(
+          new KeyScan.Listed(
               key,
               state.version(),
               value,

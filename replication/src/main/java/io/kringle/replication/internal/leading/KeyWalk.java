@@ -1,6 +1,6 @@
 package io.kringle.replication.internal.leading;
 
-import io.kringle.replication.Scan;
+import io.kringle.replication.KeyScan;
 import io.kringle.replication.internal.consensus.Replica;
 import io.kringle.replication.messages.FieldRanges;
 import io.kringle.replication.messages.StorageKeys;
@@ -18,7 +18,7 @@ import java.util.function.Predicate;
  */
 final class KeyWalk {
   /** Limits the work of one step. It is enough keys of any arcs to fill a page twice. */
-  private static final int MAX_KEYS = 2 * Scan.MAX_LIMIT;
+  private static final int MAX_KEYS = 2 * KeyScan.MAX_LIMIT;
 
   private static final int MAX_READ_BYTES = 2 << 20;
 

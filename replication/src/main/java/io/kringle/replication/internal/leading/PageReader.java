@@ -1,7 +1,7 @@
 package io.kringle.replication.internal.leading;
 
 import io.kringle.replication.ArcStorage;
-import io.kringle.replication.Scan;
+import io.kringle.replication.KeyScan;
 import io.kringle.replication.internal.consensus.Replica;
 import io.kringle.replication.messages.RecordChecksum;
 import io.kringle.replication.messages.RecordMessage;
@@ -31,7 +31,7 @@ final class PageReader {
   private final Replica replica;
   private final RecordMessage.ScanRequest request;
   private final Arc part;
-  private final List<Scan.Listed> found = new ArrayList<>();
+  private final List<KeyScan.Listed> found = new ArrayList<>();
   private final List<String> expired;
   private int bytes;
   private boolean isFull;
@@ -107,7 +107,7 @@ final class PageReader {
       isFull = found.size() == request.limit() || (!found.isEmpty() && bytes > CHUNK_BYTES);
       if (!isFull) {
         found.add(
-            new Scan.Listed(
+            new KeyScan.Listed(
                 key,
                 state.version(),
                 state.value().get(),

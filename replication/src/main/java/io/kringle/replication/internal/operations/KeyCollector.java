@@ -1,7 +1,6 @@
 package io.kringle.replication.internal.operations;
 
 import io.kringle.replication.KeyScan;
-import io.kringle.replication.Scan;
 import io.kringle.ring.Bytes;
 import io.kringle.ring.Result;
 import java.time.Duration;
@@ -18,12 +17,15 @@ import java.util.stream.Stream;
  * <p>Invariant: {@code found} has every reported record below {@code cut}, and fits a page.
  */
 final class KeyCollector {
+  /** The maximum size of the keys and values of a page. */
+  private static final int MAX_BYTES = 4 << 20;
+
   private final OperationClient client;
   private final KeyScan scan;
   private final ScanRounds rounds;
   private final long lateAt;
   private final Consumer<Result<KeyScan.Page>> done;
-  private final TreeMap<String, Scan.Listed> found = new TreeMap<>(KeyScan.ORDER);
+  private final TreeMap<String, KeyScan.Listed> found = new TreeMap<>(KeyScan.ORDER);
   private long bytes;
 
   /** The lowest key that was dropped because the page was full. */
@@ -50,16 +52,16 @@ final class KeyCollector {
     return !isFull || KeyScan.ORDER.compare(key, found.lastKey()) <= 0;
   }
 
-  private void take(Scan.Listed record) {
+  private void take(KeyScan.Listed record) {
     if (cut.filter(key -> KeyScan.ORDER.compare(record.key(), key) >= 0).isPresent()) {
       return;
     }
     // A leader without an index sends the values in any case.
-    Scan.Listed listed = scan.keysOnly() ? record.withValue(Bytes.EMPTY) : record;
+    KeyScan.Listed listed = scan.keysOnly() ? record.withValue(Bytes.EMPTY) : record;
     found.put(listed.key(), listed);
     bytes += listed.bytes();
-    while (found.size() > scan.limit() || bytes > PageCollector.MAX_BYTES) {
-      Scan.Listed dropped = found.pollLastEntry().getValue();
+    while (found.size() > scan.limit() || bytes > MAX_BYTES) {
+      KeyScan.Listed dropped = found.pollLastEntry().getValue();
       bytes -= dropped.bytes();
       cut = Optional.of(dropped.key());
     }
@@ -72,7 +74,7 @@ final class KeyCollector {
       return;
     }
     Optional<String> next = Stream.concat(unread.stream(), cut.stream()).min(KeyScan.ORDER);
-    List<Scan.Listed> records = List.copyOf(next.map(found::headMap).orElse(found).values());
+    List<KeyScan.Listed> records = List.copyOf(next.map(found::headMap).orElse(found).values());
     done.accept(Result.ok(new KeyScan.Page(records, next)));
   }
 }

@@ -5,7 +5,6 @@ import io.kringle.replication.ArcStatus;
 import io.kringle.replication.KeyScan;
 import io.kringle.replication.Records;
 import io.kringle.replication.ReplicationConfig;
-import io.kringle.replication.Scan;
 import io.kringle.replication.UpdateAttempt;
 import io.kringle.replication.Versioned;
 import io.kringle.replication.Watch;
@@ -220,13 +219,6 @@ public final class RingRecords implements Records {
   }
 
   @Override
-  public void scan(Scan scan, Duration timeout, Consumer<Result<Scan.Page>> done) {
-    if (passes(FieldRanges.validatePrefix(scan.prefix()).map(RingRecords::invalid), done)) {
-      new PageCollector(node, client, scan, timeout, done).walk();
-    }
-  }
-
-  @Override
   public void scan(KeyScan scan, Duration timeout, Consumer<Result<KeyScan.Page>> done) {
     if (passes(ofScan(scan), done)) {
       new KeyCollector(client, scan, timeout, done).collect();
@@ -235,7 +227,7 @@ public final class RingRecords implements Records {
 
   @Override
   public void count(String prefix, String from, Duration timeout, Consumer<Result<Long>> done) {
-    KeyScan scan = new KeyScan(prefix, from, Scan.MAX_LIMIT, true);
+    KeyScan scan = new KeyScan(prefix, from, KeyScan.MAX_LIMIT, true);
     if (passes(ofScan(scan), done)) {
       new ScanRounds(client, scan, true, () -> node.deadline(timeout), record -> {}).countAll(done);
     }

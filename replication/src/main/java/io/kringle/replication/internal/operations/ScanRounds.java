@@ -1,7 +1,6 @@
 package io.kringle.replication.internal.operations;
 
 import io.kringle.replication.KeyScan;
-import io.kringle.replication.Scan;
 import io.kringle.replication.messages.ClientMessage;
 import io.kringle.replication.messages.RecordMessage;
 import io.kringle.ring.Arc;
@@ -34,7 +33,7 @@ final class ScanRounds {
   private final KeyScan scan;
   private final boolean countOnly;
   private final LongSupplier deadline;
-  private final Consumer<Scan.Listed> each;
+  private final Consumer<KeyScan.Listed> each;
 
   /** The parts that this round has yet to request, and those that wait for a later round. */
   private final Deque<Part> due = new ArrayDeque<>();
@@ -60,7 +59,7 @@ final class ScanRounds {
       KeyScan scan,
       boolean countOnly,
       LongSupplier deadline,
-      Consumer<Scan.Listed> each) {
+      Consumer<KeyScan.Listed> each) {
     this.client = client;
     this.scan = scan;
     this.countOnly = countOnly;
@@ -97,7 +96,7 @@ final class ScanRounds {
       Part part = withinKnownArc(due.remove());
       RecordMessage.InKeyOrder order =
           new RecordMessage.InKeyOrder(part.ids().to(), part.from(), scan.keysOnly(), countOnly);
-      request(part, new Scan.Position(part.ids().from(), ""), scan.limit(), Optional.of(order));
+      request(part, part.ids().from(), "", scan.limit(), Optional.of(order));
     }
     if (inFlight == 0) {
       ended.run();
@@ -119,11 +118,11 @@ final class ScanRounds {
   }
 
   private void request(
-      Part part, Scan.Position at, int limit, Optional<RecordMessage.InKeyOrder> order) {
+      Part part, Id at, String key, int limit, Optional<RecordMessage.InKeyOrder> order) {
     inFlight++;
     client.execute(
-        at.id(),
-        new RecordMessage.ScanRequest(at.id(), at.key(), scan.prefix(), limit, order),
+        at,
+        new RecordMessage.ScanRequest(at, key, scan.prefix(), limit, order),
         deadline.getAsLong(),
         result -> onReply(part, result));
   }
@@ -148,7 +147,7 @@ final class ScanRounds {
       page.records().forEach(each);
       count += page.count();
     } else if (reply instanceof RecordMessage.ScanReply byId) {
-      for (Scan.Listed record : byId.records()) {
+      for (KeyScan.Listed record : byId.records()) {
         if (part.ids().contains(Id.ofKey(record.key()))
             && KeyScan.matches(scan.prefix(), record.key())
             && KeyScan.ORDER.compare(record.key(), part.from()) >= 0) {
@@ -156,10 +155,10 @@ final class ScanRounds {
           count++;
         }
       }
-      byId.page()
-          .next()
-          .filter(next -> part.ids().contains(next.id()))
-          .ifPresent(next -> request(part, next, Scan.MAX_LIMIT, Optional.empty()));
+      byId.next()
+          .filter(part.ids()::contains)
+          .ifPresent(
+              next -> request(part, next, byId.nextKey(), KeyScan.MAX_LIMIT, Optional.empty()));
     } else {
       return Result.failed(UNEXPECTED);
     }
