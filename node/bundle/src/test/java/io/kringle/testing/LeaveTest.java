@@ -5,11 +5,13 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.kringle.Kringle;
 import io.kringle.KringleException;
+import io.kringle.KringleFuture;
 import io.kringle.LeaveProgress;
 import io.kringle.NodeInfo;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
@@ -132,5 +134,49 @@ final class LeaveTest {
       ring.run(Duration.ofMinutes(1));
       assertThat(ring.isUp(3)).isTrue();
     }
+  }
+
+  @Test
+  void aNodeThatStopsWhileItTakesOverDoesNotBlockIt() {
+    try (SimulatedRing<Kringle> ring = ring(5)) {
+      IntStream.range(1, 5).forEach(node -> ring.slowDisk(node, Duration.ofMillis(100)));
+      KringleFuture<Void> left = ring.node(0).leave(false, Duration.ofMinutes(1));
+      ring.await(() -> !learners(ring).isEmpty(), SOON);
+
+      ring.stop(number(ring, learners(ring).get(0)));
+
+      ring.get(left, LATER);
+    }
+  }
+
+  @Test
+  void arcsThatHaveReplacedItDoNotTakeItBackWhileAnotherIsStuck() {
+    try (SimulatedRing<Kringle> ring = ring(7)) {
+      KringleFuture<Void> left = ring.node(0).leave(false, Duration.ofSeconds(40));
+      ring.await(() -> !learners(ring).isEmpty(), SOON);
+      ring.slowDisk(number(ring, learners(ring).get(0)), LATER);
+
+      while (!left.toCompletableFuture().isDone()) {
+        assertThat(learners(ring)).doesNotContain(ring.node(0).id());
+        ring.run(Duration.ofMillis(50));
+      }
+
+      assertThat(left.toCompletableFuture()).isCompletedExceptionally();
+    }
+  }
+
+  /** Returns the learners in the arcs of the first node. */
+  private static List<String> learners(SimulatedRing<Kringle> ring) {
+    return ring.get(ring.node(0).describe(), SOON).arcs().stream()
+        .flatMap(arc -> arc.learners().stream())
+        .map(NodeInfo.Member::id)
+        .toList();
+  }
+
+  private static int number(SimulatedRing<Kringle> ring, String id) {
+    return IntStream.range(0, ring.size())
+        .filter(node -> ring.node(node).id().equals(id))
+        .findFirst()
+        .orElseThrow();
   }
 }

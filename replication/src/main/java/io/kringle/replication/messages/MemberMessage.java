@@ -57,6 +57,9 @@ public sealed interface MemberMessage extends ReplicationMessage {
 
   /** Asks the group to replace the sender, which is leaving the ring. */
   record Leave(long arc, long generation, long term) implements MemberMessage {
+    /** The arc of an announcement to a node that shares no group with the sender. */
+    public static final long NO_ARC = 0;
+
     public Leave {
       FieldRanges.sameLineage(generation, term);
     }

@@ -17,8 +17,8 @@ import java.util.function.Predicate;
 
 /**
  * Removes this node from its Raft groups permanently. It repeatedly announces the departure to all
- * members, and the leaders replace it, arc by arc. An announcement expires after the stop timeout,
- * so a cancellation needs no message.
+ * members and leaves, and the leaders replace it, arc by arc. An announcement expires after the
+ * stop timeout, so a cancellation needs no message.
  *
  * <p>Invariant: a decommission ends once: without replicas, at its deadline, or by cancellation.
  * After a success the node creates no new replica: it stays in the ring for a moment, and would
@@ -104,6 +104,7 @@ public final class Decommission {
         announce(group);
         group.leadership().ifPresent(Leadership::reconcile);
       }
+      announceToOtherLeaves();
       node.world.after(POLL_INTERVAL, this::poll);
     }
   }
@@ -116,6 +117,18 @@ public final class Decommission {
             member,
             new MemberMessage.Leave(
                 group.replica.arc, group.replica.generation(), group.replica.term()));
+      }
+    }
+  }
+
+  /**
+   * Notifies the leaves that share no group with this node, or no longer do. They would otherwise
+   * add it to the arcs that they lead.
+   */
+  private void announceToOtherLeaves() {
+    for (Peer leaf : node.ring.leafSet().peers()) {
+      if (!node.replicas.isGroupMember(leaf.id(), leaf.incarnation())) {
+        node.send(leaf, new MemberMessage.Leave(MemberMessage.Leave.NO_ARC, 0, 0));
       }
     }
   }

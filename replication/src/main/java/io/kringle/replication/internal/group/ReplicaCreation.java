@@ -79,6 +79,8 @@ public final class ReplicaCreation {
               chunk.arc(), 0, chunk.term(), 0, 0, Id.ZERO, Optional.empty(), false));
     } else if (message instanceof ElectionMessage.RequestVote) {
       checkThoseLedBy(from);
+    } else if (message instanceof MemberMessage.Leave && node.ring.leafSet().contains(from.id())) {
+      node.leavingPeers.add(from, node.world.now());
     }
   }
 

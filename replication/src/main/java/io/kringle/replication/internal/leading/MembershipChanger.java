@@ -125,11 +125,20 @@ public final class MembershipChanger implements Leadership.Placement {
 
   private boolean dropLearner(Configuration now, List<Peer> desired) {
     for (Peer learner : now.learners()) {
-      if (!Configuration.contains(desired, learner) || isLost(learner)) {
+      if (!Configuration.contains(desired, learner) || isLost(learner) || blocks(learner, now)) {
         return propose(now.voters(), without(now.learners(), learner));
       }
     }
     return false;
+  }
+
+  /**
+   * Whether an absent learner delays the replacement of a voter. A group has one learner at a time,
+   * and would wait until the learner is overdue.
+   */
+  private boolean blocks(Peer learner, Configuration now) {
+    return node.isGone(learner)
+        && now.voters().stream().anyMatch(voter -> node.isLeaving(voter) || isLost(voter));
   }
 
   private boolean isLost(Peer member) {
