@@ -58,7 +58,10 @@ public interface Kringle extends AutoCloseable {
                     "cannot start a node: add kringle-node to the class path"));
   }
 
-  /** Returns the id of this node, as 40 hexadecimal digits. */
+  /**
+   * Returns the id of this node, as 40 hexadecimal digits. It changes if {@code kringle rebalance}
+   * moves the node.
+   */
   String id();
 
   /** Returns the address at which other nodes reach this node, as {@code host:port}. */

@@ -53,6 +53,7 @@ class MainTest {
             "demo",
             "node",
             "leave",
+            "rebalance",
             "backup",
             "blob",
             "peers",

@@ -9,6 +9,7 @@ public final class NodeCommands {
       List.of(
           NodeCommand.class,
           LeaveCommand.class,
+          RebalanceCommand.class,
           StatusCommand.class,
           RingCommand.class,
           LocateCommand.class,

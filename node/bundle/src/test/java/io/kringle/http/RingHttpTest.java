@@ -227,4 +227,17 @@ final class RingHttpTest extends GatewayTest {
     }
     assertThat(json(delete("/v1/leave")).path("state").asText()).isEqualTo("not-leaving");
   }
+
+  @Test
+  void aMoveNeedsAMemberAndAnIdThatItsKeyProves() {
+    String own = "/v1/moves/" + json(get("/v1/ring")).path("id").asText();
+    String other = "1".repeat(40);
+    assertThat(json(get(own)).path("state").asText()).isEqualTo("idle");
+    assertProblem(get("/v1/moves/" + other), 404);
+    assertProblem(get("/v1/moves/short"), 400);
+    String move = "{\"target\": \"" + other + "\"}";
+    assertProblem(send(at(own).POST(BodyPublishers.ofString(move))), 409);
+    assertProblem(send(at("/v1/moves/" + other).POST(BodyPublishers.ofString(move))), 404);
+    assertProblem(send(at(own).POST(BodyPublishers.noBody())), 400);
+  }
 }

@@ -3,6 +3,7 @@ package io.kringle.node;
 import io.kringle.KringleException;
 import io.kringle.KringleFuture;
 import io.kringle.LeaveProgress;
+import io.kringle.RingMember;
 import io.kringle.node.spi.ApiFailures;
 import io.kringle.node.spi.CallQueue;
 import io.kringle.node.spi.ProtocolStack;
@@ -85,7 +86,9 @@ final class LeaveOperation {
       Duration within,
       CompletableFuture<Void> drained,
       Consumer<Result<LeaveProgress>> done) {
-    if (attempt.state() == LeaveProgress.State.DRAINING) {
+    // A move to another id leaves without an attempt.
+    if (attempt.state() == LeaveProgress.State.DRAINING
+        || MembersLayer.of(stack).state() == RingMember.State.LEAVING) {
       done.accept(Result.failed(Failure.Kind.REFUSED, "the node is already leaving"));
       return;
     }

@@ -30,6 +30,7 @@ import io.kringle.ring.Message;
 import io.kringle.ring.Result;
 import io.kringle.routing.AskOptions;
 import io.kringle.spi.Frontend;
+import io.kringle.spi.MoveService;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.time.Duration;
 import java.util.HashMap;
@@ -105,6 +106,9 @@ public final class LiveNode implements Kringle {
     features = Features.all().stream().map(feature -> feature.runtime(context)).toList();
     features.forEach(feature -> apis.putAll(feature.apis()));
     leaving = new LeaveOperation(calls, platform, this::finishWorkToLeave, this::endLeft);
+    Optional<NodeMover> mover =
+        platform.relocation().map(means -> new NodeMover(this, config, calls, platform, means));
+    mover.ifPresent(service -> apis.put(MoveService.class, service));
     supervisor =
         platform.supervisor(
             calls,
@@ -112,6 +116,7 @@ public final class LiveNode implements Kringle {
               node.tell(
                   stack -> {
                     features.forEach(feature -> feature.attach(stack));
+                    mover.ifPresent(service -> service.attach(stack));
                     leaving.restarted();
                   });
               runSetup();

@@ -148,6 +148,10 @@ final class MembersLayer implements Layer, RingListener {
     }
   }
 
+  State state() {
+    return state;
+  }
+
   /** Sets the listener for this node's state, and calls it with the current state. */
   void onStateChange(Consumer<State> listener) {
     stateListener = listener;

@@ -13,6 +13,7 @@ import io.kringle.ring.LeafSet;
 import io.kringle.ring.Message;
 import io.kringle.ring.Peer;
 import io.kringle.ring.Ranges;
+import io.kringle.spi.MoveService;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -237,4 +238,19 @@ sealed interface NodeMessage extends Message {
       Ranges.count("hops", hops);
     }
   }
+
+  /** Asks the member with this id for a {@link MoveReply}. */
+  record MoveQuery(Id node) implements NodeMessage {}
+
+  /** Starts a move: see {@link MoveService#start}. */
+  record MoveRequest(Id node, Id target, Optional<String> certificate, long timeoutMillis)
+      implements NodeMessage {
+    public MoveRequest {
+      Ranges.notNegative("the timeout", timeoutMillis);
+      Ranges.atMost("the timeout", MoveService.MAX_TIMEOUT.toMillis(), timeoutMillis);
+    }
+  }
+
+  /** A member's part in moves. */
+  record MoveReply(MoveService.Status status) implements NodeMessage {}
 }

@@ -9,6 +9,7 @@ import io.kringle.node.spi.Handlers;
 import io.kringle.node.spi.Mailbox;
 import io.kringle.node.spi.MetricsSnapshot;
 import io.kringle.node.spi.Waiter;
+import io.kringle.ring.Id;
 import io.kringle.ring.tcp.SideConnections;
 import io.kringle.spi.Frontend;
 import io.micrometer.core.instrument.MeterRegistry;
@@ -66,6 +67,11 @@ public interface Platform extends Waiter {
     return Optional.empty();
   }
 
+  /** Returns the means to change the id of a real node. */
+  default Optional<Relocation> relocation() {
+    return Optional.empty();
+  }
+
   /** Returns the same clock with tasks that run on the event loop, where no handler delays them. */
   KringleClock loopClock();
 
@@ -89,4 +95,22 @@ public interface Platform extends Waiter {
 
   /** Releases all resources after the node has ended. */
   CompletionStage<Void> release();
+
+  /** Changes the id and the certificate that a node starts with. Thread-safe. */
+  interface Relocation {
+
+    /** Returns why the node can never change its id, as the end of a sentence about the node. */
+    Optional<String> obstacle();
+
+    /** Returns the node's certificate from the ring key, as PEM. */
+    Optional<String> certificate();
+
+    /**
+     * Checks a change, and returns the action that makes it. The action discards the records, and
+     * must run between two instances of the node.
+     *
+     * @throws IllegalArgumentException if the node could not prove the new id
+     */
+    Runnable prepare(Id current, Id target, Optional<String> certificate);
+  }
 }

@@ -7,6 +7,7 @@ import io.kringle.ring.membership.RingWireNumbers;
 import io.kringle.ring.nat.NatWireNumbers;
 import io.kringle.ring.wire.WireMessages;
 import io.kringle.routing.messages.RoutingWireNumbers;
+import io.kringle.spi.MoveService;
 
 /** Builds the schema by which all messages between nodes are serialized. */
 public final class Schemas {
@@ -28,6 +29,10 @@ public final class Schemas {
         .addCarried(256, NodeMessage.HopCount.class)
         .add(270, NodeMessage.Resources.class)
         .add(271, NodeMessage.NodeVitals.class)
+        .addCarried(910, NodeMessage.MoveQuery.class)
+        .addCarried(911, NodeMessage.MoveRequest.class)
+        .addCarried(912, NodeMessage.MoveReply.class)
+        .add(913, MoveService.Status.class)
         .allowFromClients(NodeMessage.DescribeNode.class, NodeMessage.CountHops.class);
     Features.all().forEach(feature -> feature.messages(schema));
     return schema;

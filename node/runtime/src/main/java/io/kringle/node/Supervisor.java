@@ -16,6 +16,14 @@ public interface Supervisor {
   /** Stops a node that has left its ring permanently. Completes when everything is closed. */
   CompletionStage<Void> endLeft();
 
+  /**
+   * Closes the node, runs a task, and starts the node again. Completes when it has joined its ring.
+   * If it cannot, the node {@linkplain #ended ends}.
+   */
+  default CompletionStage<Void> restart(Runnable between) {
+    throw new UnsupportedOperationException("this node cannot restart itself");
+  }
+
   /** Completes when the node has stopped; fails if the node failed and cannot restart. */
   CompletionStage<Void> ended();
 

@@ -273,10 +273,20 @@ public final class SimulatedProcess<N extends NodeUnderTest> {
     isLeaving = false;
     if (result instanceof Result.Ok<Integer> left) {
       end();
-      if (left.value() == 0) {
+      if (left.value() == 0 && self.incarnation() % 2 == 0) {
+        move();
+      } else if (left.value() == 0) {
         loseDisk(false);
       }
     }
+  }
+
+  /** Returns at once with another id, but with its ring and peers, as in {@code rebalance}. */
+  private void move() {
+    disk.lose();
+    self = new Peer(context.random().id(), endpoint, context.random().word());
+    context.log(this + " has moved");
+    start();
   }
 
   public boolean isUp() {

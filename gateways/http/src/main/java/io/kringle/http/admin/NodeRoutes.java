@@ -102,10 +102,14 @@ public final class NodeRoutes implements RouteProvider {
     return request.read(
         body -> {
           RingJson.LeaveRequest leave = RequestJson.parse(body, RingJson.LeaveRequest.class);
-          Duration timeout = leave.timeout().map(NodeRoutes::timeout).orElse(DEFAULT_LEAVE_TIMEOUT);
+          Duration timeout = timeout(leave.timeout());
           return conflicting(request.node().startLeave(leave.force(), timeout))
               .thenApply(progress -> json(202, progress));
         });
+  }
+
+  static Duration timeout(Optional<String> text) {
+    return text.map(NodeRoutes::timeout).orElse(DEFAULT_LEAVE_TIMEOUT);
   }
 
   private static Duration timeout(String text) {

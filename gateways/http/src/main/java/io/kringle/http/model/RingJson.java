@@ -201,6 +201,10 @@ public final class RingJson {
   /** The request of {@code POST /v1/leave}; {@code timeout} is a duration such as {@code 10m}. */
   public record LeaveRequest(boolean force, Optional<String> timeout) {}
 
+  /** The request of {@code POST /v1/moves/{node}}; {@code target} is the new id. */
+  public record MoveRequest(
+      Optional<String> target, Optional<String> certificate, Optional<String> timeout) {}
+
   /** The response of the health endpoints. Only a monitor gets the problems and warnings. */
   public record Probe(
       String status,

@@ -34,6 +34,7 @@ import org.slf4j.LoggerFactory;
  *   <li>{@code node.crt}: the certificate with which a ring has admitted the node
  *   <li>{@code trusted.crt}: further ring keys that the node trusts during a rotation
  *   <li>{@code revoked.txt}: see {@link RevocationFile}
+ *   <li>{@code move.txt}: see {@link MoveFile}
  *   <li>{@code peers.json}: see {@link PeersFile}
  *   <li>{@code endpoint.txt}: the address of the node when it was last in its ring
  *   <li>{@code records/}: the files of the storage engine
@@ -75,6 +76,7 @@ public final class DataDirectory implements AutoCloseable {
     try {
       delete(path.resolve(SCRATCH));
       closeToOthers(path);
+      new MoveFile(path, path.resolve(RECORDS)).finish(random);
       IdentityFile file = new IdentityFile(path);
       Identity identity;
       if (file.exists()) {
@@ -313,6 +315,14 @@ public final class DataDirectory implements AutoCloseable {
           "cannot write to " + path + ": " + reason(unwritable), unwritable);
     }
     file.write(changed, false);
+  }
+
+  /** Gives a node without replicas another id. It keeps its ring and its peers. */
+  public void move(Id target, Optional<String> certificate, RandomGenerator random) {
+    MoveFile move = new MoveFile(path, records());
+    move.write(target, certificate);
+    move.finish(random);
+    identity = new IdentityFile(path).read();
   }
 
   private Path left() {

@@ -56,6 +56,9 @@ final class IdAssignment {
   /** Returns the identity of the next instance, and stores a changed id. */
   Identity apply(Identity stored, Optional<DataDirectory> data, boolean isAssignable) {
     isSettled |= !isAssignable || stored.ringId().isPresent() || config.seeds().isEmpty();
+    if (stored.ringId().isPresent()) {
+      return stored;
+    }
     if (!isSettled && rank >= 0 && data.filter(DataDirectory::holdsRecords).isEmpty()) {
       pending = Optional.of(EvenIds.founder(rank, seedCount, stored.id()));
     }

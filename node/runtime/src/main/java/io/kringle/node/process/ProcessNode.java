@@ -69,7 +69,7 @@ final class ProcessNode implements NodeInstance {
   private final Optional<Endpoint> endpointBefore;
   private final Executor disk;
   private final Consumer<Throwable> broken;
-  private final RememberedPeers remembered;
+  final RememberedPeers remembered;
   private final KryoCodec codec = new KryoCodec(Schemas.all());
   private final CompletableFuture<ActorRef<Step>> node = new CompletableFuture<>();
   private final StorageOpener opener;
@@ -104,6 +104,7 @@ final class ProcessNode implements NodeInstance {
       IdAssignment assignment,
       NodeRuntime runtime,
       Optional<DataDirectory> data,
+      RememberedPeers withoutData,
       Executor disk,
       Consumer<Throwable> broken) {
     this.config = config;
@@ -116,7 +117,7 @@ final class ProcessNode implements NodeInstance {
     config.advertise().ifPresent(ProcessNode::requireKnownHost);
     ringId = identity.ringId();
     peersFile = data.map(directory -> new PeersFile(directory.peers()));
-    remembered = peersFile.map(PeersFile::load).orElseGet(RememberedPeers::new);
+    remembered = peersFile.map(PeersFile::load).orElse(withoutData);
     savedPeers = remembered.version();
     endpointBefore = data.flatMap(DataDirectory::endpointBefore);
     opener = new StorageOpener(config, codec, remembered);
@@ -241,7 +242,7 @@ final class ProcessNode implements NodeInstance {
     return bound;
   }
 
-  private Optional<Id> ringIdNow() {
+  Optional<Id> ringIdNow() {
     NodeStack present = stack;
     return present == null ? ringId : present.ringId().or(() -> ringId);
   }

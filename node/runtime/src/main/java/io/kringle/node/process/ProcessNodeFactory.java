@@ -7,6 +7,8 @@ import io.kringle.node.files.Identity;
 import io.kringle.node.files.NodeSecurity;
 import io.kringle.node.files.RecordsLostException;
 import io.kringle.ring.Endpoint;
+import io.kringle.ring.Id;
+import io.kringle.ring.membership.RememberedPeers;
 import java.security.SecureRandom;
 import java.util.List;
 import java.util.Locale;
@@ -47,6 +49,11 @@ final class ProcessNodeFactory implements NodeInstance.Factory {
   private @Nullable ProcessNode last;
   private @Nullable DataDirectory directory;
 
+  /** What a node without a data directory keeps once it has moved: its id, ring and peers. */
+  private Optional<Identity> moved = Optional.empty();
+
+  private RememberedPeers movedPeers = new RememberedPeers();
+
   ProcessNodeFactory(NodeConfig config, NodeRuntime runtime) {
     this.config = config;
     this.runtime = runtime;
@@ -67,7 +74,7 @@ final class ProcessNodeFactory implements NodeInstance.Factory {
     return security().mode().name().toLowerCase(Locale.ROOT);
   }
 
-  private NodeSecurity security() {
+  NodeSecurity security() {
     NodeSecurity present = security;
     if (present == null) {
       present = new NodeSecurity(config);
@@ -92,6 +99,7 @@ final class ProcessNodeFactory implements NodeInstance.Factory {
     Identity stored =
         data.map(DataDirectory::identity)
             .map(kept -> role.persistsRecords() ? kept : kept.withIncarnation(random.nextLong()))
+            .or(() -> moved.map(kept -> kept.withIncarnation(random.nextLong())))
             .orElseGet(
                 () ->
                     new Identity(security().idWithoutData(), random.nextLong(), Optional.empty()));
@@ -108,6 +116,7 @@ final class ProcessNodeFactory implements NodeInstance.Factory {
                 assignment,
                 runtime,
                 data,
+                new RememberedPeers(movedPeers.snapshot()),
                 disk,
                 broken);
     ProcessNode instance =
@@ -119,6 +128,16 @@ final class ProcessNodeFactory implements NodeInstance.Factory {
       return begin(data, broken);
     }
     return instance;
+  }
+
+  /** Changes the id of the next instance. Only after the last one has closed. */
+  void move(Id target, Optional<String> certificate) {
+    if (directory != null) {
+      directory.move(target, certificate, random);
+    } else if (last != null) {
+      moved = Optional.of(new Identity(target, 0, last.ringIdNow()));
+      movedPeers = last.remembered;
+    }
   }
 
   @Override

@@ -195,6 +195,11 @@ final class ProcessPlatform implements Platform {
   }
 
   @Override
+  public Optional<Relocation> relocation() {
+    return Optional.of(new ProcessRelocation(config, instances));
+  }
+
+  @Override
   public Supervisor supervisor(CallQueue calls, Consumer<Mailbox> begun, Runnable restarted) {
     return new RestartingSupervisor(config, instances, calls, begun, restarted);
   }

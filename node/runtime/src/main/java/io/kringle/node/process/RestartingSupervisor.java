@@ -184,6 +184,23 @@ final class RestartingSupervisor implements Supervisor {
     }
   }
 
+  @Override
+  public CompletionStage<Void> restart(Runnable between) {
+    CompletableFuture<Void> joined = new CompletableFuture<>();
+    NodeInstance old = instance();
+    onOwnThread(
+        () -> {
+          if (!stopping && old == current) {
+            calls.disconnect();
+            old.close();
+            between.run();
+            restart();
+          }
+          joined.complete(null);
+        });
+    return joined;
+  }
+
   /** Restarts in the seeds' ring, because the node has abandoned its own. */
   private void changeRing(NodeInstance old) {
     if (stopping || old != current) {

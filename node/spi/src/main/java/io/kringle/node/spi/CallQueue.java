@@ -295,6 +295,11 @@ public final class CallQueue {
                 KringleException.Kind.OUTCOME_UNKNOWN, "the node failed and is restarting"));
   }
 
+  /** Makes further calls wait for the next stack, and lets the calls in progress finish. */
+  public void hold() {
+    node = null;
+  }
+
   /** Fails all pending and future calls. */
   public void close() {
     closed = true;

@@ -1,0 +1,88 @@
+package io.kringle.cli;
+
+import static io.kringle.testkit.Await.await;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import io.kringle.Kringle;
+import io.kringle.Lease;
+import io.kringle.ring.Id;
+import io.kringle.ring.placement.EvenIds;
+import io.kringle.spi.MoveService;
+import io.kringle.testkit.Await;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.PrintStream;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CopyOnWriteArrayList;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.Isolated;
+
+/** The command moves an embedded node that has neither seeds nor a data directory. */
+@Isolated("it looks at what commands print")
+class RebalanceTest {
+
+  private static Kringle startAt(double offset, Kringle founder) {
+    Id id = EvenIds.at(Id.ofHex(founder.id()).fraction() + offset, Id.ofKey("node " + offset));
+    return Kringle.builder().seeds(founder.endpoint()).set("id", id.toString()).startAndWait();
+  }
+
+  private static String run(Kringle node, String line) {
+    PrintStream original = System.out;
+    ByteArrayOutputStream printed = new ByteArrayOutputStream();
+    StringWriter err = new StringWriter();
+    System.setOut(new PrintStream(printed, true, UTF_8));
+    try {
+      PrintWriter writer = new PrintWriter(err, true);
+      String whole = line + " --node " + node.httpEndpoint().orElseThrow();
+      assertThat(Main.line(writer, writer).execute(whole.split(" "))).as("%s", err).isZero();
+      return printed.toString(UTF_8);
+    } finally {
+      System.setOut(original);
+    }
+  }
+
+  @Test
+  void theApplicationCarriesOnWhenItsNodeMovesInARingOfThree() throws IOException {
+    try (Kringle mover = Kringle.builder().name("mover").http("127.0.0.1:0").startAndWait();
+        Kringle second = startAt(0.1, mover);
+        Kringle third = startAt(0.1 + 1 / 3.0, mover)) {
+      List<String> seen = new CopyOnWriteArrayList<>();
+      mover.store().put("kept", "value").await();
+      mover.store().watch("watched", change -> seen.add("watch")).await();
+      mover.topics().subscribe("news", message -> seen.add("topic")).await();
+      mover.tasks().queue("jobs", String.class).work(task -> seen.add("task"));
+      mover.members().listen(change -> seen.add(change.member().id()));
+      Lease lease = mover.leases().acquire("mine", Duration.ofHours(1), Await.LIMIT).await();
+      await().until(() -> !run(mover, "rebalance").contains("problem:"));
+      assertThat(run(mover, "rebalance"))
+          .contains("mover", "each record has only 2 replicas", "after 1 move: a node leads up");
+      JsonNode move = new ObjectMapper().readTree(run(mover, "rebalance --json")).at("/moves/0");
+      assertThat(move.path("from").asText()).isEqualTo(mover.id());
+      String target = move.path("to").asText();
+
+      MoveService moves = second.feature(MoveService.class);
+      Lease otherMove = third.leases().acquire(MoveService.LEASE, Await.LIMIT, Await.LIMIT).await();
+      moves.start(mover.id(), target, Optional.empty(), Await.LIMIT).await();
+      await().until(() -> moves.status(mover.id()).await().detail().contains("another node"));
+      otherMove.release().await();
+
+      assertThat(run(mover, "rebalance --apply")).startsWith("balanced: a node leads up to 1.00");
+
+      assertThat(mover.id()).isEqualTo(target);
+      assertThat(mover.store().get("kept").await().text()).contains("value");
+      second.store().put("watched", "now").await();
+      second.topics().publish("news", "moved").await();
+      second.tasks().queue("jobs", String.class).enqueue("work").await();
+      await().until(() -> seen.containsAll(List.of("watch", "topic", "task", target)));
+      assertThat(third.leases().tryAcquire("mine", Await.LIMIT).await()).isEmpty();
+      lease.release().await();
+    }
+  }
+}
