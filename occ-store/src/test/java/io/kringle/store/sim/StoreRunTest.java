@@ -2,9 +2,15 @@ package io.kringle.store.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.kringle.node.Schemas;
 import io.kringle.replication.messages.ElectionMessage.VoteReply;
+import io.kringle.replication.messages.RecordMessage.KeyPage;
+import io.kringle.ring.Bytes;
+import io.kringle.ring.Codec;
 import io.kringle.ring.Message;
 import io.kringle.ring.Peer;
+import io.kringle.ring.wire.KryoCodec;
+import io.kringle.routing.messages.RoutingMessage.Reply;
 import io.kringle.sim.WorldFilter;
 import io.kringle.sim.faults.FaultKind;
 import io.kringle.sim.workload.Measurements;
@@ -15,6 +21,7 @@ import io.kringle.sim.workload.WorkloadOption;
 import io.kringle.testkit.ForwardingWorld;
 import io.kringle.testkit.TestSize;
 import java.util.EnumSet;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import org.junit.jupiter.api.Tag;
@@ -159,6 +166,32 @@ class StoreRunTest {
               }
             };
     assertFound(lenient, 50);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"omits keys, not linearizable", "miscounts, the count of"})
+  void aLeaderThatGetsScansWrongIsFound(String bug, String violation) {
+    Codec codec = new KryoCodec(Schemas.all());
+    WorldFilter wrong =
+        (self, world, node) ->
+            new ForwardingWorld(world) {
+              @Override
+              public boolean send(Peer to, Message message) {
+                if (message instanceof Reply reply
+                    && codec.decode(reply.body().array()) instanceof KeyPage page) {
+                  KeyPage forged =
+                      bug.equals("miscounts")
+                          ? new KeyPage(page.records(), page.count() + 1, page.end(), page.next())
+                          : new KeyPage(List.of(), page.count(), page.end(), page.next());
+                  return super.send(
+                      to,
+                      new Reply(reply.request(), reply.acked(), Bytes.of(codec.encode(forged))));
+                }
+                return super.send(to, message);
+              }
+            };
+    RunConfig config = RunConfig.of(1, Set.of()).with(WorkloadOption.SECONDS, 5).with(wrong);
+    assertThat(new StoreRun(config).run().violation().orElseThrow()).contains(violation);
   }
 
   private static VoteReply granted(VoteReply reply) {

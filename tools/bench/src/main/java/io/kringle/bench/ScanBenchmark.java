@@ -16,12 +16,13 @@ import java.util.stream.LongStream;
 
 /**
  * Measures whether reading 10 keys by prefix gets slower as other keys are added, on a ring of
- * three processes. It times a scan, and a prefix watch until it is current. The other keys sort on
- * both sides of the prefix. Exits with code 1 if a median exceeds twice that of the first size.
+ * three processes. It times a scan, a prefix watch until it is current, and one count of all keys.
+ * The other keys sort on both sides of the prefix. Exits with code 1 if a median exceeds twice that
+ * of the first size.
  */
 public final class ScanBenchmark {
   private static final String DEFAULTS =
-      "--durability memory,os --others 1000,1000000 --warm-up-millis 8000 --millis 2000";
+      "--durability memory,os --others 1000,1000000 --warm-up-millis 20000 --millis 2000";
   private static final String PREFIX = "user/42/";
   private static final int MATCHES = 10;
   private static final int BATCH = 2_000;
@@ -64,6 +65,9 @@ public final class ScanBenchmark {
       medianMillis(() -> scan() + watch(), warmUp);
       double scan = medianMillis(this::scan, options.millis("millis"));
       double watch = medianMillis(this::watch, options.millis("millis"));
+      long begin = System.nanoTime();
+      long all = store.count("").await();
+      double count = (System.nanoTime() - begin) / 1e6;
       if (stored == 0) {
         firstScan = scan;
         firstWatch = watch;
@@ -74,6 +78,7 @@ public final class ScanBenchmark {
               .add("what=scan durability=%s others=%d", durability, others)
               .add("scan-ms=%.3f scan-ratio=%.2f", scan, scan / firstScan)
               .add("watch-ms=%.3f watch-ratio=%.2f", watch, watch / firstWatch)
+              .add("counted=%d count-ms=%.0f", all, count)
               .printVerdict(scan <= MAX_RATIO * firstScan && watch <= MAX_RATIO * firstWatch);
     }
     return holds;
