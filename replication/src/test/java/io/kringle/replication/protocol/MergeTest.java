@@ -116,6 +116,24 @@ final class MergeTest {
     awaitOneArcEach(cluster);
   }
 
+  /** Each attempt holds back writes for a second, and none succeeds at this distance. */
+  @Test
+  void mergesThatTimeOutAreRetriedRarely() {
+    long oneWay = Duration.ofMillis(350).toNanos();
+    Cluster cluster = new Cluster(43, SOON, (from, to) -> oneWay);
+    cluster.grow(3);
+    cluster.run(Duration.ofMinutes(5));
+    assertThat(cluster.leaders()).as(cluster::describe).hasSizeGreaterThan(3);
+
+    int frozenSeconds = 0;
+    for (int second = 0; second < 120; second++) {
+      cluster.run(Duration.ofSeconds(1));
+      frozenSeconds += isMerging(cluster) ? 1 : 0;
+    }
+
+    assertThat(frozenSeconds).isLessThan(12);
+  }
+
   /** {@code -Dkringle.test.comings=1000}: so many nodes come, and as many go, in order or not. */
   @Test
   void howeverManyComeAndGoEachNodeEndsWithOneArc() {

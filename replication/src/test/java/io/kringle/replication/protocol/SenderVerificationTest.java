@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.kringle.RecoveryConsent;
 import io.kringle.WriteCondition;
 import io.kringle.replication.Recovery;
+import io.kringle.replication.ReplicationConfig;
 import io.kringle.replication.Versioned;
 import io.kringle.replication.Write;
 import io.kringle.replication.WriteOutcome;
@@ -45,7 +46,9 @@ final class SenderVerificationTest {
   private static final Peer STRANGER = new Peer(Id.ofKey("nobody"), new Endpoint("10.0.0.9", 9), 9);
   private static final long LAST_OF_LINEAGE = (1L << 32) - 1;
 
-  private final Cluster cluster = new Cluster(9);
+  /** Without merges, so that only a forgery can change an arc. */
+  private final Cluster cluster =
+      new Cluster(9, ReplicationConfig.DEFAULT.withMergeAfter(Duration.ZERO));
 
   /** What is forged of a replica's arc. */
   private enum Forgery {

@@ -31,6 +31,7 @@ final class MergeAttempt {
   private long prepared;
   private boolean isCommitSent;
   private boolean isInFlight = true;
+  private boolean hasTimedOut;
 
   MergeAttempt(ReplicationContext node, RaftGroup left, RaftGroup right) {
     this.node = node;
@@ -44,6 +45,11 @@ final class MergeAttempt {
 
   boolean isInFlight() {
     return isInFlight;
+  }
+
+  /** Whether the attempt was rolled back because a member responded too slowly. */
+  boolean hasTimedOut() {
+    return hasTimedOut;
   }
 
   void begin() {
@@ -72,6 +78,7 @@ final class MergeAttempt {
       decide();
     } else if (isPrepared && node.world.now() - since > TIMEOUT_NANOS) {
       isInFlight = false;
+      hasTimedOut = true;
       leading(right).change(new Entry.RollbackMerge(rightTerm));
       awaitRollback(right.replica.log.last());
     } else {

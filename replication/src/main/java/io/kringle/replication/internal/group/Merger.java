@@ -9,6 +9,7 @@ import io.kringle.replication.internal.leading.Neighbourhood;
 import io.kringle.replication.messages.Configuration;
 import io.kringle.replication.messages.RecoveryFence;
 import io.kringle.ring.Arc;
+import io.kringle.ring.BackOff;
 import io.kringle.ring.Peer;
 import io.kringle.ring.RingListener;
 import java.time.Duration;
@@ -29,6 +30,11 @@ public final class Merger implements RingListener {
   /** How long arcs must be stable if no neighbour has departed recently. */
   private static final Duration PROMPT_DELAY = Duration.ofSeconds(1);
 
+  /** Writes wait during an attempt, so one that times out is retried after a growing pause. */
+  private static final Duration FIRST_RETRY_DELAY = Duration.ofSeconds(2);
+
+  private static final Duration MAX_RETRY_DELAY = Duration.ofHours(1);
+
   /** An upper bound on the generations that a merge uses. */
   private static final int MAX_CHANGES = 8;
 
@@ -36,6 +42,8 @@ public final class Merger implements RingListener {
   private final RaftGroups groups;
   private Optional<MergeAttempt> inFlight = Optional.empty();
   private OptionalLong departedAt = OptionalLong.empty();
+  private Duration retryDelay = FIRST_RETRY_DELAY;
+  private boolean isPaused;
 
   public Merger(ReplicationContext node, RaftGroups groups) {
     this.node = node;
@@ -48,9 +56,10 @@ public final class Merger implements RingListener {
   }
 
   public void check() {
-    inFlight = inFlight.filter(MergeAttempt::isInFlight);
+    inFlight.filter(attempt -> !attempt.isInFlight()).ifPresent(this::ended);
     boolean isReady =
         inFlight.isEmpty()
+            && !isPaused
             && !node.config.mergeAfter().isZero()
             && node.spaceLevel() == SpaceLevel.OK
             && !node.isDeparting(node.self());
@@ -65,6 +74,17 @@ public final class Merger implements RingListener {
         attempt.begin();
         return;
       }
+    }
+  }
+
+  private void ended(MergeAttempt attempt) {
+    inFlight = Optional.empty();
+    if (attempt.hasTimedOut()) {
+      isPaused = true;
+      node.world.after(retryDelay, () -> isPaused = false);
+      retryDelay = BackOff.grow(retryDelay, 2, MAX_RETRY_DELAY);
+    } else {
+      retryDelay = FIRST_RETRY_DELAY;
     }
   }
 
