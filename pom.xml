@@ -853,6 +853,14 @@
         <module>tools/browser</module>
       </modules>
     </profile>
+    <!-- The benchmarks that need other systems' libraries. See tools/bench/beside/run. -->
+    <profile>
+      <id>beside</id>
+      <modules>
+        <module>tools/bench/beside</module>
+      </modules>
+    </profile>
+
     <!-- What Maven Central requires besides the jars: sources, Javadoc and signatures. See tools/stage-release. -->
     <profile>
       <id>release</id>

@@ -99,7 +99,7 @@ launch() {
   kill_on_oom=(-XX:+DisplayVMOutputToStderr '-XX:OnOutOfMemoryError=kill -9 %p')
   case ${1:-} in
     # A node runs for long and uses the optimizing compiler, which finishes in a third of the time if it inlines only
-    # small methods (docs/benchmarks.md#warm-up). Records are in RocksDB, off the heap.
+    # small methods (docs/internals/performance.md#warm-up). Records are in RocksDB, off the heap.
     node) options+=(-Xmx512m -XX:FreqInlineSize=60 "${kill_on_oom[@]}") ;;
     # The demo ends before the optimizing compiler pays off.
     demo) options+=(-Xmx512m -XX:TieredStopAtLevel=1 "${kill_on_oom[@]}") ;;

@@ -13,11 +13,11 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Isolated;
 
 /**
- * The marks of topics on large rings (docs/benchmarks.md) in a size that fits a build: 300 nodes
- * instead of 5 000, and drawn latencies instead of measured ones. How slow a tree is depends on
- * where its root and the first 16 children happen to be: single trees of such rings had a stretch
- * of 1.28 to 2.21. So it is the mean of eight that is looked at; those of four rings were 1.58 to
- * 1.72.
+ * The marks of topics on large rings (docs/internals/performance.md) in a size that fits a build:
+ * 300 nodes instead of 5 000, and drawn latencies instead of measured ones. How slow a tree is
+ * depends on where its root and the first 16 children happen to be: single trees of such rings had
+ * a stretch of 1.28 to 2.21. So it is the mean of eight that is looked at; those of four rings were
+ * 1.58 to 1.72.
  */
 @Tag("long")
 @Isolated("its rings fill the heap")

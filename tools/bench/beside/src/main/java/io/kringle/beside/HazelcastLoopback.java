@@ -4,11 +4,11 @@ import com.hazelcast.config.Config;
 import com.hazelcast.config.JoinConfig;
 
 /** Configures the Hazelcast nodes of a benchmark to use only the loopback interface. */
-final class HazelcastLoopback {
+public final class HazelcastLoopback {
   private HazelcastLoopback() {}
 
-  /** Of a member that joins the one at {@code address}, if that is not empty. */
-  static Config config(String address) {
+  /** Configures a member, which joins the one at {@code address} if that is not empty. */
+  public static Config config(String address) {
     Config config = new Config();
     config.setProperty("hazelcast.logging.type", "none");
     config.setProperty("hazelcast.phone.home.enabled", "false");

@@ -1,0 +1,94 @@
+package io.kringle.beside.compare;
+
+import io.kringle.Durability;
+import io.kringle.Kringle;
+import io.kringle.KringleBuilder;
+import io.kringle.KringleStore;
+import io.kringle.KringleTopics;
+import io.kringle.NodeInfo;
+import io.kringle.ScanOptions;
+import io.kringle.Update;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.UnaryOperator;
+
+/** Measures Kringle through the default Java API of an embedded node, with default node ids. */
+record KringleCluster(KringleStore store, KringleTopics topics) implements Cluster {
+  KringleCluster(Kringle node) {
+    this(node.store(), node.topics());
+  }
+
+  static KringleCluster start(Deployment deployment, int member, Durability durability)
+      throws IOException, InterruptedException {
+    if (member == 0) {
+      deployment.startOtherJvms();
+    }
+    KringleBuilder builder =
+        Kringle.builder()
+            .listen(deployment.address(member))
+            .seeds(Deployment.forAllMembers(deployment::address).split(","))
+            .expect(MEMBERS)
+            .durability(durability);
+    if (durability != Durability.MEMORY) {
+      builder.data(deployment.data(member));
+    }
+    Kringle node = builder.startAndWait();
+    Deployment.await("three replicas of each arc", () -> isReplicated(node.describe().await()));
+    Deliveries deliveries = deployment.deliveries(member);
+    node.topics().subscribe(TOPIC, message -> deliveries.accept(message.payload())).await();
+    return new KringleCluster(node);
+  }
+
+  private static boolean isReplicated(NodeInfo node) {
+    return node.arcs().size() >= MEMBERS
+        && node.arcs().stream().allMatch(arc -> arc.members().size() == MEMBERS);
+  }
+
+  @Override
+  public String version() {
+    return "Kringle " + System.getProperty("bench.version");
+  }
+
+  @Override
+  public CompletionStage<byte[]> get(String key) {
+    return store.get(key).thenApply(entry -> entry.value().orElse(null));
+  }
+
+  @Override
+  public CompletionStage<?> put(String key, byte[] value) {
+    return store.put(key, value);
+  }
+
+  @Override
+  public CompletionStage<?> update(String key, UnaryOperator<byte[]> change) {
+    return store.update(key, old -> Update.set(change.apply(old.orElseThrow())));
+  }
+
+  @Override
+  public CompletionStage<List<byte[]>> scan(String prefix, String from, int limit) {
+    return scan(new ScanOptions(prefix, from, Optional.empty(), limit), new ArrayList<>());
+  }
+
+  /** Continues after a page that is shorter than its limit. */
+  private CompletionStage<List<byte[]>> scan(ScanOptions options, List<byte[]> values) {
+    return store
+        .scan(options)
+        .thenCompose(
+            page -> {
+              page.entries().forEach(entry -> values.add(entry.value().orElseThrow()));
+              int missing = options.limit() - page.entries().size();
+              return missing == 0 || page.next().isEmpty()
+                  ? CompletableFuture.completedFuture(values)
+                  : scan(options.withAfter(page.next()).withLimit(missing), values);
+            });
+  }
+
+  @Override
+  public CompletionStage<?> publish(byte[] message) {
+    return topics.publish(TOPIC, message);
+  }
+}

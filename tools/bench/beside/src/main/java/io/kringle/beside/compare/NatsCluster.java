@@ -1,0 +1,160 @@
+package io.kringle.beside.compare;
+
+import io.nats.client.Connection;
+import io.nats.client.Dispatcher;
+import io.nats.client.ErrorListener;
+import io.nats.client.JetStream;
+import io.nats.client.JetStreamApiException;
+import io.nats.client.JetStreamManagement;
+import io.nats.client.JetStreamOptions;
+import io.nats.client.JetStreamSubscription;
+import io.nats.client.MessageHandler;
+import io.nats.client.Nats;
+import io.nats.client.Options;
+import io.nats.client.PublishOptions;
+import io.nats.client.PushSubscribeOptions;
+import io.nats.client.api.KeyValueConfiguration;
+import io.nats.client.api.MessageInfo;
+import io.nats.client.api.PublishAck;
+import io.nats.client.api.StorageType;
+import io.nats.client.api.StreamConfiguration;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.UnaryOperator;
+
+/**
+ * Measures three NATS servers with a stream and a key-value bucket, each in memory with three
+ * replicas. The client's key-value API blocks, so this class sends its requests asynchronously.
+ */
+final class NatsCluster implements Cluster {
+  private static final String BUCKET = "records";
+  private static final String BUCKET_STREAM = "KV_" + BUCKET;
+  private static final String SUBJECTS = "$KV." + BUCKET + ".";
+
+  /** The error codes of a write whose expected revision is outdated. */
+  private static final Set<Integer> CONFLICTS = Set.of(10071, 10164);
+
+  private final List<Connection> connections = new ArrayList<>();
+  private final Connection reads;
+  private final JetStream writes;
+  private final JetStream topic;
+
+  NatsCluster(Deployment deployment) throws Exception {
+    String routes = Deployment.forAllMembers(i -> "nats://" + deployment.peerAddress(i));
+    for (int member = 0; member < MEMBERS; member++) {
+      deployment.startServer(
+          member,
+          "-js -sd . -n %d -a 127.0.0.1 -p %s --cluster_name bench --cluster nats://%s --routes %s"
+              .formatted(member, deployment.port(member), deployment.peerAddress(member), routes));
+    }
+    for (int member = 0; member < MEMBERS; member++) {
+      connections.add(connect(deployment, member));
+    }
+    // A request that arrives before the servers have a leader gets no response.
+    JetStreamOptions impatient =
+        JetStreamOptions.builder().requestTimeout(Duration.ofMillis(500)).build();
+    JetStreamManagement streams = connections.get(0).jetStreamManagement(impatient);
+    StreamConfiguration.Builder stream = StreamConfiguration.builder().name(TOPIC).subjects(TOPIC);
+    // The default retention of Kringle's topics.
+    stream.maxMessages(10_000).storageType(StorageType.Memory).replicas(MEMBERS);
+    Deployment.await("the stream", () -> streams.addStream(stream.build()));
+    KeyValueConfiguration.Builder bucket = KeyValueConfiguration.builder().name(BUCKET);
+    bucket.storageType(StorageType.Memory).replicas(MEMBERS);
+    Deployment.await(
+        "the bucket", () -> connections.get(0).keyValueManagement().create(bucket.build()));
+
+    reads = connect(deployment, leader(streams, BUCKET_STREAM));
+    writes = reads.jetStream();
+    topic = connect(deployment, leader(streams, TOPIC)).jetStream();
+    for (int member = 0; member < MEMBERS; member++) {
+      subscribe(connections.get(member), deployment.deliveries(member));
+    }
+  }
+
+  private static Connection connect(Deployment deployment, int member) throws InterruptedException {
+    Options.Builder options = Options.builder().server(deployment.address(member));
+    // Lets concurrent requests share a write to the socket.
+    options
+        .dontForceFlushOnRequest()
+        .ignoreDiscoveredServers()
+        .errorListener(new ErrorListener() {});
+    return Deployment.await("NATS", () -> Nats.connect(options.build()));
+  }
+
+  private static int leader(JetStreamManagement streams, String name) throws InterruptedException {
+    return Deployment.await(
+        "a leader",
+        () -> Integer.valueOf(streams.getStreamInfo(name).getClusterInfo().getLeader()));
+  }
+
+  /** Creates consumers until one is on the subscriber's server, which saves each message a hop. */
+  private static void subscribe(Connection connection, Deliveries deliveries)
+      throws InterruptedException {
+    Dispatcher dispatcher = connection.createDispatcher();
+    MessageHandler handler = message -> deliveries.accept(message.getData());
+    PushSubscribeOptions ordered = PushSubscribeOptions.builder().ordered(true).build();
+    Deployment.await(
+        "a local consumer",
+        () -> {
+          JetStreamSubscription subscription =
+              connection.jetStream().subscribe(TOPIC, dispatcher, handler, false, ordered);
+          String server = subscription.getConsumerInfo().getClusterInfo().getLeader();
+          boolean local = connection.getServerInfo().getServerName().equals(server);
+          if (!local) {
+            dispatcher.unsubscribe(subscription);
+            connection.jetStreamManagement().deleteConsumer(TOPIC, subscription.getConsumerName());
+          }
+          return local;
+        });
+  }
+
+  @Override
+  public String version() {
+    return "NATS " + reads.getServerInfo().getVersion();
+  }
+
+  @Override
+  public CompletionStage<byte[]> get(String key) {
+    return read(key).thenApply(MessageInfo::getData);
+  }
+
+  private CompletionStage<MessageInfo> read(String key) {
+    return reads
+        .request("$JS.API.DIRECT.GET." + BUCKET_STREAM + "." + SUBJECTS + key, null)
+        .thenApply(response -> new MessageInfo(response, BUCKET_STREAM, true));
+  }
+
+  @Override
+  public CompletionStage<?> put(String key, byte[] value) {
+    return writes.publishAsync(SUBJECTS + key, value);
+  }
+
+  @Override
+  public CompletionStage<PublishAck> update(String key, UnaryOperator<byte[]> change) {
+    return read(key)
+        .thenCompose(
+            old ->
+                writes.publishAsync(
+                    SUBJECTS + key,
+                    change.apply(old.getData()),
+                    PublishOptions.builder().expectedLastSubjectSequence(old.getSeq()).build()))
+        .exceptionallyCompose(
+            failure ->
+                isConflict(failure) ? update(key, change) : CompletableFuture.failedStage(failure));
+  }
+
+  private static boolean isConflict(Throwable failure) {
+    return failure instanceof JetStreamApiException rejected
+        ? CONFLICTS.contains(rejected.getApiErrorCode())
+        : failure != null && isConflict(failure.getCause());
+  }
+
+  @Override
+  public CompletionStage<?> publish(byte[] message) {
+    return topic.publishAsync(TOPIC, message);
+  }
+}

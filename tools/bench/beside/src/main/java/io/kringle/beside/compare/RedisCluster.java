@@ -1,0 +1,139 @@
+package io.kringle.beside.compare;
+
+import io.lettuce.core.RedisClient;
+import io.lettuce.core.RedisURI;
+import io.lettuce.core.ScriptOutputType;
+import io.lettuce.core.api.async.RedisAsyncCommands;
+import io.lettuce.core.codec.ByteArrayCodec;
+import io.lettuce.core.codec.RedisCodec;
+import io.lettuce.core.codec.StringCodec;
+import io.lettuce.core.pubsub.RedisPubSubAdapter;
+import java.nio.file.Files;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.UnaryOperator;
+
+/**
+ * Measures a Redis primary with two replicas and no persistence, through Lettuce. Writes are
+ * pipelined on one connection, and concurrent writes share one {@code WAIT} for a replica.
+ */
+final class RedisCluster implements Cluster {
+  private static final String COMPARE_AND_SET =
+      "return redis.call('GET', KEYS[1]) == ARGV[1] and redis.call('SET', KEYS[1], ARGV[2]) and 1"
+          + " or 0";
+
+  private final RedisAsyncCommands<String, byte[]> writes;
+
+  /** A separate connection, because {@code WAIT} delays all later commands of its own. */
+  private final RedisAsyncCommands<String, byte[]> reads;
+
+  private final String script;
+  private final String version;
+
+  /** Whether a {@code WAIT} is in flight. */
+  private boolean waiting;
+
+  /** Completes when the writes since the last {@code WAIT} are replicated; null without any. */
+  private CompletableFuture<Void> batch;
+
+  RedisCluster(Deployment deployment) throws Exception {
+    for (int member = 0; member < MEMBERS; member++) {
+      Files.writeString(
+          deployment.data(member).resolve("redis.conf"),
+          "bind 127.0.0.1\nsave \"\"\nrepl-diskless-sync-delay 0\n"
+              + (member == 0 ? "" : "replicaof 127.0.0.1 " + deployment.port(0)));
+      deployment.startServer(member, "./redis.conf --port " + deployment.port(member));
+    }
+    RedisClient client = RedisClient.create();
+    RedisCodec<String, byte[]> codec = RedisCodec.of(StringCodec.UTF8, ByteArrayCodec.INSTANCE);
+    RedisURI primary = RedisURI.create("redis://" + deployment.address(0));
+    writes = Deployment.await("Redis", () -> client.connect(codec, primary)).async();
+    reads = client.connect(codec, primary).async();
+    Deployment.await(
+        "two replicas", () -> reads.info("replication").get().split("state=online").length == 3);
+    script = writes.scriptLoad(COMPARE_AND_SET).get();
+    version = reads.info("server").get().replaceAll("(?s).*redis_version:(\\S+).*", "$1");
+
+    for (int member = 0; member < MEMBERS; member++) {
+      Deliveries deliveries = deployment.deliveries(member);
+      var subscriber =
+          client.connectPubSub(codec, RedisURI.create("redis://" + deployment.address(member)));
+      subscriber.addListener(
+          new RedisPubSubAdapter<>() {
+            @Override
+            public void message(String channel, byte[] message) {
+              deliveries.accept(message);
+            }
+          });
+      subscriber.sync().subscribe(TOPIC);
+    }
+  }
+
+  @Override
+  public String version() {
+    return "Redis " + version;
+  }
+
+  @Override
+  public CompletionStage<byte[]> get(String key) {
+    return reads.get(key);
+  }
+
+  @Override
+  public CompletionStage<?> put(String key, byte[] value) {
+    return replicated(writes.set(key, value));
+  }
+
+  @Override
+  public CompletionStage<?> update(String key, UnaryOperator<byte[]> change) {
+    String[] keys = {key};
+    return get(key)
+        .thenCompose(
+            old ->
+                replicated(
+                    writes.<Boolean>evalsha(
+                        script, ScriptOutputType.BOOLEAN, keys, old, change.apply(old))))
+        .thenCompose(
+            written ->
+                written
+                    ? CompletableFuture.completedFuture(null)
+                    : update(key, change).thenApply(done -> null));
+  }
+
+  /** Delays the result of a write, which has been sent, until a later {@code WAIT} returns. */
+  private synchronized <T> CompletionStage<T> replicated(CompletionStage<T> write) {
+    if (batch == null) {
+      batch = new CompletableFuture<>();
+    }
+    CompletionStage<T> result = batch.thenCompose(replicated -> write);
+    if (!waiting) {
+      waitForBatch();
+    }
+    return result;
+  }
+
+  private synchronized void waitForBatch() {
+    CompletableFuture<Void> covered = batch;
+    batch = null;
+    waiting = covered != null;
+    if (waiting) {
+      // Without a timeout, WAIT returns only when a replica has the writes.
+      writes
+          .waitForReplication(1, 0)
+          .whenComplete(
+              (replicas, failure) -> {
+                if (failure == null) {
+                  covered.complete(null);
+                } else {
+                  covered.completeExceptionally(failure);
+                }
+                waitForBatch();
+              });
+    }
+  }
+
+  @Override
+  public CompletionStage<?> publish(byte[] message) {
+    return writes.publish(TOPIC, message);
+  }
+}

@@ -1,0 +1,148 @@
+package io.kringle.bench.report;
+
+import static java.util.stream.Collectors.joining;
+
+import io.kringle.bench.report.ComparisonResults.Row;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.OptionalDouble;
+import java.util.function.Function;
+import java.util.stream.Stream;
+
+/**
+ * Generates the charts and tables of the documents from the committed benchmark results. A table
+ * replaces the text between the comments {@code generated: NAME} and {@code end}.
+ */
+public final class ComparisonPages {
+  /** Two systems count as level within this factor, because runs differ by about as much. */
+  private static final double LEVEL = 1.2;
+
+  private final ComparisonResults results;
+
+  ComparisonPages(ComparisonResults results) {
+    this.results = results;
+  }
+
+  /** Rewrites the charts and tables in the checkout at {@code root}. */
+  public static void write(Path root) throws IOException {
+    for (Map.Entry<Path, String> file : generate(root).entrySet()) {
+      Files.writeString(file.getKey(), file.getValue());
+    }
+  }
+
+  static Map<Path, String> generate(Path root) throws IOException {
+    ComparisonResults results = ComparisonResults.read(root.resolve(ComparisonResults.COMMITTED));
+    Map<Path, String> files = new LinkedHashMap<>();
+    Path charts = root.resolve("docs/benchmarks");
+    files.put(
+        charts.resolve("throughput.svg"),
+        new SvgChart(results, "Throughput when warm (longer is better)").bars(Figure.RATES));
+    files.put(
+        charts.resolve("latency.svg"),
+        new SvgChart(results, "Median latency at low load (shorter is better)")
+            .bars(Figure.LATENCIES));
+    files.put(
+        charts.resolve("cold-start.svg"),
+        new SvgChart(results, "Puts after a cold start (higher is better)").coldStart());
+    files.put(
+        charts.resolve("ycsb.svg"),
+        new SvgChart(results, "YCSB throughput (longer is better)").bars(Figure.YCSB));
+
+    ComparisonPages pages = new ComparisonPages(results);
+    List<Figure> main =
+        Stream.of(Figure.RATES, Figure.LATENCIES, Figure.COSTS).flatMap(List::stream).toList();
+    List<Figure> all = Stream.concat(main.stream(), Figure.YCSB.stream()).toList();
+    Path readme = root.resolve("README.md");
+    files.put(readme, fill(Files.readString(readme), "verdict", pages.verdict(main)));
+    Path page = root.resolve("docs/benchmarks.md");
+    String text = fill(Files.readString(page), "verdict", pages.verdict(all));
+    text = fill(text, "costs", pages.table(Figure.COSTS));
+    files.put(page, fill(text, "conditions", pages.conditions()));
+    return files;
+  }
+
+  private static String fill(String document, String name, String content) {
+    String marker = "<!-- generated: " + name + " -->\n";
+    int start = document.indexOf(marker);
+    int end = document.indexOf("<!-- end -->", start);
+    if (start < 0 || end < 0) {
+      throw new IllegalArgumentException("a document lacks " + marker.strip() + " or its end");
+    }
+    return document.substring(0, start) + marker + content + "\n" + document.substring(end);
+  }
+
+  /** Lists, for each other system, the figures in which Kringle is better, level and worse. */
+  String verdict(List<Figure> figures) {
+    StringBuilder table = new StringBuilder();
+    if (distinct(Row::machine).contains(ComparisonResults.TRIAL)) {
+      table.append("**These figures come from a shortened trial run. Do not rely on them.**\n\n");
+    }
+    table.append("| compared with | Kringle is better | level | Kringle is worse |\n");
+    table.append("|---|---|---|---|\n");
+    for (Contender other : Contender.values()) {
+      if (other.counterpart() == other) {
+        continue;
+      }
+      List<String> better = new ArrayList<>();
+      List<String> level = new ArrayList<>();
+      List<String> worse = new ArrayList<>();
+      for (Figure figure : figures) {
+        OptionalDouble ours = figure.of(results, other.counterpart());
+        OptionalDouble theirs = figure.of(results, other);
+        if (ours.isPresent() && theirs.isPresent()) {
+          double ratio = ours.getAsDouble() / theirs.getAsDouble();
+          double factor = Math.max(ratio, 1 / ratio);
+          if (factor < LEVEL) {
+            level.add(figure.label());
+          } else {
+            ((ratio > 1) == figure.isRate() ? better : worse)
+                .add(figure.label() + " " + Figure.digits(factor) + "×");
+          }
+        }
+      }
+      table.append(row("**" + other.label + "**", Stream.of(better, level, worse), this::list));
+    }
+    return table.toString();
+  }
+
+  private String table(List<Figure> figures) {
+    StringBuilder table = new StringBuilder(row("", figures.stream(), Figure::label));
+    table.append("|---".repeat(figures.size() + 1)).append("|\n");
+    for (Contender system : Contender.values()) {
+      table.append(row(system.label, figures.stream(), figure -> cell(figure, system)));
+    }
+    return table.toString();
+  }
+
+  private String cell(Figure figure, Contender system) {
+    return figure.of(results, system).stream().mapToObj(figure::format).findFirst().orElse("–");
+  }
+
+  private String conditions() {
+    List<String> failures =
+        results.rows().stream()
+            .filter(row -> row.metric().equals("failures"))
+            .map(row -> (long) row.value() + " of " + row.system() + " in " + row.workload())
+            .toList();
+    return ("- Date: " + distinct(Row::date) + ". Machine: " + distinct(Row::machine) + ".\n")
+        + ("- Versions: " + distinct(Row::version) + ".\n")
+        + ("- Failed operations: " + (failures.isEmpty() ? "none" : list(failures)) + ".\n");
+  }
+
+  private String distinct(Function<Row, String> column) {
+    return list(results.rows().stream().map(column).distinct().toList());
+  }
+
+  private String list(List<String> items) {
+    return items.isEmpty() ? "–" : String.join(", ", items);
+  }
+
+  private static <T> String row(String name, Stream<T> columns, Function<T, String> cell) {
+    return columns.map(cell).collect(joining(" | ", "| " + name + " | ", " |\n"));
+  }
+}

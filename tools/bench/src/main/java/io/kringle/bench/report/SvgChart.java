@@ -1,0 +1,155 @@
+package io.kringle.bench.report;
+
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Locale;
+import java.util.OptionalDouble;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/**
+ * Draws benchmark results as SVG. A chart has its own background, so it stays readable on a page
+ * whose theme differs from the browser's.
+ */
+final class SvgChart {
+  private static final int WIDTH = 880;
+  private static final int ROW = 20;
+  private static final String STYLE =
+      "text{font:13px sans-serif;fill:#1f2328}.head{font-weight:bold}.end{text-anchor:end}"
+          + ".back{fill:#fff}line{stroke:#8b949e;stroke-opacity:.4}line.range{stroke:#1f2328;stroke-opacity:.7}"
+          + "@media(prefers-color-scheme:dark){text{fill:#e6edf3}.back{fill:#0d1117}"
+          + "line.range{stroke:#e6edf3}}";
+
+  private final ComparisonResults results;
+  private final String title;
+  private final StringBuilder body = new StringBuilder();
+
+  SvgChart(ComparisonResults results, String title) {
+    this.results = results;
+    this.title = title;
+    text(16, 24, "head", title);
+  }
+
+  /** Draws a panel of bars for each figure, in two columns. Each panel has its own scale. */
+  String bars(List<Figure> figures) {
+    int top = 54;
+    for (int i = 0; i < figures.size(); i += 2) {
+      int left = panel(figures.get(i), 16, top);
+      top = Math.max(left, panel(figures.get(i + 1), WIDTH / 2 + 8, top)) + 2 * ROW;
+    }
+    return finish(top - ROW);
+  }
+
+  /** Returns the position of the panel's last line. */
+  private int panel(Figure figure, int left, int top) {
+    text(left, top, "head", figure.label());
+    double max =
+        Stream.of(Contender.values())
+            .mapToDouble(each -> metric(figure, each, figure.isRate() ? "rate-max" : "p50-ms"))
+            .max()
+            .orElseThrow();
+    double scale = (figure.isRate() ? 240 : 165) / max;
+    int x = left + 116;
+    int y = top;
+    for (Contender system : Contender.values()) {
+      OptionalDouble value = figure.of(results, system);
+      if (value.isEmpty()) {
+        continue;
+      }
+      y += ROW;
+      text(x - 6, y, "end", system.label);
+      double length = value.getAsDouble() * scale;
+      add(
+          "<rect x='%d' y='%d' width='%.1f' height='14' fill='%s'/>",
+          x, y - 12, length, system.colour);
+      String label = figure.format(value.getAsDouble());
+      if (figure.isRate()) {
+        double from = x + metric(figure, system, "rate-min") * scale;
+        length = metric(figure, system, "rate-max") * scale;
+        add("<line class='range' x1='%.1f' x2='%.1f' y1='%d' y2='%3$d'/>", from, x + length, y - 5);
+      } else {
+        label += " (p99 " + Figure.digits(metric(figure, system, "p99-ms")) + ")";
+      }
+      text(x + length + 6, y, "", label);
+    }
+    return y;
+  }
+
+  /** Returns another metric of a figure's workload, or 0 if the system did not run it. */
+  private double metric(Figure figure, Contender system, String metric) {
+    return results.value(system, figure.workload(), metric).orElse(0);
+  }
+
+  /** Draws a line for each system through its rates in the windows after a cold start. */
+  String coldStart() {
+    List<double[]> lines = Stream.of(Contender.values()).map(this::windows).toList();
+    int windows = lines.stream().mapToInt(line -> line.length).max().orElseThrow();
+    double max = lines.stream().flatMapToDouble(Arrays::stream).max().orElse(1);
+    double step = Figure.round(max / 5, 1).doubleValue();
+    int steps = (int) Math.ceil(max / step);
+    double scale = 240 / (steps * step);
+    for (int i = 0; i <= steps; i++) {
+      double y = 290 - i * step * scale;
+      add("<line x1='76' x2='710' y1='%.1f' y2='%1$.1f'/>", y);
+      text(70, y + 4, "end", Figure.PUTS.format(i * step));
+    }
+    double width = 634.0 / windows;
+    for (int i = 0; i < windows; i++) {
+      text(76 + (i + 0.5) * width - 24, 310, "", 10 * i + "–" + 10 * (i + 1) + " s");
+    }
+    int legend = 40;
+    for (Contender system : Contender.values()) {
+      double[] rates = windows(system);
+      List<String> points = new ArrayList<>();
+      for (int i = 0; i < rates.length; i++) {
+        double x = 76 + (i + 0.5) * width;
+        double y = 290 - rates[i] * scale;
+        add("<circle cx='%.1f' cy='%.1f' r='3.5' fill='%s'/>", x, y, system.colour);
+        points.add(String.format(Locale.ROOT, "%.1f,%.1f", x, y));
+      }
+      add(
+          "<polyline points='%s' fill='none' stroke='%s' stroke-width='2'/>",
+          String.join(" ", points), system.colour);
+      legend += ROW;
+      add("<circle cx='736' cy='%d' r='5' fill='%s'/>", legend - 4, system.colour);
+      text(748, legend, "", system.label);
+    }
+    return finish(326);
+  }
+
+  private double[] windows(Contender system) {
+    return IntStream.iterate(1, window -> window + 1)
+        .mapToObj(window -> results.value(system, "cold", "rate-" + window))
+        .takeWhile(OptionalDouble::isPresent)
+        .mapToDouble(OptionalDouble::getAsDouble)
+        .toArray();
+  }
+
+  private void text(double x, double y, String style, String text) {
+    add("<text x='%.1f' y='%.1f' class='%s'>%s</text>", x, y, style, text);
+  }
+
+  // Justification: all callers pass a literal, and the annotation that says so is not a dependency.
+  @SuppressWarnings("AnnotateFormatMethod")
+  private void add(String format, Object... arguments) {
+    body.append(String.format(Locale.ROOT, format, arguments)).append('\n');
+  }
+
+  private String finish(int height) {
+    return String.format(
+        Locale.ROOT,
+        """
+        <svg xmlns='http://www.w3.org/2000/svg' width='%d' height='%d' viewBox='0 0 %1$d %2$d'>
+        <title>%s</title>
+        <style>%s</style>
+        <rect class='back' width='%1$d' height='%2$d' rx='6'/>
+        %s</svg>
+        """,
+        WIDTH,
+        height,
+        title,
+        STYLE,
+        body);
+  }
+}
