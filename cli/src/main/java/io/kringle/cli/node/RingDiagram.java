@@ -1,5 +1,6 @@
 package io.kringle.cli.node;
 
+import java.util.Optional;
 import io.kringle.cli.support.LineWrapper;
 import io.kringle.cli.support.Plural;
 import io.kringle.http.model.RingJson;
@@ -58,7 +59,7 @@ public final class RingDiagram {
         Id.ofHex(node.id()),
         node.endpoint(),
         arc,
-        profile(node.name(), node.state(), node.version(), node.tags()));
+        profile(node.name(), node.state(), node.version(), node.zone(), node.tags()));
   }
 
   private static String lines(String symbol, Node node) {
@@ -79,12 +80,13 @@ public final class RingDiagram {
 
   private static String lines(RingJson.Absent node) {
     return LineWrapper.lines("  ?  ", INDENT, "  ", List.of(node.id(), node.endpoint()))
-        + profile(node.name(), node.state(), node.version(), node.tags());
+        + profile(node.name(), node.state(), node.version(), node.zone(), node.tags());
   }
 
-  private static String profile(String name, String state, String version, List<String> tags) {
+  private static String profile(String name, String state, String version, Optional<String> zone, List<String> tags) {
     List<String> parts = new ArrayList<>(List.of(name, state, "version " + version));
-    tags.forEach(tag -> parts.add("[" + tag + "]"));
+    zone.ifPresent(each -> parts.add("zone " + each));
+ tags.forEach(tag -> parts.add("[" + tag + "]"));
     return LineWrapper.lines(" ".repeat(INDENT), INDENT, "  ", parts);
   }
 

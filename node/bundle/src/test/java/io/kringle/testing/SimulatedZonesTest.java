@@ -1,5 +1,6 @@
 package io.kringle.testing;
 
+import java.util.function.IntBinaryOperator;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -80,10 +81,30 @@ final class SimulatedZonesTest {
       awaitPlacement(ring);
       writeAll(ring, "before");
 
-      IntStream.range(2, 7).forEach(ring::crash);
+      ring.crash(farthestFrom(ring, 13, 14));
 
       readAll(ring, "before");
     }
+  }
+
+  /** Returns the node, other than 0 and 1, with the most nodes between it and the given two. */
+  private static int farthestFrom(SimulatedRing<Kringle> ring, int one, int other) {
+    List<Integer> order =
+        IntStream.range(0, ring.size())
+            .boxed()
+            .sorted(Comparator.comparing(node -> ring.node(node).id()))
+            .toList();
+    IntBinaryOperator distance =
+        (from, to) -> {
+          int steps = Math.abs(order.indexOf(from) - order.indexOf(to));
+          return Math.min(steps, order.size() - steps);
+        };
+    return IntStream.range(2, ring.size())
+        .boxed()
+        .max(
+            Comparator.comparing(
+                node -> Math.min(distance.applyAsInt(node, one), distance.applyAsInt(node, other))))
+        .orElseThrow();
   }
 
   @Test

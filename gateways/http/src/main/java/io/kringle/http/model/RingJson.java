@@ -35,19 +35,20 @@ public final class RingJson {
 
   /** A node that did not respond, but still has a place in the ring or in a replica group. */
   public record Absent(
-      String id, String endpoint, String name, List<String> tags, String version, String state) {
-    private static Absent of(RingMember member) {
+      String id, String endpoint, String name, List<String> tags, String version, String state, Optional<String> zone) {
+ private static Absent of(RingMember member) {
       return new Absent(
           member.id(),
           member.endpoint(),
           member.name(),
           member.tags(),
           member.version(),
-          stateOf(member));
-    }
+          stateOf(member),
+ Optional.of(member.zone()));
+ }
   }
 
-  /** The response of {@code GET /v1/ring}. */
+  /** The response of {@code GET /v1/ring}. A client or an older node reports no {@code zone}. */
   public record Node(
       String id,
       String endpoint,
@@ -66,7 +67,8 @@ public final class RingJson {
       OptionalLong storedBytes,
       OptionalLong freeDiskBytes,
       Optional<Instant> certificateExpiry,
-      boolean client) {
+      boolean client,
+ Optional<String> zone) {
     public static Node of(NodeInfo node) {
       return new Node(
           node.id(),
@@ -86,7 +88,8 @@ public final class RingJson {
           node.vitals().storedBytes(),
           node.vitals().freeDiskBytes(),
           node.vitals().certificateExpiry(),
-          node.isClient());
+          node.isClient(),
+ Optional.of(node.member().zone()).filter(zone -> !node.isClient()));
     }
   }
 
