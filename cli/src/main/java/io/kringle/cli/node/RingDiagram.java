@@ -1,6 +1,5 @@
 package io.kringle.cli.node;
 
-import java.util.Optional;
 import io.kringle.cli.support.LineWrapper;
 import io.kringle.cli.support.Plural;
 import io.kringle.http.model.RingJson;
@@ -11,6 +10,7 @@ import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 
 /**
  * Draws the ring as text: a circle, then the nodes, then the arcs. The circle runs clockwise from
@@ -83,10 +83,11 @@ public final class RingDiagram {
         + profile(node.name(), node.state(), node.version(), node.zone(), node.tags());
   }
 
-  private static String profile(String name, String state, String version, Optional<String> zone, List<String> tags) {
+  private static String profile(
+      String name, String state, String version, Optional<String> zone, List<String> tags) {
     List<String> parts = new ArrayList<>(List.of(name, state, "version " + version));
     zone.ifPresent(each -> parts.add("zone " + each));
- tags.forEach(tag -> parts.add("[" + tag + "]"));
+    tags.forEach(tag -> parts.add("[" + tag + "]"));
     return LineWrapper.lines(" ".repeat(INDENT), INDENT, "  ", parts);
   }
 

@@ -35,8 +35,14 @@ public final class RingJson {
 
   /** A node that did not respond, but still has a place in the ring or in a replica group. */
   public record Absent(
-      String id, String endpoint, String name, List<String> tags, String version, String state, Optional<String> zone) {
- private static Absent of(RingMember member) {
+      String id,
+      String endpoint,
+      String name,
+      List<String> tags,
+      String version,
+      String state,
+      Optional<String> zone) {
+    private static Absent of(RingMember member) {
       return new Absent(
           member.id(),
           member.endpoint(),
@@ -44,8 +50,8 @@ public final class RingJson {
           member.tags(),
           member.version(),
           stateOf(member),
- Optional.of(member.zone()));
- }
+          Optional.of(member.zone()));
+    }
   }
 
   /** The response of {@code GET /v1/ring}. A client or an older node reports no {@code zone}. */
@@ -68,7 +74,7 @@ public final class RingJson {
       OptionalLong freeDiskBytes,
       Optional<Instant> certificateExpiry,
       boolean client,
- Optional<String> zone) {
+      Optional<String> zone) {
     public static Node of(NodeInfo node) {
       return new Node(
           node.id(),
@@ -89,7 +95,7 @@ public final class RingJson {
           node.vitals().freeDiskBytes(),
           node.vitals().certificateExpiry(),
           node.isClient(),
- Optional.of(node.member().zone()).filter(zone -> !node.isClient()));
+          Optional.of(node.member().zone()).filter(zone -> !node.isClient()));
     }
   }
 
