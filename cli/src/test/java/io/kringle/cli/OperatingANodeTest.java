@@ -120,7 +120,8 @@ class OperatingANodeTest {
         .containsPattern(
             "oven +"
                 + node.listen()
-                + " +\\S+ +up +100% +[\\d.]+ \\w+ +[\\d.]+ [MGT]iB +\\d{4}-\\d\\d-\\d\\d\n")
+                + " +127.0.0.1 +\\S+ +up +100% +100% +[\\d.]+ \\w+ +[\\d.]+ [MGT]iB"
+                + " +\\d{4}-\\d\\d-\\d\\d\n")
         .contains("ok: 1 node, 0 problems");
     JsonNode row = JSON.readTree(atNode("status --json").out()).at("/nodes/0");
     assertThat(row.path("storedBytes").asLong()).isPositive();

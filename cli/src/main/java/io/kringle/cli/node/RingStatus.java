@@ -47,6 +47,7 @@ record RingStatus(
       String name,
       String id,
       String endpoint,
+      Optional<String> zone,
       String version,
       String state,
       Optional<Double> share,
@@ -59,6 +60,7 @@ record RingStatus(
           node.name(),
           node.id(),
           node.endpoint(),
+          node.zone(),
           node.version(),
           node.state(),
           Optional.of(RingDiagram.share(node)).filter(share -> node.active()),
@@ -73,6 +75,7 @@ record RingStatus(
           node.name(),
           node.id(),
           node.endpoint(),
+          node.zone(),
           node.version(),
           node.state(),
           Optional.empty(),
@@ -112,7 +115,18 @@ record RingStatus(
         rows,
         problems,
         warnings,
-        problems.isEmpty() ? unevenness(rows) : List.of());
+        problems.isEmpty() ? hints(rows) : List.of());
+  }
+
+  private static List<String> hints(List<Row> rows) {
+    List<String> hints = new ArrayList<>(unevenness(rows));
+    if (rows.size() > 1 && rows.stream().map(Row::zone).distinct().count() == 1) {
+      rows.get(0)
+          .zone()
+          .map("all nodes are in zone %s; to survive its loss, run nodes in three zones"::formatted)
+          .ifPresent(hints::add);
+    }
+    return hints;
   }
 
   private static List<String> unevenness(List<Row> rows) {

@@ -44,11 +44,21 @@ final class StatusCommand implements Callable<Integer> {
   static String format(RingStatus status) {
     TextTable table =
         new TextTable(
-            "NAME", "ADDRESS", "VERSION", "STATE", "LEADS", "STORES", "DATA", "FREE", "CERT UNTIL");
+            "NAME",
+            "ADDRESS",
+            "ZONE",
+            "VERSION",
+            "STATE",
+            "LEADS",
+            "STORES",
+            "DATA",
+            "FREE",
+            "CERT UNTIL");
     for (RingStatus.Row row : status.nodes()) {
       table.add(
           row.name(),
           row.endpoint(),
+          row.zone().orElse(NONE),
           row.version(),
           row.state(),
           percent(row.share()),

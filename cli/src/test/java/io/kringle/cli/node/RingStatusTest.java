@@ -9,6 +9,7 @@ import io.kringle.spi.BackupService;
 import io.kringle.spi.RestorePlan;
 import io.kringle.testing.SimulatedRing;
 import java.time.Duration;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 /** The diagnosis and the exit code follow the failures of a ring. */
@@ -81,6 +82,21 @@ class RingStatusTest {
       assertThat(StatusCommand.format(status))
           .contains("LEADS", "STORES", "hint: the nodes lead", "kringle rebalance", "ok: 9 nodes");
       assertThat(status.exitCode()).isEqualTo(Exit.DONE);
+    }
+  }
+
+  @Test
+  void aSingleZoneGetsAHintAndTwoZonesAWarning() {
+    try (SimulatedRing<Kringle> ring = SimulatedRing.builder().nodes(2).set("zone", "x").start()) {
+      assertThat(StatusCommand.format(statusAfterAWhile(ring)))
+          .containsPattern("node1:7400 +x ")
+          .contains("hint: all nodes are in zone x", "ok: 2 nodes, 0 problems, 0 warnings");
+
+      ring.add(Map.of("zone", "y"));
+
+      assertThat(StatusCommand.format(statusAfterAWhile(ring)))
+          .contains("if zone x", "ok: 3 nodes, 0 problems, 1 warning")
+          .doesNotContain("all nodes are in");
     }
   }
 }

@@ -94,6 +94,7 @@ function Nodes({ ring }) {
     { title: 'Node', cell: (node) => html`
       <${NodeName} node=${node} />${node.isLocal && html` <small class="muted">this node</small>`}
       <code class="address" title="Version ${node.version}">${node.endpoint}</code>` },
+    { title: 'Zone', kind: 'optional', cell: (node) => node.zone ?? '–' },
     { title: 'State', cell: (node) => html`<${Badge} tone=${STATE_TONES[node.state]}>${node.state}<//>` },
     { title: 'Leads', kind: 'number', cell: percent((node) => [node.arc]) },
     { title: 'Stores', kind: 'number', cell: percent((node) => node.arcs) },
