@@ -141,9 +141,11 @@ final class LeaveTest {
     try (SimulatedRing<Kringle> ring = ring(5)) {
       IntStream.range(1, 5).forEach(node -> ring.slowDisk(node, Duration.ofMillis(100)));
       KringleFuture<Void> left = ring.node(0).leave(false, Duration.ofMinutes(1));
-      ring.await(() -> !learners(ring).isEmpty(), SOON);
+      ring.await(() -> IntStream.range(1, 5).anyMatch(node -> isLearner(ring, node)), SOON);
+      int heir = IntStream.range(1, 5).filter(node -> isLearner(ring, node)).min().orElseThrow();
 
-      ring.stop(number(ring, learners(ring).get(0)));
+      ring.slowDisk(heir, Duration.ofSeconds(5));
+      ring.stop(heir);
 
       ring.get(left, LATER);
     }
@@ -151,32 +153,24 @@ final class LeaveTest {
 
   @Test
   void arcsThatHaveReplacedItDoNotTakeItBackWhileAnotherIsStuck() {
-    try (SimulatedRing<Kringle> ring = ring(7)) {
-      KringleFuture<Void> left = ring.node(0).leave(false, Duration.ofSeconds(40));
-      ring.await(() -> !learners(ring).isEmpty(), SOON);
-      ring.slowDisk(number(ring, learners(ring).get(0)), LATER);
+   try (SimulatedRing<Kringle> ring =
+        SimulatedRing.builder().nodes(3).seed(5).set("replicas", 1).start()) {
+      ring.run(Duration.ofSeconds(30));
+      ring.slowDisk(1, LATER);
+      KringleFuture<Void> left = ring.node(0).leave(false, Duration.ofSeconds(30));
 
       while (!left.toCompletableFuture().isDone()) {
-        assertThat(learners(ring)).doesNotContain(ring.node(0).id());
-        ring.run(Duration.ofMillis(50));
+        assertThat(isLearner(ring, 0)).isFalse();
+        ring.run(Duration.ofMillis(5));
       }
 
       assertThat(left.toCompletableFuture()).isCompletedExceptionally();
     }
   }
 
-  /** Returns the learners in the arcs of the first node. */
-  private static List<String> learners(SimulatedRing<Kringle> ring) {
-    return ring.get(ring.node(0).describe(), SOON).arcs().stream()
+  private static boolean isLearner(SimulatedRing<Kringle> ring, int node) {
+    return ring.get(ring.node(node).describe(), SOON).arcs().stream()
         .flatMap(arc -> arc.learners().stream())
-        .map(NodeInfo.Member::id)
-        .toList();
-  }
-
-  private static int number(SimulatedRing<Kringle> ring, String id) {
-    return IntStream.range(0, ring.size())
-        .filter(node -> ring.node(node).id().equals(id))
-        .findFirst()
-        .orElseThrow();
+        .anyMatch(learner -> learner.id().equals(ring.node(node).id()));
   }
 }
