@@ -42,7 +42,7 @@ record RebalancePlan(
         ring.nodes().stream().collect(Collectors.toMap(node -> Id.ofHex(node.id()), node -> node));
     List<Node> nodes =
         ring.nodes().stream()
-            .map(node -> new Node(Id.ofHex(node.id()), node.endpoint().split(":")[0]))
+            .map(node -> new Node(Id.ofHex(node.id()), node.zone().orElse("")))
             .toList();
     List<Move> moves =
         planner.plan(

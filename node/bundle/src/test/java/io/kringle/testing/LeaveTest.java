@@ -153,7 +153,7 @@ final class LeaveTest {
 
   @Test
   void arcsThatHaveReplacedItDoNotTakeItBackWhileAnotherIsStuck() {
-   try (SimulatedRing<Kringle> ring =
+    try (SimulatedRing<Kringle> ring =
         SimulatedRing.builder().nodes(3).seed(5).set("replicas", 1).start()) {
       ring.run(Duration.ofSeconds(30));
       ring.slowDisk(1, LATER);
