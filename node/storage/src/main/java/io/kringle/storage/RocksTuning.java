@@ -22,6 +22,7 @@ final class RocksTuning implements AutoCloseable {
   private static final long META_MEMTABLE_BYTES = 1L << 20;
   private static final int MEMTABLES = 2;
   private static final double BLOOM_BITS_PER_KEY = 10;
+  private static final double MEMTABLE_FILTER_SHARE = 0.01;
 
   /**
    * Bounds the write-ahead logs, in memtables. The metadata changes rarely; without this bound its
@@ -97,6 +98,9 @@ final class RocksTuning implements AutoCloseable {
               case LOG, RECORDS -> memtableBytes;
             })
         .setMaxWriteBufferNumber(table == Table.KEYS ? KEYS_MEMTABLES : MEMTABLES)
+        // The write of a new key first looks for its record, in vain.
+        .setMemtablePrefixBloomSizeRatio(table == Table.RECORDS ? MEMTABLE_FILTER_SHARE : 0)
+        .setMemtableWholeKeyFiltering(true)
         .setTargetFileSizeBase(memtableBytes)
         .setMaxBytesForLevelBase(MEMTABLES_PER_COMPACTION * memtableBytes)
         .setMaxCompactionBytes(MEMTABLES_PER_COMPACTION * memtableBytes)
