@@ -8,13 +8,12 @@ import io.kringle.replication.messages.StorageKeys;
 import io.kringle.replication.messages.StoredState;
 import io.kringle.ring.Arc;
 import io.kringle.ring.Bytes;
+import io.kringle.ring.Event;
 import io.kringle.ring.Id;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Maintains a node's sorted index of the keys that have a value (ADR 41). In the background, it
@@ -24,7 +23,6 @@ import org.slf4j.LoggerFactory;
  * without a record, it also has the marker {@code STALE}. Both hold after every batch.
  */
 public final class KeyIndex {
-  private static final Logger LOG = LoggerFactory.getLogger(KeyIndex.class);
 
   /** The markers are reserved keys, which sort after all others. */
   private static final String COMPLETE = Names.RESERVED + "complete";
@@ -171,13 +169,13 @@ public final class KeyIndex {
     if (node.world.now() - reportAt >= 0) {
       reportAt = node.world.now() + REPORT_NANOS;
       long percent = (reached.high() >>> Integer.SIZE) * 100 >>> Integer.SIZE;
-      LOG.info("Building the key index, at {} % of the ring; scans are slow meanwhile", percent);
+      node.world.report(Event.of("key-index-building").with("percent", percent));
     }
   }
 
   private void built() {
     if (!isComplete) {
-      LOG.info("The key index is complete");
+      node.world.report(Event.of("key-index-built"));
     }
     isComplete = true;
     isMarkedComplete = true;

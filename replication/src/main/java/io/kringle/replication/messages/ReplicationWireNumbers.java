@@ -163,7 +163,7 @@ public final class ReplicationWireNumbers {
         .addCarried(340, LedgerMessage.DescribeLedger.class)
         .addCarried(341, LedgerMessage.LedgerSummary.class)
         .add(342, Ledgers.Summary.class)
-        .add(343, RecordMessage.InKeyOrder.class)
+        .addCarried(343, RecordMessage.InKeyOrder.class)
         .addCarried(344, RecordMessage.KeyPage.class)
         .add(349, UpdateAttempt.class);
     schema.allowFromClients(
