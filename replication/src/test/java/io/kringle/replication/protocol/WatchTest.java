@@ -265,6 +265,30 @@ final class WatchTest {
   }
 
   @Test
+  void thePollsOfClosedWatchesAreNotRetried() {
+    grow(3);
+    long idle = messagesDuring(Duration.ofSeconds(3));
+    // Enough watches that the leaders, which hold 256 polls per arc, refuse the rest.
+    for (int round = 0; round < 10; round++) {
+      List<WatchObserver> observers = new ArrayList<>();
+      for (int i = 0; i < WatchClient.MAX_PREFIXES; i++) {
+        observers.add(new WatchObserver(cluster.node(0), WatchTarget.prefix("p")));
+      }
+      cluster.run(Duration.ofMillis(150));
+      observers.forEach(observer -> observer.watch.close());
+    }
+    cluster.run(Duration.ofMillis(2_500));
+
+    assertThat(messagesDuring(Duration.ofSeconds(3))).isLessThan(idle + 100);
+  }
+
+  private long messagesDuring(Duration time) {
+    long before = cluster.simulation.messages();
+    cluster.run(time);
+    return cluster.simulation.messages() - before;
+  }
+
+  @Test
   void tooManyWatchesAreRefusedUntilOthersAreClosed() {
     grow(1);
     Records records = cluster.node(0).replication.records();

@@ -17,6 +17,7 @@ import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
 /** Sends one request to the leader for its key, and retries until a reply or the deadline. */
@@ -50,6 +51,9 @@ final class ClientOperation extends Deadline {
   private final Consumer<Result<ClientMessage.Reply>> done;
 
   private ClientMessage request;
+
+  /** Whether the caller has lost interest. The operation then ends instead of retrying. */
+  BooleanSupplier isAbandoned = () -> false;
 
   /** The peers tried since the last back-off, and those still to try. */
   private final List<Id> asked = new ArrayList<>();
@@ -101,6 +105,10 @@ final class ClientOperation extends Deadline {
   /** Sends the request to the leader, or looks up the leader first. */
   private void next() {
     if (finished) {
+      return;
+    }
+    if (isAbandoned.getAsBoolean()) {
+      expire();
       return;
     }
     if (client.server.leads(id)) {

@@ -80,7 +80,12 @@ final class OpenWatch implements Watch {
     if (!isClosed) {
       long sentAt = node.world.now();
       WatchMessage.WatchRequest request = range.request(what);
-      client.execute(request.at(), request, TIMEOUT, result -> onReply(range, sentAt, result));
+      client.execute(
+          request.at(),
+          request,
+          node.deadline(TIMEOUT),
+          () -> isClosed,
+          result -> onReply(range, sentAt, result));
     }
   }
 

@@ -17,6 +17,7 @@ import io.kringle.routing.AskOptions;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
@@ -60,6 +61,16 @@ public final class OperationClient {
   /** Executes a request with a deadline on the world's clock. */
   void execute(
       Id id, ClientMessage request, long deadline, Consumer<Result<ClientMessage.Reply>> done) {
+    execute(id, request, deadline, () -> false, done);
+  }
+
+  /** Executes a request that is not retried once its caller has abandoned it. */
+  void execute(
+      Id id,
+      ClientMessage request,
+      long deadline,
+      BooleanSupplier isAbandoned,
+      Consumer<Result<ClientMessage.Reply>> done) {
     if (inFlight.size() >= MAX_OPERATIONS) {
       later(
           done,
@@ -68,7 +79,9 @@ public final class OperationClient {
               "too many operations are pending on this node; retry later"));
       return;
     }
-    begin(id, request, deadline, done).begin();
+    ClientOperation operation = begin(id, request, deadline, done);
+    operation.isAbandoned = isAbandoned;
+    operation.begin();
   }
 
   /** Replies in a later step, so that no callback runs before its call has returned. */
