@@ -29,6 +29,8 @@ class FullDiskOfProcessTest {
       JvmNode roomy = processes.start("a");
       new Web(roomy).put("/v1/kv/kept", "value");
       new Web(roomy).put("/v1/kv/dropped", "value");
+      new Web(roomy).put("/v1/kv/old/1", "value");
+      new Web(roomy).put("/v1/kv/old/2", "value");
       roomy.kill();
 
       long more = 2 * directory.toFile().getUsableSpace();
@@ -42,6 +44,7 @@ class FullDiskOfProcessTest {
       HttpResponse<String> deleted =
           Web.send(web.at("/v1/kv/dropped").method("DELETE", BodyPublishers.noBody()));
       assertThat(deleted.statusCode()).isEqualTo(204);
+      assertThat(Web.send(web.at("/v1/kv?prefix=old/").DELETE()).body()).contains("\"deleted\":2");
       HttpResponse<String> health = web.get("/healthz");
       assertThat(health.statusCode()).isEqualTo(503);
       assertThat(health.body()).contains("the disk is nearly full");
