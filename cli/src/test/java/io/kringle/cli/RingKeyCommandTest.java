@@ -316,7 +316,7 @@ class RingKeyCommandTest {
     Stream<Id> ids =
         output("ring-key", "list", "--key", key())
             .lines()
-            .map(line -> Id.ofHex(line.split("\t")[1]));
+            .map(line -> Id.ofHex(line.split("\t", -1)[1]));
     assertThat(Arrays.stream(shares(Stream.concat(ids, Stream.of(unlisted)))))
         .allMatch(share -> Math.abs(share - 0.125) < 0.002);
     Files.writeString(members, "{}");
