@@ -35,7 +35,7 @@ record RingStatus(
   private static final String DEGRADED = "degraded";
   private static final String UNAVAILABLE = "unavailable";
 
-  /** Multiples of the mean share. A ring that has only grown stays between them. */
+  /** Multiples of the mean share. A ring that has grown to 250 nodes stays between them. */
   private static final double MIN_SHARE = 0.45;
 
   private static final double MAX_SHARE = 1.7;

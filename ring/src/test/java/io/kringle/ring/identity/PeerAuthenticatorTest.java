@@ -4,9 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.kringle.ring.Endpoint;
+import io.kringle.ring.Id;
 import io.kringle.ring.identity.CertificateVerdict.Proven;
 import io.kringle.ring.identity.PeerAuthenticator.Mode;
 import io.kringle.ring.identity.RingKey.Admission;
+import io.kringle.ring.placement.EvenIds;
 import java.lang.management.ManagementFactory;
 import java.nio.ByteBuffer;
 import java.time.Duration;
@@ -137,5 +139,24 @@ class PeerAuthenticatorTest {
     double millis = (processorNanos() - before) / 1e6 / MEASURED;
     System.out.printf("a full handshake takes %.1f ms on both sides together%n", millis);
     assertThat(millis).isLessThan(200);
+  }
+
+  @Test
+  void aKeyProvesAnotherPositionOnlyInAnOpenRing() {
+    Credentials bare = Credentials.of(SigningKey.create());
+    Id moved = EvenIds.at(bare.id().fraction() + 0.5, bare.id());
+    for (Mode mode : Mode.values()) {
+      PeerAuthenticator node = new PeerAuthenticator(mode, () -> bare, InstantSource.fixed(NOW));
+      assertThat(node.provesOwn(bare.id())).isTrue();
+      assertThat(node.provesOwn(moved))
+          .as("%s", mode)
+          .isEqualTo(mode == Mode.OPEN || mode == Mode.PREFER);
+      assertThat(node.provesOwn(moved.next())).isFalse();
+    }
+    Credentials admitted = member("oven").credentials();
+    PeerAuthenticator migrating =
+        new PeerAuthenticator(Mode.PREFER, () -> admitted, InstantSource.fixed(NOW));
+    assertThat(migrating.provesOwn(EvenIds.at(admitted.id().fraction() + 0.5, admitted.id())))
+        .isFalse();
   }
 }
