@@ -31,6 +31,7 @@ final class BenchNode {
         case UPDATER -> commands = ContentionBenchmark.writers(node);
         case ECHO -> EncryptionBenchmark.serve(node);
         case SUBSCRIBER -> TopicBenchmark.subscribe(node);
+        case MANY_SUBSCRIBERS -> commands = ManyTopicsBenchmark.subscriber(node);
         case WORKER -> TaskBenchmark.work(node);
         case SUBSCRIBING_WORKER -> {
           TopicBenchmark.subscribe(node);
