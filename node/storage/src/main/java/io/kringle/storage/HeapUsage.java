@@ -24,6 +24,11 @@ final class HeapUsage {
     return (value.size() == 0 ? KEY_OVERHEAD : ROW_OVERHEAD) + key.size() + ofArray(value.size());
   }
 
+  static long ofQueues(int count) {
+    return (long) count * ROW_OVERHEAD;
+  }
+
+  /** Also fits an item in an {@link ItemQueue}. */
   static long ofLogEntry(Bytes entry) {
     return LOG_ENTRY_OVERHEAD + ofArray(entry.size());
   }

@@ -18,8 +18,10 @@ final class Tables {
 
   Tables() {
     for (Table table : Table.values()) {
-      rows.put(table, table == Table.LOG ? new LogTable() : new TreeTable());
+      rows.put(table, new TreeTable());
     }
+    rows.put(Table.LOG, new LogTable());
+    rows.put(Table.RECORDS, new RecordTable(new TreeTable()));
   }
 
   /** Returns an independent copy. */
