@@ -163,7 +163,12 @@ final class HandlerPool implements Handlers {
     @Override
     public void execute(Runnable call) {
       calls.add(call);
-      if (count.getAndIncrement() < width) {
+      if (count.getAndIncrement() >= width) {
+        return;
+      }
+      if (width == 1) {
+        workers.addAfterTurn(this::turn);
+      } else {
         workers.add(this::turn);
       }
     }

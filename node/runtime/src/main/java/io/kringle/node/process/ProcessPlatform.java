@@ -84,7 +84,7 @@ final class ProcessPlatform implements Platform {
     newPool =
         () ->
             new HandlerPool(
-                max, threads, this::onLoopAfter, new InlineHandlers(this::runOnLoop, failures));
+                max, threads, new LoopAlarm(), new InlineHandlers(this::runOnLoop, failures));
     clock = new LoopClock(addPool().inOrderUntilInterrupted("a task scheduled on KringleClock"));
     instances = new ProcessNodeFactory(config, runtime);
   }
@@ -100,9 +100,21 @@ final class ProcessPlatform implements Platform {
     }
   }
 
-  private void onLoopAfter(Duration delay, Runnable task) {
-    if (!runtime.loop().isShuttingDown()) {
-      var unused = runtime.loop().schedule(task, delay.toNanos(), TimeUnit.NANOSECONDS);
+  private final class LoopAlarm implements WorkerPool.Alarm {
+    @Override
+    public void set(Duration delay, Runnable task) {
+      if (!runtime.loop().isShuttingDown()) {
+        var unused = runtime.loop().schedule(task, delay.toNanos(), TimeUnit.NANOSECONDS);
+      }
+    }
+
+    @Override
+    public void afterTurn(Runnable task) {
+      if (runtime.loop().inEventLoop() && !runtime.loop().isShuttingDown()) {
+        runtime.loop().execute(task);
+      } else {
+        task.run();
+      }
     }
   }
 

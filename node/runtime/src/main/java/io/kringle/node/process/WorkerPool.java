@@ -51,6 +51,11 @@ final class WorkerPool {
   /** Schedules a delayed task. */
   interface Alarm {
     void set(Duration delay, Runnable task);
+
+    /** Runs a task after the current turn if called on the event loop, and otherwise now. */
+    default void afterTurn(Runnable task) {
+      task.run();
+    }
   }
 
   /**
@@ -70,6 +75,18 @@ final class WorkerPool {
 
   /** Adds a task, which must not throw. */
   void add(Runnable task) {
+    add(task, Runnable::run);
+  }
+
+  /**
+   * Adds a task that may wait for the end of the event loop's turn. One worker then takes all tasks
+   * of the turn; a worker that started earlier would run out of tasks and be woken for each.
+   */
+  void addAfterTurn(Runnable task) {
+    add(task, alarm::afterTurn);
+  }
+
+  private void add(Runnable task, Executor starter) {
     waiting.add(task);
     waitingCount.incrementAndGet();
     boolean isExpected =
@@ -77,7 +94,7 @@ final class WorkerPool {
     if (isExpected) {
       watch();
     } else {
-      addWorker();
+      addWorker(starter);
     }
   }
 
@@ -108,20 +125,24 @@ final class WorkerPool {
     watch();
   }
 
-  /** Starts one more worker, up to the maximum. */
   private void addWorker() {
+    addWorker(Runnable::run);
+  }
+
+  /** Starts one more worker, up to the maximum. */
+  private void addWorker(Executor starter) {
     int now = count.get();
     while (now < max && !count.compareAndSet(now, now + 1)) {
       now = count.get();
     }
     if (now < max) {
-      start();
+      coming.set(true);
+      starter.execute(this::start);
     }
   }
 
   /** A worker that gets no thread does not count, or all tasks would wait for it. */
   private void start() {
-    coming.set(true);
     boolean isStarted = false;
     try {
       threads.execute(this::work);

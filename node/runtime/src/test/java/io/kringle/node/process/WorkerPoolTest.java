@@ -61,6 +61,30 @@ final class WorkerPoolTest {
   }
 
   @Test
+  void theTasksOfATurnShareOneWorkerThatStartsAfterIt() {
+    Deque<Runnable> afterTurn = new ArrayDeque<>();
+    WorkerPool.Alarm loop =
+        new WorkerPool.Alarm() {
+          @Override
+          public void set(Duration delay, Runnable task) {}
+
+          @Override
+          public void afterTurn(Runnable task) {
+            afterTurn.add(task);
+          }
+        };
+    WorkerPool pool = new WorkerPool(8, Runnable::run, loop, () -> now, () -> {});
+    for (int i = 0; i < 100; i++) {
+      pool.addAfterTurn(done::incrementAndGet);
+    }
+    assertThat(done).hasValue(0);
+    assertThat(afterTurn).hasSize(1);
+    afterTurn.remove().run();
+    assertThat(done).hasValue(100);
+    assertThat(pool.count()).isZero();
+  }
+
+  @Test
   void tasksThatBlockGetTwiceAsManyWorkersEachMillisecond() {
     for (int i = 0; i < 20; i++) {
       workers.add(this::block);
