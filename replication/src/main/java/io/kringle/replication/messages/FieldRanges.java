@@ -111,4 +111,13 @@ public final class FieldRanges {
       throw new IllegalArgumentException(violation.get());
     }
   }
+
+  /** Returns the total size of the payloads of one message. */
+  public static int bytes(List<Bytes> payloads) {
+    int bytes = 0;
+    for (Bytes payload : payloads) {
+      bytes += payload.size();
+    }
+    return bytes;
+  }
 }

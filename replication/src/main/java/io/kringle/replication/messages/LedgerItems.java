@@ -26,11 +26,7 @@ public record LedgerItems(
   }
 
   public long bytes() {
-    long bytes = 0;
-    for (Bytes payload : payloads) {
-      bytes += payload.size();
-    }
-    return bytes;
+    return FieldRanges.bytes(payloads);
   }
 
   /** Returns a copy with another log index and time, for a restore. */

@@ -2,12 +2,14 @@ package io.kringle.replication.messages;
 
 import io.kringle.Retention;
 import io.kringle.replication.Ledgers;
+import io.kringle.replication.Records;
 import io.kringle.ring.Bytes;
 import io.kringle.ring.Id;
 import io.kringle.ring.Ranges;
 import io.kringle.routing.SentOnce;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 
 /** A request or reply of an operation on a ledger (a replicated append-only log). */
 public sealed interface LedgerMessage extends ClientMessage {
@@ -34,6 +36,47 @@ public sealed interface LedgerMessage extends ClientMessage {
     @Override
     public Add bornAt(long applied) {
       return new Add(ledger, ops, payloads, at, Math.max(born, applied));
+    }
+
+    /** Returns the size of the payloads. */
+    public int bytes() {
+      return FieldRanges.bytes(payloads);
+    }
+  }
+
+  /** Carries appends to several ledgers, which succeed or fail separately. Since 0.5.0. */
+  record AddAll(List<Add> adds) implements LedgerMessage, SentOnce {
+    public AddAll {
+      Ranges.within("the number of appends", adds.size(), 1, Records.MAX_BATCH);
+      adds = List.copyOf(adds);
+    }
+  }
+
+  /** For each append of an {@link AddAll}, the results of its items, or one rejection. */
+  record AddAllReply(List<List<MutationReply>> each) implements LedgerMessage, Reply {
+    public AddAllReply {
+      each = each.stream().map(List::copyOf).toList();
+    }
+
+    /** Combines the replies that the appends would get alone. */
+    public static AddAllReply of(Reply... replies) {
+      return new AddAllReply(
+          Stream.of(replies)
+              .map(
+                  one ->
+                      one instanceof RecordMessage.WriteAllReply all
+                          ? all.each()
+                          : List.of((MutationReply) one))
+              .toList());
+    }
+
+    /** Returns the reply that an append would get alone. */
+    public Reply get(int append) {
+      List<MutationReply> results = each.get(append);
+      boolean isRejection =
+          results.size() == 1
+              && !(results.get(0) instanceof Added || results.get(0) instanceof NotNext);
+      return isRejection ? results.get(0) : new RecordMessage.WriteAllReply(results);
     }
   }
 

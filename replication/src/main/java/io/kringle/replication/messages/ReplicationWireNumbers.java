@@ -165,6 +165,8 @@ public final class ReplicationWireNumbers {
         .add(342, Ledgers.Summary.class)
         .addCarried(343, RecordMessage.InKeyOrder.class)
         .addCarried(344, RecordMessage.KeyPage.class)
+        .addCarried(345, LedgerMessage.AddAll.class)
+        .addCarried(346, LedgerMessage.AddAllReply.class)
         .add(349, UpdateAttempt.class);
     schema.allowFromClients(
         ClientMessage.Locate.class,
@@ -177,6 +179,7 @@ public final class ReplicationWireNumbers {
         RecordMessage.WriteRequest.class,
         RecordMessage.WriteAll.class,
         LedgerMessage.Add.class,
+        LedgerMessage.AddAll.class,
         LedgerMessage.ReadLedger.class,
         LedgerMessage.Retain.class,
         LedgerMessage.DescribeLedger.class);

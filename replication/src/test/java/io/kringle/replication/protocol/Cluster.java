@@ -127,7 +127,7 @@ public final class Cluster {
 
     FakeRing ring;
     Replication replication;
-    private FakeRouting routing;
+    FakeRouting routing;
     private World world;
     private final Map<Long, Long> checked = new HashMap<>();
 

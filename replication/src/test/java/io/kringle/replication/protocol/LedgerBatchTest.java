@@ -14,6 +14,8 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -137,6 +139,25 @@ final class LedgerBatchTest {
     appendAll(follower(), "c");
     settle();
     assertThat(leader().disk.records()).as("the ledger, those of b, and c").isEqualTo(3);
+  }
+
+  @Test
+  void singleItemsAreTrimmedInStepsAndTheExcessIsNotServed() {
+    Retention eighty = new Retention(80, 1 << 20, Duration.ofDays(1));
+    leader()
+        .<Retention>call(
+            answer ->
+                leader().replication.ledgers().retain(LEDGER, eighty, Cluster.TIMEOUT, answer));
+    Set<Long> stored = new TreeSet<>();
+    for (long last = 2; last <= 120; last++) {
+      appendAll(follower(), "a" + last);
+      if (last > 80) {
+        stored.add(leader().disk.records() - 1L);
+        assertThat(read(follower(), 0).first()).isEqualTo(last - 79);
+      }
+    }
+    assertThat(stored).containsExactlyElementsOf(LongStream.range(80, 90).boxed().toList());
+    settle();
   }
 
   @Test

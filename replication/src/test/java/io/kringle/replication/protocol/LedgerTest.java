@@ -279,7 +279,7 @@ final class LedgerTest {
   }
 
   /** Each takes the place of the oldest. */
-  private long readsPerItem(int atATime) {
+  private long readsFor400Items(int atATime) {
     long before = leader().disk.reads();
     for (int begun = 0; begun < 400; begun += atATime) {
       List<Cluster.Answer<Appended>> answers = new ArrayList<>();
@@ -289,16 +289,17 @@ final class LedgerTest {
       cluster.run(() -> answers.stream().allMatch(Cluster.Answer::isReachable), Cluster.TIMEOUT);
       assertThat(answers).allMatch(each -> each.get() instanceof Result.Ok);
     }
-    return (leader().disk.reads() - before) / 400;
+    return leader().disk.reads() - before;
   }
 
   @Test
   void manyAtATimeCostNoMoreThanOneByOne() {
     grow(3);
     retain(new Retention(200, 100_000, Duration.ofHours(1)));
-    readsPerItem(1);
-    long oneByOne = readsPerItem(1);
-    assertThat(readsPerItem(100)).isBetween(1L, oneByOne);
+    readsFor400Items(1);
+    long oneByOne = readsFor400Items(1);
+    assertThat(oneByOne).as("the head twice, and the oldest items in steps").isLessThan(3 * 400);
+    assertThat(readsFor400Items(100)).isBetween(1L, oneByOne);
   }
 
   @Test

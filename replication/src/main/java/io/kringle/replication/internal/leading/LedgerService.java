@@ -7,6 +7,7 @@ import io.kringle.replication.internal.consensus.Replica;
 import io.kringle.replication.internal.machine.LedgerMachine;
 import io.kringle.replication.messages.ClientMessage;
 import io.kringle.replication.messages.Entry;
+import io.kringle.replication.messages.FieldRanges;
 import io.kringle.replication.messages.LedgerHead;
 import io.kringle.replication.messages.LedgerItems;
 import io.kringle.replication.messages.LedgerMessage;
@@ -50,10 +51,10 @@ final class LedgerService {
 
   /** Appends the new items in one entry; replies as {@link AppendReplies} does. */
   void add(LedgerMessage.Add add, Consumer<ClientMessage.Reply> done) {
-    int bytes = add.payloads().stream().mapToInt(Bytes::size).sum();
+
     int envelopes = ENVELOPE * (add.ops().size() - 1);
     Optional<OpenLedger> found =
-        proposals.isTooLarge(bytes + envelopes) ? Optional.empty() : find(add.ledger());
+        proposals.isTooLarge(add.bytes() + envelopes) ? Optional.empty() : find(add.ledger());
     if (found.isEmpty()) {
       done.accept(ClientMessage.NotLeader.UNKNOWN);
       return;
@@ -84,7 +85,7 @@ final class LedgerService {
       Map<OpId, Consumer<ClientMessage.Reply>> operations,
       List<Bytes> payloads) {
     long now = replica.clock.now();
-    int bytes = payloads.stream().mapToInt(Bytes::size).sum();
+    int bytes = FieldRanges.bytes(payloads);
     long first = ledger.firstToKeep(now, payloads.size(), bytes);
     List<OpId> ops = List.copyOf(operations.keySet());
     Entry entry =

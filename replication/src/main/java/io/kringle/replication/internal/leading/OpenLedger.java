@@ -1,6 +1,7 @@
 package io.kringle.replication.internal.leading;
 
 import io.kringle.Retention;
+import io.kringle.replication.internal.machine.LedgerMachine;
 import io.kringle.replication.messages.LedgerHead;
 import io.kringle.replication.messages.LedgerItems;
 import io.kringle.replication.messages.OpId;
@@ -22,11 +23,19 @@ final class OpenLedger {
   /** The maximum number of items that one entry trims, rounded up to a whole batch. */
   static final int MAX_TRIM = 1_024;
 
+  /**
+   * Appends trim single items in steps of up to this many bytes, {@link LedgerMachine#MAX_UNREAD}
+   * items, and an eighth of the retention. Replicas then read per step, not per item.
+   */
+  private static final int STEP_BYTES = 32 * 1024;
+
+  private static final int STEPS_PER_RETENTION = 8;
+
   private final LedgerReader reader;
   private final Id id;
   private final Map<OpId, Known> byOperation = new LinkedHashMap<>();
 
-  /** The batch that was last checked against the retention. */
+  /** The batch or step that was last checked against the retention. */
   private Optional<Oldest> oldest = Optional.empty();
 
   /** Applied or proposed entries trim the items before this one, so each item is checked once. */
@@ -50,7 +59,7 @@ final class OpenLedger {
 
   private record Known(long sequence, long index) {}
 
-  private record Oldest(long first, long last, long beginOfLast, long time) {}
+  private record Oldest(long first, boolean isStep, long last, long beginOfLast, long time) {}
 
   private OpenLedger(LedgerReader reader, Id id, long forgotten) {
     this.reader = reader;
@@ -126,8 +135,8 @@ final class OpenLedger {
   }
 
   /**
-   * Returns the first item to retain after these additions, counting items in flight. A batch is
-   * trimmed once its last item may be. Corrupt items are detected when they are read.
+   * Returns the first item to retain after these additions, counting items in flight. A batch or a
+   * step is trimmed once its last item may be. Corrupt items are detected when they are read.
    */
   long firstToKeep(long now, int moreItems, int moreBytes) {
     Optional<LedgerHead> found = reader.head(id);
@@ -144,7 +153,7 @@ final class OpenLedger {
     long max = first + MAX_TRIM;
     while (first <= head.last() && first < max) {
       Optional<Oldest> beyond =
-          oldest(head, first)
+          oldest(head, first, moreItems > 0)
               .filter(
                   each ->
                       last - each.last() >= bounds.items()
@@ -170,16 +179,35 @@ final class OpenLedger {
     return expiresAt;
   }
 
-  private Optional<Oldest> oldest(LedgerHead head, long first) {
-    if (oldest.filter(known -> known.first() == first).isEmpty()) {
-      oldest = reader.items(id, head, first).map(OpenLedger::numbers);
+  private Optional<Oldest> oldest(LedgerHead head, long first, boolean isStep) {
+    if (oldest.filter(known -> known.first() == first && known.isStep() == isStep).isEmpty()) {
+      oldest =
+          reader
+              .items(id, head, first)
+              .map(items -> numbers(first, isStep, isStep ? endOfStep(head, items) : items));
     }
     return oldest;
   }
 
-  private static Oldest numbers(LedgerItems items) {
+  /** Returns the last batch of the step that begins with a batch. */
+  private LedgerItems endOfStep(LedgerHead head, LedgerItems begin) {
+    Retention bounds = head.retention();
+    long maxBytes = Math.min(STEP_BYTES, bounds.bytes() / STEPS_PER_RETENTION);
+    int maxItems = Math.min(LedgerMachine.MAX_UNREAD, bounds.items() / STEPS_PER_RETENTION);
+    // The later items may be larger than the first.
+    long items = Math.min(maxItems, maxBytes / (2 * begin.bytes() + 1));
+    if (begin.ops().size() > 1 || items < 2) {
+      return begin;
+    }
+    return reader
+        .items(id, head, Math.min(begin.first() + items - 1, head.last()))
+        .filter(end -> end.begin() + end.bytes() - begin.begin() <= maxBytes)
+        .orElse(begin);
+  }
+
+  private static Oldest numbers(long first, boolean isStep, LedgerItems items) {
     int sizeOfLast = items.payloads().get(items.payloads().size() - 1).size();
     long beginOfLast = items.begin() + items.bytes() - sizeOfLast;
-    return new Oldest(items.first(), items.last(), beginOfLast, items.time());
+    return new Oldest(first, isStep, items.last(), beginOfLast, items.time());
   }
 }

@@ -25,6 +25,9 @@ import java.util.Set;
  * the head are rewritten identically.
  */
 public final class LedgerMachine {
+  /** The maximum number of items that a trim removes by number, without reading their batches. */
+  public static final int MAX_UNREAD = 32;
+
   private final WriteBuffer buffer;
   private List<Added> added = new ArrayList<>();
   private Set<Id> kept = new LinkedHashSet<>();
@@ -130,6 +133,12 @@ public final class LedgerMachine {
     List<String> gone = new ArrayList<>();
     long forgotten = index;
     long next = head.first();
+    if (end - next > 2 && end - next <= MAX_UNREAD && isStart(ledger, end - 1)) {
+      // The new head depends on the last batch alone, and removing an absent row has no effect.
+      for (; next < end - 1; next++) {
+        gone.add(StorageKeys.ofItem(ledger, next));
+      }
+    }
     while (next < end) {
       String position = StorageKeys.ofItem(ledger, next);
       WriteBuffer.Found<LedgerItems> found = buffer.find(LedgerItems.class, ledger, position);
@@ -145,6 +154,14 @@ public final class LedgerMachine {
     gone.forEach(position -> buffer.remove(ledger, position));
     buffer.put(ledger, StorageKeys.ofLedger(ledger), head.trimmed(index, next, forgotten));
     return true;
+  }
+
+  /** Whether a batch starts at an item. */
+  private boolean isStart(Id ledger, long item) {
+    return buffer
+        .find(LedgerItems.class, ledger, StorageKeys.ofItem(ledger, item))
+        .value()
+        .isPresent();
   }
 
   /** Moves the ledger changes since the last call into the arguments. */

@@ -74,6 +74,6 @@ final class AppendQueue {
   private void endTurn() {
     List<AppendLane> due = touched;
     touched = new ArrayList<>();
-    due.forEach(AppendLane::endTurn);
+    client.appends.bundle(() -> due.forEach(AppendLane::endTurn));
   }
 }

@@ -133,10 +133,7 @@ final class ClientOperation extends Deadline {
     asked.add(leader.id());
     int mine = ++attempt;
     sending(client.applied(id));
-    node.routing.ask(
-        leader,
-        request,
-        client.attemptOptions(deadline, request),
+    Consumer<Result<Message>> onResult =
         result -> {
           if (result instanceof Result.Ok<Message> ok
               && ok.value() instanceof ClientMessage.Reply r) {
@@ -147,7 +144,12 @@ final class ClientOperation extends Deadline {
           } else {
             lost(mine, leader);
           }
-        });
+        };
+    if (request instanceof LedgerMessage.Add add) {
+      client.appends.send(leader, add, deadline, onResult);
+    } else {
+      node.routing.ask(leader, request, client.attemptOptions(deadline, request), onResult);
+    }
   }
 
   /** Restamps the request with the log index, unless an earlier attempt may have had an effect. */

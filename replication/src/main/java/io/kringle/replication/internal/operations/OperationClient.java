@@ -36,6 +36,7 @@ public final class OperationClient {
   final ReplicationContext node;
   final OperationServer server;
   final LeaderCache leaders = new LeaderCache();
+  final AppendBundler appends = new AppendBundler(this);
 
   /** A finished operation is removed immediately, so a slow one delays no other. */
   final Deadlines inFlight;

@@ -78,6 +78,7 @@ public final class OperationServer {
     on(RecordMessage.WriteRequest.class, turns::write);
     on(RecordMessage.ReadAll.class, this::readAll);
     on(RecordMessage.WriteAll.class, this::writeAll);
+    on(LedgerMessage.AddAll.class, this::addAll);
     on(RecordMessage.ReadStale.class, (read, reply) -> reply.accept(staleReply(read.key())));
     on(ClientMessage.Locate.class, this::locate);
     on(ClientMessage.NeighboursRequest.class, this::neighbours);
@@ -255,6 +256,22 @@ public final class OperationServer {
     for (int i = 0; i < count; i++) {
       int position = i;
       write(all.writes().get(i), each -> replies.take(position, each));
+    }
+  }
+
+  private void addAll(LedgerMessage.AddAll all, Consumer<ClientMessage.Reply> reply) {
+    ClientMessage.Reply[] replies = new ClientMessage.Reply[all.adds().size()];
+    int[] open = {replies.length};
+    for (int i = 0; i < replies.length; i++) {
+      int position = i;
+      serve(
+          all.adds().get(i),
+          each -> {
+            replies[position] = each;
+            if (--open[0] == 0) {
+              reply.accept(LedgerMessage.AddAllReply.of(replies));
+            }
+          });
     }
   }
 
