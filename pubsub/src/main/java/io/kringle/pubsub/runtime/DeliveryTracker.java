@@ -1,24 +1,25 @@
 package io.kringle.pubsub.runtime;
 
+import java.util.Iterator;
+import java.util.LinkedHashMap;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.ConcurrentNavigableMap;
-import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.function.Supplier;
 
 /**
  * Tracks which messages of a topic a subscriber has received and acknowledged. After a restart of
  * the node, the subscription resumes at the first unacknowledged message, and no message is
  * delivered twice. The subscriber's options bound the number of tracked messages.
+ *
+ * <p>Used in steps of the node only. Other threads complete the deliveries.
  */
 final class DeliveryTracker {
-  private final ConcurrentNavigableMap<Long, CompletableFuture<Void>> unfinished =
-      new ConcurrentSkipListMap<>();
+  /** The deliveries in order, from the first that was unacknowledged at the latest delivery. */
+  private final Map<Long, CompletableFuture<?>> deliveries = new LinkedHashMap<>();
 
-  /**
-   * The number of the next message; 0 if it is not known yet. Written in steps of the node only.
-   */
-  private volatile long next;
+  /** The number of the next message; 0 if it is not known yet. */
+  private long next;
 
   boolean hasBegun() {
     return next != 0;
@@ -43,10 +44,15 @@ final class DeliveryTracker {
 
   /** Returns the highest number up to which all messages are acknowledged. */
   long settled() {
-    // Read first: a message that is acknowledged in between has a lower number.
-    long upcoming = next;
-    var lowest = unfinished.firstEntry();
-    return (lowest == null ? upcoming : Math.min(upcoming, lowest.getKey())) - 1;
+    dropAcknowledged();
+    return (deliveries.isEmpty() ? next : deliveries.keySet().iterator().next()) - 1;
+  }
+
+  private void dropAcknowledged() {
+    Iterator<CompletableFuture<?>> oldest = deliveries.values().iterator();
+    while (oldest.hasNext() && oldest.next().isDone()) {
+      oldest.remove();
+    }
   }
 
   /**
@@ -57,25 +63,16 @@ final class DeliveryTracker {
    * @param done runs once when the message is acknowledged, on any thread
    */
   void take(long sequence, Supplier<CompletionStage<?>> deliver, Runnable done) {
-    if (isPast(sequence)) {
-      CompletableFuture<Void> under = unfinished.get(sequence);
-      if (under == null) {
-        done.run();
-      } else {
-        var unused = under.thenRun(done);
-      }
-      return;
+    dropAcknowledged();
+    if (!isPast(sequence)) {
+      next = sequence + 1;
+      deliveries.put(sequence, deliver.get().toCompletableFuture());
     }
-    CompletableFuture<Void> taken = new CompletableFuture<>();
-    unfinished.put(sequence, taken);
-    next = sequence + 1;
-    deliver
-        .get()
-        .whenComplete(
-            (ok, bad) -> {
-              unfinished.remove(sequence);
-              taken.complete(null);
-              done.run();
-            });
+    CompletableFuture<?> delivery = deliveries.get(sequence);
+    if (delivery == null) {
+      done.run();
+    } else {
+      var unused = delivery.whenComplete((ok, bad) -> done.run());
+    }
   }
 }

@@ -29,6 +29,8 @@ final class TopicsPublisher {
   /** The probability of a burst of publishes. */
   private static final double BURSTS = 0.05;
 
+  private static final double DENSE_BURSTS = 0.25;
+
   private static final int MAX_IN_BURST = 12;
   private static final Duration MIN_AGAIN_DELAY = Duration.ofMillis(1);
   private static final Duration MAX_AGAIN_DELAY = Duration.ofSeconds(10);
@@ -41,13 +43,19 @@ final class TopicsPublisher {
   private final List<String> topics;
   private final TopicsChecker checker;
   private final List<BooleanSupplier> open = new ArrayList<>();
+
+  /** Whether bursts are frequent, and go to several topics. */
+  private final boolean isDense;
+
   private boolean stopped;
 
   TopicsPublisher(
       RunContext context,
       SimulatedCluster<StackNode> ring,
       List<String> topics,
-      TopicsChecker checker) {
+      TopicsChecker checker,
+      boolean isDense) {
+    this.isDense = isDense;
     this.context = context;
     this.ring = ring;
     this.topics = topics;
@@ -78,9 +86,12 @@ final class TopicsPublisher {
       if (context.random().chance(OFFERS)) {
         offer(at, topic);
       } else {
-        int count = context.random().chance(BURSTS) ? context.random().between(2, MAX_IN_BURST) : 1;
+        int count =
+            context.random().chance(isDense ? DENSE_BURSTS : BURSTS)
+                ? context.random().between(2, MAX_IN_BURST)
+                : 1;
         for (int i = 0; i < count; i++) {
-          publish(at, topic);
+          publish(at, isDense ? context.random().pick(topics) : topic);
         }
       }
     }

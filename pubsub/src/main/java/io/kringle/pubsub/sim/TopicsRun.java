@@ -6,6 +6,7 @@ import io.kringle.pubsub.TopicsConfig;
 import io.kringle.pubsub.TopicsStats;
 import io.kringle.pubsub.runtime.TopicsLayer;
 import io.kringle.ring.Codec;
+import io.kringle.ring.Id;
 import io.kringle.ring.Result;
 import io.kringle.ring.wire.KryoCodec;
 import io.kringle.sim.RunContext;
@@ -61,6 +62,9 @@ final class TopicsRun {
   private static final Duration POLL_INTERVAL = Duration.ofMillis(500);
   private static final int LAST_TRIES = 10;
 
+  /** In every fourth seed, bursts go to topics with close ids, whose appends share requests. */
+  private static final int DENSE_EVERY = 4;
+
   private final RunConfig config;
   private final TopicsSettings settings;
   private final RunContext context;
@@ -88,7 +92,8 @@ final class TopicsRun {
         new StackNodeFactory(codec, settings.stack(), config.filter(), broadcasts::listenAt);
     harness = new StackHarness(context, stack, config.nodes(), POLL_INTERVAL);
     ring = harness.ring();
-    topics = IntStream.range(0, config.get(TOPICS)).mapToObj(number -> "topic " + number).toList();
+    boolean isDense = config.seed() % DENSE_EVERY == 0;
+    topics = names(config.get(TOPICS), isDense);
     audience =
         new TopicConsumers(
             context,
@@ -97,7 +102,16 @@ final class TopicsRun {
             topics,
             settings.limited(),
             config.faults().contains(FaultKind.POISON));
-    publisher = new TopicsPublisher(context, ring, topics, checker);
+    publisher = new TopicsPublisher(context, ring, topics, checker, isDense);
+  }
+
+  private static List<String> names(int count, boolean areClose) {
+    Id first = Id.ofKey("topic 0");
+    return IntStream.iterate(0, number -> number + 1)
+        .mapToObj(number -> "topic " + number)
+        .filter(name -> !areClose || Id.ofKey(name).sharedPrefix(first) > 1)
+        .limit(count)
+        .toList();
   }
 
   RunResult run() {

@@ -2,15 +2,25 @@ package io.kringle.pubsub.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.kringle.node.Schemas;
+import io.kringle.replication.messages.LedgerMessage;
+import io.kringle.ring.Codec;
+import io.kringle.ring.Message;
+import io.kringle.ring.Peer;
+import io.kringle.ring.wire.KryoCodec;
+import io.kringle.routing.messages.RoutingMessage.Hop;
+import io.kringle.sim.WorldFilter;
 import io.kringle.sim.faults.FaultKind;
 import io.kringle.sim.workload.Measurements;
 import io.kringle.sim.workload.RunConfig;
 import io.kringle.sim.workload.RunResult;
 import io.kringle.sim.workload.SeedRuns;
 import io.kringle.sim.workload.WorkloadOption;
+import io.kringle.testkit.ForwardingWorld;
 import io.kringle.testkit.TestSize;
 import java.util.EnumSet;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -53,6 +63,27 @@ class TopicsRunTest {
     assertThat(TopicsChecker.DELIVERY_P50.of(report.measurements()))
         .isPositive()
         .isLessThan(TopicsChecker.DELIVERY_P99.of(report.measurements()));
+  }
+
+  @Test
+  void everyFourthSeedBundlesAppendsToSeveralTopics() {
+    Codec codec = new KryoCodec(Schemas.all());
+    AtomicInteger bundles = new AtomicInteger();
+    WorldFilter counting =
+        (self, world, node) ->
+            new ForwardingWorld(world) {
+              @Override
+              public boolean send(Peer to, Message message) {
+                if (message instanceof Hop hop
+                    && codec.decode(hop.body().array()) instanceof LedgerMessage.AddAll) {
+                  bundles.incrementAndGet();
+                }
+                return super.send(to, message);
+              }
+            };
+    assertThat(run(RunConfig.of(4, EnumSet.noneOf(FaultKind.class)).with(counting)).violation())
+        .isEmpty();
+    assertThat(bundles).hasValueGreaterThan(10);
   }
 
   /** What each of them has found was mended; without what mended it, it fails. */

@@ -1,10 +1,10 @@
 package io.kringle.pubsub.internal.cursor;
 
 import io.kringle.pubsub.messages.NumberedMessage;
+import io.kringle.ring.Bytes;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import org.jspecify.annotations.Nullable;
 
 /**
  * A ring buffer of a topic's latest messages, from which nodes and subscribers catch up. It is
@@ -16,13 +16,19 @@ import org.jspecify.annotations.Nullable;
 public final class RecentMessages {
   private static final int INITIAL_CAPACITY = 4;
 
+  private static final byte[] DROPPED = {};
+
   /** The number of messages that are kept regardless of their age. */
   private static final int IDLE_SIZE = 256;
 
   private final int maxMessages;
   private final int maxBytes;
 
-  private @Nullable Kept[] ring = new Kept[INITIAL_CAPACITY];
+  /** Bare arrays, since the garbage collector copies each kept object of each topic. */
+  private byte[][] payloads = new byte[INITIAL_CAPACITY][];
+
+  /** The cumulative bytes before each message. */
+  private long[] begins = new long[INITIAL_CAPACITY];
 
   private int first;
   private int size;
@@ -39,13 +45,6 @@ public final class RecentMessages {
   /** The number of invariant checks since the last full check. */
   private int checks;
 
-  /** A message and the cumulative bytes up to and including it. */
-  private record Kept(NumberedMessage message, long end) {
-    private int size() {
-      return message.payload().size();
-    }
-  }
-
   RecentMessages(int maxMessages, int maxBytes) {
     this.maxMessages = maxMessages;
     this.maxBytes = maxBytes;
@@ -53,7 +52,8 @@ public final class RecentMessages {
 
   /** Clears the buffer, which then continues after {@code sequence}. */
   void startAfter(long sequence) {
-    ring = new Kept[INITIAL_CAPACITY];
+    payloads = new byte[INITIAL_CAPACITY][];
+    begins = new long[INITIAL_CAPACITY];
     first = 0;
     size = 0;
     bytes = 0;
@@ -64,12 +64,14 @@ public final class RecentMessages {
     if (message.sequence() != base + size + 1) {
       throw new IllegalArgumentException(message.sequence() + " comes after " + (base + size));
     }
-    if (size == ring.length) {
+
+    if (size == payloads.length) {
       grow();
     }
+    payloads[index(size)] = message.payload().array();
+    begins[index(size)] = end;
     end += message.payload().size();
     bytes += message.payload().size();
-    ring[index(size)] = new Kept(message, end);
     size++;
     while (size > maxMessages || bytes > maxBytes && size > 1) {
       dropOldest();
@@ -77,22 +79,24 @@ public final class RecentMessages {
   }
 
   private int index(int offset) {
-    return (first + offset) % ring.length;
+    return (first + offset) % payloads.length;
   }
 
   private void grow() {
-    @Nullable Kept[] larger = new Kept[2 * size];
+    byte[][] larger = new byte[2 * size][];
+    long[] largerBegins = new long[2 * size];
     for (int i = 0; i < size; i++) {
-      larger[i] = ring[index(i)];
+      larger[i] = payloads[index(i)];
+      largerBegins[i] = begins[index(i)];
     }
-    ring = larger;
+    payloads = larger;
+    begins = largerBegins;
     first = 0;
   }
 
   private void dropOldest() {
-    Kept oldest = ring[first];
-    bytes -= oldest == null ? 0 : oldest.size();
-    ring[first] = null;
+    bytes = size == 1 ? 0 : end - begins[index(1)];
+    payloads[first] = DROPPED;
     first = index(1);
     size--;
     base++;
@@ -115,29 +119,36 @@ public final class RecentMessages {
     return base;
   }
 
-  private @Nullable Kept find(long sequence) {
-    boolean isKept = sequence > base && sequence <= base + size;
-    return isKept ? ring[index((int) (sequence - base - 1))] : null;
+  private boolean has(long sequence) {
+    return sequence > base && sequence <= base + size;
+  }
+
+  private int indexOf(long sequence) {
+    return index((int) (sequence - base - 1));
+  }
+
+  private NumberedMessage message(long sequence) {
+    return new NumberedMessage(sequence, Bytes.of(payloads[indexOf(sequence)]));
   }
 
   Optional<NumberedMessage> get(long sequence) {
-    return Optional.ofNullable(find(sequence)).map(Kept::message);
+    return has(sequence) ? Optional.of(message(sequence)) : Optional.empty();
   }
 
   long bytesFrom(long sequence) {
-    Kept from = find(sequence);
-    return from == null ? 0 : end - from.end() + from.size();
+    return has(sequence) ? end - begins[indexOf(sequence)] : 0;
   }
 
   /** Returns the messages after {@code sequence}: up to {@code limit} bytes, but at least one. */
   public List<NumberedMessage> after(long sequence, int limit) {
     List<NumberedMessage> found = new ArrayList<>();
     long total = 0;
-    Kept next = find(Math.max(sequence, base) + 1);
-    while (next != null && (found.isEmpty() || total + next.size() <= limit)) {
-      total += next.size();
-      found.add(next.message());
-      next = find(next.message().sequence() + 1);
+    for (long next = Math.max(sequence, base) + 1; has(next); next++) {
+      total += payloads[indexOf(next)].length;
+      if (!found.isEmpty() && total > limit) {
+        break;
+      }
+      found.add(message(next));
     }
     return found;
   }
@@ -161,13 +172,7 @@ public final class RecentMessages {
   private void count() {
     long sum = 0;
     for (long sequence = base + 1; sequence <= base + size; sequence++) {
-      Kept kept = find(sequence);
-      if (kept == null || kept.message().sequence() != sequence) {
-        throw new IllegalStateException(
-            "the buffer of a topic's recent messages has a gap: it lacks message number "
-                + sequence);
-      }
-      sum += kept.size();
+      sum += payloads[indexOf(sequence)].length;
     }
     if (bytes != sum) {
       throw new IllegalStateException(
