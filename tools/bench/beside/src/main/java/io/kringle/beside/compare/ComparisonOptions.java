@@ -36,7 +36,10 @@ record ComparisonOptions(List<Contender> systems, List<String> workloads, double
     double scale = 1;
     Path csv = ROOT.resolve(ComparisonResults.COMMITTED);
     for (int i = 0; i < words.size(); i += 2) {
-      String value = i + 1 < words.size() ? words.get(i + 1) : "";
+      if (i + 1 == words.size()) {
+        throw new IllegalArgumentException(words.get(i) + " needs a value");
+      }
+      String value = words.get(i + 1);
       switch (words.get(i)) {
         case "--systems" -> systems = value.equals("none") ? List.of() : someOf(SYSTEMS, value);
         case "--workloads" -> workloads = someOf(SystemRun.WORKLOADS, value);

@@ -57,8 +57,11 @@ public final class YcsbBinding extends DB {
       if (sharedNode == null) {
         KringleBuilder builder = Kringle.builder().client();
         for (String name : getProperties().stringPropertyNames()) {
-          if (name.startsWith("kringle.")) {
-            builder.set(name.substring("kringle.".length()), getProperties().getProperty(name));
+          String value = getProperties().getProperty(name);
+          if (name.equals("kringle.seeds")) {
+            builder.seeds(value.split(","));
+          } else if (name.startsWith("kringle.")) {
+            builder.set(name.substring("kringle.".length()), value);
           }
         }
         sharedNode = builder.startAndWait();
