@@ -117,7 +117,8 @@ final class RedisCluster implements Cluster {
     batch = null;
     waiting = covered != null;
     if (waiting) {
-      // Without a timeout, WAIT returns only when a replica has the writes.
+      // Without a timeout, WAIT returns only when a replica has the writes. It may overtake a write
+      // that another thread has just queued, which errs in Redis's favour.
       writes
           .waitForReplication(1, 0)
           .whenComplete(
