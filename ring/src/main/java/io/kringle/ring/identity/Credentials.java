@@ -107,12 +107,11 @@ public final class Credentials {
    *
    * @throws IllegalArgumentException unless it is a member's valid certificate of the same ring key
    */
-  public Credentials reissued(String admission) {
+  public Credentials reissued(String admission, Instant now) {
     List<X509Certificate> next = Certificates.ofPem(admission);
     boolean isValid =
         next.subList(1, next.size()).equals(chain.subList(1, chain.size()))
-            && issuers.check(next, new Revocations(), Instant.now())
-                instanceof CertificateVerdict.Proven
+            && issuers.check(next, new Revocations(), now) instanceof CertificateVerdict.Proven
             && !Certificates.isClient(next.get(0));
     if (!isValid) {
       throw new IllegalArgumentException(

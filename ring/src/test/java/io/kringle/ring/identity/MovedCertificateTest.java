@@ -40,7 +40,7 @@ class MovedCertificateTest {
     Credentials own = Credentials.admitted(key, current);
     Admission stranger = Admission.of(SigningKey.create().publicHalf(), Optional.empty(), "b", DAY);
 
-    assertThat(own.reissued(ring.admit(moved, now).pem()).id()).isEqualTo(TARGET);
+    assertThat(own.reissued(ring.admit(moved, now).pem(), now).id()).isEqualTo(TARGET);
     for (String pem :
         List.of(
             "no certificate",
@@ -49,7 +49,7 @@ class MovedCertificateTest {
             ring.admit(moved, now.minus(Duration.ofDays(2))).pem(),
             ring.admitClient(moved, now).pem(),
             ring.admit(stranger, now).pem())) {
-      assertThatIllegalArgumentException().isThrownBy(() -> own.reissued(pem));
+      assertThatIllegalArgumentException().isThrownBy(() -> own.reissued(pem, now));
     }
   }
 }

@@ -41,7 +41,8 @@ record ProcessRelocation(NodeConfig config, ProcessNodeFactory instances) implem
     require(
         certificate.isPresent() == certificate().isPresent(),
         "a new certificate is needed if, and only if, the node has one");
-    Optional<Credentials> next = certificate.map(pem -> own().credentials().reissued(pem));
+    Optional<Credentials> next =
+        certificate.map(pem -> own().credentials().reissued(pem, own().now()));
     require(
         next.map(shown -> shown.id().equals(target)).orElse(EvenIds.haveSameKey(current, target)),
         "its key or certificate would not prove the id " + target);
