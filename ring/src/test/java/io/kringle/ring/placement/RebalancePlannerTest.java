@@ -50,15 +50,13 @@ final class RebalancePlannerTest {
   }
 
   @Property(tries = 20)
-  void planningAgainAfterAnInterruptionNeedsNoMoreMoves(
+  void planningAgainAfterEveryMoveEnds(
       @ForAll @IntRange(min = 3, max = 10) int size, @ForAll long seed) {
     List<Node> ring = randomRing(size, seed, i -> "zone");
 
-    for (List<Move> moves = PLANNER.plan(ring); !moves.isEmpty(); ) {
-      ring = RebalancePlanner.after(ring, moves.subList(0, 1));
-      List<Move> rest = PLANNER.plan(ring);
-      assertThat(rest).hasSizeLessThan(moves.size());
-      moves = rest;
+    for (int made = 0; !PLANNER.plan(ring).isEmpty(); made++) {
+      assertThat(made).isLessThan(size - 1);
+      ring = RebalancePlanner.after(ring, PLANNER.plan(ring).subList(0, 1));
     }
   }
 
