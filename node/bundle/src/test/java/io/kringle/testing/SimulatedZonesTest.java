@@ -187,8 +187,10 @@ final class SimulatedZonesTest {
     if (ring.seed() % 2 == 1) {
       lastThird(ring).forEach(ring::crash);
     } else {
-      // Adjacent silent nodes are found dead one by one, which may outlast a request's timeout.
+      // The first requests reveal silent nodes. Adjacent ones are found dead one by one, which may
+      // outlast the timeout of those requests.
       lastThird(ring).forEach(ring::vanish);
+      IntStream.range(0, KEYS).forEach(key -> ring.node(1).store().get("key" + key));
       ring.run(Duration.ofSeconds(4));
     }
 
