@@ -23,7 +23,8 @@ public record TopicsContext(
     TopicsConfig config,
     TopicsCounters counters,
     PageFetcher pages,
-    MessageChunks chunks) {
+    MessageChunks chunks,
+    ChildSender children) {
 
   public Peer self() {
     return ring.self();

@@ -31,6 +31,7 @@ public final class TopicWireNumbers {
         .add(219, TreeMessage.TakenOver.class)
         .addCarried(220, TreeMessage.RootRedirect.class)
         .addCarried(221, TreeMessage.AskClient.class)
+        .add(222, TreeMessage.MessageBundle.class)
         .add(229, TreeMessage.Branch.class)
         .addCarried(230, RingWideMessage.BroadcastRequest.class)
         .addCarried(231, RingWideMessage.BroadcastResponse.class)

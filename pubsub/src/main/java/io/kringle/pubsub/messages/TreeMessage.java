@@ -2,6 +2,7 @@ package io.kringle.pubsub.messages;
 
 import io.kringle.AnycastOptions;
 import io.kringle.Names;
+import io.kringle.ring.Added;
 import io.kringle.ring.Bytes;
 import io.kringle.ring.Id;
 import io.kringle.ring.Message;
@@ -83,8 +84,12 @@ public sealed interface TreeMessage extends Message {
     }
   }
 
-  /** A child's heartbeat, with the number of subscribers in its subtree. */
-  record Refresh(String topic, int below) implements TreeMessage {
+  /**
+   * A child's heartbeat, with the number of subscribers in its subtree.
+   *
+   * @param readsBundles whether the child knows {@link MessageBundle}
+   */
+  record Refresh(String topic, int below, @Added boolean readsBundles) implements TreeMessage {
     public Refresh {
       checkSubscribers("below", below);
     }
@@ -111,6 +116,19 @@ public sealed interface TreeMessage extends Message {
         all.add(new NumberedMessage(first + all.size(), payload));
       }
       return all;
+    }
+  }
+
+  /** The batches of several topics for one child. Its topic is that of the first batch. */
+  record MessageBundle(List<MessageBatch> batches) implements TreeMessage {
+    public MessageBundle {
+      batches = List.copyOf(batches);
+      Ranges.within("the number of batches", batches.size(), 1, Integer.MAX_VALUE);
+    }
+
+    @Override
+    public String topic() {
+      return batches.get(0).topic();
     }
   }
 

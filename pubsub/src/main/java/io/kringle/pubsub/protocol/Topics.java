@@ -11,6 +11,7 @@ import io.kringle.pubsub.GroupName;
 import io.kringle.pubsub.TopicOperations;
 import io.kringle.pubsub.TopicsConfig;
 import io.kringle.pubsub.TopicsStats;
+import io.kringle.pubsub.internal.ChildSender;
 import io.kringle.pubsub.internal.Manifest;
 import io.kringle.pubsub.internal.MessageChunks;
 import io.kringle.pubsub.internal.PageFetcher;
@@ -35,6 +36,7 @@ import io.kringle.pubsub.messages.TreeMessage.Invite;
 import io.kringle.pubsub.messages.TreeMessage.Invited;
 import io.kringle.pubsub.messages.TreeMessage.Leave;
 import io.kringle.pubsub.messages.TreeMessage.MessageBatch;
+import io.kringle.pubsub.messages.TreeMessage.MessageBundle;
 import io.kringle.pubsub.messages.TreeMessage.NotParent;
 import io.kringle.pubsub.messages.TreeMessage.Offer;
 import io.kringle.pubsub.messages.TreeMessage.ParentHeartbeat;
@@ -107,7 +109,8 @@ public final class Topics implements TopicOperations {
             config,
             counters,
             new PageFetcher(ledgers, config.timeouts().publish()),
-            new MessageChunks(ledgers, config.timeouts().publish()));
+            new MessageChunks(ledgers, config.timeouts().publish()),
+            new ChildSender(world));
     this.durables = new DurableSubscriptions(context);
     this.topics = new TopicTable(context, durables);
     this.joins = new TreeJoins(context, topics);
@@ -318,6 +321,10 @@ public final class Topics implements TopicOperations {
   }
 
   public void received(Peer from, TreeMessage message) {
+    if (message instanceof MessageBundle bundle) {
+      bundle.batches().forEach(batch -> received(from, batch));
+      return;
+    }
     if (message instanceof Adopt adopt) {
       joins.admit(adopt.join(), adopt.depth());
       return;

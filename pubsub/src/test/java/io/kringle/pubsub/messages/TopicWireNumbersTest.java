@@ -42,7 +42,9 @@ class TopicWireNumbersTest {
         new TreeMessage.Invite(new TreeMessage.JoinTree(topic, peer, 1, false), 1),
         new TreeMessage.Invited(topic, 1),
         new TreeMessage.ParentHeartbeat(topic, 1, List.of(peer.id())),
-        new TreeMessage.Refresh(topic, 1),
+        new TreeMessage.Refresh(topic, 1, true),
+        new TreeMessage.MessageBundle(
+            List.of(new TreeMessage.MessageBatch(topic, 1, List.of(Bytes.EMPTY)))),
         new TreeMessage.NotParent(topic),
         new TreeMessage.Leave(topic),
         new TreeMessage.MessageBatch(topic, 1, List.of(Bytes.EMPTY, Bytes.EMPTY)),

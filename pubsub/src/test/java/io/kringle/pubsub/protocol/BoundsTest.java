@@ -3,6 +3,7 @@ package io.kringle.pubsub.protocol;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kringle.pubsub.TopicsConfig;
+import io.kringle.pubsub.internal.ChildSender;
 import io.kringle.pubsub.internal.MessageChunks;
 import io.kringle.pubsub.internal.PageFetcher;
 import io.kringle.pubsub.internal.TopicsContext;
@@ -122,7 +123,8 @@ class BoundsTest {
                       TIGHT.timeouts().publish()),
                   new MessageChunks(
                       new FakeLedgers(world, node.peer, cluster.ledgers),
-                      TIGHT.timeouts().publish()));
+                      TIGHT.timeouts().publish()),
+                  new ChildSender(world));
           TopicLog log = new TopicLog(context, message -> taken.add(message.sequence()));
           log.begin(0);
           for (long sequence = 2; sequence <= 20; sequence++) {

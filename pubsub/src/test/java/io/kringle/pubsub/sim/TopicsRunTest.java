@@ -3,6 +3,7 @@ package io.kringle.pubsub.sim;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kringle.node.Schemas;
+import io.kringle.pubsub.messages.TreeMessage;
 import io.kringle.replication.messages.LedgerMessage;
 import io.kringle.ring.Codec;
 import io.kringle.ring.Message;
@@ -66,9 +67,10 @@ class TopicsRunTest {
   }
 
   @Test
-  void everyFourthSeedBundlesAppendsToSeveralTopics() {
+  void everyFourthSeedBundlesAppendsAndDeliveriesOfSeveralTopics() {
     Codec codec = new KryoCodec(Schemas.all());
     AtomicInteger bundles = new AtomicInteger();
+    AtomicInteger deliveries = new AtomicInteger();
     WorldFilter counting =
         (self, world, node) ->
             new ForwardingWorld(world) {
@@ -77,6 +79,8 @@ class TopicsRunTest {
                 if (message instanceof Hop hop
                     && codec.decode(hop.body().array()) instanceof LedgerMessage.AddAll) {
                   bundles.incrementAndGet();
+                } else if (message instanceof TreeMessage.MessageBundle) {
+                  deliveries.incrementAndGet();
                 }
                 return super.send(to, message);
               }
@@ -84,6 +88,7 @@ class TopicsRunTest {
     assertThat(run(RunConfig.of(4, EnumSet.noneOf(FaultKind.class)).with(counting)).violation())
         .isEmpty();
     assertThat(bundles).hasValueGreaterThan(10);
+    assertThat(deliveries).hasValueGreaterThan(10);
   }
 
   /** What each of them has found was mended; without what mended it, it fails. */

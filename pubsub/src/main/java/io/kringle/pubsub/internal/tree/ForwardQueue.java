@@ -59,7 +59,7 @@ final class ForwardQueue {
             topic, first.sequence(), messages.stream().map(NumberedMessage::payload).toList());
     for (Peer child : children.peers()) {
       context.counters().forwarded += messages.size();
-      context.world().send(child, message);
+      context.children().send(child, message);
     }
   }
 

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kringle.pubsub.GroupName;
 import io.kringle.pubsub.TopicsConfig;
+import io.kringle.pubsub.internal.ChildSender;
 import io.kringle.pubsub.internal.MessageChunks;
 import io.kringle.pubsub.internal.PageFetcher;
 import io.kringle.pubsub.internal.TopicsContext;
@@ -51,7 +52,8 @@ class GroupLedgerTest {
                       TopicsConfig.DEFAULT,
                       new TopicsCounters(),
                       new PageFetcher(ledgers, Duration.ofSeconds(5)),
-                      new MessageChunks(ledgers, Duration.ofSeconds(5))),
+                      new MessageChunks(ledgers, Duration.ofSeconds(5)),
+                      new ChildSender(world)),
                   NAME));
           return node;
         });
