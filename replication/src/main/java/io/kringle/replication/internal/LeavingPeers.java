@@ -1,10 +1,10 @@
 package io.kringle.replication.internal;
 
+import io.kringle.ring.BoundedMap;
 import io.kringle.ring.Id;
 import io.kringle.ring.LeafSet;
 import io.kringle.ring.Peer;
 import java.util.Map;
-import java.util.TreeMap;
 
 /**
  * Tracks the peers that are leaving permanently, or have left. A notice is void if its sender is
@@ -12,11 +12,15 @@ import java.util.TreeMap;
  * notice.
  */
 public final class LeavingPeers {
-  private final Map<Id, Notice> notices = new TreeMap<>();
+  /** Beyond this number, the oldest notice is dropped; its sender has long been replaced. */
+  static final int MAX_NOTICES = 1_024;
+
+  private final Map<Id, Notice> notices = new BoundedMap<>(MAX_NOTICES);
 
   private record Notice(long incarnation, long givenAt) {}
 
   public void add(Peer peer, long now) {
+    notices.remove(peer.id());
     notices.put(peer.id(), new Notice(peer.incarnation(), now));
   }
 

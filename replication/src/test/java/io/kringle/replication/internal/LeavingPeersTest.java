@@ -36,4 +36,15 @@ final class LeavingPeersTest {
     leavingPeers.add(leaver, 10);
     assertThat(leavingPeers.contains(new Peer(leaver.id(), leaver.endpoint(), 2))).isFalse();
   }
+
+  @Test
+  void theOldestNoticeIsDroppedAtTheLimit() {
+    leavingPeers.add(leaver, 0);
+    for (int i = 1; i <= LeavingPeers.MAX_NOTICES; i++) {
+      assertThat(leavingPeers.contains(leaver)).isTrue();
+      leavingPeers.add(new Peer(Id.ofKey("peer " + i), leaver.endpoint(), 1), i);
+    }
+
+    assertThat(leavingPeers.contains(leaver)).isFalse();
+  }
 }
