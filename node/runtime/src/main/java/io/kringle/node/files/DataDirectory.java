@@ -93,14 +93,17 @@ public final class DataDirectory implements AutoCloseable {
                 Optional.empty());
         file.write(identity, false);
       }
-      requireSameId(path, identity, wanted);
       DataDirectory opened = new DataDirectory(path, lock, identity);
       if (Files.exists(opened.left())) {
         LOG.info(
             "the node with the data directory {} had left its ring permanently, so it starts as a"
                 + " new node",
             path);
+        if (!opened.hasJoinedRing()) {
+          wanted.ifPresent(opened::assignId);
+        }
       }
+      requireSameId(path, opened.identity, wanted);
       return opened;
     } catch (RuntimeException refused) {
       closeQuietly(lock, refused);
@@ -224,7 +227,8 @@ public final class DataDirectory implements AutoCloseable {
               + " belongs to node "
               + identity.id()
               + ", not to "
-              + wanted.get());
+              + wanted.get()
+              + ": remove the setting kringle.id, or use another directory");
     }
   }
 

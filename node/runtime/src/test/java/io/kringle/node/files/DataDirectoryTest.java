@@ -76,7 +76,23 @@ class DataDirectoryTest {
     assertThatThrownBy(() -> open("data", Optional.of(Id.ZERO)))
         .isInstanceOf(KringleException.class)
         .hasMessageContaining(Id.MAX.toString())
-        .hasMessageContaining(Id.ZERO.toString());
+        .hasMessageContaining(Id.ZERO.toString())
+        .hasMessageContaining("remove the setting kringle.id");
+  }
+
+  @Test
+  void aNodeThatHasLeftMayTakeAnotherIdUntilItJoinsAgain() {
+    try (DataDirectory directory = open("data", Optional.of(Id.MAX))) {
+      directory.joinedRing(RING);
+      directory.leftForGood(7);
+    }
+
+    try (DataDirectory directory = open("data", Optional.of(Id.ZERO))) {
+      assertThat(directory.identity().id()).isEqualTo(Id.ZERO);
+      directory.joinedRing(RING);
+    }
+    assertThatThrownBy(() -> open("data", Optional.of(Id.MAX)))
+        .hasMessageContaining("belongs to node " + Id.ZERO);
   }
 
   @Test
