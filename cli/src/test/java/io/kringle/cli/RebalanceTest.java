@@ -48,6 +48,15 @@ class RebalanceTest {
     }
   }
 
+  /** A node that crashes during its move has left the ring, so the ring itself is healthy. */
+  @Test
+  void aRingWithFewerNodesThanReplicasHasAProblem() {
+    try (Kringle node = Kringle.builder().http("127.0.0.1:0").startAndWait()) {
+      assertThat(run(node, "rebalance"))
+          .contains("problem: the ring has only 1 node for 3 replicas");
+    }
+  }
+
   @Test
   void theApplicationCarriesOnWhenItsNodeMovesInARingOfThree() throws IOException {
     try (Kringle mover = Kringle.builder().name("mover").http("127.0.0.1:0").startAndWait();

@@ -51,6 +51,12 @@ record RebalancePlan(
                 .map(step -> new Move(Id.ofHex(step.from()), Id.ofHex(step.to())))
                 .toList());
     List<String> problems = new ArrayList<>(RingStatus.of(ring).problems());
+    if (nodes.size() < local.replicas()) {
+      // A node that crashed during its move has left the ring, so health does not miss it.
+      problems.add(
+          "the ring has only %s for %d replicas: start the node that was being moved, or add one"
+              .formatted(Plural.of(nodes.size(), "node"), local.replicas()));
+    }
     boolean isMixed = ring.nodes().stream().map(RingJson.Node::version).distinct().count() > 1;
     if (isMixed) {
       problems.add("the nodes run different versions: finish the upgrade first");
