@@ -18,6 +18,7 @@ import io.kringle.ring.membership.RingMessage.Suspected;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -183,6 +184,7 @@ class RingTest extends OneNode {
             new JoinReply(RING_ID, List.of(FAR), List.of()),
             new JoinRefused(false, "later"),
             new RingMessage.AwaitingQuorum(3),
+            new RingMessage.IdReply(Optional.of(FAR.id()), ""),
             new Probe(true, List.of(FAR), ""),
             new ProbeReply(true, List.of(FAR), ""),
             new Heartbeat(0),
