@@ -190,7 +190,7 @@ class KeyScanTest {
         };
     assertThat(list("", 50, churn)).isEqualTo(keys);
     cluster.node(2).restart();
-    assertThat(cluster.settles(Duration.ofSeconds(120))).isTrue();
+    assertThat(cluster.settles(Duration.ofMinutes(2))).isTrue();
     cluster.run(A_WHILE);
     assertThat(count("", "")).isEqualTo(keys.size());
     assertIndexesHaveExactly(keys);

@@ -57,8 +57,8 @@ class PlantedBugsTest {
   private static final Set<FaultKind> OF_DISKS =
       EnumSet.of(FaultKind.CRASH, FaultKind.LOSS, FaultKind.DISK_ROLLBACK, FaultKind.LOG_ROT);
 
-  /** Rings of three, in which a leader that is cut off is often asked. */
-  private static final Set<FaultKind> OF_LEASES = EnumSet.of(FaultKind.CRASH, FaultKind.PARTITION);
+  /** The partition is part of the world of these bugs. */
+  private static final Set<FaultKind> OF_LEASES = EnumSet.of(FaultKind.CRASH);
 
   private static WorldFilter filter(String bug, Codec codec) {
     return switch (bug) {
@@ -95,7 +95,7 @@ class PlantedBugsTest {
 
   private static RunConfig config(long seed, String bug) {
     return switch (bug) {
-      case FORGOTTEN_LEASE -> ofLeases(seed, 80, 12, 1);
+      case FORGOTTEN_LEASE -> ofLeases(seed, 40, 8, 3);
       case WRONG_CLOCK -> ofLeases(seed, 40, 4, 3);
       case OLD_DISK -> withoutCounter(seed, OF_DISKS);
       case DOUBLED_INCREMENT ->
@@ -137,21 +137,21 @@ class PlantedBugsTest {
 
   @ParameterizedTest(name = "{0}, by seed {1}")
   @CsvSource({
-    "a quorum one short, 14",
-    "a term not compared, 155",
-    "a lease kept after a pause, 752",
-    "a lease too long, 359",
-    FORGOTTEN_LEASE + ", 1629",
-    WRONG_CLOCK + ", 1323",
-    "a takeover that skips the read of a majority, 19",
-    "a tombstone collected too early, 4",
+    "a quorum one short, 3",
+    "a term not compared, 7",
+    "a lease kept after a pause, 147",
+    "a lease too long, 32",
+    FORGOTTEN_LEASE + ", 452",
+    WRONG_CLOCK + ", 6",
+    "a takeover that skips the read of a majority, 20",
+    "a tombstone collected too early, 2",
     "an operation id forgotten, 5",
-    DOUBLED_INCREMENT + ", 1",
-    OLD_DISK + ", 63",
-    "merged before the other half has stopped, 183",
-    "a record forgotten in a merge, 2",
-    "outcomes forgotten in a merge, 1630",
-    "a watch forgotten in a merge, 56",
+    DOUBLED_INCREMENT + ", 2",
+    OLD_DISK + ", 5",
+    "merged before the other half has stopped, 117",
+    "a record forgotten in a merge, 1",
+    "outcomes forgotten in a merge, 313",
+    "a watch forgotten in a merge, 21",
   })
   void isFound(String bug, long first) {
     long seed = first;

@@ -142,11 +142,46 @@ final class PlantedLeaseBugs {
   private record Seen(Granted grant, long at) {}
 
   /**
-   * Leaders that stay when they are cut off, as each member seems to answer all that they send. So
-   * nothing but its lease keeps a replaced leader from answering reads: a world without a bug.
+   * A world without a bug, in which the first leader to ask for a lease is soon cut off. It stays
+   * the leader, as each member seems to answer all that it sends. So nothing but its lease keeps it
+   * from answering reads once it has been replaced.
    */
   static WorldFilter leadersThatStay() {
-    return (self, world, node) -> new Reassuring(world, node);
+    Isolation isolation = new Isolation();
+    return (self, world, node) -> new Reassuring(isolation.of(self, world), node);
+  }
+
+  /** Cuts off one leader for a while. Random partitions hit a lease once in a thousand seeds. */
+  private static final class Isolation {
+    private static final long DELAY_MILLIS = 3_000;
+    private static final long LENGTH_MILLIS = 25_000;
+
+    private Optional<Id> leader = Optional.empty();
+    private long begin;
+
+    /** Returns for how long a node has been cut off so far, up to the full length. */
+    long millisOf(Peer node, World world) {
+      return leader.equals(Optional.of(node.id()))
+          ? Math.max(0, Math.min(world.wallClock() - begin, LENGTH_MILLIS))
+          : 0;
+    }
+
+    private boolean isCutOff(Peer node, World world) {
+      return millisOf(node, world) % LENGTH_MILLIS > 0;
+    }
+
+    World of(Peer self, World world) {
+      return new ForwardingWorld(world) {
+        @Override
+        public boolean send(Peer to, Message message) {
+          if (leader.isEmpty() && message instanceof Append append && append.lease() > 0) {
+            leader = Optional.of(self.id());
+            begin = wallClock() + DELAY_MILLIS;
+          }
+          return isCutOff(self, world) || isCutOff(to, world) || super.send(to, message);
+        }
+      };
+    }
   }
 
   private static final class Reassuring extends ForwardingWorld {
@@ -185,7 +220,9 @@ final class PlantedLeaseBugs {
    * world without a bug, in which voters are more often back before their promises have ended.
    */
   static WorldFilter longLeases() {
-    return (self, world, node) -> new Reassuring(new SlowClock(world, 300), node);
+    Isolation isolation = new Isolation();
+    return (self, world, node) ->
+        new Reassuring(new SlowClock(isolation.of(self, world), 300), node);
   }
 
   /**
@@ -193,9 +230,10 @@ final class PlantedLeaseBugs {
    * at once, as its clock makes up for the first second.
    */
   static WorldFilter leaseForgottenInARestart() {
+    Isolation isolation = new Isolation();
     return (self, world, node) ->
         new Reassuring(
-            new SlowClock(world, 300) {
+            new SlowClock(isolation.of(self, world), 300) {
               private final long started = now();
 
               @Override
@@ -223,9 +261,17 @@ final class PlantedLeaseBugs {
     }
   }
 
-  /** A clock outside the bound: by that of half of the nodes, a lease lasts 50 times as long. */
+  /** A clock outside the bound: that of the leader stands still while it is cut off. */
   static WorldFilter clockOutsideTheBound() {
+    Isolation isolation = new Isolation();
     return (self, world, node) ->
-        new Reassuring(self.id().hashCode() % 2 == 0 ? world : new SlowClock(world, 50), node);
+        new Reassuring(
+            new ForwardingWorld(isolation.of(self, world)) {
+              @Override
+              public long clock() {
+                return super.clock() - Duration.ofMillis(isolation.millisOf(self, world)).toNanos();
+              }
+            },
+            node);
   }
 }
