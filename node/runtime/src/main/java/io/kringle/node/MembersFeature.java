@@ -34,10 +34,10 @@ public final class MembersFeature implements Feature {
         .add(290, NodeMessage.Profile.class)
         .addCarried(291, NodeMessage.MemberQuery.class)
         .addCarried(292, NodeMessage.MemberReply.class)
-        .add(900, NodeMessage.IdClaim.class)
-        .add(901, NodeMessage.ReservedIds.class)
-        .addCarried(902, NodeMessage.AssignId.class)
-        .addCarried(903, NodeMessage.AssignedId.class);
+        .add(293, NodeMessage.IdClaim.class)
+        .add(294, NodeMessage.ReservedIds.class)
+        .addCarried(295, NodeMessage.AssignId.class)
+        .addCarried(296, NodeMessage.AssignedId.class);
     schema.allowFromClients(NodeMessage.MemberQuery.class);
   }
 

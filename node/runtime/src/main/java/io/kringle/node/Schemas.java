@@ -29,10 +29,10 @@ public final class Schemas {
         .addCarried(256, NodeMessage.HopCount.class)
         .add(270, NodeMessage.Resources.class)
         .add(271, NodeMessage.NodeVitals.class)
-        .addCarried(910, NodeMessage.MoveQuery.class)
-        .addCarried(911, NodeMessage.MoveRequest.class)
-        .addCarried(912, NodeMessage.MoveReply.class)
-        .add(913, MoveService.Status.class)
+        .addCarried(280, NodeMessage.MoveQuery.class)
+        .addCarried(281, NodeMessage.MoveRequest.class)
+        .addCarried(282, NodeMessage.MoveReply.class)
+        .add(283, MoveService.Status.class)
         .allowFromClients(NodeMessage.DescribeNode.class, NodeMessage.CountHops.class);
     Features.all().forEach(feature -> feature.messages(schema));
     return schema;

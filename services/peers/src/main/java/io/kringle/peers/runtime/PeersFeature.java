@@ -13,7 +13,7 @@ import io.kringle.ring.Schema;
 import io.kringle.ring.settings.SettingsReader;
 import java.util.List;
 
-/** Installs messages between peers in a node. Its type numbers are 890 to 909. */
+/** Installs messages between peers in a node. Its type numbers are 890 to 899. */
 public final class PeersFeature implements Feature {
 
   @Override
