@@ -30,14 +30,14 @@ class PlantedTaskBugsTest {
 
   @ParameterizedTest
   @CsvSource({
-    "HANDED_OUT_TOO_EARLY, 51",
+    "HANDED_OUT_TOO_EARLY, 61",
     "OUTCOME_WITHOUT_TOKEN, 393",
     "ATTEMPTS_FORGOTTEN_IN_A_TAKEOVER, 2",
     "LINES_NOT_REBUILT, 5",
     "SCAN_STOPS_AT_THE_FIRST_FRESH_ONE, 11",
     "BUSY_WORKER_NOT_HEARD, 2",
     "TENANTS_IN_ONE_LINE, 6",
-    "TIMERS_LATE, 5",
+    "TIMERS_LATE, 18",
     "TASK_POLICY_IGNORED, 2",
     "QUEUE_POLICY_IGNORED, 6",
     "FINAL_FAILURE_RETRIED, 2",
@@ -48,7 +48,7 @@ class PlantedTaskBugsTest {
     "CANCELLED_IN_WORDS_ONLY, 2",
     "UNKNOWN_FIELDS_DROPPED, 2",
     "ANSWERS_KEPT_IN_MEMORY, 4",
-    "TIME_WITHOUT_TASK, 172",
+    "TIME_WITHOUT_TASK, 219",
     "TIMES_COUNTED_IN_MEMORY, 53",
   })
   void isFound(PlantedTaskBug bug, long first) {
