@@ -61,6 +61,7 @@ final class PartitionPoller {
   private boolean hasBacklog;
   private boolean isBackingOff;
   private boolean isFinishing;
+  private boolean isStopped;
 
   /** The number of held attempts without an outcome. */
   private int running;
@@ -111,6 +112,7 @@ final class PartitionPoller {
 
   /** Supersedes the open poll, so that the leader assigns no more tasks. */
   void stop() {
+    isStopped = true;
     if (pollsInFlight > 0) {
       ask(0, false);
     }
@@ -141,6 +143,11 @@ final class PartitionPoller {
       }
       response.revoked().forEach(this::revoke);
       response.assignments().forEach(this::arrived);
+      if (isStopped && pollsInFlight == 1 && !response.assignments().isEmpty()) {
+        // A response carries one commit. Later attempts must be fetched to be returned unused.
+        ask(0, false);
+      }
+
     } else {
       // An unreachable partition must not keep slots from the others.
       hasBacklog = false;
