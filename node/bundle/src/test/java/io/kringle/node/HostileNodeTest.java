@@ -59,7 +59,9 @@ class HostileNodeTest {
     for (int i = 0; i < 3; i++) {
       Path data = temporary.resolve("node-" + i);
       NodeKeyFile.admit(data, certificate(RING, NodeKeyFile.readOrCreate(data), Optional.empty()));
-      KringleBuilder builder = Kringle.builder().data(data).set("restarts", 0);
+      // Without merges, so that only an attack could change an arc.
+      KringleBuilder builder =
+          Kringle.builder().data(data).set("restarts", 0).set("replication.merge-after", "0s");
       NODES.add((i == 0 ? builder : builder.seeds(NODES.get(0).endpoint())).startAndWait());
     }
     Await.await().until(() -> arcs().stream().allMatch(arc -> arc.contains("members=3")));

@@ -48,7 +48,7 @@ class PlantedTaskBugsTest {
     "CANCELLED_IN_WORDS_ONLY, 2",
     "UNKNOWN_FIELDS_DROPPED, 2",
     "ANSWERS_KEPT_IN_MEMORY, 4",
-    "TIME_WITHOUT_TASK, 219",
+    "TIME_WITHOUT_TASK, 278",
     "TIMES_COUNTED_IN_MEMORY, 53",
   })
   void isFound(PlantedTaskBug bug, long first) {

@@ -81,7 +81,8 @@ class RecoveryOfProcessesTest {
       JvmNode c = processes.start("c", "--seeds", a.listen());
       JvmNode b = startingB.join();
       Web last = new Web(a);
-      await(() -> isWhole(last));
+      // Three arcs remain once those left over from the joins have merged.
+      await(() -> isWhole(last) && arcs(last, "ok").size() == 3);
       for (int i = 0; i < KEYS; i++) {
         assertThat(last.put("/v1/kv/key-" + i, "value " + i).statusCode()).isEqualTo(201);
       }
