@@ -24,6 +24,7 @@ import java.nio.file.Path;
 import java.util.Base64;
 import java.util.List;
 import java.util.Map;
+import java.util.UUID;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -80,7 +81,7 @@ final class WebRtcHttpTest {
   }
 
   private static final class Session implements AutoCloseable {
-    final BrowserKey key = new BrowserKey();
+    final BrowserKey key = new BrowserKey(UUID.randomUUID().toString());
     final BufferedReader lines;
     final String secret;
     final String challenge;

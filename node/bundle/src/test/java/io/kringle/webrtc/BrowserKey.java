@@ -6,6 +6,7 @@ import java.security.GeneralSecurityException;
 import java.security.KeyPair;
 import java.security.KeyPairGenerator;
 import java.security.MessageDigest;
+import java.security.SecureRandom;
 import java.security.Signature;
 import java.security.spec.ECGenParameterSpec;
 import java.util.Arrays;
@@ -18,10 +19,14 @@ public final class BrowserKey {
   private final byte[] point;
   private final String id;
 
-  public BrowserKey() {
+  /** The same name always gives the same id, and so the same leader in a simulated ring. */
+  public BrowserKey(String name) {
     try {
+      // Seeded before its first use, this generator draws no entropy from the system.
+      SecureRandom random = SecureRandom.getInstance("SHA1PRNG");
+      random.setSeed(name.getBytes(UTF_8));
       KeyPairGenerator generator = KeyPairGenerator.getInstance("EC");
-      generator.initialize(new ECGenParameterSpec("secp256r1"));
+      generator.initialize(new ECGenParameterSpec("secp256r1"), random);
       keys = generator.generateKeyPair();
       byte[] encoded = keys.getPublic().getEncoded();
       point = Arrays.copyOfRange(encoded, encoded.length - 65, encoded.length);

@@ -9,10 +9,10 @@ import io.kringle.http.stream.EventQueue;
 import io.kringle.testing.SimulatedRing;
 import io.kringle.webrtc.SessionAddress.Delivery;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
+import java.util.function.IntFunction;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -23,16 +23,21 @@ final class SignallingTest {
   private static final Duration LIMIT = Duration.ofMinutes(2);
   private static final int QUEUE = 40;
 
-  private final BrowserKey ann = new BrowserKey();
-  private final BrowserKey bob = new BrowserKey();
+  private final BrowserKey ann = new BrowserKey("ann");
+  private final BrowserKey bob = new BrowserKey("bob");
   private final SimulatedRing<Signalling> ring =
       SimulatedRing.builder().nodes(3).seed(1).service(SignallingTest::start).start();
 
-  private static Signalling start(Kringle node) {
-    WebRtcConfig config =
+  private static Signalling create(Kringle node, int signalsPerSecond) {
+    Duration timeout = Duration.ofSeconds(20);
+    return new Signalling(
+        node,
         new WebRtcConfig(
-            true, List.of(), Optional.empty(), Optional.empty(), 50, Duration.ofSeconds(20));
-    Signalling signalling = new Signalling(node, config);
+            true, List.of(), Optional.empty(), Optional.empty(), signalsPerSecond, timeout));
+  }
+
+  private static Signalling start(Kringle node) {
+    Signalling signalling = create(node, 50);
     signalling.start();
     return signalling;
   }
@@ -43,8 +48,12 @@ final class SignallingTest {
   }
 
   private BrowserSession register(int node, BrowserKey key) {
-    BrowserSession session = ring.service(node).open(new EventQueue(QUEUE));
-    ring.get(ring.service(node).register(key.prove(session.secret, session.challenge)), LIMIT);
+    return register(ring.service(node), key);
+  }
+
+  private BrowserSession register(Signalling at, BrowserKey key) {
+    BrowserSession session = at.open(new EventQueue(QUEUE));
+    ring.get(at.register(key.prove(session.secret, session.challenge)), LIMIT);
     assertThat(events(session)).singleElement().asString().contains("registered", key.id());
     return session;
   }
@@ -65,8 +74,11 @@ final class SignallingTest {
 
   /** Sends from a session at node 0 to Bob. */
   private CompletionStage<Integer> send(BrowserSession from, String data) {
-    return ring.service(0)
-        .send(new WebRtcJson.Outgoing(from.secret, bob.id(), data), Runnable::run)
+    return send(ring.service(0), from, data);
+  }
+
+  private CompletionStage<Integer> send(Signalling at, BrowserSession from, String data) {
+    return at.send(new WebRtcJson.Outgoing(from.secret, bob.id(), data), Runnable::run)
         .handle((done, e) -> e == null ? 204 : ProblemException.of(e).response().status());
   }
 
@@ -91,23 +103,32 @@ final class SignallingTest {
   }
 
   @Test
-  void theQueueOfAReceiverAndTheRateOfASenderAreLimited() {
+  void theQueueOfAReceiverIsLimited() {
     BrowserSession from = register(0, ann);
     BrowserSession to = register(0, bob);
     assertThat(IntStream.range(0, QUEUE).map(each -> status(from, "x"))).containsOnly(204);
     assertThat(status(from, "full")).isEqualTo(429);
     assertThat(signals(to)).hasSize(QUEUE);
 
-    ring.run(Duration.ofSeconds(2));
+    assertThat(status(from, "drained")).isEqualTo(204);
+  }
+
+  @Test
+  void aSenderGetsABurstOfTwoSecondsAndThenItsRate() {
+    Signalling limited = create(ring.node(0), 2);
+    BrowserSession from = register(limited, ann);
+    register(1, bob);
+    // Each burst is sent at one instant, so that the latency of a delivery earns no credit.
+    IntFunction<List<Integer>> burst =
+        size ->
+            Stream.generate(() -> send(limited, from, "x")).limit(size).toList().stream()
+                .map(result -> ring.get(result, LIMIT))
+                .toList();
+
     Duration begin = ring.now();
-    List<String> received = new ArrayList<>();
-    while (received.size() < 1000 && status(from, "x") == 204) {
-      received.addAll(signals(to));
-    }
-    int earned = (int) (ring.now().minus(begin).toMillis() / 20);
-    assertThat(received).hasSizeBetween(100, 101 + earned).hasSizeLessThan(1000);
-    ring.run(Duration.ofSeconds(1));
-    assertThat(status(from, "x")).isEqualTo(204);
+    assertThat(burst.apply(5)).containsExactly(204, 204, 204, 204, 429);
+    ring.run(begin.plusMillis(900).minus(ring.now()));
+    assertThat(burst.apply(3)).containsExactly(204, 204, 429);
   }
 
   @Test
