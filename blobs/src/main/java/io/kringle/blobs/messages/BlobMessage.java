@@ -4,6 +4,7 @@ import io.kringle.BlobOptions;
 import io.kringle.KringleBlobs;
 import io.kringle.blobs.content.BlobId;
 import io.kringle.blobs.content.Manifest;
+import io.kringle.ring.Added;
 import io.kringle.ring.Bytes;
 import io.kringle.ring.Failure;
 import io.kringle.ring.Message;
@@ -160,10 +161,15 @@ public sealed interface BlobMessage extends Message {
   /** Asks the owner of an id for the nodes that are closest to the id. */
   record FindCandidates() implements BlobMessage {}
 
-  /** Responds with a list of nodes. */
-  record Peers(List<Peer> peers) implements BlobMessage {
+  /**
+   * Responds with a list of nodes.
+   *
+   * @param zones the zone of each node in a response to {@link FindCandidates}, since 0.5.0
+   */
+  record Peers(List<Peer> peers, @Added List<String> zones) implements BlobMessage {
     public Peers {
       peers = Ranges.atMost("peers", MAX_PEERS, peers);
+      zones = Ranges.atMost("zones", MAX_PEERS, zones);
     }
   }
 

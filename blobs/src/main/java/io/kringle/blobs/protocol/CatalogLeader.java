@@ -14,7 +14,6 @@ import io.kringle.ring.Bytes;
 import io.kringle.ring.Failure;
 import io.kringle.ring.Id;
 import io.kringle.ring.Message;
-import io.kringle.ring.Peer;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -132,7 +131,7 @@ final class CatalogLeader implements LedCollections.Led {
     }
   }
 
-  private void reviewPut(Poll poll, Entry entry, List<Peer> candidates) {
+  private void reviewPut(Poll poll, Entry entry, Candidates candidates) {
     Put put = poll.put();
     Placement placement = supervisor.placement(put.id());
     boolean isStored = placement.isStored(entry, put.copies(), candidates);

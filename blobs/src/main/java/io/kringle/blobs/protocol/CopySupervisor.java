@@ -45,7 +45,7 @@ final class CopySupervisor {
   private final Map<BlobId, Placement> placements = new HashMap<>();
 
   /** The responses of distant owners; empty while the request is in flight. */
-  private final Map<BlobId, Optional<List<Peer>>> candidates = new HashMap<>();
+  private final Map<BlobId, Optional<Candidates>> candidates = new HashMap<>();
 
   private final Set<Id> leaving = BoundedMap.newSet(KringleMembers.MAX_MEMBERS);
   private final Set<BlobId> underReplicated = new HashSet<>();
@@ -115,7 +115,7 @@ final class CopySupervisor {
     } else {
       underReplicated.remove(id);
     }
-    Optional<List<Peer>> nearby = candidates(id);
+    Optional<Candidates> nearby = candidates(id);
     if (nearby.isPresent()) {
       List<Holder> planned = placement.plan(entry, nearby.get());
       if (!planned.equals(entry.holders()) && table.update(entry.withHolders(planned)).isEmpty()) {
@@ -127,10 +127,10 @@ final class CopySupervisor {
   }
 
   /** Returns the nodes around a blob's id, or empty while they are being looked up. */
-  Optional<List<Peer>> candidates(BlobId id) {
+  Optional<Candidates> candidates(BlobId id) {
     Id key = TrackerService.key(id);
     if (node.ring().leafSet().covers(key)) {
-      return Optional.of(TrackerService.closest(node.ring(), key));
+      return Optional.of(Candidates.around(key, node.ring()));
     }
     if (candidates.putIfAbsent(id, Optional.empty()) == null) {
       node.routing()
@@ -140,10 +140,11 @@ final class CopySupervisor {
               AskOptions.DEFAULT,
               response -> {
                 // Without a response, this node's neighbours serve as well.
-                List<Peer> peers =
+                Candidates nearby =
                     TrackerService.peers(response)
-                        .orElseGet(() -> TrackerService.closest(node.ring(), key));
-                candidates.put(id, Optional.of(peers));
+                        .map(named -> new Candidates(named.peers(), named.zones()))
+                        .orElseGet(() -> Candidates.around(key, node.ring()));
+                candidates.put(id, Optional.of(nearby));
                 node.world().after(CANDIDATES_LIFETIME, () -> candidates.remove(id));
                 review(id);
               });

@@ -114,10 +114,8 @@ final class Placement {
   /**
    * Returns the holders that the blob should have now. A holder that was ever complete stays until
    * enough others are complete, however long it is silent.
-   *
-   * @param candidates the nodes that may hold the blob, best first
    */
-  List<Holder> plan(Entry entry, List<Peer> candidates) {
+  List<Holder> plan(Entry entry, Candidates candidates) {
     int wanted = Math.max(entry.copies(), isPutting() ? putCopies : 0);
     if (wanted == 0) {
       return entry.holders();
@@ -144,9 +142,10 @@ final class Placement {
     return holders;
   }
 
-  private void recruit(List<Holder> holders, int wanted, List<Peer> candidates) {
-    long missing = wanted - holders.stream().filter(this::isExpected).count();
-    for (Peer node : eligible(holders, candidates).limit(Math.max(0, missing)).toList()) {
+  private void recruit(List<Holder> holders, int wanted, Candidates candidates) {
+    List<Peer> expected = holders.stream().filter(this::isExpected).map(Holder::node).toList();
+    Stream<Peer> best = candidates.bestFirst(eligible(holders, candidates).toList(), expected);
+    for (Peer node : best.limit(Math.max(0, wanted - expected.size())).toList()) {
       if (holders.size() == CatalogItem.MAX_HOLDERS) {
         holders.stream().filter(each -> !isExpected(each)).findFirst().ifPresent(holders::remove);
       }
@@ -154,8 +153,8 @@ final class Placement {
     }
   }
 
-  private Stream<Peer> eligible(List<Holder> holders, List<Peer> candidates) {
-    return candidates.stream()
+  private Stream<Peer> eligible(List<Holder> holders, Candidates candidates) {
+    return candidates.nodes().stream()
         .filter(node -> !isLeaving.test(node.id()) && !passedOver.containsKey(node.id()))
         .filter(node -> holders.stream().noneMatch(each -> each.node().id().equals(node.id())));
   }
@@ -166,13 +165,13 @@ final class Placement {
   }
 
   /** Limits a number of copies to the size of the ring. */
-  private long achievable(int copies, List<Peer> candidates) {
-    long nodes = candidates.stream().filter(node -> !isLeaving.test(node.id())).count();
+  private long achievable(int copies, Candidates candidates) {
+    long nodes = candidates.nodes().stream().filter(node -> !isLeaving.test(node.id())).count();
     return Math.max(1, Math.min(copies, nodes));
   }
 
   /** Returns whether enough holders have confirmed their copies since the latest put began. */
-  boolean isStored(Entry entry, int copies, List<Peer> candidates) {
+  boolean isStored(Entry entry, int copies, Candidates candidates) {
     return entry.holders().stream()
             .filter(holder -> isComplete(holder) && observation(holder).at - putStartedAt >= 0)
             .count()
@@ -180,7 +179,7 @@ final class Placement {
   }
 
   /** Returns the failure of a put for which too few nodes remain. */
-  Optional<Failure> obstacle(Entry entry, int copies, List<Peer> candidates) {
+  Optional<Failure> obstacle(Entry entry, int copies, Candidates candidates) {
     long needed = achievable(copies, candidates);
     long possible =
         entry.holders().stream().filter(this::isExpected).count()

@@ -8,7 +8,6 @@ import io.kringle.ring.Id;
 import io.kringle.ring.Message;
 import io.kringle.ring.Peer;
 import io.kringle.ring.Result;
-import io.kringle.ring.RingView;
 import io.kringle.ring.World;
 import io.kringle.routing.AskOptions;
 import io.kringle.routing.Responder;
@@ -56,7 +55,10 @@ public final class TrackerService {
         });
     routing.onDeliver(
         BlobMessage.FindCandidates.class,
-        (delivery, request, responder) -> reply(responder, closest(node.ring(), delivery.key())));
+        (delivery, request, responder) -> {
+          Candidates nearby = Candidates.around(delivery.key(), node.ring());
+          responder.reply(new BlobMessage.Peers(nearby.nodes(), nearby.zones()));
+        });
   }
 
   private List<Peer> sample(Peer origin, BlobMessage.Announce request) {
@@ -71,7 +73,8 @@ public final class TrackerService {
   }
 
   private static void reply(Responder responder, List<Peer> peers) {
-    responder.reply(new BlobMessage.Peers(peers.stream().limit(BlobMessage.MAX_PEERS).toList()));
+    responder.reply(
+        new BlobMessage.Peers(peers.stream().limit(BlobMessage.MAX_PEERS).toList(), List.of()));
   }
 
   /** Announces this node, and returns other peers of the blob. It never fails. */
@@ -95,22 +98,23 @@ public final class TrackerService {
   /** Sends a request to a blob's tracker. Without a response, the list of peers is empty. */
   void ask(BlobId id, BlobMessage request, Consumer<List<Peer>> done) {
     node.routing()
-        .ask(key(id), request, TIMEOUT, response -> done.accept(peers(response).orElse(List.of())));
+        .ask(
+            key(id),
+            request,
+            TIMEOUT,
+            response ->
+                done.accept(peers(response).map(BlobMessage.Peers::peers).orElse(List.of())));
   }
 
-  static Optional<List<Peer>> peers(Result<Message> response) {
+  static Optional<BlobMessage.Peers> peers(Result<Message> response) {
     return response
         .then(message -> CatalogClient.as(BlobMessage.Peers.class, message))
-        .fold(list -> Optional.of(list.peers()), failure -> Optional.empty());
+        .fold(Optional::of, failure -> Optional.empty());
   }
 
   /** Returns the position of a blob on the ring: the first bytes of its id. */
   static Id key(BlobId id) {
     return Id.fromBytes(id.toBytes(), 0);
-  }
-
-  static List<Peer> closest(RingView ring, Id key) {
-    return ring.leafSet().closest(key, BlobMessage.MAX_PEERS);
   }
 
   Tracker table() {

@@ -2,6 +2,7 @@ package io.kringle.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.kringle.blobs.messages.BlobMessage;
 import io.kringle.replication.messages.RecordMessage;
 import io.kringle.ring.Codec;
 import io.kringle.ring.Message;
@@ -110,6 +111,14 @@ class GoldenBytesTest {
     Message reply = codec.decode(HexFormat.of().parseHex("8c01bc0200e0c50800"));
     assertThat(((RecordMessage.WriteRequest) request).update()).isEmpty();
     assertThat(((RecordMessage.WriteReply) reply).current()).isEmpty();
+  }
+
+  @Test
+  void theCandidatesForABlobFromBeforeZonesAreRead() {
+    String hex = "b7060100112233445566778899aabbccddeeff0123456708736e6f7720e29883d80400e0c5080000";
+    var peers = (BlobMessage.Peers) codec.decode(HexFormat.of().parseHex(hex));
+    assertThat(peers.peers()).hasSize(1);
+    assertThat(peers.zones()).isEmpty();
   }
 
   @Test
