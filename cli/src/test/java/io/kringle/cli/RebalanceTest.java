@@ -6,14 +6,18 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.kringle.BlobOptions;
 import io.kringle.Kringle;
 import io.kringle.Lease;
+import io.kringle.PeerChannel;
 import io.kringle.ring.Id;
 import io.kringle.ring.placement.EvenIds;
 import io.kringle.spi.MoveService;
 import io.kringle.testkit.Await;
+import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.PrintStream;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -27,6 +31,7 @@ import org.junit.jupiter.api.parallel.Isolated;
 /** The command moves an embedded node that has neither seeds nor a data directory. */
 @Isolated("it looks at what commands print")
 class RebalanceTest {
+  private static final byte[] PAYLOAD = "payload".getBytes(UTF_8);
 
   private static Kringle startAt(double offset, Kringle founder) {
     Id id = EvenIds.at(Id.ofHex(founder.id()).fraction() + offset, Id.ofKey("node " + offset));
@@ -53,7 +58,8 @@ class RebalanceTest {
   void aRingWithFewerNodesThanReplicasHasAProblem() {
     try (Kringle node = Kringle.builder().http("127.0.0.1:0").startAndWait()) {
       assertThat(run(node, "rebalance"))
-          .contains("problem: the ring has only 1 node for 3 replicas");
+          .contains("problem: the ring has only 1 node for 3 replicas: add nodes")
+          .doesNotContain("balanced");
     }
   }
 
@@ -67,9 +73,13 @@ class RebalanceTest {
       mover.store().watch("watched", change -> seen.add("watch")).await();
       mover.topics().subscribe("news", message -> seen.add("topic")).await();
       mover.tasks().queue("jobs", String.class).work(task -> seen.add("task"));
+      mover.services().service("echo").handle(request -> request);
+      mover.peers().onMessage(message -> seen.add("peer"));
       mover.members().listen(change -> seen.add(change.member().id()));
       Lease lease = mover.leases().acquire("mine", Duration.ofHours(1), Await.LIMIT).await();
       await().until(() -> !run(mover, "rebalance").contains("problem:"));
+      String blob =
+          mover.blobs().put(new ByteArrayInputStream(PAYLOAD), BlobOptions.DEFAULT).await().id();
       assertThat(run(mover, "rebalance"))
           .contains("mover", "each record has only 2 replicas", "after 1 move: a node leads up");
       JsonNode move = new ObjectMapper().readTree(run(mover, "rebalance --json")).at("/moves/0");
@@ -89,7 +99,17 @@ class RebalanceTest {
       second.store().put("watched", "now").await();
       second.topics().publish("news", "moved").await();
       second.tasks().queue("jobs", String.class).enqueue("work").await();
-      await().until(() -> seen.containsAll(List.of("watch", "topic", "task", target)));
+      // The other members have configured ids, which they cannot prove to a peer.
+      try (Kringle client = Kringle.builder().client().seeds(second.endpoint()).startAndWait();
+          PeerChannel channel = client.peers().connect(target).await()) {
+        channel.send("moved").await();
+      }
+      await().until(() -> seen.containsAll(List.of("watch", "topic", "task", "peer", target)));
+      assertThat(third.services().askId(target, "echo", PAYLOAD, Await.LIMIT).await())
+          .isEqualTo(PAYLOAD);
+      try (InputStream content = mover.blobs().read(blob, 0, PAYLOAD.length).await()) {
+        assertThat(content).hasBinaryContent(PAYLOAD);
+      }
       assertThat(third.leases().tryAcquire("mine", Await.LIMIT).await()).isEmpty();
       lease.release().await();
     }

@@ -54,7 +54,7 @@ record RebalancePlan(
     if (nodes.size() < local.replicas()) {
       // A node that crashed during its move has left the ring, so health does not miss it.
       problems.add(
-          "the ring has only %s for %d replicas: start the node that was being moved, or add one"
+          "the ring has only %s for %d replicas: add nodes, or if a move was interrupted, start that node"
               .formatted(Plural.of(nodes.size(), "node"), local.replicas()));
     }
     boolean isMixed = ring.nodes().stream().map(RingJson.Node::version).distinct().count() > 1;
@@ -93,10 +93,12 @@ record RebalancePlan(
     notes.forEach(note -> text.append(LineWrapper.words("note: ", 6, note)));
     problems.forEach(
         problem -> text.append(LineWrapper.words("problem: ", 9, TerminalEscapes.text(problem))));
-    return moves.isEmpty()
-        ? text + "balanced: " + format(before)
-        : "%snow: %s%nafter %s: %s"
-            .formatted(text, format(before), Plural.of(moves.size(), "move"), format(after));
+    boolean isBalanced = moves.isEmpty() && problems.isEmpty();
+    text.append(isBalanced ? "balanced: " : "now: ").append(format(before));
+    if (!moves.isEmpty()) {
+      text.append("%nafter %s: %s".formatted(Plural.of(moves.size(), "move"), format(after)));
+    }
+    return text.toString();
   }
 
   private static String format(Peak peak) {
