@@ -29,7 +29,7 @@ import java.util.function.Consumer;
  */
 final class OptimisticUpdate {
   /**
-   * How long a resolver may delay the queue, per attempt so far. Then the queue goes on without it,
+   * The maximum delay of the queue by a resolver, per attempt so far. The queue then continues,
    * because the resolver may be waiting for an update behind it.
    */
   private static final Duration RESOLVER_TURN = Duration.ofMillis(100);

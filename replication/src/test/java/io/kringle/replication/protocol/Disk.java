@@ -107,12 +107,12 @@ public final class Disk {
     return reads;
   }
 
-  /** How many records and keys of the index were read so far, in any way. */
+  /** Returns the total number of records and index keys read. */
   long rowsRead() {
     return reads + rows;
   }
 
-  /** How often the key index was changed since the disk was opened. */
+  /** Returns the number of writes to the key index since the disk was opened. */
   long keyWrites() {
     return opened.orElseThrow().keyWrites;
   }

@@ -49,7 +49,7 @@ final class ProcessNodeFactory implements NodeInstance.Factory {
   private @Nullable ProcessNode last;
   private @Nullable DataDirectory directory;
 
-  /** What a node without a data directory keeps once it has moved: its id, ring and peers. */
+  /** The id, ring and peers of a node without a data directory, once it has moved. */
   private Optional<Identity> moved = Optional.empty();
 
   private RememberedPeers movedPeers = new RememberedPeers();

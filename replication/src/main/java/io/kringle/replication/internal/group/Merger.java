@@ -27,7 +27,7 @@ import java.util.OptionalLong;
  * path, so the arcs left over from a ring's formation must be gone before that code is compiled.
  */
 public final class Merger implements RingListener {
-  /** How long arcs must be stable if no neighbour has departed recently. */
+  /** The delay before stable arcs merge, if no neighbour has departed recently. */
   private static final Duration PROMPT_DELAY = Duration.ofSeconds(1);
 
   /** Writes wait during an attempt, so one that times out is retried after a growing pause. */

@@ -23,7 +23,7 @@ final class LoadGenerator {
   static final int VALUE_BYTES = 100;
   static final int IN_FLIGHT = 64;
 
-  /** How many messages the publisher may be ahead of the slowest subscriber. */
+  /** The publisher's maximum lead over the slowest subscriber, in messages. */
   private static final int WINDOW = 1_000;
 
   private static final Duration DRAIN_TIMEOUT = Duration.ofSeconds(30);
