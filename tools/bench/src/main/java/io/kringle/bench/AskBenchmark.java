@@ -1,8 +1,11 @@
 package io.kringle.bench;
 
-import static io.kringle.bench.Percentiles.median;
+import static io.kringle.bench.measure.Percentiles.median;
 
 import io.kringle.Kringle;
+import io.kringle.bench.measure.Load;
+import io.kringle.bench.measure.Machine;
+import io.kringle.bench.measure.ResultLine;
 import io.kringle.ring.tcp.TcpTransport;
 import io.netty.channel.Channel;
 import io.netty.channel.EventLoopGroup;

@@ -1,5 +1,6 @@
 package io.kringle.bench;
 
+import io.kringle.bench.measure.Machine;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;

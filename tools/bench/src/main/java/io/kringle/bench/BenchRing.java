@@ -4,6 +4,7 @@ import io.kringle.Durability;
 import io.kringle.Kringle;
 import io.kringle.KringleBuilder;
 import io.kringle.NodeInfo;
+import io.kringle.bench.measure.Load;
 import io.kringle.testkit.Pause;
 import java.io.IOException;
 import java.nio.file.Files;

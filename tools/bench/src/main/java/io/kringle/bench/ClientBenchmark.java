@@ -1,6 +1,9 @@
 package io.kringle.bench;
 
 import io.kringle.Kringle;
+import io.kringle.bench.measure.Load;
+import io.kringle.bench.measure.ResultLine;
+import io.kringle.bench.measure.Rounds;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;

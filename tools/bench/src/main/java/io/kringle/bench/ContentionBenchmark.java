@@ -3,6 +3,7 @@ package io.kringle.bench;
 import io.kringle.Kringle;
 import io.kringle.KringleException;
 import io.kringle.Update;
+import io.kringle.bench.measure.ResultLine;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Arrays;

@@ -1,8 +1,10 @@
 package io.kringle.bench;
 
-import static io.kringle.bench.Percentiles.median;
+import static io.kringle.bench.measure.Percentiles.median;
 
 import io.kringle.Kringle;
+import io.kringle.bench.measure.Load;
+import io.kringle.bench.measure.ResultLine;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -1,8 +1,9 @@
 package io.kringle.bench;
 
-import static io.kringle.bench.Percentiles.median;
+import static io.kringle.bench.measure.Percentiles.median;
 
 import io.kringle.NodeInfo;
+import io.kringle.bench.measure.ResultLine;
 import io.kringle.testkit.Pause;
 import java.io.IOException;
 import java.time.Duration;

@@ -4,6 +4,8 @@ import io.kringle.Kringle;
 import io.kringle.KringleFuture;
 import io.kringle.KringleLeases;
 import io.kringle.Lease;
+import io.kringle.bench.measure.Percentiles;
+import io.kringle.bench.measure.ResultLine;
 import io.kringle.testkit.Pause;
 import java.io.IOException;
 import java.time.Duration;

@@ -2,6 +2,7 @@ package io.kringle.bench;
 
 import io.kringle.KringleStore;
 import io.kringle.StoreEntry;
+import io.kringle.bench.measure.Load;
 import java.nio.ByteBuffer;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;

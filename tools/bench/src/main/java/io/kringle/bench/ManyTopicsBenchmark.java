@@ -2,6 +2,10 @@ package io.kringle.bench;
 
 import io.kringle.Kringle;
 import io.kringle.Retention;
+import io.kringle.bench.measure.Load;
+import io.kringle.bench.measure.ProcessorTime;
+import io.kringle.bench.measure.ResultLine;
+import io.kringle.bench.measure.Rounds;
 import io.kringle.testkit.Pause;
 import java.io.IOException;
 import java.time.Duration;

@@ -1,5 +1,6 @@
 package io.kringle.bench;
 
+import io.kringle.bench.measure.Load;
 import io.netty.bootstrap.Bootstrap;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.buffer.ByteBuf;

@@ -1,5 +1,6 @@
 package io.kringle.bench;
 
+import io.kringle.bench.measure.Machine;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;

@@ -4,6 +4,8 @@ import io.kringle.CallOptions;
 import io.kringle.Kringle;
 import io.kringle.KringleService;
 import io.kringle.ResourceRequest;
+import io.kringle.bench.measure.OpenLoop;
+import io.kringle.bench.measure.ResultLine;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;

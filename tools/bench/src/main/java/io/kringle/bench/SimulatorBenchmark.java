@@ -1,5 +1,6 @@
 package io.kringle.bench;
 
+import io.kringle.bench.measure.Machine;
 import io.kringle.ring.Endpoint;
 import io.kringle.ring.Id;
 import io.kringle.ring.Inbound;

@@ -1,6 +1,8 @@
 package io.kringle.bench;
 
 import io.kringle.KringleStore;
+import io.kringle.bench.measure.Pacer;
+import io.kringle.bench.measure.Percentiles;
 import java.util.Arrays;
 import java.util.Locale;
 import java.util.SplittableRandom;

@@ -1,5 +1,8 @@
 package io.kringle.bench;
 
+import io.kringle.bench.measure.Load;
+import io.kringle.bench.measure.ResultLine;
+import io.kringle.bench.measure.Rounds;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;

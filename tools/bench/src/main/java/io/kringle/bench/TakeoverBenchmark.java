@@ -1,5 +1,7 @@
 package io.kringle.bench;
 
+import io.kringle.bench.measure.Machine;
+import io.kringle.bench.measure.ResultLine;
 import io.kringle.testkit.Pause;
 import java.io.IOException;
 import java.time.Duration;

@@ -3,6 +3,8 @@ package io.kringle.bench;
 import io.kringle.EnqueuedTask;
 import io.kringle.KringleQueue;
 import io.kringle.TaskOptions;
+import io.kringle.bench.measure.Load;
+import io.kringle.bench.measure.Pacer;
 import io.kringle.testkit.Pause;
 import java.nio.ByteBuffer;
 import java.time.Duration;

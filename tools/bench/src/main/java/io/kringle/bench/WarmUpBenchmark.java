@@ -1,5 +1,7 @@
 package io.kringle.bench;
 
+import io.kringle.bench.measure.Load;
+import io.kringle.bench.measure.ResultLine;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.time.Duration;

@@ -2,6 +2,7 @@ package io.kringle.bench;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.kringle.bench.measure.ProcessorTime;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.time.Duration;

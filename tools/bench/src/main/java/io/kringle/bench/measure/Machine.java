@@ -1,4 +1,4 @@
-package io.kringle.bench;
+package io.kringle.bench.measure;
 
 import java.lang.management.ManagementFactory;
 import java.util.List;
@@ -7,10 +7,10 @@ import java.util.List;
  * Describes the machine that runs a benchmark, since figures from different machines are not
  * comparable.
  */
-final class Machine {
+public final class Machine {
   private Machine() {}
 
-  static String describe() {
+  public static String describe() {
     return "machine cpus=%d jdk=%s os=%s-%s options=%s"
         .formatted(
             Runtime.getRuntime().availableProcessors(),
@@ -21,16 +21,16 @@ final class Machine {
   }
 
   /** Returns the load average over the last minute, or a negative value if it is unknown. */
-  static double load() {
+  public static double load() {
     return ManagementFactory.getOperatingSystemMXBean().getSystemLoadAverage();
   }
 
-  static List<String> javaOptions() {
+  public static List<String> javaOptions() {
     return ManagementFactory.getRuntimeMXBean().getInputArguments();
   }
 
   /** Collects garbage and returns the used heap of this process. */
-  static long usedHeapMib() {
+  public static long usedHeapMib() {
     System.gc();
     return ManagementFactory.getMemoryMXBean().getHeapMemoryUsage().getUsed() >> 20;
   }

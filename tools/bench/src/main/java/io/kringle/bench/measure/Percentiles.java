@@ -1,4 +1,4 @@
-package io.kringle.bench;
+package io.kringle.bench.measure;
 
 import java.util.List;
 import java.util.function.ToDoubleFunction;
@@ -7,16 +7,16 @@ import java.util.function.ToDoubleFunction;
  * Computes exact percentiles of a benchmark's measurements. The benchmarks keep all samples, so
  * they need no histogram.
  */
-final class Percentiles {
+public final class Percentiles {
   private Percentiles() {}
 
   /** Returns a percentile of ascending nanoseconds in milliseconds, or 0 without samples. */
-  static double millis(long[] sorted, double percent) {
+  public static double millis(long[] sorted, double percent) {
     int rank = Math.min(sorted.length - 1, (int) (sorted.length * percent / 100));
     return sorted.length == 0 ? 0 : sorted[rank] / 1e6;
   }
 
-  static <T> double median(List<T> rounds, ToDoubleFunction<T> figure) {
+  public static <T> double median(List<T> rounds, ToDoubleFunction<T> figure) {
     return rounds.stream().mapToDouble(figure).sorted().toArray()[rounds.size() / 2];
   }
 }

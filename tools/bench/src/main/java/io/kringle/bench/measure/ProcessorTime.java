@@ -1,4 +1,4 @@
-package io.kringle.bench;
+package io.kringle.bench.measure;
 
 import com.sun.management.OperatingSystemMXBean;
 import java.lang.management.ManagementFactory;
@@ -7,11 +7,11 @@ import java.lang.management.ManagementFactory;
  * Reads the CPU time of a benchmark's process and its children, including JIT compilation and
  * garbage collection. Systems count it in steps of about 10 ms.
  */
-final class ProcessorTime {
+public final class ProcessorTime {
   private ProcessorTime() {}
 
   /** Returns the total in nanoseconds. Two readings compare only if no child exited in between. */
-  static long nanos() {
+  public static long nanos() {
     long others =
         ProcessHandle.current()
             .children()

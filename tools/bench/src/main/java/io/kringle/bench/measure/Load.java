@@ -1,4 +1,4 @@
-package io.kringle.bench;
+package io.kringle.bench.measure;
 
 import io.kringle.Kringle;
 import java.nio.ByteBuffer;
@@ -13,11 +13,11 @@ import java.util.function.Supplier;
  * Generates closed-loop load for a benchmark: keeps a fixed number of requests in flight for a
  * given time. Responses are counted on one thread.
  */
-final class Load {
+public final class Load {
   private static final int SAMPLES = 1 << 20;
 
   /** Bytes of a request or a value. */
-  static final int PAYLOAD = 100;
+  public static final int PAYLOAD = 100;
 
   private static final byte[] ZEROS = new byte[PAYLOAD];
 
@@ -31,31 +31,32 @@ final class Load {
   private int open;
   private long last;
 
-  Load(int inFlight, Duration length) {
+  public Load(int inFlight, Duration length) {
     this.inFlight = inFlight;
     open = inFlight;
     end = begin + length.toNanos();
   }
 
-  int inFlight() {
+  public int inFlight() {
     return inFlight;
   }
 
-  int answered() {
+  public int answered() {
     return answered;
   }
 
-  static byte[] payload() {
+  public static byte[] payload() {
     return ZEROS;
   }
 
   /** Returns a payload that starts with the current {@link System#nanoTime}. */
-  static byte[] stamped() {
+  public static byte[] stamped() {
     return ByteBuffer.allocate(PAYLOAD).putLong(System.nanoTime()).array();
   }
 
   /** Keeps requests in flight until the time is over, and waits for the last response. */
-  Measured drive(Kringle node, Supplier<CompletionStage<?>> operation) throws InterruptedException {
+  public Measured drive(Kringle node, Supplier<CompletionStage<?>> operation)
+      throws InterruptedException {
     // Start on the node's loop, where the responses arrive.
     node.describe()
         .thenAccept(
@@ -84,7 +85,7 @@ final class Load {
   }
 
   /** Records a response, and returns whether to send another request. */
-  boolean answered(long nanos) {
+  public boolean answered(long nanos) {
     latencies[answered++ % SAMPLES] = nanos;
     last = System.nanoTime();
     if (last < end) {
@@ -96,7 +97,7 @@ final class Load {
     return false;
   }
 
-  Measured await() throws InterruptedException {
+  public Measured await() throws InterruptedException {
     drained.await();
     long processorNanos = ProcessorTime.nanos() - processorBegin;
     long[] all = Arrays.copyOf(latencies, Math.min(answered, SAMPLES));
@@ -110,17 +111,17 @@ final class Load {
    * @param rate responses per second
    * @param processorMicros CPU time of all processes per response
    */
-  record Measured(
+  public record Measured(
       double rate,
       double medianMicros,
       double p99Micros,
       double p999Micros,
       double processorMicros) {
-    static final Measured NOTHING =
+    public static final Measured NOTHING =
         new Measured(Double.NaN, Double.NaN, Double.NaN, Double.NaN, Double.NaN);
 
     /** Summarizes {@code count} responses in {@code nanos}, from a sorted sample of latencies. */
-    static Measured of(long count, long nanos, long[] sorted, long processorNanos) {
+    public static Measured of(long count, long nanos, long[] sorted, long processorNanos) {
       return new Measured(
           count * 1e9 / nanos,
           Percentiles.millis(sorted, 50) * 1e3,
@@ -129,7 +130,7 @@ final class Load {
           processorNanos / 1e3 / count);
     }
 
-    void print(String durability, int inFlight, String what) {
+    public void print(String durability, int inFlight, String what) {
       System.out.printf(
           Locale.ROOT, "%-6s %2d in flight: %-9s %s%n", durability, inFlight, what, this);
     }

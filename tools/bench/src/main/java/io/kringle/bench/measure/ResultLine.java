@@ -1,4 +1,4 @@
-package io.kringle.bench;
+package io.kringle.bench.measure;
 
 import java.util.Locale;
 
@@ -6,32 +6,33 @@ import java.util.Locale;
  * Formats a benchmark's result as one machine-readable line. The line is the word {@code result},
  * followed by {@code key=value} pairs.
  */
-final class ResultLine {
+public final class ResultLine {
   private final StringBuilder line = new StringBuilder("result");
 
-  @SuppressWarnings("AnnotateFormatMethod") // The annotation is not a dependency.
+  @SuppressWarnings("AnnotateFormatMethod")
+  public // The annotation is not a dependency.
   ResultLine add(String format, Object... values) {
     line.append(' ').append(String.format(Locale.ROOT, format, values));
     return this;
   }
 
-  ResultLine add(Load.Measured round) {
+  public ResultLine add(Load.Measured round) {
     return add("rate=%.0f median-us=%.1f", round.rate(), round.medianMicros())
         .add("p99-us=%.1f p999-us=%.1f", round.p99Micros(), round.p999Micros())
         .add("cpu-us=%.1f", round.processorMicros());
   }
 
-  void print() {
+  public void print() {
     System.out.println(line);
   }
 
   /** Prints the line with the system's load average. */
-  void printWithLoad() {
+  public void printWithLoad() {
     add("load=%.1f", Machine.load()).print();
   }
 
   /** Prints the line with whether the targets were met, and returns that verdict. */
-  boolean printVerdict(boolean holds) {
+  public boolean printVerdict(boolean holds) {
     add("holds=%b", holds).printWithLoad();
     return holds;
   }

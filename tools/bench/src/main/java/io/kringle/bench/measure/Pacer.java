@@ -1,17 +1,17 @@
-package io.kringle.bench;
+package io.kringle.bench.measure;
 
 import io.kringle.testkit.Pause;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 
 /** Sends a benchmark's requests on a fixed schedule, without waiting for responses. */
-final class Pacer {
+public final class Pacer {
   private static final Duration BACKGROUND_TICK = Duration.ofMillis(2);
 
   private final CompletableFuture<Void> ended = new CompletableFuture<>();
   private volatile boolean stopped;
 
-  interface Sender {
+  public interface Sender {
     void send(int number, long dueNanos);
   }
 
@@ -28,7 +28,7 @@ final class Pacer {
   }
 
   /** Sends requests from a daemon thread until {@link #stop}. */
-  void start(int perSecond, Sender sender) {
+  public void start(int perSecond, Sender sender) {
     Thread thread =
         new Thread(
             () -> {
@@ -45,7 +45,7 @@ final class Pacer {
   }
 
   /** Waits until the thread has sent its last request, and throws if the sender failed. */
-  void stop() {
+  public void stop() {
     stopped = true;
     ended.join();
   }

@@ -1,4 +1,4 @@
-package io.kringle.bench;
+package io.kringle.bench.measure;
 
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -6,14 +6,14 @@ import java.util.List;
 import java.util.function.ToDoubleFunction;
 
 /** Repeats a benchmark's measurement and selects the median. */
-final class Rounds {
+public final class Rounds {
   private Rounds() {}
 
-  interface Round<T> {
+  public interface Round<T> {
     T run() throws InterruptedException;
   }
 
-  static <T> List<T> run(int count, Round<T> round) throws InterruptedException {
+  public static <T> List<T> run(int count, Round<T> round) throws InterruptedException {
     List<T> results = new ArrayList<>();
     for (int i = 0; i < count; i++) {
       results.add(round.run());
@@ -22,7 +22,7 @@ final class Rounds {
   }
 
   /** Sorts the rounds in place by a figure, and returns the middle round. */
-  static <T> T sortForMedian(List<T> rounds, ToDoubleFunction<T> figure) {
+  public static <T> T sortForMedian(List<T> rounds, ToDoubleFunction<T> figure) {
     rounds.sort(Comparator.comparingDouble(figure));
     return rounds.get(rounds.size() / 2);
   }

@@ -1,4 +1,4 @@
-package io.kringle.bench;
+package io.kringle.bench.measure;
 
 import io.kringle.KringleException;
 import java.time.Duration;
@@ -13,7 +13,7 @@ import java.util.stream.IntStream;
  * Generates open-loop load for a benchmark: requests on a fixed schedule, whether or not earlier
  * ones were answered. Latencies count from when a request was due.
  */
-final class OpenLoop {
+public final class OpenLoop {
   private static final Duration TICK = Duration.ofMillis(1);
 
   private static final String REFUSED = "refused";
@@ -30,7 +30,8 @@ final class OpenLoop {
   }
 
   /** Sends requests at a fixed rate, and waits for all responses. */
-  static OpenLoop run(int perSecond, Duration length, IntFunction<CompletionStage<String>> request)
+  public static OpenLoop run(
+      int perSecond, Duration length, IntFunction<CompletionStage<String>> request)
       throws InterruptedException {
     int count = (int) (perSecond * length.toMillis() / 1_000);
     long[] nanos = new long[count];
@@ -61,23 +62,23 @@ final class OpenLoop {
   }
 
   /** Returns the successful requests per second. */
-  double goodput() {
+  public double goodput() {
     return accepted().count() * 1e9 / took;
   }
 
-  Summary accepted() {
+  public Summary accepted() {
     return matching(answer -> !answer.equals(REFUSED) && !answer.equals(FAILED));
   }
 
-  Summary refused() {
+  public Summary refused() {
     return matching(REFUSED::equals);
   }
 
-  Summary failed() {
+  public Summary failed() {
     return matching(FAILED::equals);
   }
 
-  Summary matching(Predicate<String> answer) {
+  public Summary matching(Predicate<String> answer) {
     long[] sorted =
         IntStream.range(0, nanos.length)
             .filter(number -> answer.test(answers[number]))
@@ -88,5 +89,5 @@ final class OpenLoop {
         sorted.length, Percentiles.millis(sorted, 50), Percentiles.millis(sorted, 99));
   }
 
-  record Summary(int count, double medianMillis, double p99Millis) {}
+  public record Summary(int count, double medianMillis, double p99Millis) {}
 }
