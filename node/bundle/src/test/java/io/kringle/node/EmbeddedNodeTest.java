@@ -19,14 +19,10 @@ import io.micrometer.core.instrument.config.MeterFilter;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
-import java.io.BufferedReader;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
 
@@ -152,22 +148,8 @@ final class EmbeddedNodeTest {
 
   @Test
   void aNodeKeepsTheJvmAliveUntilItIsClosed() throws Exception {
-    Process host =
-        new ProcessBuilder(
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "-XX:+UseSerialGC",
-                "-XX:TieredStopAtLevel=1",
-                "-cp",
-                System.getProperty("java.class.path"),
-                Host.class.getName())
-            .redirectErrorStream(true)
-            .start();
-    try (BufferedReader output = host.inputReader(StandardCharsets.UTF_8)) {
-      assertThat(host.waitFor(Await.millis(), TimeUnit.MILLISECONDS)).as("has exited").isTrue();
-      assertThat(output.lines()).contains("start failed", "alive after main");
-    } finally {
-      host.destroyForcibly();
-    }
+    assertThat(ChildApplication.run(ChildApplication.CLASS_PATH, Host.class))
+        .contains("start failed", "alive after main");
   }
 
   /** Returns from main with a running node, which a daemon thread uses and closes afterwards. */

@@ -7,10 +7,7 @@ import io.kringle.Kringle;
 import io.kringle.ring.SettingRules;
 import io.kringle.spi.Frontend;
 import io.kringle.spi.FrontendContext;
-import java.io.File;
 import java.io.IOException;
-import java.net.URL;
-import java.net.URLClassLoader;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -52,10 +49,9 @@ public final class FrontendSettingsTest {
     }
   }
 
-  /** Runs inside the extended class loader. */
-  public static final class Application implements Runnable {
-    @Override
-    public void run() {
+  /** Runs on the extended class path. */
+  static final class Application {
+    public static void main(String[] arguments) {
       assertThatThrownBy(() -> Kringle.builder().set("echo.max-clients", "0").startAndWait())
           .hasMessageContaining("kringle.echo.max-clients");
       assertThat(EchoFrontend.STARTED).isEmpty();
@@ -67,30 +63,13 @@ public final class FrontendSettingsTest {
 
   @Test
   void settingsHaveDefaultsAndAreOverriddenAndValidated(@TempDir Path module)
-      throws IOException, ReflectiveOperationException {
+      throws IOException, InterruptedException {
     Files.writeString(
         module.resolve("reference.conf"), "kringle.echo { max-clients = 1, verbose = true }");
     Path services = Files.createDirectories(module.resolve("META-INF/services"));
     Files.writeString(services.resolve(Frontend.class.getName()), EchoFrontend.class.getName());
-    List<URL> classPath = new ArrayList<>(List.of(module.toUri().toURL()));
-    for (String entry : System.getProperty("java.class.path").split(File.pathSeparator, -1)) {
-      classPath.add(Path.of(entry).toUri().toURL());
-    }
-    // Not closed: the node's threads may still load classes while they end.
-    ClassLoader loader =
-        new URLClassLoader(classPath.toArray(URL[]::new), ClassLoader.getPlatformClassLoader());
-    Thread thread = Thread.currentThread();
-    ClassLoader before = thread.getContextClassLoader();
-    thread.setContextClassLoader(loader);
-    try {
-      loader
-          .loadClass(Application.class.getName())
-          .asSubclass(Runnable.class)
-          .getConstructor()
-          .newInstance()
-          .run();
-    } finally {
-      thread.setContextClassLoader(before);
-    }
+    List<String> classPath = new ArrayList<>(ChildApplication.CLASS_PATH);
+    classPath.add(module.toString());
+    ChildApplication.run(classPath, Application.class);
   }
 }
