@@ -89,5 +89,6 @@ public final class OpenLoop {
         sorted.length, Percentiles.millis(sorted, 50), Percentiles.millis(sorted, 99));
   }
 
+  /** The number of measured requests, and their latencies. */
   public record Summary(int count, double medianMillis, double p99Millis) {}
 }

@@ -11,6 +11,7 @@ public final class Pacer {
   private final CompletableFuture<Void> ended = new CompletableFuture<>();
   private volatile boolean stopped;
 
+  /** Sends one request, which was due at a value of {@link System#nanoTime}. */
   public interface Sender {
     void send(int number, long dueNanos);
   }

@@ -9,6 +9,7 @@ import java.util.function.ToDoubleFunction;
 public final class Rounds {
   private Rounds() {}
 
+  /** One measurement. */
   public interface Round<T> {
     T run() throws InterruptedException;
   }
