@@ -63,6 +63,28 @@ final class LeaveTest {
   }
 
   @Test
+  void aNodeThatLeavesBeforeItsFirstReplicaArrivesIsNotExpectedBack() {
+    try (SimulatedRing<Kringle> ring = ring(3)) {
+      int newcomer = ring.add();
+      ring.get(ring.joined(newcomer), SOON);
+      IntStream.range(0, newcomer).forEach(member -> ring.cut(member, newcomer));
+      ring.run(Duration.ofMillis(200));
+      assertThat(ring.get(ring.node(newcomer).describe(), SOON).arcs()).isEmpty();
+      assertThat(learners(ring)).isNotEmpty();
+
+      ring.get(ring.leave(newcomer), SOON);
+      ring.run(Duration.ofSeconds(2));
+      assertThat(learners(ring)).isEmpty();
+    }
+  }
+
+  private static List<NodeInfo.Member> learners(SimulatedRing<Kringle> ring) {
+    return ring.get(ring.node(0).describe(), SOON).arcs().stream()
+        .flatMap(arc -> arc.learners().stream())
+        .toList();
+  }
+
+  @Test
   void itIsRefusedWhereArcsWouldHaveTooFewCopiesUnlessItIsForced() {
     try (SimulatedRing<Kringle> ring = ring(3)) {
       assertThatThrownBy(() -> ring.get(ring.leave(1), SOON))

@@ -58,6 +58,10 @@ public final class Decommission {
     done = Optional.of(whenDone);
     forced = force;
     deadline = node.world.now() + within.toNanos();
+    if (groups.isEmpty()) {
+      // A leader may have added this node as a learner already, and would expect it back.
+      announceToOtherLeaves();
+    }
     poll();
   }
 
