@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -48,7 +49,9 @@ class OneRingTest {
   }
 
   private void awaitOneRing() {
+    // A node that changes its ring restarts, which fails the calls in flight.
     Await.await()
+        .ignoreException(CompletionException.class)
         .untilAsserted(
             () -> {
               assertThat(nodes.stream().map(OneRingTest::ring).distinct())

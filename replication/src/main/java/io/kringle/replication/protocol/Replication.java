@@ -301,13 +301,9 @@ public final class Replication {
     }
   }
 
-  /** Whether no local replica has any data, or any unapplied log entry. */
+  /** Whether no local replica has any data, in its storage or in its log. */
   public boolean isEmpty() {
-    return groups.all().stream()
-        .allMatch(
-            group ->
-                group.replica.applied() == group.replica.log.last()
-                    && node.storage.count(group.replica.range()) == 0);
+    return groups.all().stream().noneMatch(RaftGroup::holdsData);
   }
 
   /** Cancels a running {@link #leave}. Replicas that were handed over return eventually. */

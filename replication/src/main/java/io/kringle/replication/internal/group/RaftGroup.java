@@ -35,6 +35,7 @@ import io.kringle.ring.Peer;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.LongStream;
 
 /**
  * The Raft server of one arc on this node (Ongaro, Ousterhout 2014). It connects the state ({@link
@@ -365,6 +366,17 @@ public final class RaftGroup implements RoleTransitions {
               + " has inconsistent state: a replica must hold leader state if and only if it is the"
               + " Raft leader");
     }
+  }
+
+  /**
+   * Whether the replica has records, or an unapplied entry that may write one. Elections and
+   * changes of the configuration do not count, so the result for an unused arc is stable.
+   */
+  public boolean holdsData() {
+    return replica.node.storage.count(replica.range()) > 0
+        || LongStream.rangeClosed(replica.applied() + 1, replica.log.last())
+            .mapToObj(replica.log::entry)
+            .anyMatch(entry -> !(entry instanceof Entry.Noop || entry.isChange()));
   }
 
   @Override

@@ -1,0 +1,42 @@
+package io.kringle.replication.protocol;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.kringle.WriteCondition;
+import io.kringle.replication.Write;
+import io.kringle.ring.Bytes;
+import java.time.Duration;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+
+/** Two new rings merge by comparing whether they are empty, so that must not fluctuate. */
+class EmptinessTest {
+  private static final Duration LIMIT = Duration.ofSeconds(30);
+
+  private final Cluster cluster = new Cluster(1);
+
+  @Test
+  void electionsAndChangesOfTheConfigurationAreNotData() {
+    cluster.grow(4);
+
+    boolean hasHeldData =
+        cluster.run(
+            () -> cluster.live().stream().anyMatch(node -> !node.replication.isEmpty()), LIMIT);
+
+    assertThat(hasHeldData).isFalse();
+    assertThat(cluster.leaders()).hasSize(4);
+  }
+
+  @Test
+  void aWriteIsDataAsSoonAsItIsInTheLog() {
+    cluster.grow(3);
+    assertThat(cluster.settles(LIMIT)).isTrue();
+    Cluster.Node node = cluster.node(0);
+    node.write(new Write("key", WriteCondition.NONE, Optional.of(Bytes.utf8("value"))), LIMIT);
+
+    assertThat(cluster.run(() -> !node.replication.isEmpty(), LIMIT)).isTrue();
+    assertThat(node.groups())
+        .as("the write has not been applied yet")
+        .allMatch(group -> group.replica.node.storage.count(group.replica.range()) == 0);
+  }
+}
