@@ -37,6 +37,20 @@ public interface Layer {
     return Optional.empty();
   }
 
+  /**
+   * Called once when the node begins a stop in which it keeps its place, while it still serves. The
+   * node may never return, so the layer makes sure that what it stores outside the arcs survives.
+   */
+  default void prepareStop() {}
+
+  /**
+   * Names, in the plural, what the absence of this node would put at risk, and other nodes are
+   * about to take over. After {@link #prepareStop}, the node waits until this is empty.
+   */
+  default Optional<String> pendingStop() {
+    return Optional.empty();
+  }
+
   /** Returns the warnings that this layer adds to the health of the node. */
   default List<String> health() {
     return List.of();
