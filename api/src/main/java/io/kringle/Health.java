@@ -10,14 +10,21 @@ import java.util.List;
  *     false, send requests to other nodes
  * @param problems the current problems, one line each, including the reasons why the node is not
  *     live or not ready
+ * @param risks the reasons, as far as this node knows, why the loss of one node may now lose data
+ *     or make it unavailable, one line each. {@link RingHealth} combines those of all nodes
  * @param warnings conditions that are not problems but deserve an operator's attention, one line
  *     each
  */
 public record Health(
-    boolean isLive, boolean isReady, List<String> problems, List<String> warnings) {
+    boolean isLive,
+    boolean isReady,
+    List<String> problems,
+    List<String> risks,
+    List<String> warnings) {
   /** Copies the lists. */
   public Health {
     problems = List.copyOf(problems);
+    risks = List.copyOf(risks);
     warnings = List.copyOf(warnings);
   }
 

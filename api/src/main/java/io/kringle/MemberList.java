@@ -27,4 +27,9 @@ public record MemberList(List<RingMember> members, List<NodeInfo> reports, boole
   public List<NodeInfo.Replica> arcs() {
     return ReplicaReports.merge(reports);
   }
+
+  /** Returns whether a node may be taken away now, and if not, why. */
+  public RingHealth health() {
+    return RingDiagnosis.of(this);
+  }
 }

@@ -66,7 +66,7 @@ public record NodeInfo(
   /**
    * The condition of a node. A value is empty if it does not apply, as in a simulation.
    *
-   * @param health the node's health, with at most 32 problems and 32 warnings
+   * @param health the node's health, with at most 32 each of problems, risks and warnings
    * @param storedBytes the approximate size of the node's replicas, on disk or in memory
    * @param freeDiskBytes the usable space of the disk; empty if the data is kept in memory
    * @param certificateExpiry when the certificate expires with which the node is admitted to the

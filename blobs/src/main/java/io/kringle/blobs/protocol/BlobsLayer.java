@@ -1,6 +1,7 @@
 package io.kringle.blobs.protocol;
 
 import io.kringle.blobs.messages.BlobMessage;
+import io.kringle.node.spi.HealthReport;
 import io.kringle.node.spi.Layer;
 import io.kringle.node.spi.LayerContext;
 import io.kringle.node.spi.MetricsSnapshot;
@@ -10,7 +11,6 @@ import io.kringle.ring.Peer;
 import io.kringle.ring.Result;
 import io.kringle.ring.RingListener;
 import java.time.Duration;
-import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 
@@ -108,8 +108,8 @@ public final class BlobsLayer implements Layer, RingListener {
   }
 
   @Override
-  public List<String> health() {
-    return server.warnings();
+  public void health(HealthReport report) {
+    server.warnings().forEach(report::warning);
   }
 
   @Override

@@ -72,6 +72,7 @@ final class StatusCommand implements Callable<Integer> {
     return table
         + "\n\n"
         + lines("problem: ", status.problems())
+        + lines("risk: ", status.risks())
         + lines("warning: ", status.warnings())
         + lines("hint: ", status.hints())
         + status.health()

@@ -16,6 +16,7 @@ record HealthReport(String status, Map<String, Object> details) {
     Health health = node.health().await();
     Map<String, Object> details = new LinkedHashMap<>();
     details.put("problems", health.problems());
+    details.put("risks", health.risks());
     details.put("warnings", health.warnings());
     String status = health.isReady() ? "UP" : "OUT_OF_SERVICE";
     return new HealthReport(health.isLive() ? status : "DOWN", details);

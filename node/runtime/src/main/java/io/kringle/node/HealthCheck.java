@@ -1,6 +1,8 @@
 package io.kringle.node;
 
 import io.kringle.Health;
+import io.kringle.node.spi.HealthReport;
+import io.kringle.node.spi.Layer;
 import io.kringle.replication.ArcHealth;
 import io.kringle.replication.StorageSpace;
 import io.kringle.replication.UnavailableArc;
@@ -47,44 +49,53 @@ public final class HealthCheck implements RingListener {
 
   /** Returns the health of a node that does not respond. */
   public static Health dead(String reason) {
-    return new Health(false, false, List.of(reason), List.of());
+    return new Health(false, false, List.of(reason), List.of(), List.of());
   }
 
   /** Returns a copy of {@code health} with more warnings. */
   public static Health warned(Health health, List<String> warnings) {
     List<String> more = new ArrayList<>(health.warnings());
     more.addAll(warnings);
-    return new Health(health.isLive(), health.isReady(), health.problems(), more);
+    return new Health(health.isLive(), health.isReady(), health.problems(), health.risks(), more);
   }
 
-  Health check() {
-    List<String> problems = new ArrayList<>();
-    if (!ring.isActive()) {
-      problems.add("the node is not part of a ring");
-    }
+  Health check(List<Layer> layers) {
+    List<String> obstacles = obstaclesToReadiness();
+    HealthReport report = new HealthReport();
+    obstacles.forEach(report::problem);
     if (ring instanceof Ring member) {
-      return check(member, problems);
+      hasSettled |= obstacles.isEmpty();
+      checkMember(member, report);
     }
-    ring.problem().ifPresent(problems::add);
-    return new Health(true, problems.isEmpty(), problems, List.of());
+    layers.forEach(layer -> layer.health(report));
+    return report.toHealth(obstacles.isEmpty());
   }
 
-  private Health check(Ring member, List<String> problems) {
-    checkArcs(problems);
-    boolean isReady = problems.isEmpty();
-    hasSettled |= isReady;
+  private List<String> obstaclesToReadiness() {
+    List<String> obstacles = new ArrayList<>();
+    if (!ring.isActive()) {
+      obstacles.add("the node is not part of a ring");
+    }
+    if (ring instanceof Ring) {
+      checkArcs(obstacles);
+    } else {
+      ring.problem().ifPresent(obstacles::add);
+    }
+    return obstacles;
+  }
+
+  private void checkMember(Ring member, HealthReport report) {
     // Not a reason to be unready: after a recovery, a node may serve all arcs alone.
-    missed().ifPresent(problems::add);
+    missed().ifPresent(report::problem);
     StorageSpace space = replication.stats().space();
-    SpaceHealth.problem(space).ifPresent(problems::add);
-    problems.addAll(member.otherRings());
-    List<String> warnings = lostRedundancy(member);
-    SpaceHealth.warning(space).ifPresent(warnings::add);
+    SpaceHealth.problem(space).ifPresent(report::problem);
+    member.otherRings().forEach(report::problem);
+    lostRedundancy(member).forEach(report::warning);
+    SpaceHealth.warning(space).ifPresent(report::warning);
     if (replication.stats().restoring() > 0) {
       // Not a reason to be unready: the restore itself must reach the node.
-      warnings.add("the ring is closed to clients until a restore from a backup is finished");
+      report.warning("the ring is closed to clients until a restore from a backup is finished");
     }
-    return new Health(true, isReady, problems, warnings);
   }
 
   /** Warns of failures that the ring tolerates, but after which it may not tolerate another. */

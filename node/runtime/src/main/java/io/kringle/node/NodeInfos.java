@@ -35,7 +35,7 @@ final class NodeInfos {
 
   private static NodeInfo.Vitals of(NodeMessage.NodeVitals vitals) {
     return new NodeInfo.Vitals(
-        new Health(true, vitals.ready(), vitals.problems(), vitals.warnings()),
+        new Health(true, vitals.ready(), vitals.problems(), vitals.risks(), vitals.warnings()),
         known(vitals.storedBytes()),
         known(vitals.freeDiskBytes()),
         known(vitals.certificateExpiryMillis()).stream().mapToObj(Instant::ofEpochMilli).findAny());

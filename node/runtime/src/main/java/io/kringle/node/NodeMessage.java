@@ -160,15 +160,18 @@ sealed interface NodeMessage extends Message {
   record NodeVitals(
       boolean ready,
       List<String> problems,
+      List<String> risks,
       List<String> warnings,
       long storedBytes,
       long freeDiskBytes,
       long certificateExpiryMillis) {
-    static final NodeVitals UNKNOWN = new NodeVitals(true, List.of(), List.of(), -1, -1, -1);
+    static final NodeVitals UNKNOWN =
+        new NodeVitals(true, List.of(), List.of(), List.of(), -1, -1, -1);
     private static final int MAX_LINES = 32;
 
     public NodeVitals {
       problems = problems.stream().limit(MAX_LINES).toList();
+      risks = risks.stream().limit(MAX_LINES).toList();
       warnings = warnings.stream().limit(MAX_LINES).toList();
     }
 
@@ -176,6 +179,7 @@ sealed interface NodeMessage extends Message {
       return new NodeVitals(
           health.isReady(),
           health.problems(),
+          health.risks(),
           HealthCheck.warned(health, host.warnings()).warnings(),
           host.storedBytes().orElse(-1),
           host.freeDiskBytes().orElse(-1),

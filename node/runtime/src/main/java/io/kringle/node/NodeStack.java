@@ -419,8 +419,7 @@ public final class NodeStack implements ProtocolStack {
 
   @Override
   public Health health() {
-    return HealthCheck.warned(
-        health.check(), layers.stream().flatMap(layer -> layer.health().stream()).toList());
+    return health.check(layers);
   }
 
   /** Registers a listener as {@link Replication#onOutdated} does. */

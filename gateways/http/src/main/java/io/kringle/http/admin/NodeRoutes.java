@@ -156,7 +156,7 @@ public final class NodeRoutes implements RouteProvider {
             text -> Response.of(200, ContentType.TEXT, text.getBytes(StandardCharsets.UTF_8)));
   }
 
-  /** Only a caller with the role {@code monitor} sees the problems and warnings. */
+  /** Only a caller with the role {@code monitor} sees the problems, risks and warnings. */
   private static CompletionStage<Response> probe(Request request, Predicate<Health> check) {
     Predicate<List<String>> isShown = lines -> request.caller().has(MONITOR) && !lines.isEmpty();
     return request
@@ -171,6 +171,7 @@ public final class NodeRoutes implements RouteProvider {
                         health.isLive(),
                         health.isReady(),
                         Optional.of(health.problems()).filter(isShown),
+                        Optional.of(health.risks()).filter(isShown),
                         Optional.of(health.warnings()).filter(isShown))));
   }
 }

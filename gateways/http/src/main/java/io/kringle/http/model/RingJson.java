@@ -4,6 +4,7 @@ import io.kringle.ArcRecovery;
 import io.kringle.KeyLocation;
 import io.kringle.MemberList;
 import io.kringle.NodeInfo;
+import io.kringle.RingHealth;
 import io.kringle.RingMember;
 import java.time.Instant;
 import java.util.List;
@@ -19,7 +20,8 @@ public final class RingJson {
   private RingJson() {}
 
   /** The response of {@code GET /v1/ring/nodes}; {@code absent} members did not respond. */
-  public record Ring(List<Node> nodes, List<Absent> absent, List<Replica> arcs, boolean partial) {
+  public record Ring(
+      List<Node> nodes, List<Absent> absent, List<Replica> arcs, boolean partial, Verdict health) {
     public static Ring of(MemberList ring) {
       Set<String> responded = ring.reports().stream().map(NodeInfo::id).collect(Collectors.toSet());
       return new Ring(
@@ -29,7 +31,20 @@ public final class RingJson {
               .map(Absent::of)
               .toList(),
           replicas(ring.arcs()),
-          ring.partial());
+          ring.partial(),
+          Verdict.of(ring.health()));
+    }
+  }
+
+  /** The health of a ring; {@code status} is ok only if any one node can be lost. */
+  public record Verdict(
+      String status, List<String> problems, List<String> risks, List<String> warnings) {
+    private static Verdict of(RingHealth health) {
+      return new Verdict(
+          health.state().name().toLowerCase(Locale.ROOT),
+          health.problems(),
+          health.risks(),
+          health.warnings());
     }
   }
 
@@ -69,6 +84,7 @@ public final class RingJson {
       List<Replica> arcs,
       boolean ready,
       List<String> problems,
+      List<String> risks,
       List<String> warnings,
       OptionalLong storedBytes,
       OptionalLong freeDiskBytes,
@@ -90,6 +106,7 @@ public final class RingJson {
           replicas(node.arcs()),
           node.vitals().health().isReady(),
           node.vitals().health().problems(),
+          node.vitals().health().risks(),
           node.vitals().health().warnings(),
           node.vitals().storedBytes(),
           node.vitals().freeDiskBytes(),
@@ -214,12 +231,13 @@ public final class RingJson {
   public record MoveRequest(
       Optional<String> target, Optional<String> certificate, Optional<String> timeout) {}
 
-  /** The response of the health endpoints. Only a monitor gets the problems and warnings. */
+  /** The response of the health endpoints. Only a monitor gets the lists. */
   public record Probe(
       String status,
       boolean live,
       boolean ready,
       Optional<List<String>> problems,
+      Optional<List<String>> risks,
       Optional<List<String>> warnings) {}
 
   private static String stateOf(RingMember member) {

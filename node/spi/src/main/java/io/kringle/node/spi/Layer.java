@@ -51,10 +51,11 @@ public interface Layer {
     return Optional.empty();
   }
 
-  /** Returns the warnings that this layer adds to the health of the node. */
-  default List<String> health() {
-    return List.of();
-  }
+  /**
+   * Adds this layer's findings to the health of the node. A layer that stores data outside the arcs
+   * must report a {@linkplain HealthReport#risk risk} unless that data survives the loss of a node.
+   */
+  default void health(HealthReport report) {}
 
   /** Adds the counters and gauges of this layer. */
   default void metrics(MetricsSnapshot metrics) {}

@@ -6,6 +6,7 @@ import io.kringle.leases.messages.LeaseMessage;
 import io.kringle.leases.messages.LeaseMessage.ByToken;
 import io.kringle.leases.messages.LeaseMessage.Listed;
 import io.kringle.leases.messages.LeaseMessage.Listing;
+import io.kringle.node.spi.HealthReport;
 import io.kringle.node.spi.Layer;
 import io.kringle.node.spi.MetricsSnapshot;
 import io.kringle.replication.collection.CollectionContext;
@@ -162,8 +163,8 @@ public final class LeasesLayer implements Layer {
   }
 
   @Override
-  public List<String> health() {
-    return server.warnings();
+  public void health(HealthReport report) {
+    server.warnings().forEach(report::warning);
   }
 
   @Override

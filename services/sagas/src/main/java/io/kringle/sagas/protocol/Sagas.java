@@ -4,6 +4,7 @@ import io.kringle.KringleQueue;
 import io.kringle.KringleSagas;
 import io.kringle.Registration;
 import io.kringle.SagaState;
+import io.kringle.node.spi.HealthReport;
 import io.kringle.node.spi.Layer;
 import io.kringle.node.spi.MetricsSnapshot;
 import io.kringle.replication.ItemCollections;
@@ -134,8 +135,8 @@ public final class Sagas implements Layer {
   }
 
   @Override
-  public List<String> health() {
-    return tables()
+  public void health(HealthReport report) {
+    tables()
         .filter(table -> table.count(SagaState.STUCK) > 0)
         .map(
             table ->
@@ -144,7 +145,7 @@ public final class Sagas implements Layer {
                     + "' are stuck: see 'saga list --state stuck', then 'saga retry' or 'saga"
                     + " skip'")
         .limit(MAX_WARNINGS)
-        .toList();
+        .forEach(report::warning);
   }
 
   @Override

@@ -1,5 +1,6 @@
 package io.kringle.tasks.runtime;
 
+import io.kringle.node.spi.HealthReport;
 import io.kringle.node.spi.Layer;
 import io.kringle.node.spi.MetricsSnapshot;
 import io.kringle.node.spi.ProtocolStack;
@@ -22,8 +23,8 @@ public record TasksLayer(Tasks tasks) implements Layer {
   }
 
   @Override
-  public List<String> health() {
-    return tasks.stats().warnings();
+  public void health(HealthReport report) {
+    tasks.stats().warnings().forEach(report::warning);
   }
 
   @Override

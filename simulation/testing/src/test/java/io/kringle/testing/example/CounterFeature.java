@@ -2,6 +2,7 @@ package io.kringle.testing.example;
 
 import io.kringle.node.spi.Feature;
 import io.kringle.node.spi.FeatureRuntime;
+import io.kringle.node.spi.HealthReport;
 import io.kringle.node.spi.Layer;
 import io.kringle.node.spi.LayerContext;
 import io.kringle.node.spi.MetricsSnapshot;
@@ -93,8 +94,10 @@ public final class CounterFeature implements Feature {
     }
 
     @Override
-    public List<String> health() {
-      return counts.size() > 2 ? List.of("many counters") : List.of();
+    public void health(HealthReport report) {
+      if (counts.size() > 2) {
+        report.warning("many counters");
+      }
     }
   }
 }

@@ -1,0 +1,104 @@
+package io.kringle;
+
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+
+/** Derives the health of a ring from the reports of its members. */
+final class RingDiagnosis {
+  private final MemberList ring;
+  private final List<NodeInfo.Replica> arcs;
+
+  private RingDiagnosis(MemberList ring) {
+    this.ring = ring;
+    this.arcs = ring.arcs();
+  }
+
+  static RingHealth of(MemberList ring) {
+    return new RingDiagnosis(ring).verdict();
+  }
+
+  private RingHealth verdict() {
+    List<String> problems = unavailableKeys();
+    boolean isUnavailable = !problems.isEmpty();
+    problems.addAll(absentMembers());
+    problems.addAll(arcsThatAre("degraded"));
+    problems.addAll(byMessage(Health::problems));
+    if (ring.partial()) {
+      problems.add("nodes may be missing from this list, because some did not respond in time");
+    }
+    List<String> risks = byMessage(Health::risks);
+    RingHealth.State state =
+        problems.isEmpty() && risks.isEmpty() ? RingHealth.State.OK : RingHealth.State.DEGRADED;
+    return new RingHealth(
+        isUnavailable ? RingHealth.State.UNAVAILABLE : state, problems, risks, warnings());
+  }
+
+  private List<String> absentMembers() {
+    Set<String> responded = ring.reports().stream().map(NodeInfo::id).collect(Collectors.toSet());
+    return ring.members().stream()
+        .filter(member -> !responded.contains(member.id()))
+        .map(RingDiagnosis::stateOf)
+        .toList();
+  }
+
+  private static String stateOf(RingMember member) {
+    return "%s at %s is %s"
+        .formatted(
+            member.name(), member.endpoint(), member.state().name().toLowerCase(Locale.ROOT));
+  }
+
+  private List<String> warnings() {
+    List<String> warnings = byMessage(Health::warnings);
+    List<String> versions =
+        ring.reports().stream().map(node -> node.member().version()).distinct().sorted().toList();
+    if (versions.size() > 1) {
+      warnings.add("the nodes run different versions: " + String.join(", ", versions));
+    }
+    return warnings;
+  }
+
+  /** An arc whose replicas are all down is not reported by anyone, and shows as a gap. */
+  private List<String> unavailableKeys() {
+    List<String> lines = new ArrayList<>(arcsThatAre("unavailable"));
+    Set<String> starts = arcs.stream().map(NodeInfo.Replica::from).collect(Collectors.toSet());
+    arcs.stream()
+        .filter(arc -> !ring.partial() && !starts.contains(arc.to()))
+        .forEach(arc -> lines.add("no responding node stores the keys after arc " + arc.number()));
+    if (arcs.isEmpty()) {
+      lines.add("no responding node stores any keys");
+    }
+    return lines;
+  }
+
+  private List<String> arcsThatAre(String health) {
+    long count = arcs.stream().filter(arc -> arc.health().equals(health)).count();
+    return count == 0
+        ? List.of()
+        : List.of(
+            "%d of %d arcs %s %s: see 'kringle arc list'"
+                .formatted(count, arcs.size(), count == 1 ? "is" : "are", health));
+  }
+
+  /** Returns each message once, after the names of the nodes that report it. */
+  private List<String> byMessage(Function<Health, List<String>> messages) {
+    Map<String, String> names = new LinkedHashMap<>();
+    for (NodeInfo node :
+        ring.reports().stream()
+            .sorted(Comparator.comparing(each -> each.member().name()))
+            .toList()) {
+      for (String message : messages.apply(node.vitals().health())) {
+        names.merge(message, node.member().name(), (some, more) -> some + ", " + more);
+      }
+    }
+    List<String> lines = new ArrayList<>();
+    names.forEach((message, nodes) -> lines.add(nodes + ": " + message));
+    return lines;
+  }
+}

@@ -1,0 +1,45 @@
+package io.kringle;
+
+import java.util.List;
+
+/**
+ * Answers whether a node may be taken away now. Every feature on every member contributes, and
+ * {@code kringle status} prints the result.
+ *
+ * <pre>{@code
+ * RingHealth health = node.members().list().await().health();
+ * if (health.isOk()) {
+ *   restartNextNode();
+ * }
+ * }</pre>
+ *
+ * @param state the verdict
+ * @param problems what does not work or is lost, one line each
+ * @param risks why the loss of one node may lose data or make it unavailable, one line each
+ * @param warnings what deserves attention but does not affect the verdict, one line each
+ */
+public record RingHealth(
+    State state, List<String> problems, List<String> risks, List<String> warnings) {
+
+  /** The verdict on a ring. */
+  public enum State {
+    /** Any one node can be lost, with its disk, and all data stays available. */
+    OK,
+    /** All keys are available, but there is a problem or a risk. */
+    DEGRADED,
+    /** Some keys cannot be served. */
+    UNAVAILABLE
+  }
+
+  /** Copies the lists. */
+  public RingHealth {
+    problems = List.copyOf(problems);
+    risks = List.copyOf(risks);
+    warnings = List.copyOf(warnings);
+  }
+
+  /** Returns whether any one node can be lost now. */
+  public boolean isOk() {
+    return state == State.OK;
+  }
+}
