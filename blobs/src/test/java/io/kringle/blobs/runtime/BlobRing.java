@@ -44,13 +44,11 @@ abstract class BlobRing {
     if (disks.putIfAbsent(id, new Disk()) == null) {
       ids.add(id);
     }
-    LiveBlobs blobs = (LiveBlobs) node.blobs();
-    blobs.use(
-        new MemoryEngine(
-            node,
-            blobs,
-            disks.get(id),
-            other -> Optional.of(disks.get(other)).filter(any -> ring.isUp(ids.indexOf(other)))));
+    MemoryEngine.install(
+        node,
+        disks.get(id),
+        Duration.ofSeconds(2),
+        other -> Optional.of(disks.get(other)).filter(any -> ring.isUp(ids.indexOf(other))));
   }
 
   @AfterEach

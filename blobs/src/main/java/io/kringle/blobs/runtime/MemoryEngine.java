@@ -28,29 +28,32 @@ import java.util.function.Function;
 import java.util.function.LongConsumer;
 
 /**
- * An engine for simulated nodes. It keeps no bytes, and a download takes two seconds once the
- * tracker or the catalog has named a running node with a complete copy.
+ * An engine for simulated nodes. It keeps no bytes: the name of the file that is put stands for the
+ * content. A download takes a fixed time once the tracker or the catalog has named a reachable node
+ * with a complete copy. Not thread-safe.
  */
-final class MemoryEngine implements BlobEngine {
-  private static final Duration TRANSFER = Duration.ofSeconds(2);
-  private static final int MAX_ATTEMPTS = 15;
+public final class MemoryEngine implements BlobEngine {
+  private static final Duration STALL_TIMEOUT = Duration.ofSeconds(30);
 
   private final Kringle node;
   private final BlobTracker tracker;
   private final Disk disk;
+  private final Duration transferTime;
   private final Function<String, Optional<Disk>> reachableDisks;
   private final List<BlobId> uploads = new ArrayList<>();
 
   /** The files of a node, which outlive a crash. */
-  static final class Disk {
+  public static final class Disk {
     final Map<BlobId, Stored> files = new TreeMap<>();
     boolean isFull;
 
-    boolean has(BlobId id) {
+    /** Returns whether the disk has a complete copy. */
+    public boolean has(BlobId id) {
       return files.containsKey(id) && files.get(id).isComplete;
     }
 
-    boolean hasDurable(BlobId id) {
+    /** Returns whether the disk has a complete copy on which the ring counts. */
+    public boolean hasDurable(BlobId id) {
       return has(id) && files.get(id).marks.contains(Purpose.DURABLE);
     }
   }
@@ -73,19 +76,35 @@ final class MemoryEngine implements BlobEngine {
     }
   }
 
-  MemoryEngine(
+  private MemoryEngine(
       Kringle node,
       BlobTracker tracker,
       Disk disk,
+      Duration transferTime,
       Function<String, Optional<Disk>> reachableDisks) {
     this.node = node;
     this.tracker = tracker;
     this.disk = disk;
+    this.transferTime = transferTime;
     this.reachableDisks = reachableDisks;
   }
 
+  /**
+   * Gives a simulated node an engine. Call it before the node joins its ring.
+   *
+   * @param reachableDisks returns the disk of the node with an id, if this node can reach it
+   */
+  public static void install(
+      Kringle node,
+      Disk disk,
+      Duration transferTime,
+      Function<String, Optional<Disk>> reachableDisks) {
+    LiveBlobs blobs = (LiveBlobs) node.blobs();
+    blobs.use(new MemoryEngine(node, blobs, disk, transferTime, reachableDisks));
+  }
+
   /** Returns the manifest of the blob whose content is the given short text. */
-  static Manifest manifest(String content) {
+  public static Manifest manifest(String content) {
     byte[] bytes = Bytes.utf8(content).array();
     return Manifest.of(bytes.length, Manifest.newDigest().digest(bytes));
   }
@@ -127,11 +146,11 @@ final class MemoryEngine implements BlobEngine {
     Stored file = disk.files.computeIfAbsent(manifest.id(), id -> new Stored(manifest));
     file.marks.add(purpose);
     CompletableFuture<Void> done = new CompletableFuture<>();
-    download(file, MAX_ATTEMPTS, done);
+    download(file, STALL_TIMEOUT.dividedBy(transferTime), done);
     return done;
   }
 
-  private void download(Stored file, int attempts, CompletableFuture<Void> done) {
+  private void download(Stored file, long attempts, CompletableFuture<Void> done) {
     BlobId id = file.manifest.id();
     if (!file.equals(disk.files.get(id))) {
       done.completeExceptionally(new KringleException(KringleException.Kind.NOT_FOUND, "removed"));
@@ -152,7 +171,7 @@ final class MemoryEngine implements BlobEngine {
       var unused =
           tracker
               .announce(id, false)
-              .thenAccept(peers -> node.clock().after(TRANSFER, () -> transfer.accept(peers)));
+              .thenAccept(peers -> node.clock().after(transferTime, () -> transfer.accept(peers)));
     }
   }
 
