@@ -5,6 +5,7 @@ import io.kringle.ring.Message;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Set;
 import java.util.function.ToLongBiFunction;
 import java.util.function.ToLongFunction;
@@ -84,6 +85,12 @@ public final class SimulatedNetwork {
         cut(one, other);
         cut(other, one);
       }
+    }
+  }
+
+  void rename(Id from, Id to) {
+    for (Direction link : List.copyOf(cut)) {
+      cut(link.from.equals(from) ? to : link.from, link.to.equals(from) ? to : link.to);
     }
   }
 

@@ -138,6 +138,14 @@ public final class Simulation {
     return BEGIN.toEpochMilli() + now / 1_000_000 + ahead.getOrDefault(id, 0L);
   }
 
+  /** Gives a new id the location, the clocks and the cut links of a node that changes its id. */
+  public void rename(Id from, Id to) {
+    clocks.put(to, clock(from));
+    ahead.put(to, ahead.getOrDefault(from, 0L));
+    places.put(to, place(from));
+    network.rename(from, to);
+  }
+
   private Clock clock(Id id) {
     return clocks.computeIfAbsent(id, unused -> new Clock());
   }

@@ -84,10 +84,9 @@ final class HandlerCall {
             resume.accept(this);
           }
         };
-    Runnable wakeUp = () -> node.world().after(WAKE_UP, resumeOnce);
+    Runnable wakeUp = () -> node.after(WAKE_UP, resumeOnce);
     Duration delay = Duration.ofNanos(Math.max(timeoutNanos, WAKE_UP.toNanos()));
-    Timer timeout =
-        timeoutNanos > MAX_TIMEOUT_NANOS ? () -> {} : node.world().after(delay, resumeOnce);
+    Timer timeout = timeoutNanos > MAX_TIMEOUT_NANOS ? () -> {} : node.after(delay, resumeOnce);
     var unused = future.whenComplete((value, failure) -> wakeUp.run());
     thread.suspendHandler(wakeUp, isDeadlocked);
     timeout.cancel();

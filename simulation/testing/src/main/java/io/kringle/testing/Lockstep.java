@@ -62,7 +62,7 @@ final class Lockstep implements Waiter {
     if (options.inline() || (onLoop && running != null)) {
       code.run();
     } else if (running != null) {
-      node.world().after(Duration.ZERO, () -> start(node, name, false, code));
+      node.after(Duration.ZERO, () -> start(node, name, false, code));
     } else if (node.isUp()) {
       checkUsable();
       resume(new HandlerCall(node, name, onLoop, idleThread(), code));

@@ -35,9 +35,20 @@ final class SimulatedDirectory {
 
   /** Deletes everything. The node starts again with the same id, as a new member of the ring. */
   public void lose() {
+    replace(identity.id());
+  }
+
+  /** Deletes everything. The node starts again with the given id. */
+  void replace(Id id) {
     records.lose();
     peers = new RememberedPeers();
-    identity = new Identity(identity.id(), random.nextLong(), Optional.empty());
+    identity = new Identity(id, random.nextLong(), Optional.empty());
+  }
+
+  /** Deletes the records, and changes the id. The node remembers its ring and its peers. */
+  void move(Id target) {
+    records.lose();
+    identity = new Identity(target, random.nextLong(), identity.ringId());
   }
 
   Identity identity() {

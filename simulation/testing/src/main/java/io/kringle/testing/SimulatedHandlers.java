@@ -44,7 +44,7 @@ final class SimulatedHandlers {
     this.node = node;
     this.config = config;
     this.lockstep = lockstep;
-    failures = new HandlerFailureLog(() -> node.world().now());
+    failures = new HandlerFailureLog(() -> node.now());
     onLoop = new InlineHandlers((name, call) -> lockstep.start(node, name, true, call), failures);
   }
 
@@ -91,7 +91,7 @@ final class SimulatedHandlers {
     if (isAlive()) {
       done.run();
       if (--active == 0 && stopping) {
-        node.world().after(Duration.ZERO, () -> quiet.complete(null));
+        node.after(Duration.ZERO, () -> quiet.complete(null));
       }
     }
   }
@@ -105,7 +105,7 @@ final class SimulatedHandlers {
     CompletableFuture<Void> over = new CompletableFuture<>();
     // Unwinding the handlers of a crashed node may complete the work.
     var unused = quiet.runAfterBoth(work, () -> completeIfUp(over));
-    node.world().after(config.stopTimeout().dividedBy(2), () -> interrupt(over));
+    node.after(config.stopTimeout().dividedBy(2), () -> interrupt(over));
     return over;
   }
 
@@ -116,7 +116,7 @@ final class SimulatedHandlers {
     interrupted = true;
     List.copyOf(busy).forEach(Thread::interrupt);
     var unused = quiet.thenRun(() -> completeIfUp(over));
-    node.world().after(AFTER_INTERRUPT, () -> completeIfUp(over));
+    node.after(AFTER_INTERRUPT, () -> completeIfUp(over));
   }
 
   private void completeIfUp(CompletableFuture<Void> over) {

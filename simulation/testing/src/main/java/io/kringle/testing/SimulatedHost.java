@@ -17,9 +17,12 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.UnaryOperator;
 
 /** Runs complete nodes with the Java API in a {@link Simulation}. Every message is serialized. */
 final class SimulatedHost {
+
   private final KryoCodec codec = new KryoCodec(Schemas.all());
   private final Map<String, Object> settings;
   private final Map<Map<String, Object>, NodeConfig> configs = new HashMap<>();
@@ -29,9 +32,9 @@ final class SimulatedHost {
   private final Lockstep lockstep;
   private final Set<Endpoint> addresses = new HashSet<>();
 
-  /** Creates a host without nodes. Settings for addresses, directories and HTTP are ignored. */
+  /** Creates a host without nodes. Settings for addresses and HTTP are ignored. */
   SimulatedHost(
-      long seed,
+      Function<UnaryOperator<Message>, Simulation> simulator,
       Map<String, Object> settings,
       PayloadTypes payloadTypes,
       Consumer<Kringle> beforeJoin,
@@ -40,7 +43,7 @@ final class SimulatedHost {
     this.beforeJoin = beforeJoin;
     this.settings = new LinkedHashMap<>(settings);
     configs.put(this.settings, NodeConfig.load(Optional.empty(), settings));
-    simulation = new Simulation(seed, this::throughBytes);
+    simulation = simulator.apply(this::throughBytes);
     lockstep = new Lockstep(simulation, options, this::toString);
   }
 

@@ -7,6 +7,7 @@ import io.kringle.node.NodeStack;
 import io.kringle.node.config.NodeConfig;
 import io.kringle.node.config.StackConfig;
 import io.kringle.node.files.Identity;
+import io.kringle.node.spi.Mailbox;
 import io.kringle.node.spi.NodeFuture;
 import io.kringle.node.spi.Step;
 import io.kringle.node.spi.json.PayloadTypes;
@@ -40,12 +41,16 @@ final class SimulatedInstance {
   private final NodeConfig config;
   private final SimulatedDirectory directory;
   private final List<Endpoint> seeds;
-  private final SimulatedNode node;
-  private final Parts parts;
+  private final Codec codec;
+  private final Endpoint at;
+  private final NodeLog log;
+  private final HandlerOwner process;
   private final LiveNode kringle;
   private final CompletionStage<Kringle> entered;
 
-  private record Parts(World world, ArcStorage records, NodeStack stack) {}
+  private Parts parts;
+
+  private record Parts(SimulatedNode node, World world, ArcStorage records, NodeStack stack) {}
 
   SimulatedInstance(
       Simulation simulation,
@@ -62,13 +67,24 @@ final class SimulatedInstance {
     this.lockstep = lockstep;
     this.config = config;
     this.directory = directory;
+    this.codec = codec;
+    this.at = at;
+    this.log = log;
     this.seeds = List.copyOf(seeds);
+    parts = boot();
+    process = new HandlerOwner(parts.node(), parts.world());
+    handlers = new SimulatedHandlers(process, config, lockstep);
+    kringle = new LiveNode(config, new SimulatedPlatform(this, lockstep, handlers), payloadTypes);
+    entered = kringle.begin(beforeJoin);
+  }
+
+  private Parts boot() {
     Identity identity = directory.identity();
     // A client keeps no records, so each of its starts is a new incarnation.
     long incarnation = identity.incarnation() + (at.isClient() ? simulation.now() : 0);
     Peer self = new Peer(identity.id(), at, incarnation);
-    CompletableFuture<Parts> assembled = new CompletableFuture<>();
-    node =
+    CompletableFuture<Function<SimulatedNode, Parts>> assembled = new CompletableFuture<>();
+    SimulatedNode node =
         simulation.start(
             self,
             bare -> {
@@ -78,17 +94,37 @@ final class SimulatedInstance {
               NodeStack stack =
                   new NodeStack(
                       world, codec, self, StackConfig.of(config), records, directory.peers());
-              assembled.complete(new Parts(world, records, stack));
+              assembled.complete(started -> new Parts(started, world, records, stack));
               return log.watching(stack);
             });
-    parts = assembled.join();
-    handlers = new SimulatedHandlers(new HandlerOwner(node, parts.world()), config, lockstep);
-    kringle = new LiveNode(config, new SimulatedPlatform(this, lockstep, handlers), payloadTypes);
-    entered = kringle.begin(beforeJoin);
+    return assembled.join().apply(node);
+  }
+
+  /** Closes the layers, runs a task, and creates new layers in the same process. */
+  void reboot(Runnable between) {
+    log.add("**", at, "restarts within its process");
+    Id before = parts.node().peer().id();
+    parts.records().close();
+    simulation.kill(before);
+    between.run();
+    if (directory.id().equals(before) && !config.persistsRecords()) {
+      directory.lose();
+    }
+    simulation.rename(before, directory.id());
+    parts = boot();
+    process.continueOn(parts.node(), parts.world());
   }
 
   public boolean isUp() {
-    return node.isUp();
+    return process.isUp();
+  }
+
+  HandlerOwner process() {
+    return process;
+  }
+
+  SimulatedDirectory directory() {
+    return directory;
   }
 
   public Kringle kringle() {
@@ -121,7 +157,13 @@ final class SimulatedInstance {
 
   /** Runs a task as a step of the node, at its current time. */
   void inStep(Step step) {
-    parts.world().after(Duration.ZERO, () -> step.run(parts.stack()));
+    mailbox().tell(step);
+  }
+
+  /** Returns the mailbox of the current layers, which drops all steps after a restart. */
+  Mailbox mailbox() {
+    Parts current = parts;
+    return step -> current.world().after(Duration.ZERO, () -> step.run(current.stack()));
   }
 
   /** Joins the ring in the directory, or else that of the seeds, or else creates one. */
@@ -148,7 +190,7 @@ final class SimulatedInstance {
   /** Stops the node, and notifies its application. */
   void end() {
     parts.records().close();
-    simulation.kill(node.peer().id());
+    simulation.kill(parts.node().peer().id());
     lockstep.unwind();
   }
 }

@@ -40,6 +40,9 @@ final class SimulatedMember<S> {
 
   void restart(SimulatedHost host, List<Endpoint> seeds, Function<Kringle, S> application) {
     log.add("**", at, "starts again");
+    if (!isClient() && !config.persistsRecords()) {
+      directory.lose();
+    }
     instance = host.start(config, at, directory, seeds, log);
     service = instance.whenJoined(application);
   }

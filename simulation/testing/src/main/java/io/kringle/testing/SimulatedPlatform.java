@@ -17,6 +17,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
@@ -72,6 +73,11 @@ final class SimulatedPlatform implements Platform {
   }
 
   @Override
+  public Optional<Relocation> relocation() {
+    return Optional.of(new SimulatedRelocation(instance.directory()));
+  }
+
+  @Override
   public KringleClock loopClock() {
     return new VirtualClock(Runnable::run);
   }
@@ -83,7 +89,7 @@ final class SimulatedPlatform implements Platform {
 
   @Override
   public Supervisor supervisor(CallQueue calls, Consumer<Mailbox> begun, Runnable restarted) {
-    return new SimulatedSupervisor(instance, handlers, calls, begun);
+    return new SimulatedSupervisor(instance, handlers, calls, begun, restarted);
   }
 
   @Override
@@ -132,7 +138,7 @@ final class SimulatedPlatform implements Platform {
     @Override
     public Registration after(Duration delay, Runnable task) {
       Objects.requireNonNull(task, "the task is null");
-      return instance.world().after(Arguments.delay(delay), () -> tasks.execute(task))::cancel;
+      return instance.process().after(Arguments.delay(delay), () -> tasks.execute(task))::cancel;
     }
   }
 }

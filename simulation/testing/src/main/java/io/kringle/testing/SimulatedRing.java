@@ -176,7 +176,27 @@ public final class SimulatedRing<S> implements AutoCloseable {
   /** Kills a node, and erases its disk. */
   public void crashAndLoseDisk(int node) {
     crash(node);
-    member(node).directory().lose();
+    loseDisk(node);
+  }
+
+  /**
+   * Erases the disk of a node that is down. The node keeps its id, as if a setting fixed it.
+   *
+   * @throws IllegalStateException if the node is running
+   */
+  public void loseDisk(int node) {
+    down(node).directory().lose();
+  }
+
+  /**
+   * Erases the disk of a node that is down, and gives the node a new id at its address.
+   *
+   * @throws IllegalStateException if the node is running
+   */
+  public void loseDiskAndId(int node) {
+    Id id = Id.random(random);
+    simulation.rename(down(node).id(), id);
+    down(node).directory().replace(id);
   }
 
   /** Stops a node as a power cut does, without notice to its peers. Its durable data survives. */
@@ -207,11 +227,7 @@ public final class SimulatedRing<S> implements AutoCloseable {
    * @throws IllegalStateException if the node is running
    */
   public void restart(int node) {
-    SimulatedMember<S> down = member(node);
-    if (down.isUp()) {
-      throw new IllegalStateException("node " + node + " is up: " + this);
-    }
-    down.restart(host, seeds(), application);
+    down(node).restart(host, seeds(), application);
   }
 
   /**
@@ -409,6 +425,14 @@ public final class SimulatedRing<S> implements AutoCloseable {
 
   private SimulatedMember<S> member(int node) {
     return members.get(node);
+  }
+
+  private SimulatedMember<S> down(int node) {
+    SimulatedMember<S> member = member(node);
+    if (member.isUp()) {
+      throw new IllegalStateException("node " + node + " is up: " + this);
+    }
+    return member;
   }
 
   private SimulatedMember<S> up(int node) {

@@ -4,12 +4,15 @@ import io.kringle.Kringle;
 import io.kringle.KringleCodec;
 import io.kringle.node.spi.Arguments;
 import io.kringle.node.spi.json.PayloadTypes;
+import io.kringle.ring.Message;
+import io.kringle.testkit.Simulation;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.UnaryOperator;
 
 /**
  * Configures and starts a {@link SimulatedRing}.
@@ -33,6 +36,7 @@ public final class SimulatedRingBuilder<S> {
   static SimulatedRingBuilder<Kringle> create() {
     // Fixed, because a run must depend on its seed only, and not on this machine.
     Map<String, Object> settings = new LinkedHashMap<>();
+    settings.put("data", "simulated");
     settings.put("capacity.cpu", "2");
     settings.put("capacity.memory", "1GB");
     // Slow transfers overlap with more faults.
@@ -57,11 +61,20 @@ public final class SimulatedRingBuilder<S> {
 
   /**
    * Sets a setting of every node, by its path below {@code kringle} in {@code reference.conf}.
-   * Settings for addresses, directories, durability and HTTP are ignored.
+   * Settings for addresses and HTTP are ignored, and {@code data} only says whether a node has a
+   * disk.
    */
   public SimulatedRingBuilder<S> set(String name, Object value) {
     settings.put(name, value);
     return this;
+  }
+
+  /**
+   * Runs the nodes without data directories, as embedded nodes run by default. A node then loses
+   * its records when its process ends, and {@linkplain SimulatedRing#restart restarts} empty.
+   */
+  public SimulatedRingBuilder<S> withoutDataDirectories() {
+    return set("data", "");
   }
 
   /** Sets the codec of every node, as {@link io.kringle.KringleBuilder#codec} does. */
@@ -119,10 +132,21 @@ public final class SimulatedRingBuilder<S> {
    * @throws IllegalArgumentException if a setting is unknown or out of range
    */
   public SimulatedRing<S> start() {
+    return start(wire -> new Simulation(seed, wire));
+  }
 
+  /**
+   * Starts the nodes in a simulation that has none yet, as {@link #start()} does. The seed, the
+   * network and the serialization of messages are those of the simulation.
+   */
+  public SimulatedRing<S> startIn(Simulation simulation) {
+    return start(wire -> simulation);
+  }
+
+  private SimulatedRing<S> start(Function<UnaryOperator<Message>, Simulation> simulator) {
     SimulatedRing<S> ring =
         new SimulatedRing<>(
-            new SimulatedHost(seed, settings, payloadTypes, beforeJoin, handlers), service);
+            new SimulatedHost(simulator, settings, payloadTypes, beforeJoin, handlers), service);
     ring.form(nodes);
     return ring;
   }

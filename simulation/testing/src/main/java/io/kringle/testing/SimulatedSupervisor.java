@@ -9,19 +9,21 @@ import io.kringle.ring.Id;
 import io.kringle.ring.Peer;
 import io.kringle.ring.Result;
 import io.kringle.ring.Timer;
+import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 
 /**
- * Manages a simulated node from its start to its stop. It never restarts the node, so that an
- * exception in a step reaches the test.
+ * Manages a simulated node from its start to its stop. It does not restart the node after an
+ * exception in a step, so that the exception reaches the test.
  */
 final class SimulatedSupervisor implements Supervisor {
   private final SimulatedInstance instance;
   private final SimulatedHandlers handlers;
   private final CallQueue calls;
   private final Consumer<Mailbox> begun;
+  private final Runnable restarted;
   private final CompletableFuture<Void> ended = new CompletableFuture<>();
   private boolean member;
   private boolean stopping;
@@ -30,7 +32,9 @@ final class SimulatedSupervisor implements Supervisor {
       SimulatedInstance instance,
       SimulatedHandlers handlers,
       CallQueue calls,
-      Consumer<Mailbox> begun) {
+      Consumer<Mailbox> begun,
+      Runnable restarted) {
+    this.restarted = restarted;
     this.handlers = handlers;
     this.instance = instance;
     this.calls = calls;
@@ -48,6 +52,41 @@ final class SimulatedSupervisor implements Supervisor {
           instance.inStep(stack -> instance.enter(result -> entered(result, joined)));
         });
     return joined;
+  }
+
+  @Override
+  public CompletionStage<Void> restart(Runnable between) {
+    CompletableFuture<Void> joined = new CompletableFuture<>();
+    instance.process().after(Duration.ZERO, () -> restart(between, joined));
+    return joined;
+  }
+
+  private void restart(Runnable between, CompletableFuture<Void> joined) {
+    if (stopping) {
+      joined.complete(null);
+      return;
+    }
+    member = false;
+    calls.disconnect();
+    instance.reboot(between);
+    var unused =
+        start()
+            .whenComplete(
+                (ring, failure) -> {
+                  if (failure == null) {
+                    restarted.run();
+                  } else {
+                    giveUp(failure);
+                  }
+                  joined.complete(null);
+                });
+  }
+
+  private void giveUp(Throwable failure) {
+    stopping = true;
+    calls.close();
+    instance.end();
+    ended.completeExceptionally(failure);
   }
 
   private void entered(Result<Id> result, CompletableFuture<Id> joined) {
@@ -110,6 +149,6 @@ final class SimulatedSupervisor implements Supervisor {
 
   @Override
   public Mailbox mailbox() {
-    return instance::inStep;
+    return instance.mailbox();
   }
 }

@@ -1,0 +1,27 @@
+package io.kringle.testing;
+
+import io.kringle.node.Platform;
+import io.kringle.ring.Id;
+import java.util.Optional;
+
+/** Lets a simulated node take any other id, because it has no key that must prove the id. */
+record SimulatedRelocation(SimulatedDirectory directory) implements Platform.Relocation {
+
+  @Override
+  public Optional<String> obstacle() {
+    return Optional.empty();
+  }
+
+  @Override
+  public Optional<String> certificate() {
+    return Optional.empty();
+  }
+
+  @Override
+  public Runnable prepare(Id current, Id target, Optional<String> certificate) {
+    if (target.equals(current)) {
+      throw new IllegalArgumentException("it already has this id");
+    }
+    return () -> directory.move(target);
+  }
+}
