@@ -156,3 +156,31 @@ tests:
             exp_annotations:
               summary: "Over 5 % of the operations of kringle fail"
               description: "Run kringle status, and look at the outcomes on the dashboard."
+
+  - interval: 1m
+    input_series:
+      - series: 'kringle_health_risks{job="kringle", instance="a"}'
+        values: 1x10 0x30
+      - series: 'kringle_health_risks{job="kringle", instance="b"}'
+        values: 0x9 1x31
+      - series: 'kringle_health_problems{job="kringle", instance="a"}'
+        values: 1 1 0x8 1x30
+    alert_rule_test:
+      - alertname: KringleUnsafeToStop
+        eval_time: 14m
+      - alertname: KringleUnsafeToStop
+        eval_time: 16m
+        exp_alerts:
+          - exp_labels: {severity: warning, job: kringle}
+            exp_annotations:
+              summary: "kringle may lose data or availability with one more node"
+              description: "Take no node away. kringle status names the risks."
+      - alertname: KringleHealthProblem
+        eval_time: 6m
+      - alertname: KringleHealthProblem
+        eval_time: 20m
+        exp_alerts:
+          - exp_labels: {severity: critical, job: kringle, instance: a}
+            exp_annotations:
+              summary: "a reports a problem, such as lost data"
+              description: "Run kringle status."

@@ -2,6 +2,8 @@ package io.kringle;
 
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -34,6 +36,8 @@ final class RingDiagnosis {
       problems.add("nodes may be missing from this list, because some did not respond in time");
     }
     List<String> risks = byMessage(Health::risks);
+    risks.addAll(membersInTransition());
+    risks.addAll(emptyVoters());
     RingHealth.State state =
         problems.isEmpty() && risks.isEmpty() ? RingHealth.State.OK : RingHealth.State.DEGRADED;
     return new RingHealth(
@@ -46,6 +50,36 @@ final class RingDiagnosis {
         .filter(member -> !responded.contains(member.id()))
         .map(RingDiagnosis::stateOf)
         .toList();
+  }
+
+  /** A member that leaves takes its replicas with it, and one that joins has none yet. */
+  private List<String> membersInTransition() {
+    return ring.reports().stream()
+        .map(NodeInfo::member)
+        .filter(member -> member.state() != RingMember.State.UP)
+        .map(RingDiagnosis::stateOf)
+        .toList();
+  }
+
+  /**
+   * Checks the voters of each arc against their own reports. A leader may not have noticed yet that
+   * a voter has returned with an empty disk.
+   */
+  private List<String> emptyVoters() {
+    Map<String, Set<String>> votes = new HashMap<>();
+    for (NodeInfo.Replica arc : arcs) {
+      arc.members()
+          .forEach(
+              voter -> votes.computeIfAbsent(voter.id(), id -> new HashSet<>()).add(arc.number()));
+    }
+    return ring.reports().stream()
+        .filter(node -> !storedBy(node).containsAll(votes.getOrDefault(node.id(), Set.of())))
+        .map(node -> node.member().name() + " lacks replicas that it is expected to have")
+        .toList();
+  }
+
+  private static Set<String> storedBy(NodeInfo node) {
+    return node.arcs().stream().map(NodeInfo.Replica::number).collect(Collectors.toSet());
   }
 
   private static String stateOf(RingMember member) {

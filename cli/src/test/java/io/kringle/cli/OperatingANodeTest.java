@@ -114,15 +114,25 @@ class OperatingANodeTest {
   }
 
   @Test
+  void statusWaitsInVainForASingleNodeAndSaysWhy() {
+    long start = System.nanoTime();
+    Outcome result = atNode("status --wait 1s");
+
+    assertThat(result.exit()).isEqualTo(Exit.FAILED);
+    assertThat(Duration.ofNanos(System.nanoTime() - start)).isGreaterThan(Duration.ofSeconds(1));
+    assertThat(result.out()).contains("risk: oven: keys have only one replica");
+  }
+
+  @Test
   void statusShowsTheDiskAndTheCertificate() throws IOException {
-    Await.await().until(() -> atNode("status").exit() == Exit.DONE);
+    Await.await().until(() -> atNode("status").out().contains(" 0 problems"));
     assertThat(atNode("status").out())
         .containsPattern(
             "oven +"
                 + node.listen()
                 + " +127.0.0.1 +\\S+ +up +100% +100% +[\\d.]+ \\w+ +[\\d.]+ [MGT]iB"
                 + " +\\d{4}-\\d\\d-\\d\\d\n")
-        .contains("ok: 1 node, 0 problems");
+        .contains("degraded: 1 node, 0 problems, 1 risk");
     JsonNode row = JSON.readTree(atNode("status --json").out()).at("/nodes/0");
     assertThat(row.path("storedBytes").asLong()).isPositive();
     assertThat(

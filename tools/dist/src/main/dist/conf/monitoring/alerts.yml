@@ -39,6 +39,24 @@ groups:
           summary: "Arcs of {{ $labels.job }} have a missing or lagging replica"
           description: "Another failure may make keys unavailable. Run kringle status."
 
+      - alert: KringleUnsafeToStop
+        expr: sum by (job) (kringle_health_risks) > 0
+        for: 15m
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.job }} may lose data or availability with one more node"
+          description: "Take no node away. kringle status names the risks."
+
+      - alert: KringleHealthProblem
+        expr: kringle_health_problems > 0
+        for: 5m
+        labels:
+          severity: critical
+        annotations:
+          summary: "{{ $labels.instance }} reports a problem, such as lost data"
+          description: "Run kringle status."
+
       - alert: KringleZoneCritical
         expr: sum by (job) (kringle_replication_critical_zones) > 0
         for: 1h

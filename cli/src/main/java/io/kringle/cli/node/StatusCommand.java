@@ -1,11 +1,16 @@
 package io.kringle.cli.node;
 
 import io.kringle.cli.client.ClientOptions;
+import io.kringle.cli.client.NodeClient;
+import io.kringle.cli.support.CommandFailure;
+import io.kringle.cli.support.Exit;
 import io.kringle.cli.support.LineWrapper;
 import io.kringle.cli.support.Plural;
 import io.kringle.cli.support.TerminalEscapes;
 import io.kringle.cli.support.TextTable;
 import io.kringle.http.model.RingJson;
+import io.kringle.testkit.Pause;
+import java.time.Duration;
 import java.time.LocalDate;
 import java.time.ZoneOffset;
 import java.util.List;
@@ -14,16 +19,19 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
 
 /** Shows one line for each node of the ring, and then what is wrong. */
 @Command(
     name = "status",
     description = {
-      "Show all nodes, and what is wrong with the ring.",
-      "Exits with 0 if there are at most warnings, with 1 if there is a problem, and with 5 if some"
-          + " keys are unavailable or no node can be reached."
+      "Show all nodes, and whether a node may be taken away now.",
+      "Exits with 0 only if any one node can be lost without losing data or availability, with 1 if"
+          + " there is a problem or a risk, and with 5 if some keys are unavailable or no node can"
+          + " be reached."
     })
 final class StatusCommand implements Callable<Integer> {
   private static final String NONE = "-";
@@ -31,14 +39,54 @@ final class StatusCommand implements Callable<Integer> {
   /** Keeps the text to about one screen; an outage causes a problem for each arc. */
   private static final int MAX_MESSAGES = 5;
 
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(500);
+
   @Mixin private final ClientOptions node = new ClientOptions();
 
+  @Option(
+      names = "--wait",
+      paramLabel = "TIME",
+      description = "Wait up to this long for the status to be ok, also while no node responds.")
+  private Duration wait = Duration.ZERO;
+
+  private String lastReason = "";
+
   @Override
-  public Integer call() {
-    RingStatus status =
-        RingStatus.of(node.client().get("/v1/ring/nodes").read(RingJson.Ring.class));
+  public Integer call() throws InterruptedException {
+    RingStatus status = awaitOk(node.client());
     node.print(status, format(status));
     return status.exitCode();
+  }
+
+  /** Returns the first status that is ok, or the one at the end of the wait. */
+  private RingStatus awaitOk(NodeClient client) throws InterruptedException {
+    long start = System.nanoTime();
+    while (true) {
+      boolean isLast = wait.compareTo(Duration.ofNanos(System.nanoTime() - start)) <= 0;
+      try {
+        RingStatus status = RingStatus.of(client.get("/v1/ring/nodes").read(RingJson.Ring.class));
+        if (isLast || status.exitCode() == Exit.DONE) {
+          return status;
+        }
+        Stream.concat(status.problems().stream(), status.risks().stream())
+            .findFirst()
+            .ifPresent(this::progress);
+      } catch (CommandFailure failure) {
+        if (isLast || failure.exit() != Exit.UNAVAILABLE) {
+          throw failure;
+        }
+        progress(String.valueOf(failure.getMessage()));
+        client.advance();
+      }
+      Pause.of(POLL_INTERVAL);
+    }
+  }
+
+  private void progress(String reason) {
+    if (!reason.equals(lastReason)) {
+      lastReason = reason;
+      System.err.println("waiting: " + TerminalEscapes.text(reason));
+    }
   }
 
   static String format(RingStatus status) {
@@ -80,6 +128,7 @@ final class StatusCommand implements Callable<Integer> {
         + Plural.of(status.nodes().size(), "node")
         + ", "
         + Plural.of(status.problems().size(), "problem")
+        + (status.risks().isEmpty() ? "" : ", " + Plural.of(status.risks().size(), "risk"))
         + ", "
         + Plural.of(status.warnings().size(), "warning");
   }

@@ -48,7 +48,7 @@ class RingStatusTest {
 
   @Test
   void aRingIsUnavailableUntilItsRestoreIsFinished() {
-    try (SimulatedRing<Kringle> ring = SimulatedRing.builder().nodes(2).start()) {
+    try (SimulatedRing<Kringle> ring = SimulatedRing.builder().nodes(3).start()) {
       BackupService backups = ring.node(0).feature(BackupService.class);
       RestorePlan plan = new RestorePlan(1, 0, 1);
       ring.run(Duration.ofSeconds(20));
@@ -90,7 +90,7 @@ class RingStatusTest {
     try (SimulatedRing<Kringle> ring = SimulatedRing.builder().nodes(2).set("zone", "x").start()) {
       assertThat(StatusCommand.format(statusAfterAWhile(ring)))
           .containsPattern("node1:7400 +x ")
-          .contains("hint: all nodes are in zone x", "ok: 2 nodes, 0 problems, 0 warnings");
+          .contains("hint: all nodes are in zone x", "2 nodes, 0 problems, 1 risk, 0 warnings");
 
       ring.add(Map.of("zone", "y"));
 

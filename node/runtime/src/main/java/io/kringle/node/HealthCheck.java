@@ -29,6 +29,7 @@ public final class HealthCheck implements RingListener {
   private final Membership ring;
   private final Replication replication;
   private final RememberedPeers remembered;
+  private final int replicas;
 
   /** Whether this instance has reached a peer. */
   private boolean hasMetPeers;
@@ -36,7 +37,8 @@ public final class HealthCheck implements RingListener {
   /** Whether all arcs have been served at one time since the start. */
   private boolean hasSettled;
 
-  HealthCheck(Membership ring, Replication replication, RememberedPeers remembered) {
+  HealthCheck(Membership ring, Replication replication, RememberedPeers remembered, int replicas) {
+    this.replicas = replicas;
     this.ring = ring;
     this.replication = replication;
     this.remembered = remembered;
@@ -90,6 +92,7 @@ public final class HealthCheck implements RingListener {
     StorageSpace space = replication.stats().space();
     SpaceHealth.problem(space).ifPresent(report::problem);
     member.otherRings().forEach(report::problem);
+    ArcRisks.report(replication.records().arcs(), ring.self().id(), replicas, report);
     lostRedundancy(member).forEach(report::warning);
     SpaceHealth.warning(space).ifPresent(report::warning);
     if (replication.stats().restoring() > 0) {

@@ -120,7 +120,7 @@ public final class NodeStack implements ProtocolStack {
             nat);
     layers = Features.all().stream().map(feature -> feature.layer(context)).toList();
     handOver = new LayerHandOver(world, layers);
-    health = new HealthCheck(ring, replication, remembered);
+    health = new HealthCheck(ring, replication, remembered, config.replication().replicas());
     ring.listen(health);
     members().serve(this);
   }
@@ -459,6 +459,7 @@ public final class NodeStack implements ProtocolStack {
     StackMetrics.add(nat.stats(), metrics);
     StackMetrics.add(replication.stats(), metrics);
     metrics.counter("clients.refused.messages", gate.refused());
+    StackMetrics.add(health(), metrics);
     ArcMetrics.add(replication, metrics);
     layers.forEach(layer -> layer.metrics(metrics));
     metricsSources.forEach(source -> source.accept(metrics));

@@ -1,5 +1,6 @@
 package io.kringle.node;
 
+import io.kringle.Health;
 import io.kringle.node.spi.MetricsSnapshot;
 import io.kringle.replication.ReplicationStats;
 import io.kringle.replication.SpaceLevel;
@@ -13,6 +14,12 @@ import io.kringle.routing.RouterStats;
 final class StackMetrics {
 
   private StackMetrics() {}
+
+  static void add(Health health, MetricsSnapshot metrics) {
+    metrics
+        .gauge("health.problems", health.problems().size())
+        .gauge("health.risks", health.risks().size());
+  }
 
   static void add(Membership ring, MetricsSnapshot metrics) {
     metrics

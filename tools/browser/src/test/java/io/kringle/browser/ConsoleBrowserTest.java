@@ -35,6 +35,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -154,7 +155,8 @@ final class ConsoleBrowserTest {
 
         assertThat(liveInPicture(third.id())).hasCount(0, PROMPTLY);
         assertThat(liveInPicture(second.id())).hasCount(1);
-        assertThat(page.getByLabel("Health")).containsText("third is ");
+        assertThat(page.getByLabel("Health"))
+            .containsText(Pattern.compile("Do not take a node away.*third at \\S+ is "));
       }
     }
     assertThat(page.locator(".banner")).containsText("is unreachable");

@@ -9,6 +9,11 @@ import { Traffic } from '../charts.js';
 const HUES = 8;
 const FIRST_PROBLEMS = 4;
 const TYPING_PAUSE_MILLIS = 150;
+const VERDICTS = {
+  ok: ['ok', 'Healthy', 'Any one node can be taken away.'],
+  degraded: ['warn', 'Degraded', 'Do not take a node away now.'],
+  unavailable: ['bad', 'Unavailable', 'Some keys cannot be served. Do not take a node away.'],
+};
 const STATE_TONES = { up: 'ok', joining: 'info', leaving: 'warn', stopped: 'warn', unreachable: 'bad' };
 
 /** A node keeps its colour for as long as the console is open. */
@@ -19,7 +24,7 @@ function hueOf(id) {
   return hues.get(id);
 }
 
-function model({ nodes: present, absent, arcs, partial }, local) {
+function model({ nodes: present, absent, arcs, partial, health }, local) {
   const nodes = [...present, ...absent.map((node) => ({ ...node, isAbsent: true }))]
     .map((node) => ({ ...node, name: node.name || format.shortId(node.id), isLocal: node.id === local.id }))
     .sort((one, other) => one.name.localeCompare(other.name, 'en', { numeric: true }) || one.id.localeCompare(other.id))
@@ -33,28 +38,15 @@ function model({ nodes: present, absent, arcs, partial }, local) {
     records: arc.records,
     received: node(id).arcs?.find(({ number }) => number === arc.number)?.records ?? 0,
   })));
-  return { nodes, arcs, partial, transfers, node };
+  return { nodes, arcs, partial, health, transfers, node };
 }
 
-/** Lists the problems or warnings of the nodes as [subject, text]. Many nodes may report the same text. */
-function reports(nodes, field) {
-  const reporters = new Map();
-  for (const node of nodes) {
-    for (const text of node[field] ?? []) reporters.set(text, [...(reporters.get(text) ?? []), node.name]);
-  }
-  return [...reporters].map(([text, names]) => [names.length === 1 ? names[0] : `${names.length} nodes`, text]);
-}
-
-/** Lists what is wrong as [tone, subject, text], with likely causes before their effects. */
-function problems({ nodes, arcs, partial }) {
-  const ofArcs = (health, tone) => arcs.filter((arc) => arc.health === health)
-    .map((arc) => [tone, `Arc ${format.shortId(arc.from)} is ${health}`, arc.problems.join('; ')]);
+/** Lists the findings of the ring's health as [tone, subject, text]. */
+function findings({ health: { status, problems, risks, warnings } }) {
   return [
-    ...nodes.filter((node) => node.isAbsent).map((node) => ['warn', `${node.name} is ${node.state}`, node.endpoint]),
-    ...(partial ? [['warn', 'The list of nodes may be incomplete', 'some nodes did not respond in time']] : []),
-    ...ofArcs('unavailable', 'bad'),
-    ...ofArcs('degraded', 'warn'),
-    ...reports(nodes, 'problems').map((report) => ['warn', ...report]),
+    ...problems.map((text) => [status === 'unavailable' ? 'bad' : 'warn', 'Problem', text]),
+    ...risks.map((text) => ['warn', 'Risk', text]),
+    ...warnings.map((text) => ['info', 'Warning', text]),
   ];
 }
 
@@ -62,22 +54,20 @@ const NodeName = ({ node }) => html`<span class="node-name"><i class="dot ${node
 
 function Health({ ring }) {
   const [isExpanded, setExpanded] = useState(false);
-  const wrong = problems(ring);
-  const warnings = reports(ring.nodes, 'warnings').map((report) => ['info', ...report]);
-  const all = [...wrong, ...warnings];
+  const all = findings(ring);
+  const wrong = all.filter(([each]) => each !== 'info');
   const first = wrong.slice(0, FIRST_PROBLEMS);
-  const more = wrong.length ? `all ${all.length}` : format.plural(warnings.length, 'warning');
+  const more = wrong.length ? `all ${all.length}` : format.plural(all.length, 'warning');
   const names = new Map(ring.nodes.map((node) => [format.shortId(node.id), node.name]));
   const withNames = (text) => text.replace(/\b[0-9a-f]{8}\b/g, (id) => names.get(id) ?? id);
-  const has = (tone) => all.some(([each]) => each === tone);
-  const [tone, verdict] = has('bad') ? ['bad', 'Unavailable'] : has('warn') ? ['warn', 'Degraded'] : ['ok', 'Healthy'];
+  const [tone, verdict, advice] = VERDICTS[ring.health.status];
   return html`
     <${Card} title="Health" actions=${html`
       ${all.length > first.length && html`
         <button class="plain" onClick=${() => setExpanded(!isExpanded)}>Show ${isExpanded ? 'less' : more}</button>`}
       <${Badge} tone=${tone}>${verdict}<//>`}>
       <ul class="reasons">
-        ${tone === 'ok' && html`<li class="ok">Every arc has a leader and all of its replicas.</li>`}
+        <li class=${tone}><span><strong>${advice}</strong></span></li>
         ${(isExpanded ? all : first).map(([each, subject, text]) => html`
           <li class=${each}><span><strong>${subject}</strong>${text && `: ${withNames(text)}`}</span></li>`)}
       </ul>

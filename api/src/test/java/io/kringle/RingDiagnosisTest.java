@@ -1,0 +1,81 @@
+package io.kringle;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.kringle.RingMember.State;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+/** The verdict on a ring of three, whose leader {@code a} sees nothing wrong. */
+class RingDiagnosisTest {
+  private static final String ZERO = "0".repeat(40);
+  private static final NodeInfo.Replica ARC =
+      new NodeInfo.Replica(
+          "01",
+          ZERO,
+          ZERO,
+          1,
+          1,
+          Optional.of("a"),
+          Stream.of("a", "b", "c").map(id -> new NodeInfo.Member(id, id + ":1")).toList(),
+          List.of(),
+          1,
+          1,
+          List.of(),
+          "ok",
+          List.of());
+
+  private static NodeInfo node(
+      String id, State state, List<NodeInfo.Replica> arcs, String... risks) {
+    return new NodeInfo(
+        new RingMember(id, id + ":1", id, List.of(), "1", state),
+        Optional.empty(),
+        true,
+        ZERO,
+        ZERO,
+        List.of(),
+        List.of(),
+        arcs,
+        Map.of(),
+        new NodeInfo.Vitals(
+            new Health(true, true, List.of(), List.of(risks), List.of()),
+            OptionalLong.empty(),
+            OptionalLong.empty(),
+            Optional.empty()));
+  }
+
+  private static RingHealth healthWith(NodeInfo third) {
+    List<NodeInfo> nodes =
+        List.of(node("a", State.UP, List.of(ARC)), node("b", State.UP, List.of(ARC)), third);
+    return new MemberList(nodes.stream().map(NodeInfo::member).toList(), nodes, false).health();
+  }
+
+  @Test
+  void threeIntactVotersAreOk() {
+    assertThat(healthWith(node("c", State.UP, List.of(ARC))).isOk()).isTrue();
+  }
+
+  @Test
+  void theRiskOfAnyNodeDegradesTheRing() {
+    RingHealth health = healthWith(node("c", State.UP, List.of(ARC), "a blob has one copy"));
+
+    assertThat(health.state()).isEqualTo(RingHealth.State.DEGRADED);
+    assertThat(health.risks()).containsExactly("c: a blob has one copy");
+  }
+
+  @Test
+  void aVoterWithoutItsReplicaIsARisk() {
+    assertThat(healthWith(node("c", State.UP, List.of())).risks())
+        .containsExactly("c lacks replicas that it is expected to have");
+  }
+
+  @Test
+  void aLeavingMemberIsARisk() {
+    assertThat(healthWith(node("c", State.LEAVING, List.of(ARC))).risks())
+        .containsExactly("c at c:1 is leaving");
+  }
+}
