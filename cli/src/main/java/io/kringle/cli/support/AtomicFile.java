@@ -1,15 +1,20 @@
 package io.kringle.cli.support;
 
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.util.Objects;
 import java.util.UUID;
+import java.util.zip.CRC32C;
+import java.util.zip.CheckedOutputStream;
 
 /**
  * An output file that gets its name only when it is complete. Until {@link #commit}, the content is
@@ -19,6 +24,7 @@ public final class AtomicFile implements AutoCloseable {
   private final Path target;
   private final Path partial;
   private final FileChannel channel;
+  private final CRC32C written = new CRC32C();
 
   private AtomicFile(Path target, Path partial) throws IOException {
     this.target = target;
@@ -53,13 +59,30 @@ public final class AtomicFile implements AutoCloseable {
 
   /** Returns an unbuffered stream, which need not be closed. */
   public OutputStream out() {
-    return Channels.newOutputStream(channel);
+    return new CheckedOutputStream(Channels.newOutputStream(channel), written);
   }
 
-  /** Syncs the content to disk, and replaces the target with it. */
+  /**
+   * Syncs the content to disk, and replaces the target with it.
+   *
+   * @throws IOException also if another program has removed or changed the temporary file
+   */
   public void commit() throws IOException {
     channel.force(true);
+    if (!isUnchanged()) {
+      throw new IOException("the temporary file " + partial + " was removed or changed meanwhile");
+    }
     Files.move(partial, target, StandardCopyOption.ATOMIC_MOVE);
+  }
+
+  private boolean isUnchanged() throws IOException {
+    CRC32C found = new CRC32C();
+    try (InputStream in = Files.newInputStream(partial, LinkOption.NOFOLLOW_LINKS)) {
+      long length = in.transferTo(new CheckedOutputStream(OutputStream.nullOutputStream(), found));
+      return length == channel.position() && found.getValue() == written.getValue();
+    } catch (NoSuchFileException removed) {
+      return false;
+    }
   }
 
   @Override

@@ -1,26 +1,20 @@
 package io.kringle.blobs.runtime.disk;
 
-import io.kringle.blobs.content.BlobId;
-import io.kringle.blobs.content.Manifest;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.LoggerFactory;
 
 /**
  * The directory that holds a node's blobs. It is created on first use.
  *
- * <p>A blob has the files {@code ID.data}, {@code ID.state} and {@code ID.manifest}. The manifest
- * is written last and deleted first, so files without a valid manifest are remains of a crash.
+ * <p>A blob has the files {@code ID.data}, {@code ID.state} and {@code ID.manifest}. {@link
+ * BlobScan} finds them after a restart.
  */
 final class BlobDirectory {
   static final String DATA = ".data";
@@ -63,41 +57,16 @@ final class BlobDirectory {
     return path;
   }
 
-  /** Returns an unused name. The next {@link #recover} deletes the file if it still exists. */
+  /** Returns an unused name. The next {@link BlobScan} deletes the file if it still exists. */
   Path newFile(String suffix) {
     return path().resolve(UUID.randomUUID() + suffix);
-  }
-
-  /** Deletes the remains of unfinished operations, and returns the manifests of all blobs. */
-  List<Manifest> recover() {
-    Map<String, Manifest> manifests = new HashMap<>();
-    List<Path> files = files();
-    for (Path file : files) {
-      try {
-        if (file.toString().endsWith(MANIFEST)) {
-          manifests.put(
-              stem(file), Manifest.decode(new BlobId(stem(file)), Files.readAllBytes(file)));
-        } else if (file.toString().endsWith(POINTER)) {
-          String other = new String(Files.readAllBytes(file), StandardCharsets.UTF_8);
-          if (other.endsWith(stem(file) + TEMPORARY)) {
-            FileIo.delete(Path.of(other));
-          }
-        }
-      } catch (IllegalArgumentException damaged) {
-        LoggerFactory.getLogger(BlobDirectory.class).warn("discarding the damaged file {}", file);
-      } catch (IOException e) {
-        throw FileIo.failure("cannot read", file, e);
-      }
-    }
-    files.stream().filter(file -> !manifests.containsKey(stem(file))).forEach(FileIo::delete);
-    return List.copyOf(manifests.values());
   }
 
   static String stem(Path file) {
     return String.valueOf(file.getFileName()).replaceFirst("\\..*", "");
   }
 
-  private synchronized List<Path> files() {
+  synchronized List<Path> files() {
     if (path == null) {
       return List.of();
     }

@@ -1,5 +1,10 @@
 package io.kringle.blobs.runtime.disk;
 
+import static io.kringle.blobs.runtime.disk.StateFile.DURABLE;
+import static io.kringle.blobs.runtime.disk.StateFile.PIECES;
+import static io.kringle.blobs.runtime.disk.StateFile.PINNED;
+import static io.kringle.blobs.runtime.disk.StateFile.SYNCED;
+
 import io.kringle.KringleException;
 import io.kringle.KringleException.Kind;
 import io.kringle.blobs.content.Manifest;
@@ -7,10 +12,8 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.Arrays;
 import java.util.BitSet;
 import java.util.List;
 import java.util.Map;
@@ -19,32 +22,25 @@ import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
 import java.util.function.IntConsumer;
 import java.util.function.LongConsumer;
-import java.util.function.ObjIntConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
  * One node's complete or partial copy of a blob.
  *
  * <p>A piece counts as present only after its hash has matched, and is hashed again each time it is
- * served or read. The state file has one byte each for the format version, the two {@link
- * KeepReason}s and "synced", then one byte per piece. A piece is marked after it is written, but
- * without a sync: the marks survive the death of the process, and may be wrong after a power loss
- * until {@link #sync} has checked them.
+ * served or read. A piece is marked in the {@link StateFile} after it is written, but without a
+ * sync: the marks survive the death of the process, and may be wrong after a power loss until
+ * {@link #sync} has checked them.
  */
 public final class BlobFile {
-  private static final byte VERSION = 1;
-  private static final int DURABLE = 1;
-  private static final int PINNED = 2;
-  private static final int SYNCED = 3;
-  private static final int PIECES = 4;
-
   private final Manifest manifest;
   private final Context context;
   private final Path data;
-  private final Path stateFile;
+  private final StateFile state;
   private final Path manifestFile;
   private final DiskSpace.Reservation reservation;
   private final AtomicLong unsyncedBytes = new AtomicLong();
@@ -62,9 +58,6 @@ public final class BlobFile {
   private int holds;
   private @Nullable KringleException downloadFailure;
 
-  /** Whether unsynced pieces of an earlier process are present. */
-  private volatile boolean inherited;
-
   private volatile @Nullable KringleException removal;
   private volatile long lastUse;
 
@@ -73,7 +66,7 @@ public final class BlobFile {
       BlobDirectory directory,
       DiskSpace space,
       AtomicLong useClock,
-      ObjIntConsumer<BlobFile> pieceLost,
+      BiConsumer<BlobFile, BitSet> piecesLost,
       Runnable evictable) {}
 
   BlobFile(Manifest manifest, Context context) {
@@ -81,7 +74,7 @@ public final class BlobFile {
     this.context = context;
     Path directory = context.directory().path();
     this.data = directory.resolve(manifest.id() + BlobDirectory.DATA);
-    this.stateFile = directory.resolve(manifest.id() + BlobDirectory.STATE);
+    this.state = new StateFile(directory.resolve(manifest.id() + BlobDirectory.STATE), manifest);
     this.manifestFile = directory.resolve(manifest.id() + BlobDirectory.MANIFEST);
     this.reservation = context.space().new Reservation();
   }
@@ -89,51 +82,31 @@ public final class BlobFile {
   /** Creates the files of a blob without pieces. */
   void create() {
     FileIo.write(data, 0, ByteBuffer.allocate(0));
-    saveState();
-    FileIo.write(manifestFile, 0, ByteBuffer.wrap(manifest.encode()));
+    state.save(marks());
+    FileIo.repair(manifestFile, manifest.encode());
   }
 
-  /** Reads the state file, or rebuilds it from the data if it is damaged. */
-  void load() throws IOException {
-    byte[] state = Files.exists(stateFile) ? Files.readAllBytes(stateFile) : new byte[0];
-    boolean valid = state.length == PIECES + manifest.pieces() && state[0] == VERSION;
-    long size = data.toFile().length();
-    for (int i = 0; i < manifest.pieces(); i++) {
-      boolean fits = manifest.offset(i) + manifest.pieceLength(i) <= size;
-      present.set(
-          i,
-          fits
-              && (valid
-                  ? state[PIECES + i] == 1
-                  : FileIo.matches(data, manifest, i, (at, chunk) -> {})));
+  /** Reads the marks of an existing copy, and rebuilds its side files if they are damaged. */
+  void load() {
+    BitSet marks = state.load(data);
+    FileIo.repair(manifestFile, manifest.encode());
+    synchronized (this) {
+      flags.or(marks.get(0, PIECES));
+      present.or(marks.get(PIECES, PIECES + manifest.pieces()));
     }
-    for (int i = DURABLE; valid && i < PIECES; i++) {
-      flags.set(i, state[i] == 1 && (i != SYNCED || isComplete()));
-    }
-    inherited = !isSynced();
     lastUse = data.toFile().lastModified();
-    if (!Arrays.equals(state, encodeState())) {
-      FileIo.delete(stateFile);
-      saveState();
-    }
   }
 
-  private synchronized byte[] encodeState() {
-    byte[] state = new byte[PIECES + manifest.pieces()];
-    state[0] = VERSION;
-    flags.stream().forEach(flag -> state[flag] = 1);
-    present.stream().forEach(piece -> state[PIECES + piece] = 1);
-    return state;
-  }
-
-  private void saveState() {
-    FileIo.write(stateFile, 0, ByteBuffer.wrap(encodeState()));
+  private synchronized BitSet marks() {
+    BitSet marks = (BitSet) flags.clone();
+    present.stream().forEach(piece -> marks.set(PIECES + piece));
+    return marks;
   }
 
   /** Changes a byte of the state file, and then the state in memory. Needs the write lock. */
   private void set(int index, boolean value) {
     checkExists();
-    FileIo.write(stateFile, index, ByteBuffer.wrap(new byte[] {(byte) (value ? 1 : 0)}));
+    state.set(index, value);
     synchronized (this) {
       if (index < PIECES) {
         flags.set(index, value);
@@ -195,7 +168,7 @@ public final class BlobFile {
         return;
       }
       set(indexOf(reason), keep);
-      FileIo.sync(stateFile);
+      FileIo.sync(state.path());
     }
     context.evictable().run();
   }
@@ -209,15 +182,22 @@ public final class BlobFile {
       }
       before = changes;
     }
-    for (int piece = 0; inherited && piece < manifest.pieces(); piece++) {
+    // A power loss or another program may have changed the data since a piece was marked.
+    for (int piece = 0; piece < manifest.pieces(); piece++) {
       verify(piece, (at, chunk) -> {});
     }
-    inherited = false;
+    synchronized (writeLock) {
+      checkExists();
+      FileIo.repair(manifestFile, manifest.encode());
+    }
+    if (!isComplete()) {
+      return false;
+    }
     List.of(data, manifestFile, context.directory().path()).forEach(FileIo::sync);
     synchronized (writeLock) {
       if (changes() == before) {
         set(SYNCED, true);
-        FileIo.sync(stateFile);
+        FileIo.sync(state.path());
         return true;
       }
     }
@@ -294,8 +274,7 @@ public final class BlobFile {
         changes++;
         notifyAll();
       }
-      inherited = false;
-      saveState();
+      state.save(marks());
     }
     reservation.close();
   }
@@ -319,14 +298,20 @@ public final class BlobFile {
     if (FileIo.matches(data, manifest, piece, sink)) {
       return true;
     }
+    BitSet lost;
     synchronized (writeLock) {
       if (removal != null || !has(piece)) {
         return false;
       }
+      // A removed or truncated file has also lost all pieces beyond its end.
+      long size = data.toFile().length();
+      lost = pieces();
+      lost.clear(0, size < manifest.length() ? (int) (size / manifest.pieceSize()) : lost.length());
+      lost.set(piece);
       set(SYNCED, false);
-      set(PIECES + piece, false);
+      lost.stream().forEach(each -> set(PIECES + each, false));
     }
-    context.pieceLost().accept(this, piece);
+    context.piecesLost().accept(this, lost);
     return false;
   }
 
@@ -491,7 +476,8 @@ public final class BlobFile {
     return true;
   }
 
+  /** Deletes the data first, because a restart would rebuild the copy from the data alone. */
   void deleteFiles() {
-    List.of(manifestFile, stateFile, data).forEach(FileIo::delete);
+    List.of(data, manifestFile, state.path()).forEach(FileIo::delete);
   }
 }

@@ -5,14 +5,16 @@ import io.kringle.KringleException;
 import io.kringle.KringleException.Kind;
 import io.kringle.blobs.content.BlobId;
 import io.kringle.blobs.content.Manifest;
-import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.BitSet;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.ThreadPoolExecutor;
@@ -49,6 +51,7 @@ public final class BlobStore implements AutoCloseable {
   private final ScheduledThreadPoolExecutor background =
       new ScheduledThreadPoolExecutor(
           1, BlobStore::newThread, new ThreadPoolExecutor.DiscardPolicy());
+  private final Set<Path> strays = ConcurrentHashMap.newKeySet();
   private boolean scrubbing;
 
   /** Learns of changes that no caller asked for. Called on any thread; must not block. */
@@ -66,8 +69,9 @@ public final class BlobStore implements AutoCloseable {
    * @param blobs the number of complete and partial copies
    * @param keptBytes the bytes of durable and pinned copies
    * @param cacheBytes the bytes of all other copies
+   * @param strayFiles the number of files that the store found at its start and cannot use
    */
-  public record Usage(int blobs, long keptBytes, long cacheBytes) {}
+  public record Usage(int blobs, long keptBytes, long cacheBytes, int strayFiles) {}
 
   BlobStore(
       Optional<Path> path,
@@ -83,7 +87,7 @@ public final class BlobStore implements AutoCloseable {
             () -> usableBytes.applyAsLong(directory.path()), storeReserveBytes, this::makeRoom);
     AtomicLong useClock = new AtomicLong(Long.MAX_VALUE / 2);
     this.context =
-        new BlobFile.Context(directory, space, useClock, this::pieceLost, this::trimLater);
+        new BlobFile.Context(directory, space, useClock, this::piecesLost, this::trimLater);
   }
 
   /**
@@ -102,20 +106,18 @@ public final class BlobStore implements AutoCloseable {
   }
 
   synchronized BlobStore load() {
-    for (Manifest manifest : context.directory().recover()) {
-      BlobFile file = new BlobFile(manifest, context);
-      try {
-        file.load();
-      } catch (IOException e) {
-        background.shutdownNow();
-        throw FileIo.failure("cannot load", file.data(), e);
-      }
-      add(file);
-    }
+    strays.addAll(BlobScan.run(context.directory().files(), this::load));
     if (!files.isEmpty()) {
       trimLater();
     }
     return this;
+  }
+
+  private BlobFile load(Manifest manifest) {
+    BlobFile file = new BlobFile(manifest, context);
+    file.load();
+    add(file);
+    return file;
   }
 
   private static Thread newThread(Runnable task) {
@@ -167,7 +169,9 @@ public final class BlobStore implements AutoCloseable {
     BlobFile.Hold hold = findOrCreate(manifest, file -> {});
     try {
       hold.file().replaceData(ingest.file());
-      hold.file().sync();
+      if (!hold.file().sync()) {
+        throw ingest.changed();
+      }
       return hold;
     } catch (KringleException e) {
       hold.close();
@@ -185,6 +189,14 @@ public final class BlobStore implements AutoCloseable {
   }
 
   private synchronized BlobFile.Hold findOrCreate(Manifest manifest, Consumer<BlobFile> prepare) {
+    String id = manifest.id().hex();
+    if (!files.containsKey(manifest.id())
+        && context.directory().path().resolve(id + BlobDirectory.DATA).toFile().length() > 0) {
+      // The manifest was all that these pieces lacked.
+      BlobFile found = load(manifest);
+      found.pieces().stream().forEach(piece -> found.verify(piece, (at, chunk) -> {}));
+      strays.removeIf(stray -> BlobDirectory.stem(stray).equals(id));
+    }
     BlobFile existing = files.get(manifest.id());
     BlobFile file = existing != null ? existing : new BlobFile(manifest, context);
     BlobFile.Hold hold = file.hold();
@@ -225,7 +237,7 @@ public final class BlobStore implements AutoCloseable {
     List<BlobFile> all = list();
     long[] bytes = new long[2];
     all.forEach(file -> bytes[file.isCache() ? 1 : 0] += file.presentBytes());
-    return new Usage(all.size(), bytes[0], bytes[1]);
+    return new Usage(all.size(), bytes[0], bytes[1], strays.size());
   }
 
   /**
@@ -243,6 +255,9 @@ public final class BlobStore implements AutoCloseable {
       return false;
     }
     files.remove(id);
+    if (!file.isCache()) {
+      LOG.info("deleting the durable or pinned copy {}", file.data());
+    }
     file.deleteFiles();
     return true;
   }
@@ -298,9 +313,34 @@ public final class BlobStore implements AutoCloseable {
     }
   }
 
-  private void pieceLost(BlobFile file, int piece) {
-    LOG.warn("piece {} of {} is damaged, and must be fetched again", piece, file.data());
-    listener.pieceLost(file, piece);
+  /** Fails with {@code NO_SPACE} if this node would evict a blob as soon as it has arrived. */
+  public void requireFitsCache(Manifest manifest) {
+    if (manifest.length() > cacheBytes && find(manifest.id()).map(BlobFile::isCache).orElse(true)) {
+      throw new KringleException(
+          Kind.NO_SPACE,
+          "the blob has %d bytes, but this node's blobs.cache-size is %d; raise it, or pin the blob"
+              .formatted(manifest.length(), cacheBytes));
+    }
+  }
+
+  /** Enforces the quota, and fails with {@code NO_SPACE} if the blob is gone then. Blocks. */
+  public void requireRetained(BlobId id) {
+    trim();
+    if (find(id).isEmpty()) {
+      throw new KringleException(
+          Kind.NO_SPACE,
+          "the blob was evicted at once, because blobs in use fill this node's cache; retry later,"
+              + " raise blobs.cache-size, or pin the blob");
+    }
+  }
+
+  private void piecesLost(BlobFile file, BitSet pieces) {
+    LOG.warn(
+        "{} of the pieces of {} are damaged, starting with piece {}, and must be fetched again",
+        pieces.cardinality(),
+        file.data(),
+        pieces.nextSetBit(0));
+    pieces.stream().forEach(piece -> listener.pieceLost(file, piece));
   }
 
   @SuppressWarnings("FutureReturnValueIgnored") // Justification: the task handles its failures.

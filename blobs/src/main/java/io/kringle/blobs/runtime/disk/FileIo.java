@@ -1,10 +1,12 @@
 package io.kringle.blobs.runtime.disk;
 
+import io.kringle.KringleBlobs;
 import io.kringle.KringleException;
 import io.kringle.KringleException.Kind;
 import io.kringle.blobs.content.Manifest;
 import java.io.EOFException;
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.nio.channels.ClosedByInterruptException;
 import java.nio.channels.FileChannel;
@@ -17,6 +19,7 @@ import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.FileAttribute;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.security.MessageDigest;
+import java.util.Arrays;
 import java.util.Set;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -28,6 +31,8 @@ final class FileIo {
 
   /** Long writes are synced this often, because one large sync delays the syncs of the Raft log. */
   static final int SYNC_BYTES = 8 << 20;
+
+  private static final int MAX_SIDE_FILE_BYTES = 1 << 20;
 
   private static final Logger LOG = LoggerFactory.getLogger(FileIo.class);
 
@@ -62,6 +67,43 @@ final class FileIo {
       throw failure("cannot read", data, e);
     } catch (IOException unreadable) {
       return false;
+    }
+  }
+
+  /** Reads a whole file in order, and returns the manifest of its content. */
+  static Manifest manifestOf(Path file, ChunkSink sink) {
+    try (FileChannel channel = FileChannel.open(file)) {
+      long length = channel.size();
+      if (length > KringleBlobs.MAX_LENGTH) {
+        throw new IOException("the file is larger than any blob");
+      }
+      int size = Manifest.pieceSizeFor(length);
+      ByteBuffer hashes = ByteBuffer.allocate(Manifest.piecesFor(length) * Manifest.HASH_BYTES);
+      for (long offset = 0; offset < length; offset += size) {
+        hashes.put(hash(channel, offset, (int) Math.min(size, length - offset), sink));
+      }
+      return Manifest.of(length, hashes.array());
+    } catch (IOException e) {
+      throw failure("cannot read", file, e);
+    }
+  }
+
+  /** Returns the content of a side file; no bytes if it is missing or its blocks are unreadable. */
+  static byte[] readSmall(Path file) {
+    try (InputStream in = Files.newInputStream(file)) {
+      return in.readNBytes(MAX_SIDE_FILE_BYTES);
+    } catch (ClosedByInterruptException e) {
+      throw interrupted();
+    } catch (IOException unreadable) {
+      return new byte[0];
+    }
+  }
+
+  /** Replaces a side file unless it has this content. */
+  static void repair(Path file, byte[] content) {
+    if (!Arrays.equals(readSmall(file), content)) {
+      delete(file);
+      write(file, 0, ByteBuffer.wrap(content));
     }
   }
 

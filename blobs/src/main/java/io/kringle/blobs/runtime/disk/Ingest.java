@@ -8,12 +8,12 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.nio.channels.ClosedByInterruptException;
-import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.util.Map;
 import java.util.function.LongConsumer;
+import java.util.zip.CRC32C;
 
 /**
  * Copies new content into a temporary file of the blob store, and computes its manifest. The piece
@@ -26,6 +26,7 @@ final class Ingest implements AutoCloseable {
   private final DiskSpace space;
   private final DiskSpace.Reservation reservation;
   private final LongConsumer progress;
+  private final CRC32C written = new CRC32C();
   private long length;
 
   Ingest(BlobFile.Context context, LongConsumer progress) {
@@ -93,6 +94,7 @@ final class Ingest implements AutoCloseable {
       reservation.growTo(count);
       space.check(count);
       FileIo.write(file, length, ByteBuffer.wrap(buffer, 0, count));
+      written.update(buffer, 0, count);
       reservation.written(count);
       length += count;
       if (length % FileIo.SYNC_BYTES < count) {
@@ -112,18 +114,21 @@ final class Ingest implements AutoCloseable {
     }
   }
 
+  /** Returns the manifest, unless the file differs from what was written to it. */
   Manifest hash() {
-    int size = Manifest.pieceSizeFor(length);
-    ByteBuffer hashes = ByteBuffer.allocate(Manifest.piecesFor(length) * Manifest.HASH_BYTES);
-    try (FileChannel channel = FileChannel.open(file)) {
-      for (long offset = 0; offset < length; offset += size) {
-        hashes.put(
-            FileIo.hash(channel, offset, (int) Math.min(size, length - offset), (at, chunk) -> {}));
-      }
-    } catch (IOException e) {
-      throw FileIo.failure("cannot read", file, e);
+    CRC32C found = new CRC32C();
+    Manifest manifest = FileIo.manifestOf(file, (at, chunk) -> found.update(chunk));
+    if (manifest.length() != length || found.getValue() != written.getValue()) {
+      throw changed();
     }
-    return Manifest.of(length, hashes.array());
+    return manifest;
+  }
+
+  KringleException changed() {
+    return new KringleException(
+        Kind.CORRUPT,
+        "the temporary file %s was removed or changed, so nothing was stored: retry"
+            .formatted(file));
   }
 
   Path file() {

@@ -4,12 +4,16 @@ import io.kringle.KringleException;
 import io.kringle.KringleException.Kind;
 import io.kringle.blobs.content.Manifest;
 import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.BitSet;
 import java.util.function.LongConsumer;
+import java.util.zip.CRC32C;
 
 /** Copies a blob to a file of the application, through a temporary name in the same directory. */
 final class TargetCopy {
@@ -38,7 +42,9 @@ final class TargetCopy {
           Files.getFileStore(parent).equals(Files.getFileStore(pointer))
               ? context.space()
               : DiskSpace.ofTarget(target, parent.toFile()::getUsableSpace);
-      copy(hold, space, temporary, stallTimeout, progress);
+      long[] checksums = copy(hold, space, temporary, stallTimeout, progress);
+      requireUnchanged(temporary, hold.file().manifest(), checksums);
+      FileIo.sync(temporary);
       FileIo.rename(temporary, target);
     } catch (IOException e) {
       KringleException failure = FileIo.failure("cannot write", target, e);
@@ -53,13 +59,15 @@ final class TargetCopy {
     }
   }
 
-  private static void copy(
+  /** Returns the CRC-32C of each piece. */
+  private static long[] copy(
       BlobFile.Hold hold, DiskSpace space, Path to, Duration stallTimeout, LongConsumer progress) {
     BlobFile file = hold.file();
     Manifest manifest = file.manifest();
     BitSet wanted = new BitSet();
     wanted.set(0, manifest.pieces());
     BitSet damaged = new BitSet();
+    long[] checksums = new long[manifest.pieces()];
     long copied = 0;
     try (DiskSpace.Reservation reservation = space.new Reservation()) {
       reservation.growTo(manifest.length());
@@ -67,7 +75,14 @@ final class TargetCopy {
         int piece = file.awaitAny(wanted, stallTimeout, hold);
         int length = manifest.pieceLength(piece);
         space.check(length);
-        if (file.verify(piece, (at, chunk) -> FileIo.write(to, at, chunk))) {
+        CRC32C checksum = new CRC32C();
+        FileIo.ChunkSink sink =
+            (at, chunk) -> {
+              checksum.update(chunk.duplicate());
+              FileIo.write(to, at, chunk);
+            };
+        if (file.verify(piece, sink)) {
+          checksums[piece] = checksum.getValue();
           wanted.clear(piece);
           reservation.written(length);
           copied += length;
@@ -82,7 +97,28 @@ final class TargetCopy {
         }
       }
     }
-    FileIo.sync(to);
+    return checksums;
+  }
+
+  /** Reads the file back, because other programs may clean up or write in its directory. */
+  private static void requireUnchanged(Path copy, Manifest manifest, long[] checksums)
+      throws IOException {
+    ByteBuffer chunk = ByteBuffer.allocate(FileIo.CHUNK_BYTES);
+    try (FileChannel file = FileChannel.open(copy, LinkOption.NOFOLLOW_LINKS)) {
+      boolean isSame = file.size() == manifest.length();
+      for (int piece = 0; isSame && piece < checksums.length; piece++) {
+        CRC32C checksum = new CRC32C();
+        long end = manifest.offset(piece) + manifest.pieceLength(piece);
+        for (long at = manifest.offset(piece); at < end; at += chunk.capacity()) {
+          FileIo.read(file, at, chunk.clear().limit((int) Math.min(chunk.capacity(), end - at)));
+          checksum.update(chunk);
+        }
+        isSame = checksum.getValue() == checksums[piece];
+      }
+      if (!isSame) {
+        throw new IOException("the temporary file " + copy + " was removed or changed meanwhile");
+      }
+    }
   }
 
   static KringleException keepsRotting(BlobFile file, int piece) {

@@ -74,6 +74,7 @@ final class TemporaryDirectory {
       }
       try (FileChannel probe = FileChannel.open(other.resolve(LOCK), WRITE)) {
         if (probe.tryLock() != null) {
+          LOG.info("deleting {}, which a killed node without a data directory has left", other);
           delete(other);
         }
       }

@@ -52,7 +52,7 @@ public interface BlobEngine {
    * Marks a copy persistently with its purpose, and downloads its missing pieces.
    *
    * @return completes when all pieces are present; unless the purpose is {@code CACHE}, only when
-   *     they are also synced to disk
+   *     they are also synced to disk. Fails with {@code NO_SPACE} if the cache cannot keep the copy
    */
   CompletionStage<Void> fetch(Manifest manifest, Purpose purpose);
 

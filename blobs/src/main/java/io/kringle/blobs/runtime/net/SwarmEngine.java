@@ -311,11 +311,16 @@ public final class SwarmEngine implements BlobEngine {
 
   @Override
   public CompletionStage<Void> fetch(Manifest manifest, Purpose purpose) {
+    if (purpose == Purpose.CACHE) {
+      return change(() -> store().requireFitsCache(manifest))
+          .thenCompose(fits -> holding(manifest, this::download))
+          .thenCompose(done -> change(() -> store().requireRetained(manifest.id())));
+    }
     return holding(
         manifest,
         file -> {
           mark(file, purpose, true);
-          return purpose == Purpose.CACHE ? download(file) : downloadAndSync(file);
+          return downloadAndSync(file);
         });
   }
 
@@ -424,10 +429,11 @@ public final class SwarmEngine implements BlobEngine {
   @Override
   public void metrics(MetricsSnapshot metrics) {
     BlobStore present = store;
-    BlobStore.Usage usage = present == null ? new BlobStore.Usage(0, 0, 0) : present.usage();
+    BlobStore.Usage usage = present == null ? new BlobStore.Usage(0, 0, 0, 0) : present.usage();
     counters.addTo(metrics);
     metrics
         .gauge("blobs.copies", usage.blobs())
+        .gauge("blobs.stray.files", usage.strayFiles())
         .gauge("blobs.kept.bytes", (double) usage.keptBytes())
         .gauge("blobs.cache.bytes", (double) usage.cacheBytes());
   }

@@ -18,6 +18,7 @@ import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import java.util.Optional;
+import java.util.UUID;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -126,7 +127,7 @@ class BlobStoreTest extends DiskFixture {
     BlobFile.Hold large = store.create(manifest(content(6, 9 * PIECE)));
     store.trim();
     assertThat(store.list()).hasSize(4).contains(held.file(), large.file());
-    assertThat(store.usage()).isEqualTo(new BlobStore.Usage(4, 2 * PIECE, PIECE));
+    assertThat(store.usage()).isEqualTo(new BlobStore.Usage(4, 2 * PIECE, PIECE, 0));
   }
 
   @Test
@@ -147,10 +148,11 @@ class BlobStoreTest extends DiskFixture {
     receive(file, content, 3, 1);
     file.write(0).write(ByteBuffer.allocate(100));
     file.write(0).write(ByteBuffer.allocate(100));
-    Path outside = Files.createFile(root.resolve(".kringle-x.tmp"));
-    Files.writeString(directory().resolve("x.pointer"), outside.toString());
+    UUID get = new UUID(1, 2);
+    Path outside = Files.createFile(root.resolve(".kringle-" + get + ".tmp"));
+    Files.writeString(directory().resolve(get + ".pointer"), outside.toString());
     Files.write(directory().resolve("a".repeat(64) + ".manifest"), new byte[3]);
-    Files.write(directory().resolve("a".repeat(64) + ".data"), content);
+    Files.write(directory().resolve("a".repeat(64) + ".data"), new byte[0]);
 
     restart();
     assertThat(find(content).pieces().stream()).containsExactly(1, 3);
@@ -170,7 +172,7 @@ class BlobStoreTest extends DiskFixture {
     receive(file, content, 1);
 
     assertThat(directory().resolve(file.manifest().id() + ".state"))
-        .hasBinaryContent(new byte[] {1, 0, 1, 0, 0, 1, 0});
+        .hasBinaryContent(new byte[] {1, 'n', 'y', 'n', 'n', 'y', 'n'});
   }
 
   @Test

@@ -112,6 +112,20 @@ class SwarmEngineTest {
         .until(condition);
   }
 
+  @Test
+  void aBlobThatExceedsTheCacheCanBeReadAndPinnedButNotCached() {
+    Manifest blob = put(announced(UNLIMITED), 3 * PIECE);
+    Duration day = Duration.ofDays(1);
+    EngineNode small =
+        node(new BlobsConfig(1, PIECE, 0, 0, 8, EngineNode.TIMEOUT, day, day.multipliedBy(2)));
+
+    assertFails(small.engine.fetch(blob, Purpose.CACHE), Kind.NO_SPACE);
+
+    assertGets(small, blob);
+    await(small.engine.fetch(blob, Purpose.PINNED));
+    await(small.engine.fetch(blob, Purpose.CACHE));
+  }
+
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
   void aBlobReachesSeveralNodes(boolean tls) {
