@@ -215,7 +215,8 @@ public interface Kringle extends AutoCloseable {
   /**
    * Leaves the ring permanently, like {@link #leave()}.
    *
-   * @param forced whether to leave even if arcs are then under-replicated or lost
+   * @param forced whether to leave even if data then has too few replicas. The node still stays if
+   *     it has the last copy of anything
    * @param timeout positive; if it expires, the node stays in the ring
    */
   KringleFuture<Void> leave(boolean forced, Duration timeout);

@@ -41,9 +41,10 @@ public interface KringleBlobs {
    * copies but not lower it.
    *
    * @return completes when the requested number of nodes have all pieces on disk, or all nodes of a
-   *     smaller ring. Fails with {@code INVALID} if the file cannot be read, {@code CORRUPT} if it
-   *     changes while it is read, {@code TOO_LARGE}, {@code NO_SPACE}, or {@code REFUSED} if the
-   *     name does not hold the expected id
+   *     smaller ring, which {@link BlobInfo#copies} then shows. Fails with {@code UNAVAILABLE} if
+   *     too many members are dead or stopped, {@code INVALID} if the file cannot be read, {@code
+   *     CORRUPT} if it changes while it is read, {@code TOO_LARGE}, {@code NO_SPACE}, or {@code
+   *     REFUSED} if the name does not hold the expected id
    */
   KringleFuture<BlobInfo> put(Path file, BlobOptions options);
 
@@ -108,7 +109,8 @@ public interface KringleBlobs {
   KringleFuture<Void> unpin(String blob);
 
   /**
-   * Deletes a blob and its names. All nodes then free its space, even if it is pinned.
+   * Deletes a blob and its names. All nodes then free its space, even if it is pinned. An id also
+   * deletes the copies that nodes have kept although the ring does not list the blob.
    *
    * @return whether the blob existed
    */

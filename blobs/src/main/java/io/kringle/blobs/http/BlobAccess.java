@@ -62,7 +62,13 @@ record BlobAccess(Request request, Role role) {
   /** Describes a blob without the names that the caller may not see. */
   BlobJson.Info describe(BlobInfo blob) {
     return new BlobJson.Info(
-        blob.id(), blob.length(), blob.pieces(), blob.copies(), blob.created(), visibleNames(blob));
+        blob.id(),
+        blob.length(),
+        blob.pieces(),
+        blob.copies(),
+        blob.wantedCopies(),
+        blob.created(),
+        visibleNames(blob));
   }
 
   private List<String> visibleNames(BlobInfo blob) {

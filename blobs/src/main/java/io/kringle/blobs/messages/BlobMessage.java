@@ -1,5 +1,6 @@
 package io.kringle.blobs.messages;
 
+import io.kringle.BlobInfo;
 import io.kringle.BlobOptions;
 import io.kringle.KringleBlobs;
 import io.kringle.blobs.content.BlobId;
@@ -10,6 +11,7 @@ import io.kringle.ring.Failure;
 import io.kringle.ring.Message;
 import io.kringle.ring.Peer;
 import io.kringle.ring.Ranges;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 
@@ -19,8 +21,11 @@ public sealed interface BlobMessage extends Message {
   /** The maximum number of peers in a message. */
   int MAX_PEERS = 64;
 
-  /** The maximum size of each list of {@link Instructions}. */
-  int MAX_INSTRUCTIONS = 1_000;
+  /** The maximum number of assignments in one response. */
+  int MAX_ASSIGNMENTS = 1_000;
+
+  /** The maximum number of copies in a report. */
+  int MAX_REPORTED = CatalogItem.MAX_BLOBS + MAX_ASSIGNMENTS;
 
   /**
    * Starts or continues a put at the catalog. The response is {@link Pending} or {@link Found}.
@@ -60,11 +65,27 @@ public sealed interface BlobMessage extends Message {
   record Lookup(String blob, boolean wantsManifest, boolean includesUnpublished)
       implements BlobMessage {}
 
-  /** Describes a blob, and names some nodes that probably have all of its pieces. */
-  record Found(CatalogItem.Entry entry, Optional<Bytes> manifest, List<Peer> sources)
+  /**
+   * Describes a blob, and names some nodes that probably have all of its pieces.
+   *
+   * @param copies the number of durable copies that exist, as far as the catalog knows
+   */
+  record Found(CatalogItem.Entry entry, int copies, Optional<Bytes> manifest, List<Peer> sources)
       implements BlobMessage {
     public Found {
+      Ranges.within("copies", copies, 0, BlobOptions.MAX_COPIES);
       sources = Ranges.atMost("sources", MAX_PEERS, sources);
+    }
+
+    public BlobInfo toInfo() {
+      return new BlobInfo(
+          entry.id().hex(),
+          entry.length(),
+          Manifest.piecesFor(entry.length()),
+          copies,
+          entry.copies(),
+          Instant.ofEpochMilli(entry.createdMillis()),
+          entry.names());
     }
   }
 
@@ -75,8 +96,8 @@ public sealed interface BlobMessage extends Message {
     }
   }
 
-  /** A page of blobs, without their holders. */
-  record Listing(List<CatalogItem.Entry> entries, boolean hasMore) implements BlobMessage {
+  /** A page of blobs, without their holders and sources. */
+  record Listing(List<Found> entries, boolean hasMore) implements BlobMessage {
     public Listing {
       entries = Ranges.atMost("entries", KringleBlobs.MAX_PAGE_SIZE, entries);
     }
@@ -108,10 +129,18 @@ public sealed interface BlobMessage extends Message {
   record ReportNow() implements BlobMessage {}
 
   /** Tells the catalog about all copies and assignments of a node. */
-  record Report(Peer node, boolean isLeaving, List<Copy> copies) implements BlobMessage {
+  record Report(Peer node, Intent intent, List<Copy> copies) implements BlobMessage {
     public Report {
-      copies = Ranges.atMost("copies", CatalogItem.MAX_BLOBS + MAX_INSTRUCTIONS, copies);
+      copies = Ranges.atMost("copies", MAX_REPORTED, copies);
     }
+  }
+
+  /** What a node is about to do. */
+  enum Intent {
+    STAY,
+    /** The node stops and keeps its place, but may never return. */
+    STOP,
+    LEAVE
   }
 
   /**
@@ -119,31 +148,65 @@ public sealed interface BlobMessage extends Message {
    *
    * @param ticket that of the node's assignment; zero for a cached copy
    */
-  record Copy(BlobId id, long ticket, CopyState state) {}
+  record Copy(BlobId id, long ticket, CopyState state) {
+    /** Stands for the ticket of a durable copy without an assignment. No holder has it. */
+    public static final long UNKNOWN_TICKET = -1;
+  }
 
   /** The condition of a copy. */
   enum CopyState {
     PARTIAL,
+    /** All pieces are present, but not yet synced under the ticket. */
+    SYNCING,
     /** All pieces are present; under a ticket, also synced and safe from eviction. */
     COMPLETE,
     NO_SPACE,
-    FAILED
+    FAILED;
+
+    public boolean hasAllPieces() {
+      return this == SYNCING || this == COMPLETE;
+    }
   }
 
   /**
    * Responds to a report with what the node must change.
    *
-   * @param released the copies that become cache
-   * @param deleted the copies of blobs that the catalog does not have
+   * @param notices none for a copy of a visible blob that stays as it is
    */
-  record Instructions(List<Assignment> assigned, List<BlobId> released, List<BlobId> deleted)
+  record Instructions(List<Assignment> assigned, List<Notice> notices, Reliance reliance)
       implements BlobMessage {
     public Instructions {
-      assigned = Ranges.atMost("assigned", MAX_INSTRUCTIONS, assigned);
-      released = Ranges.atMost("released", MAX_INSTRUCTIONS, released);
-      deleted = Ranges.atMost("deleted", MAX_INSTRUCTIONS, deleted);
+      assigned = Ranges.atMost("assigned", MAX_ASSIGNMENTS, assigned);
+      notices = Ranges.atMost("notices", MAX_REPORTED, notices);
     }
   }
+
+  /** Tells a node what the catalog knows about one of its copies. */
+  record Notice(BlobId id, Kind kind) {
+    /** The state of a copy in the catalog. */
+    public enum Kind {
+      /** Enough other nodes have durable copies, so this one becomes cache. */
+      RELEASED,
+      /** An application has deleted the blob. */
+      DELETED,
+      /** The first put of the blob is running. */
+      PUT_RUNNING,
+      /** The first put of the blob is known to have failed. */
+      PUT_FAILED,
+      /** The catalog knows nothing about the blob, and may have lost its entry. */
+      UNLISTED
+    }
+  }
+
+  /**
+   * Tells a node that stops or leaves how the ring relies on it.
+   *
+   * @param lastCopies the number of its blobs of which no node that stays has a confirmed copy
+   * @param awaited the number of its blobs that would keep less than a majority of their copies,
+   *     and that another node is about to copy
+   * @param hasSuccessor whether any other node stays
+   */
+  record Reliance(int lastCopies, int awaited, boolean hasSuccessor) {}
 
   /**
    * Tells a node to keep a durable copy.

@@ -35,7 +35,10 @@ public final class BlobWireNumbers {
         .addCarried(823, BlobMessage.Peers.class)
         .addCarried(824, BlobMessage.Download.class)
         .addCarried(825, BlobMessage.Inspect.class)
-        .addCarried(826, BlobMessage.Inspection.class);
+        .addCarried(826, BlobMessage.Inspection.class)
+        .add(827, BlobMessage.Notice.class)
+        .add(828, BlobMessage.Reliance.class)
+        .addCarried(829, CatalogItem.Tombstone.class);
     schema
         .allowFromClients(
             BlobMessage.Lookup.class,

@@ -1,18 +1,16 @@
 package io.kringle.blobs.messages;
 
-import io.kringle.BlobInfo;
 import io.kringle.BlobOptions;
 import io.kringle.KringleBlobs;
 import io.kringle.Names;
 import io.kringle.blobs.content.BlobId;
-import io.kringle.blobs.content.Manifest;
 import io.kringle.ring.Added;
 import io.kringle.ring.Bytes;
+import io.kringle.ring.Id;
 import io.kringle.ring.Message;
 import io.kringle.ring.Peer;
 import io.kringle.ring.Ranges;
 import io.kringle.ring.UnknownFields;
-import java.time.Instant;
 import java.util.List;
 import java.util.stream.Stream;
 
@@ -90,11 +88,6 @@ public sealed interface CatalogItem extends Message {
           (isPresent ? Stream.concat(others, Stream.of(name)).sorted() : others).toList();
       return new Entry(id, length, copies, createdMillis, changed, holders, unknown);
     }
-
-    public BlobInfo toInfo() {
-      Instant created = Instant.ofEpochMilli(createdMillis);
-      return new BlobInfo(id.hex(), length, Manifest.piecesFor(length), copies, created, names);
-    }
   }
 
   /**
@@ -112,6 +105,34 @@ public sealed interface CatalogItem extends Message {
 
     public static String key(BlobId id) {
       return "m/" + id;
+    }
+  }
+
+  /**
+   * The record of a deletion, which alone makes nodes delete the copies of a visible blob.
+   *
+   * @param sequence orders the tombstones, of which the oldest are dropped
+   * @param holders the holders at the time of the deletion that may still have their copies
+   * @param freed those that have since reported no copy. A durable copy on such a node stems from a
+   *     later put, whose entry the catalog has lost
+   */
+  record Tombstone(BlobId id, long sequence, List<Id> holders, List<Id> freed)
+      implements CatalogItem {
+
+    /** The start of the keys of all tombstones. */
+    public static final String PREFIX = "d/";
+
+    public Tombstone {
+      holders = Ranges.atMost("holders", MAX_HOLDERS, holders);
+      freed = Ranges.atMost("freed", MAX_HOLDERS, freed);
+    }
+
+    public Tombstone withFreed(Id holder) {
+      return new Tombstone(
+          id,
+          sequence,
+          holders.stream().filter(each -> !each.equals(holder)).toList(),
+          Stream.concat(freed.stream(), Stream.of(holder)).limit(MAX_HOLDERS).toList());
     }
   }
 

@@ -21,6 +21,7 @@ import java.util.function.Consumer;
 public final class BlobsLayer implements Layer, RingListener {
   private final LayerContext node;
   private final CatalogClient catalog;
+  private final NodeStates nodes;
   private final CatalogServer server;
   private final TrackerService tracker;
   private final RemoteCopies remote;
@@ -31,7 +32,8 @@ public final class BlobsLayer implements Layer, RingListener {
   public BlobsLayer(LayerContext node) {
     this.node = node;
     catalog = new CatalogClient(node);
-    server = new CatalogServer(node, this::prompt);
+    nodes = new NodeStates(node);
+    server = new CatalogServer(node, nodes, this::prompt);
     tracker = new TrackerService(node, catalog);
     remote = new RemoteCopies(node, catalog, tracker);
     node.collections().register(ItemCollections.Kind.of(CatalogTable.COLLECTION), server);
@@ -96,20 +98,49 @@ public final class BlobsLayer implements Layer, RingListener {
   }
 
   @Override
+  public void departed(Peer peer, boolean inherited) {
+    nodes.departed(peer);
+  }
+
+  @Override
+  public void unreachable(Peer peer, String reason) {
+    nodes.unreachable(peer);
+  }
+
+  @Override
   public void setLeaving(boolean isLeaving) {
     reporter.ifPresent(each -> each.setLeaving(isLeaving));
   }
 
   @Override
   public Optional<String> pendingHandOver() {
-    return reporter
-        .filter(each -> each.isNeeded() && !node.ring().leafSet().peers().isEmpty())
-        .map(each -> "durable copies of blobs");
+    return reporter.filter(CopyReporter::awaitsHandOver).map(each -> "durable copies of blobs");
+  }
+
+  @Override
+  public Optional<String> lastCopies() {
+    return reporter.filter(CopyReporter::mayHaveLastCopies).map(each -> "blobs");
+  }
+
+  @Override
+  public void erase(Runnable done) {
+    reporter.ifPresentOrElse(each -> each.erase(done), done);
+  }
+
+  @Override
+  public void prepareStop() {
+    reporter.ifPresent(CopyReporter::prepareStop);
+  }
+
+  @Override
+  public Optional<String> pendingStop() {
+    return reporter.filter(CopyReporter::awaitsCopies).map(each -> "durable copies of blobs");
   }
 
   @Override
   public void health(HealthReport report) {
-    server.warnings().forEach(report::warning);
+    server.health(report);
+    reporter.ifPresent(each -> each.health(report));
   }
 
   @Override
@@ -117,6 +148,7 @@ public final class BlobsLayer implements Layer, RingListener {
     server.metrics(metrics);
     metrics
         .gauge("blobs.assigned", reporter.map(CopyReporter::assignments).orElse(0))
+        .gauge("blobs.unlisted", reporter.map(CopyReporter::unlisted).orElse(0))
         .gauge("blobs.tracker.entries", tracker.table().size());
   }
 

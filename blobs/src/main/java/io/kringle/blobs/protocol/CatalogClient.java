@@ -7,7 +7,6 @@ import io.kringle.blobs.content.Manifest;
 import io.kringle.blobs.messages.BlobMessage;
 import io.kringle.blobs.messages.BlobMessage.Found;
 import io.kringle.blobs.messages.BlobMessage.Put;
-import io.kringle.blobs.messages.CatalogItem;
 import io.kringle.node.spi.LayerContext;
 import io.kringle.replication.ItemCollections;
 import io.kringle.ring.BoundedMap;
@@ -74,8 +73,7 @@ public final class CatalogClient {
             // The blob was deleted meanwhile, so this put takes effect after the deletion.
             poll(first, first, done);
           } else {
-            done.accept(
-                result.then(response -> as(Found.class, response)).map(f -> f.entry().toInfo()));
+            done.accept(result.then(response -> as(Found.class, response)).map(Found::toInfo));
           }
         });
   }
@@ -125,7 +123,7 @@ public final class CatalogClient {
   }
 
   private static BlobPage page(BlobMessage.Listing listing) {
-    List<BlobInfo> blobs = listing.entries().stream().map(CatalogItem.Entry::toInfo).toList();
+    List<BlobInfo> blobs = listing.entries().stream().map(Found::toInfo).toList();
     Optional<String> last = blobs.stream().reduce((one, next) -> next).map(BlobInfo::id);
     return new BlobPage(blobs, last.filter(id -> listing.hasMore()));
   }

@@ -34,6 +34,7 @@ final class CatalogLeader implements LedCollections.Led {
   private final ItemCollections.LeaderTerm term;
   private final CatalogTable table;
   private final CopySupervisor supervisor;
+  private final ReportHandler reports;
 
   /**
    * The polls of puts that have no response yet, each for at most {@link CollectionContext#HOLD}.
@@ -43,15 +44,23 @@ final class CatalogLeader implements LedCollections.Led {
   private record Poll(Put put, Consumer<Message> respond) {}
 
   CatalogLeader(
-      LayerContext node, CatalogTable table, ItemCollections.LeaderTerm term, Runnable promptSelf) {
+      LayerContext node,
+      CatalogTable table,
+      ItemCollections.LeaderTerm term,
+      NodeStates nodes,
+      Runnable promptSelf) {
     this.node = node;
     this.table = table;
     this.term = term;
-    supervisor = new CopySupervisor(node, table, this::reviewPuts, promptSelf);
+    supervisor = new CopySupervisor(node, table, nodes, this::reviewPuts, promptSelf);
+    reports = new ReportHandler(table, supervisor, nodes);
   }
 
   CatalogLeader start() {
     supervisor.start();
+    if (!table.entries().isEmpty()) {
+      supervisor.promptAll();
+    }
     return this;
   }
 
@@ -60,7 +69,7 @@ final class CatalogLeader implements LedCollections.Led {
     if (request instanceof Put put) {
       put(put, respond);
     } else if (request instanceof BlobMessage.Report report) {
-      respond.accept(supervisor.onReport(report));
+      respond.accept(reports.onReport(report));
     } else if (request instanceof BlobMessage.Lookup lookup) {
       respond.accept(lookup(lookup));
     } else if (request instanceof BlobMessage.ListBlobs list) {
@@ -103,12 +112,11 @@ final class CatalogLeader implements LedCollections.Led {
     } catch (IllegalArgumentException forged) {
       return Optional.of(CatalogClient.forged(put.id()));
     }
-    return nameConflict(put)
-        .or(
-            () ->
-                table.get(put.id()).isPresent()
-                    ? Optional.empty()
-                    : table.add(manifest, put.createdMillis()));
+    if (table.get(put.id()).isPresent()) {
+      return nameConflict(put);
+    }
+    reports.firstPutBegan(put.id());
+    return nameConflict(put).or(() -> table.add(manifest, put.createdMillis()));
   }
 
   private Optional<Failure> nameConflict(Put put) {
@@ -134,7 +142,7 @@ final class CatalogLeader implements LedCollections.Led {
   private void reviewPut(Poll poll, Entry entry, Candidates candidates) {
     Put put = poll.put();
     Placement placement = supervisor.placement(put.id());
-    boolean isStored = placement.isStored(entry, put.copies(), candidates);
+    boolean isStored = placement.isStored(entry, put.copies());
     Optional<Failure> failure =
         isStored
             ? nameConflict(put).or(() -> publish(put, entry))
@@ -148,6 +156,7 @@ final class CatalogLeader implements LedCollections.Led {
         supervisor.removed(entry);
       }
     } else if (isStored) {
+      reports.published(put.id());
       finish(poll, lookup(new BlobMessage.Lookup(put.id().hex(), false, false)));
     }
     if ((isStored || failure.isPresent()) && !polls.containsKey(put.id())) {
@@ -180,13 +189,14 @@ final class CatalogLeader implements LedCollections.Led {
             entry ->
                 new BlobMessage.Found(
                     entry,
+                    supervisor.placement(entry.id()).believedCopies(entry),
                     lookup.wantsManifest() ? table.manifest(entry.id()) : Optional.empty(),
                     supervisor.placement(entry.id()).sources(entry)))
         .orElseGet(() -> notFound(lookup.blob()));
   }
 
   private Message list(BlobMessage.ListBlobs list) {
-    List<Entry> page = new ArrayList<>();
+    List<BlobMessage.Found> page = new ArrayList<>();
     int nameChars = 0;
     NavigableMap<BlobId, Entry> all = table.entries();
     for (Entry entry : list.after().map(id -> all.tailMap(id, false)).orElse(all).values()) {
@@ -194,7 +204,10 @@ final class CatalogLeader implements LedCollections.Led {
         if (page.size() == list.limit() || nameChars > MAX_PAGE_NAME_CHARS) {
           return new BlobMessage.Listing(page, true);
         }
-        page.add(entry.withHolders(List.of()));
+        int copies = supervisor.placement(entry.id()).believedCopies(entry);
+        page.add(
+            new BlobMessage.Found(
+                entry.withHolders(List.of()), copies, Optional.empty(), List.of()));
         nameChars += entry.names().stream().mapToInt(String::length).sum();
       }
     }
@@ -217,12 +230,14 @@ final class CatalogLeader implements LedCollections.Led {
   private Message delete(BlobMessage.Delete delete) {
     boolean isDuplicate = table.isApplied(delete.requestId());
     Optional<Entry> entry = table.find(delete.blob()).filter(Entry::isPublished);
-    if (isDuplicate || entry.isEmpty()) {
+    Optional<BlobId> id = entry.map(Entry::id).or(() -> reports.unlisted(delete.blob()));
+    if (isDuplicate || id.isEmpty()) {
       return new BlobMessage.Outcome(isDuplicate);
     }
-    Optional<Failure> failure = table.delete(delete.requestId(), entry.get().id());
+    Optional<Failure> failure = table.delete(delete.requestId(), id.get());
     if (failure.isEmpty()) {
-      supervisor.removed(entry.get());
+      reports.deleted(id.get());
+      entry.ifPresentOrElse(supervisor::removed, supervisor::promptAll);
     }
     return outcome(failure);
   }

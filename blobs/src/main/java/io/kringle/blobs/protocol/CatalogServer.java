@@ -1,8 +1,8 @@
 package io.kringle.blobs.protocol;
 
-import io.kringle.blobs.content.BlobId;
 import io.kringle.blobs.messages.BlobMessage;
 import io.kringle.blobs.messages.CatalogItem;
+import io.kringle.node.spi.HealthReport;
 import io.kringle.node.spi.LayerContext;
 import io.kringle.node.spi.MetricsSnapshot;
 import io.kringle.replication.ItemCollections;
@@ -15,27 +15,35 @@ import io.kringle.ring.Id;
 import io.kringle.ring.MalformedMessageException;
 import io.kringle.ring.Message;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.function.Consumer;
-import java.util.function.Function;
 
 /** Runs the blob catalog while this node leads its arc. */
 final class CatalogServer implements ItemCollections.Handler {
+  /** Outlasts a query of all nodes, which may reach the next leader before this one. */
+  private static final Duration HAND_OVER = Duration.ofSeconds(2);
+
   private final LayerContext node;
+  private final NodeStates nodes;
   private final LedCollections<CatalogLeader> leaders;
   private boolean isEnabled;
 
-  CatalogServer(LayerContext node, Runnable promptSelf) {
+  /** When this node last stopped leading a catalog that had blobs. */
+  private OptionalLong resignedAt = OptionalLong.empty();
+
+  CatalogServer(LayerContext node, NodeStates nodes, Runnable promptSelf) {
     this.node = node;
+    this.nodes = nodes;
     CollectionContext context =
         new CollectionContext(node.world(), node.codec(), node.ring(), node.collections());
     leaders =
         new LedCollections<>(
             context,
             (id, term) ->
-                new CatalogLeader(node, new CatalogTable(context), term, promptSelf).start());
+                new CatalogLeader(node, new CatalogTable(context), term, nodes, promptSelf)
+                    .start());
   }
 
   /** Makes each term begin with supervision. A node without a blob store sets no timers. */
@@ -66,7 +74,11 @@ final class CatalogServer implements ItemCollections.Handler {
 
   @Override
   public void onLeadershipChanged() {
+    boolean hadBlobs = leaders.all().stream().anyMatch(each -> !each.table().entries().isEmpty());
     leaders.changed();
+    if (hadBlobs && leaders.all().isEmpty()) {
+      resignedAt = OptionalLong.of(node.world().now());
+    }
     if (isEnabled) {
       node.world().after(Duration.ZERO, this::leader);
     }
@@ -82,47 +94,55 @@ final class CatalogServer implements ItemCollections.Handler {
     return false;
   }
 
-  /** The holders belong to the original ring. A later put of the same content finds new ones. */
+  /**
+   * The holders belong to the original ring; the nodes that have the files take their place. A
+   * tombstone is dropped, because the blob may have been stored again after the backup.
+   */
   @Override
   public Optional<Bytes> restoredValue(ItemCollections.Item item) {
     try {
-      return Optional.of(
-          node.codec().decode(item.value().array()) instanceof CatalogItem.Entry entry
-              ? Bytes.of(node.codec().encode(entry.withHolders(List.of())))
-              : item.value());
+      Message value = node.codec().decode(item.value().array());
+      if (value instanceof CatalogItem.Entry entry) {
+        return Optional.of(Bytes.of(node.codec().encode(entry.withHolders(List.of()))));
+      }
+      return value instanceof CatalogItem.Tombstone ? Optional.empty() : Optional.of(item.value());
     } catch (MalformedMessageException unreadable) {
       return Optional.empty();
     }
   }
 
-  List<String> warnings() {
-    List<String> warnings = new ArrayList<>();
-    for (CatalogLeader leader : leaders.all()) {
-      List<BlobId> unavailable = leader.supervisor().unavailable();
-      int others = leader.supervisor().underReplicated() - unavailable.size();
-      if (others > 0) {
-        warnings.add(
-            "blobs with too few durable copies: %d; if this lasts, add nodes or disk space"
-                .formatted(others));
-      }
-      if (!unavailable.isEmpty()) {
-        warnings.add(
-            "blobs without a reachable copy: %d, such as %s; restart their holders, put them again, or delete them"
-                .formatted(unavailable.size(), unavailable.get(0)));
-      }
+  void health(HealthReport report) {
+    if (!isEnabled) {
+      return;
     }
-    return warnings;
+    Optional<CatalogLeader> leader = leader();
+    if (leader.isPresent()) {
+      census(leader.get()).report(report);
+    } else if (isChangingLeader()) {
+      report.risk("blobs are not yet accounted for, because the leader of their catalog changes");
+    }
+  }
+
+  /** Whether this node has just handed over the catalog, or knows that no other node leads it. */
+  private boolean isChangingLeader() {
+    Id self = node.ring().self().id();
+    return resignedAt.stream().anyMatch(at -> node.world().now() - at < HAND_OVER.toNanos())
+        || node.records().arcs().stream()
+            .filter(arc -> arc.arc().contains(CatalogTable.COLLECTION))
+            .anyMatch(arc -> arc.leader().orElse(self).equals(self));
+  }
+
+  private Census census(CatalogLeader leader) {
+    return Census.of(leader.table().entries().values(), leader.supervisor()::placement, nodes);
   }
 
   void metrics(MetricsSnapshot metrics) {
+    Optional<CatalogLeader> leader = leaders.all().stream().findFirst();
+    Optional<Census> census = leader.map(this::census);
     metrics
-        .gauge("blobs.catalog.entries", sum(leader -> leader.table().entries().size()))
-        .gauge("blobs.under.replicated", sum(leader -> leader.supervisor().underReplicated()))
-        .gauge("blobs.unavailable", sum(leader -> leader.supervisor().unavailable().size()));
-  }
-
-  private int sum(Function<CatalogLeader, Integer> count) {
-    return leaders.all().stream().mapToInt(count::apply).sum();
+        .gauge("blobs.catalog.entries", leader.map(each -> each.table().entries().size()).orElse(0))
+        .gauge("blobs.under.replicated", census.map(Census::underReplicated).orElse(0))
+        .gauge("blobs.unavailable", census.map(Census::unavailable).orElse(0));
   }
 
   void checkInvariants() {

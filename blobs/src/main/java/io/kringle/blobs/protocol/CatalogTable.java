@@ -6,6 +6,7 @@ import io.kringle.blobs.messages.CatalogItem;
 import io.kringle.blobs.messages.CatalogItem.AppliedRequests;
 import io.kringle.blobs.messages.CatalogItem.Entry;
 import io.kringle.blobs.messages.CatalogItem.StoredManifest;
+import io.kringle.blobs.messages.CatalogItem.Tombstone;
 import io.kringle.replication.ItemCollections;
 import io.kringle.replication.collection.CollectionContext;
 import io.kringle.replication.collection.CollectionView;
@@ -15,11 +16,14 @@ import io.kringle.ring.Id;
 import io.kringle.ring.Invariant;
 import io.kringle.ring.UnknownFields;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 
 /**
@@ -30,16 +34,47 @@ final class CatalogTable {
   /** The collection of the catalog. The number of its kind is persisted. */
   static final Id COLLECTION = new ItemCollections.Kind(30).collection("blobs");
 
+  /** Keeps one change within its size limit. */
+  private static final int MAX_FREED_AT_ONCE = 256;
+
   private final CollectionView view;
   private final NavigableMap<BlobId, Entry> entries = new TreeMap<>();
 
   /** The inverse of the entries' names. */
   private final Map<String, BlobId> names = new HashMap<>();
 
+  /** Oldest first, and at most {@link CatalogItem#MAX_BLOBS}. No blob also has an entry. */
+  private final Map<BlobId, Tombstone> tombstones = new LinkedHashMap<>();
+
+  private long nextSequence;
+
   CatalogTable(CollectionContext node) {
     view = new CollectionView(node, COLLECTION);
     view.from(Entry.class, Entry.PREFIX, Entry.PREFIX, Integer.MAX_VALUE)
         .forEach(found -> index(found.item()));
+    view.from(Tombstone.class, Tombstone.PREFIX, Tombstone.PREFIX, Integer.MAX_VALUE).stream()
+        .map(CollectionView.Found::item)
+        .sorted(Comparator.comparingLong(Tombstone::sequence))
+        .forEach(this::index);
+  }
+
+  Optional<Tombstone> tombstone(BlobId id) {
+    return Optional.ofNullable(tombstones.get(id));
+  }
+
+  /** Records that a node has none of the deleted blobs, except those that it has just reported. */
+  void noteFreed(Id node, Set<BlobId> reported) {
+    List<Tombstone> changed =
+        tombstones.values().stream()
+            .filter(each -> each.holders().contains(node) && !reported.contains(each.id()))
+            .limit(MAX_FREED_AT_ONCE)
+            .map(each -> each.withFreed(node))
+            .toList();
+    CollectionView.WriteBatch batch = view.draft();
+    changed.forEach(each -> batch.put(Tombstone.PREFIX + each.id(), each));
+    if (!batch.isEmpty() && view.change(batch).isEmpty()) {
+      changed.forEach(this::index);
+    }
   }
 
   /** Returns the entries for reading. */
@@ -78,6 +113,7 @@ final class CatalogTable {
     BlobId id = manifest.id();
     CollectionView.WriteBatch batch = view.draft();
     batch.markAddsData();
+    batch.remove(Tombstone.PREFIX + id);
     batch.put(StoredManifest.key(id), new StoredManifest(Bytes.of(manifest.encode())));
     Entry entry =
         new Entry(
@@ -104,10 +140,31 @@ final class CatalogTable {
     return write(remember(requestId), changed);
   }
 
+  /** Replaces the entry of a blob, if there is one, with a tombstone. */
   Optional<Failure> delete(long requestId, BlobId id) {
-    return remove(remember(requestId), id);
+    List<Id> holders =
+        get(id).stream()
+            .flatMap(entry -> entry.holders().stream())
+            .map(holder -> holder.node().id())
+            .toList();
+    Tombstone tombstone = new Tombstone(id, nextSequence, holders, List.of());
+    Optional<BlobId> oldest =
+        tombstones.keySet().stream()
+            .findFirst()
+            .filter(any -> tombstones.size() >= CatalogItem.MAX_BLOBS);
+    CollectionView.WriteBatch batch = remember(requestId);
+    oldest.ifPresent(dropped -> batch.remove(Tombstone.PREFIX + dropped));
+    batch.put(Tombstone.PREFIX + id, tombstone);
+    Optional<Failure> failure = remove(batch, id);
+    if (failure.isEmpty()) {
+      oldest.ifPresent(tombstones::remove);
+      tombstones.remove(id);
+      index(tombstone);
+    }
+    return failure;
   }
 
+  /** Removes an entry without a tombstone, so that no node takes it for a deletion. */
   Optional<Failure> remove(BlobId id) {
     return remove(view.draft(), id);
   }
@@ -147,7 +204,13 @@ final class CatalogTable {
     return failure;
   }
 
+  private void index(Tombstone tombstone) {
+    tombstones.put(tombstone.id(), tombstone);
+    nextSequence = Math.max(nextSequence, tombstone.sequence() + 1);
+  }
+
   private void index(Entry entry) {
+    tombstones.remove(entry.id());
     unindex(entry.id());
     entries.put(entry.id(), entry);
     entry.names().forEach(name -> names.put(name, entry.id()));
@@ -164,5 +227,9 @@ final class CatalogTable {
     Invariant.holds(
         entries.values().stream().allMatch(each -> each.isPublished() || each.names().isEmpty()),
         "an unpublished blob has a name");
+    Invariant.holds(
+        tombstones.size() <= CatalogItem.MAX_BLOBS
+            && tombstones.keySet().stream().noneMatch(entries::containsKey),
+        "there are too many tombstones, or a deleted blob has an entry");
   }
 }

@@ -6,20 +6,22 @@ import io.kringle.blobs.messages.BlobMessage;
 import io.kringle.blobs.messages.BlobMessage.Copy;
 import io.kringle.blobs.messages.BlobMessage.CopyState;
 import io.kringle.blobs.messages.BlobMessage.Instructions;
-import io.kringle.blobs.messages.CatalogItem;
+import io.kringle.blobs.messages.BlobMessage.Intent;
+import io.kringle.blobs.messages.BlobMessage.Notice;
+import io.kringle.blobs.messages.BlobMessage.Reliance;
+import io.kringle.node.spi.HealthReport;
 import io.kringle.node.spi.LayerContext;
-import io.kringle.ring.Failure;
+import io.kringle.ring.Event;
 import io.kringle.ring.Result;
 import io.kringle.ring.Timer;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HashSet;
+import java.util.Comparator;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
-import java.util.function.Consumer;
 
 /**
  * Reports this node's copies to the blob catalog, and follows the instructions in each response:
@@ -29,52 +31,52 @@ import java.util.function.Consumer;
  * apply in the order of the catalog's changes, and nothing is discarded without a response.
  */
 final class CopyReporter {
-  /** The maximum number of downloads that restore copies. Those of puts are not limited. */
-  private static final int MAX_REPAIRS = 4;
-
-  /** Stands for the ticket of a durable copy from before a restart. No holder has it. */
-  private static final long UNKNOWN_TICKET = -1;
-
   /** Spaces out long reports: each line delays the next one by this many nanoseconds. */
   private static final long DELAY_PER_COPY = 100_000;
+
+  /** The interval between reports while the catalog or this node waits for the other. */
+  private static final Duration SHORT_INTERVAL = Duration.ofMillis(500);
+
+  /** A catalog that is silent for longer than an election takes cannot have copies made. */
+  private static final long PATIENCE = Duration.ofSeconds(5).toNanos();
 
   private final LayerContext node;
   private final CatalogClient catalog;
   private final LocalStore store;
   private final Duration interval;
-  private final Map<BlobId, Duty> duties = new LinkedHashMap<>();
-
-  /** The incomplete pinned copies that are being downloaded. */
-  private final Set<BlobId> pinnedDownloads = new HashSet<>();
+  private final Duties duties;
+  private final Retention retention;
 
   private Timer timer = Timer.NONE;
   private boolean isBusy;
   private boolean isPrompted;
-  private boolean isLeaving;
+  private boolean isErased;
+  private Intent intent = Intent.STAY;
 
-  /** Whether the catalog may believe that this node is leaving. */
-  private boolean reportedLeaving;
+  /** The copies of the latest round; empty before the first. */
+  private Optional<Map<BlobId, LocalCopy>> local = Optional.empty();
 
-  private boolean mayHaveDurableCopies = true;
-  private int repairs;
+  /** Whether the catalog has answered a report since this node started. */
+  private boolean hasReconciled;
 
-  /** This node's progress on one assignment. */
-  private static final class Duty {
-    final BlobMessage.Assignment assignment;
-    CopyState state = CopyState.PARTIAL;
-    boolean isFetching;
-    long endedAt;
+  /** Whether the catalog may count on a copy that this node has not, or on an earlier intent. */
+  private boolean owesReport;
 
-    Duty(BlobMessage.Assignment assignment) {
-      this.assignment = assignment;
-    }
-  }
+  /** The latest response to a report with the current intent. */
+  private Optional<Reliance> reliance = Optional.empty();
+
+  /** The time of that response, or else of the change of intent. */
+  private long answeredAt;
 
   CopyReporter(LayerContext node, CatalogClient catalog, LocalStore store) {
     this.node = node;
     this.catalog = catalog;
     this.store = store;
     interval = node.settings().get(BlobsConfig.class).reportInterval();
+    duties = new Duties(node.world(), catalog, store, interval, this::prompt);
+    retention = new Retention(node.world());
+    hasReconciled = node.ring().self().isClient();
+    owesReport = !hasReconciled;
   }
 
   /** Reports as soon as possible, even if this node has no copies. */
@@ -83,9 +85,9 @@ final class CopyReporter {
     report();
   }
 
-  /** Starts a round, unless one is running. A node without copies sends nothing. */
+  /** Starts a round, unless one is running. A node without copies or news sends nothing. */
   void report() {
-    if (isBusy) {
+    if (isBusy || isErased) {
       return;
     }
     timer.cancel();
@@ -94,61 +96,88 @@ final class CopyReporter {
       return;
     }
     isBusy = true;
-    boolean isForced = isPrompted || reportedLeaving;
+    owesReport |= isPrompted && !node.ring().self().isClient();
     isPrompted = false;
     store.list(
         result -> {
           if (result instanceof Result.Ok<List<LocalCopy>> listed) {
-            send(listed.value(), isForced);
+            send(listed.value());
           } else {
             endRound(0);
           }
         });
   }
 
-  private void send(List<LocalCopy> local, boolean isForced) {
-    mayHaveDurableCopies = local.stream().anyMatch(LocalCopy::isDurable);
-    Map<BlobId, LocalCopy> byId = new LinkedHashMap<>();
-    local.forEach(copy -> byId.put(copy.manifest().id(), copy));
-    List<Copy> lines = new ArrayList<>();
-    duties.forEach(
-        (id, duty) -> {
-          advance(duty, Optional.ofNullable(byId.remove(id)));
-          lines.add(new Copy(id, duty.assignment.ticket(), duty.state));
-        });
-    byId.forEach((id, copy) -> lines.add(unassigned(copy)));
-    if (lines.isEmpty() && !isForced) {
+  private void send(List<LocalCopy> listed) {
+    Map<BlobId, LocalCopy> copies = new LinkedHashMap<>();
+    listed.forEach(copy -> copies.put(copy.manifest().id(), copy));
+    local = Optional.of(copies);
+    retention.listed(copies.keySet());
+    List<Copy> all = duties.advance(copies);
+    listed.stream()
+        .map(CopyReporter::unassigned)
+        .filter(line -> !duties.contains(line.id()))
+        .sorted(Comparator.comparing(line -> retention.isUnlisted(line.id())))
+        .forEach(all::add);
+    if (all.isEmpty() && !owesReport && intent == Intent.STAY) {
       endRound(0);
       return;
     }
-    boolean leaving = isLeaving;
-    reportedLeaving |= leaving;
-    int size = Math.min(lines.size(), CatalogItem.MAX_BLOBS + BlobMessage.MAX_INSTRUCTIONS);
+    List<Copy> lines = all.subList(0, Math.min(all.size(), BlobMessage.MAX_REPORTED));
+    Intent reported = intent;
     catalog.request(
-        new BlobMessage.Report(node.ring().self(), leaving, lines.subList(0, size)),
+        new BlobMessage.Report(node.ring().self(), reported, lines),
         Instructions.class,
         result -> {
-          if (result instanceof Result.Ok<Instructions> ok) {
-            reportedLeaving = leaving;
-            follow(ok.value(), () -> endRound(size));
-            byId.values().forEach(copy -> resumePinned(copy, ok.value()));
+          if (result instanceof Result.Ok<Instructions> ok && !isErased) {
+            hasReconciled = true;
+            owesReport = reported != intent;
+            if (reported == intent) {
+              reliance = Optional.of(ok.value().reliance());
+              answeredAt = node.world().now();
+            }
+            follow(ok.value(), lines, copies);
           } else {
-            endRound(size);
+            endRound(lines.size());
           }
         });
   }
 
   private static Copy unassigned(LocalCopy copy) {
     CopyState state = copy.isComplete() ? CopyState.COMPLETE : CopyState.PARTIAL;
-    return new Copy(copy.manifest().id(), copy.isDurable() ? UNKNOWN_TICKET : 0, state);
+    return new Copy(copy.manifest().id(), copy.isDurable() ? Copy.UNKNOWN_TICKET : 0, state);
   }
 
-  private void follow(Instructions instructions, Runnable done) {
-    instructions.released().forEach(duties::remove);
-    instructions.deleted().forEach(duties::remove);
-    instructions.assigned().forEach(each -> duties.put(each.id(), new Duty(each)));
+  private void follow(Instructions instructions, List<Copy> lines, Map<BlobId, LocalCopy> copies) {
+    Map<BlobId, Notice.Kind> notices = new HashMap<>();
+    instructions.notices().forEach(notice -> notices.put(notice.id(), notice.kind()));
+    List<BlobId> released = new ArrayList<>();
+    List<BlobId> deleted = new ArrayList<>();
+    for (Copy line : lines) {
+      Optional<Notice.Kind> notice = Optional.ofNullable(notices.get(line.id()));
+      if (notice.filter(kind -> kind != Notice.Kind.PUT_RUNNING).isPresent()) {
+        duties.remove(line.id());
+      }
+      LocalCopy copy = copies.get(line.id());
+      if (copy == null) {
+        // Its download may have begun since, and the next report then shows the copy.
+        continue;
+      }
+      switch (retention.decide(copy, notice)) {
+        case PROTECT -> store.fetch(copy.manifest(), true, marked -> {});
+        case RELEASE -> released.add(line.id());
+        case DELETE -> deleted.add(line.id());
+        case NONE -> {
+          if (notice.isEmpty()) {
+            duties.resumePinned(copy);
+          }
+        }
+      }
+    }
+    instructions.assigned().forEach(duties::add);
     isPrompted |= !instructions.assigned().isEmpty();
-    store.discard(instructions.released(), instructions.deleted(), done);
+    owesReport |= !deleted.isEmpty() && !node.ring().self().isClient();
+    store.discard(released, deleted, () -> endRound(lines.size()));
   }
 
   private void endRound(int reportSize) {
@@ -158,73 +187,94 @@ final class CopyReporter {
             pause,
             () -> {
               isBusy = false;
-              Duration delay = isLeaving ? Duration.ofSeconds(1) : interval;
+              Duration delay = owesReport || intent != Intent.STAY ? SHORT_INTERVAL : interval;
               timer = node.world().after(isPrompted ? Duration.ZERO : delay, this::report);
             });
   }
 
-  /** Starts the download for an assignment whose copy is missing, damaged, or due for a retry. */
-  private void advance(Duty duty, Optional<LocalCopy> copy) {
-    boolean isPresent = copy.filter(LocalCopy::isComplete).isPresent();
-    if (duty.state == CopyState.COMPLETE && !(isPresent && copy.orElseThrow().isDurable())) {
-      duty.state = CopyState.PARTIAL;
-    }
-    boolean isDue =
-        duty.state == CopyState.PARTIAL
-            || (duty.state != CopyState.COMPLETE
-                && node.world().now() - duty.endedAt >= interval.toNanos());
-    int slots = isPresent || duty.assignment.isUrgent() ? 0 : 1;
-    if (duty.isFetching || !isDue || repairs + slots > MAX_REPAIRS) {
-      return;
-    }
-    duty.isFetching = true;
-    repairs += slots;
-    Consumer<Result<Boolean>> done =
-        result -> {
-          repairs -= slots;
-          duty.isFetching = false;
-          duty.endedAt = node.world().now();
-          duty.state = result.fold(stored -> CopyState.COMPLETE, CopyReporter::stateAfter);
-          prompt();
-        };
-    if (isPresent) {
-      store.fetch(copy.orElseThrow().manifest(), true, done);
-    } else {
-      catalog.manifest(
-          duty.assignment.id(),
-          result -> result.proceed(done, manifest -> store.fetch(manifest, true, done)));
+  void setLeaving(boolean isLeaving) {
+    // A leave that is cancelled by a stop must not take back the stop.
+    if (isLeaving || intent == Intent.LEAVE) {
+      announce(isLeaving ? Intent.LEAVE : Intent.STAY);
     }
   }
 
-  private static CopyState stateAfter(Failure failure) {
-    return failure.kind() == Failure.Kind.NO_SPACE ? CopyState.NO_SPACE : CopyState.FAILED;
-  }
-
-  /** Completes a pinned copy after a restart, or after one of its pieces has rotted. */
-  private void resumePinned(LocalCopy copy, Instructions instructions) {
-    BlobId id = copy.manifest().id();
-    if (copy.isPinned()
-        && !copy.isComplete()
-        && !instructions.deleted().contains(id)
-        && pinnedDownloads.size() < MAX_REPAIRS
-        && pinnedDownloads.add(id)) {
-      Consumer<Result<Boolean>> done = result -> pinnedDownloads.remove(id);
-      catalog.manifest(
-          id, result -> result.proceed(done, manifest -> store.fetch(manifest, false, done)));
+  void prepareStop() {
+    if (!node.ring().self().isClient()) {
+      announce(Intent.STOP);
     }
   }
 
-  void setLeaving(boolean leaving) {
-    isLeaving = leaving;
-    report();
+  private void announce(Intent changed) {
+    intent = changed;
+    reliance = Optional.empty();
+    answeredAt = node.world().now();
+    prompt();
   }
 
-  /** Returns whether the ring may still count on a copy of this node. */
-  boolean isNeeded() {
-    return mayHaveDurableCopies || !duties.isEmpty();
+  /** Returns whether a leaving node has durable copies that another node can take over. */
+  boolean awaitsHandOver() {
+    return mayBeHolder() && hasNeighbours() && reliance.map(Reliance::hasSuccessor).orElse(true);
+  }
+
+  /** Returns whether a stopping node must wait for copies that other nodes are about to make. */
+  boolean awaitsCopies() {
+    return intent == Intent.STOP
+        && mayBeHolder()
+        && hasNeighbours()
+        && isCatalogResponding()
+        && reliance.map(latest -> latest.awaited() > 0).orElse(true);
+  }
+
+  /** Returns false only if the catalog has just said so, or if there are no copies. */
+  boolean mayHaveLastCopies() {
+    return local.map(copies -> !copies.isEmpty()).orElse(true)
+        && !(isCatalogResponding() && reliance.filter(last -> last.lastCopies() == 0).isPresent());
+  }
+
+  private boolean mayBeHolder() {
+    return local.isEmpty()
+        || duties.size() > 0
+        || local.get().values().stream()
+            .anyMatch(copy -> copy.isDurable() && !retention.isUnlisted(copy.manifest().id()));
+  }
+
+  private boolean hasNeighbours() {
+    return node.ring().isActive() && !node.ring().leafSet().peers().isEmpty();
+  }
+
+  private boolean isCatalogResponding() {
+    return node.world().now() - answeredAt < PATIENCE;
+  }
+
+  /** Deletes the copies of a node that has left, except those that may exist nowhere else. */
+  void erase(Runnable done) {
+    isErased = true;
+    List<BlobId> all = local.stream().flatMap(copies -> copies.keySet().stream()).toList();
+    List<BlobId> deleted =
+        mayHaveLastCopies()
+            ? List.of()
+            : all.stream().filter(id -> !retention.isUnlisted(id)).toList();
+    if (deleted.size() < all.size()) {
+      node.world().report(Event.of("blobs-left-behind").with("count", all.size() - deleted.size()));
+    }
+    store.discard(List.of(), deleted, done);
+  }
+
+  void health(HealthReport report) {
+    if (!hasReconciled) {
+      report.risk("blobs on this node have not yet been compared with their catalog");
+    } else if (duties.unmet() > 0) {
+      report.risk("blobs of which this node must still make a durable copy: " + duties.unmet());
+    }
+    retention.health(report);
   }
 
   int assignments() {
     return duties.size();
+  }
+
+  int unlisted() {
+    return retention.unlisted();
   }
 }

@@ -1,24 +1,17 @@
 package io.kringle.blobs.protocol;
 
-import io.kringle.KringleMembers;
 import io.kringle.blobs.BlobsConfig;
 import io.kringle.blobs.content.BlobId;
 import io.kringle.blobs.messages.BlobMessage;
-import io.kringle.blobs.messages.BlobMessage.Assignment;
-import io.kringle.blobs.messages.BlobMessage.Copy;
-import io.kringle.blobs.messages.BlobMessage.CopyState;
 import io.kringle.blobs.messages.CatalogItem.Entry;
 import io.kringle.blobs.messages.CatalogItem.Holder;
 import io.kringle.node.spi.LayerContext;
-import io.kringle.ring.BoundedMap;
 import io.kringle.ring.Id;
 import io.kringle.ring.Peer;
 import io.kringle.ring.Timer;
 import io.kringle.routing.AskOptions;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -40,15 +33,13 @@ final class CopySupervisor {
   private final LayerContext node;
   private final BlobsConfig config;
   private final CatalogTable table;
+  private final NodeStates nodes;
   private final Consumer<BlobId> onReviewed;
   private final Runnable promptSelf;
   private final Map<BlobId, Placement> placements = new HashMap<>();
 
   /** The responses of distant owners; empty while the request is in flight. */
   private final Map<BlobId, Optional<Candidates>> candidates = new HashMap<>();
-
-  private final Set<Id> leaving = BoundedMap.newSet(KringleMembers.MAX_MEMBERS);
-  private final Set<BlobId> underReplicated = new HashSet<>();
 
   /** The nodes that will be asked to report after this step, each once. */
   private final Set<Peer> toPrompt = new LinkedHashSet<>();
@@ -58,10 +49,15 @@ final class CopySupervisor {
   private boolean isEnded;
 
   CopySupervisor(
-      LayerContext node, CatalogTable table, Consumer<BlobId> onReviewed, Runnable promptSelf) {
+      LayerContext node,
+      CatalogTable table,
+      NodeStates nodes,
+      Consumer<BlobId> onReviewed,
+      Runnable promptSelf) {
     this.promptSelf = promptSelf;
     this.node = node;
     this.table = table;
+    this.nodes = nodes;
     this.onReviewed = onReviewed;
     config = node.settings().get(BlobsConfig.class);
   }
@@ -93,8 +89,7 @@ final class CopySupervisor {
   }
 
   Placement placement(BlobId id) {
-    return placements.computeIfAbsent(
-        id, any -> new Placement(node.world(), config, leaving::contains, node.ring()::isFailed));
+    return placements.computeIfAbsent(id, any -> new Placement(node.world(), config, nodes));
   }
 
   /** Adds and removes holders of a blob, as its placement decides. */
@@ -106,14 +101,7 @@ final class CopySupervisor {
     Placement placement = placement(id);
     placement.prune(entry);
     if (placement.isSettled(entry)) {
-      underReplicated.remove(id);
       return;
-    }
-    int nodes = Math.max(node.ring().leafSet().peers().size() + 1, entry.holders().size());
-    if (placement.available(entry) < Math.min(entry.copies(), nodes)) {
-      underReplicated.add(id);
-    } else {
-      underReplicated.remove(id);
     }
     Optional<Candidates> nearby = candidates(id);
     if (nearby.isPresent()) {
@@ -152,66 +140,9 @@ final class CopySupervisor {
     return candidates.getOrDefault(id, Optional.empty());
   }
 
-  /** Takes in a node's report, and returns how the node's copies differ from the catalog. */
-  BlobMessage.Instructions onReport(BlobMessage.Report report) {
-    Peer sender = report.node();
-    if (report.isLeaving()) {
-      leaving.add(sender.id());
-    } else {
-      leaving.remove(sender.id());
-    }
-    Map<BlobId, Long> tickets = new HashMap<>();
-    List<BlobId> released = new ArrayList<>();
-    List<BlobId> deleted = new ArrayList<>();
-    for (Copy copy : report.copies()) {
-      tickets.put(copy.id(), copy.ticket());
-      table.get(copy.id()).ifPresent(entry -> observe(entry, sender, copy));
-      Optional<Entry> entry = table.get(copy.id());
-      if (entry.isEmpty()) {
-        deleted.add(copy.id());
-      } else if (copy.ticket() != 0 && holder(entry.get(), sender).isEmpty()) {
-        released.add(copy.id());
-      }
-    }
-    List<Assignment> assigned = new ArrayList<>();
-    for (Entry entry : table.entries().values()) {
-      holder(entry, sender)
-          .filter(holder -> holder.ticket() != tickets.getOrDefault(entry.id(), 0L))
-          .map(
-              holder ->
-                  new Assignment(entry.id(), holder.ticket(), placement(entry.id()).isPutting()))
-          .ifPresent(assigned::add);
-    }
-    return new BlobMessage.Instructions(first(assigned), first(released), first(deleted));
-  }
-
-  private void observe(Entry entry, Peer sender, Copy copy) {
-    Placement placement = placement(entry.id());
-    Optional<Holder> holder = holder(entry, sender).filter(each -> each.ticket() == copy.ticket());
-    if (holder.isEmpty()) {
-      if (copy.state() == CopyState.COMPLETE) {
-        placement.foundSource(sender);
-      }
-      return;
-    }
-    if (!holder.get().node().equals(sender)) {
-      // The node has restarted with another address.
-      List<Holder> holders = new ArrayList<>(entry.holders());
-      Holder moved = new Holder(sender, copy.ticket(), holder.get().wasComplete(), false);
-      holders.set(holders.indexOf(holder.get()), moved);
-      var unused = table.update(entry.withHolders(holders));
-    }
-    if (placement.reported(copy.ticket(), copy.state()) || placement.isPutting()) {
-      review(entry.id());
-    }
-  }
-
-  private static Optional<Holder> holder(Entry entry, Peer peer) {
-    return entry.holders().stream().filter(each -> each.node().id().equals(peer.id())).findFirst();
-  }
-
-  private static <T> List<T> first(List<T> all) {
-    return all.subList(0, Math.min(all.size(), BlobMessage.MAX_INSTRUCTIONS));
+  /** Returns whether the holders of a blob cannot be planned until a distant node responds. */
+  boolean isLookingUp(BlobId id) {
+    return Optional.<Candidates>empty().equals(candidates.get(id));
   }
 
   /** Forgets a blob that has left the catalog, and lets its holders free their space. */
@@ -219,8 +150,16 @@ final class CopySupervisor {
     promptMissing(entry.holders(), List.of());
     placement(entry.id()).sources(entry).forEach(this::prompt);
     placements.remove(entry.id());
-    underReplicated.remove(entry.id());
     onReviewed.accept(entry.id());
+  }
+
+  /**
+   * Asks this node and its leaves for reports. A new leader has no confirmations, and the entries
+   * of a restored catalog have no holders.
+   */
+  void promptAll() {
+    prompt(node.ring().self());
+    node.ring().leafSet().peers().forEach(this::prompt);
   }
 
   /** Asks the holders for overdue reports. A silent one is asked only if the ring knows it. */
@@ -259,17 +198,5 @@ final class CopySupervisor {
         node.world().send(peer, new BlobMessage.ReportNow());
       }
     }
-  }
-
-  int underReplicated() {
-    return underReplicated.size();
-  }
-
-  /** Returns the published blobs of which no holder is known to have all pieces. */
-  List<BlobId> unavailable() {
-    return underReplicated.stream()
-        .filter(id -> table.get(id).filter(each -> placement(id).available(each) == 0).isPresent())
-        .sorted()
-        .toList();
   }
 }

@@ -3,17 +3,17 @@ package io.kringle.blobs.protocol;
 import io.kringle.blobs.BlobsConfig;
 import io.kringle.blobs.messages.BlobMessage;
 import io.kringle.blobs.messages.BlobMessage.CopyState;
+import io.kringle.blobs.messages.BlobMessage.Intent;
 import io.kringle.blobs.messages.CatalogItem;
 import io.kringle.blobs.messages.CatalogItem.Entry;
 import io.kringle.blobs.messages.CatalogItem.Holder;
+import io.kringle.blobs.protocol.Observations.Observation;
 import io.kringle.ring.BoundedMap;
 import io.kringle.ring.Failure;
-import io.kringle.ring.Id;
 import io.kringle.ring.Peer;
 import io.kringle.ring.World;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -33,16 +33,12 @@ final class Placement {
 
   private final World world;
   private final BlobsConfig config;
-  private final Predicate<Id> isLeaving;
-  private final Predicate<Id> isFailed;
+  private final NodeStates nodes;
+  private final Observations observations;
+  private final long createdAt;
 
-  /** The latest report of each holder, by ticket. The state is empty before the first. */
-  private final Map<Long, Observation> observations = new HashMap<>();
-
-  /**
-   * The nodes that failed to store a copy. They are not asked again until the repair delay ends.
-   */
-  private final Map<Id, Observation> passedOver = new BoundedMap<>(BlobMessage.MAX_PEERS);
+  /** The nodes that failed to store a copy, and are not asked again for a while. */
+  private final Map<Peer, Observation> passedOver = new BoundedMap<>(BlobMessage.MAX_PEERS);
 
   /** The node that last had a complete copy without being a holder, and when. */
   private Optional<Peer> spareSource = Optional.empty();
@@ -55,25 +51,19 @@ final class Placement {
   private long putStartedAt;
   private long putPolledAt;
 
-  private record Observation(Optional<CopyState> state, long at) {
-    boolean is(CopyState expected) {
-      return state.equals(Optional.of(expected));
-    }
-  }
-
-  Placement(World world, BlobsConfig config, Predicate<Id> isLeaving, Predicate<Id> isFailed) {
+  Placement(World world, BlobsConfig config, NodeStates nodes) {
     this.world = world;
     this.config = config;
-    this.isLeaving = isLeaving;
-    this.isFailed = isFailed;
+    this.nodes = nodes;
+    observations = new Observations(world, nodes);
+    createdAt = world.now();
     putStartedAt = world.now();
     putPolledAt = world.now();
   }
 
   /** Records a holder's report, and returns whether its state has changed. */
   boolean reported(long ticket, CopyState state) {
-    Observation before = observations.put(ticket, new Observation(Optional.of(state), world.now()));
-    return before == null || !before.is(state);
+    return observations.reported(ticket, state);
   }
 
   void foundSource(Peer node) {
@@ -103,37 +93,37 @@ final class Placement {
     return world.now() - putPolledAt > PUT_TIMEOUT;
   }
 
-  /** Returns whether the blob has exactly the wanted copies, as far as the leader knows. */
+  /** Returns whether the blob has exactly the wanted copies. */
   boolean isSettled(Entry entry) {
     return !isPutting()
         && entry.holders().size() == entry.copies()
         && entry.holders().stream().allMatch(each -> each.wasComplete() && !each.isSilent())
-        && entry.holders().stream().allMatch(each -> isAvailable(each) && isExpected(each));
+        && confirmedCopies(entry) == entry.copies();
   }
 
   /**
    * Returns the holders that the blob should have now. A holder that was ever complete stays until
-   * enough others are complete, however long it is silent.
+   * enough others are confirmed, however long it is silent.
    */
   List<Holder> plan(Entry entry, Candidates candidates) {
     int wanted = Math.max(entry.copies(), isPutting() ? putCopies : 0);
     if (wanted == 0) {
       return entry.holders();
     }
-    passedOver.values().removeIf(each -> age(each) > config.repairDelay().toNanos());
-    List<Holder> complete = entry.holders().stream().filter(this::isComplete).toList();
-    boolean mayLeave = complete.size() >= achievable(wanted, candidates);
+    List<Holder> confirmed = entry.holders().stream().filter(observations::isConfirmed).toList();
+    boolean mayLeave = confirmed.size() >= achievable(wanted);
     List<Holder> holders = new ArrayList<>();
     for (Holder holder :
-        complete.size() >= wanted ? complete.subList(0, wanted) : entry.holders()) {
-      if (observation(holder).is(CopyState.COMPLETE) || holder.wasComplete()) {
-        if (!mayLeave || !isLeaving.test(holder.node().id())) {
+        confirmed.size() >= wanted ? confirmed.subList(0, wanted) : entry.holders()) {
+      Observation last = observations.of(holder);
+      if (last.is(CopyState.COMPLETE) || holder.wasComplete()) {
+        if (!mayLeave || nodes.intent(holder.node()) != Intent.LEAVE) {
           holders.add(new Holder(holder.node(), holder.ticket(), true, isSilent(holder)));
         }
       } else if (isExpected(holder)) {
         holders.add(holder);
       } else {
-        passedOver.put(holder.node().id(), new Observation(observation(holder).state, world.now()));
+        passedOver.put(holder.node(), new Observation(last.state(), world.now()));
       }
     }
     if (!sources(entry).isEmpty()) {
@@ -143,46 +133,79 @@ final class Placement {
   }
 
   private void recruit(List<Holder> holders, int wanted, Candidates candidates) {
-    List<Peer> expected = holders.stream().filter(this::isExpected).map(Holder::node).toList();
-    Stream<Peer> best = candidates.bestFirst(eligible(holders, candidates).toList(), expected);
-    for (Peer node : best.limit(Math.max(0, wanted - expected.size())).toList()) {
-      if (holders.size() == CatalogItem.MAX_HOLDERS) {
-        holders.stream().filter(each -> !isExpected(each)).findFirst().ifPresent(holders::remove);
-      }
-      holders.add(new Holder(node, world.random().nextLong(1, Long.MAX_VALUE), false, false));
+    boolean isUrgent =
+        isPutting()
+            || (holders.stream().anyMatch(each -> nodes.intent(each.node()) == Intent.STOP)
+                && holders.stream().filter(this::isDependable).count() < majority(wanted));
+    Predicate<Holder> counts = isUrgent ? this::isDependable : this::isExpected;
+    List<Peer> counted = holders.stream().filter(counts).map(Holder::node).toList();
+    if (counted.size() >= wanted) {
+      return;
     }
+    forgive(!isPutting() && eligible(holders, candidates).findAny().isEmpty());
+    Stream<Peer> best = candidates.bestFirst(eligible(holders, candidates).toList(), counted);
+    for (Peer node : best.limit(wanted - counted.size()).toList()) {
+      if (holders.size() == CatalogItem.MAX_HOLDERS) {
+        holders.stream().filter(counts.negate()).findFirst().ifPresent(holders::remove);
+      }
+      holders.add(newHolder(node, false));
+    }
+  }
+
+  /** Gives nodes another chance after the repair delay, or sooner if the blob has no other. */
+  private void forgive(boolean isLastResort) {
+    passedOver
+        .values()
+        .removeIf(
+            each -> {
+              boolean isSoon = isLastResort && !each.is(CopyState.NO_SPACE);
+              return age(each) > (isSoon ? RESPONSE_TIMEOUT : config.repairDelay().toNanos());
+            });
+  }
+
+  Holder newHolder(Peer node, boolean wasComplete) {
+    return new Holder(node, world.random().nextLong(1, Long.MAX_VALUE), wasComplete, false);
   }
 
   private Stream<Peer> eligible(List<Holder> holders, Candidates candidates) {
     return candidates.nodes().stream()
-        .filter(node -> !isLeaving.test(node.id()) && !passedOver.containsKey(node.id()))
+        .filter(node -> nodes.stays(node) && !passedOver.containsKey(node))
         .filter(node -> holders.stream().noneMatch(each -> each.node().id().equals(node.id())));
   }
 
   /** Forgets the reports of former holders. */
   void prune(Entry entry) {
-    observations.keySet().retainAll(entry.holders().stream().map(Holder::ticket).toList());
+    observations.retain(entry.holders());
   }
 
-  /** Limits a number of copies to the size of the ring. */
-  private long achievable(int copies, Candidates candidates) {
-    long nodes = candidates.nodes().stream().filter(node -> !isLeaving.test(node.id())).count();
-    return Math.max(1, Math.min(copies, nodes));
+  private static int majority(int copies) {
+    return copies / 2 + 1;
+  }
+
+  /** Limits a number of copies to the live nodes that stay. */
+  private int achievable(int copies) {
+    return Math.max(1, Math.min(copies, nodes.staying()));
+  }
+
+  /** Limits the copies of a put to the size of the ring, which absent members do not reduce. */
+  private int required(int copies) {
+    return nodes.isSmallRing() ? Math.max(1, Math.min(copies, nodes.members())) : copies;
   }
 
   /** Returns whether enough holders have confirmed their copies since the latest put began. */
-  boolean isStored(Entry entry, int copies, Candidates candidates) {
+  boolean isStored(Entry entry, int copies) {
     return entry.holders().stream()
-            .filter(holder -> isComplete(holder) && observation(holder).at - putStartedAt >= 0)
+            .filter(observations::isConfirmed)
+            .filter(holder -> observations.of(holder).at() - putStartedAt >= 0)
             .count()
-        >= achievable(copies, candidates);
+        >= required(copies);
   }
 
   /** Returns the failure of a put for which too few nodes remain. */
   Optional<Failure> obstacle(Entry entry, int copies, Candidates candidates) {
-    long needed = achievable(copies, candidates);
+    long needed = required(copies);
     long possible =
-        entry.holders().stream().filter(this::isExpected).count()
+        entry.holders().stream().filter(this::isDependable).count()
             + eligible(entry.holders(), candidates).count();
     if (possible >= needed) {
       return Optional.empty();
@@ -194,12 +217,37 @@ final class Placement {
             ? Failure.of(Failure.Kind.NO_SPACE, reason + "free disk space, or ask for fewer copies")
             : Failure.of(
                 Failure.Kind.UNAVAILABLE,
-                reason + "the others do not respond, or cannot download it from this node"));
+                reason
+                    + "the others are down, or cannot download it from this node. Start them, add"
+                    + " a node, or ask for fewer copies"));
   }
 
-  /** Returns the number of holders that are believed to have all pieces. */
-  long available(Entry entry) {
-    return entry.holders().stream().filter(this::isAvailable).count();
+  /** Returns the number of synced copies that live nodes, which stay, have recently reported. */
+  int confirmedCopies(Entry entry) {
+    return (int) entry.holders().stream().filter(observations::isConfirmed).count();
+  }
+
+  /** Returns the number of copies that probably exist on live nodes, up to the wanted number. */
+  int believedCopies(Entry entry) {
+    return (int)
+        entry.holders().stream().filter(observations::isBelieved).limit(entry.copies()).count();
+  }
+
+  /** Returns whether the blob can do without a copy on a node that is not a holder. */
+  boolean hasEnoughCopies(Entry entry) {
+    return confirmedCopies(entry) >= achievable(entry.copies());
+  }
+
+  /** Returns whether no live node has a copy. Without holders, any node may yet report one. */
+  boolean isUnavailable(Entry entry) {
+    return believedCopies(entry) == 0 && !(entry.holders().isEmpty() && nodes.isCurrent(createdAt));
+  }
+
+  /** Returns whether less than a majority of the copies is confirmed, and more are on their way. */
+  boolean awaitsMajority(Entry entry) {
+    return confirmedCopies(entry) < majority(entry.copies())
+        && entry.holders().stream()
+            .anyMatch(each -> isDependable(each) && !observations.isConfirmed(each));
   }
 
   /** Returns the nodes that probably have all, or nearly all, pieces. */
@@ -208,60 +256,51 @@ final class Placement {
         entry.holders().stream()
             .filter(holder -> holder.wasComplete() && !isSilent(holder))
             .map(Holder::node);
-    Stream<Peer> spare = spareSource.filter(node -> isRecent(spareSourceAt)).stream();
+    Stream<Peer> spare = spareSource.filter(node -> nodes.isCurrent(spareSourceAt)).stream();
     return Stream.concat(holders, spare).distinct().toList();
   }
 
   /** Returns whether the leader is waiting for a report of this holder. */
   boolean awaitsReport(Holder holder) {
-    Observation last = observation(holder);
-    return !last.is(CopyState.COMPLETE) || !isRecent(last.at) || isPutting();
+    return !observations.isConfirmed(holder)
+        || age(observations.of(holder)) > config.reportInterval().toNanos()
+        || isPutting();
   }
 
-  /** Whether a holder has recently confirmed all pieces, and intends to keep them. */
-  private boolean isComplete(Holder holder) {
-    Observation last = observation(holder);
-    return last.is(CopyState.COMPLETE) && isRecent(last.at) && isExpected(holder);
-  }
-
-  private boolean isAvailable(Holder holder) {
-    Optional<CopyState> state = observation(holder).state;
-    return !isSilent(holder) && state.map(CopyState.COMPLETE::equals).orElse(holder.wasComplete());
-  }
-
-  /** Whether a holder has a copy or will probably get one, and so needs no replacement. */
+  /** Whether a holder has a copy or will probably get one, and so needs no replacement yet. */
   private boolean isExpected(Holder holder) {
-    Observation last = observation(holder);
+    Observation last = observations.of(holder);
     return !isSilent(holder)
-        && !isLeaving.test(holder.node().id())
+        && nodes.intent(holder.node()) != Intent.LEAVE
         && !last.is(CopyState.NO_SPACE)
         && !last.is(CopyState.FAILED);
   }
 
+  /** Whether a holder is expected, and does not need the benefit of the repair delay for that. */
+  private boolean isDependable(Holder holder) {
+    return isExpected(holder)
+        && nodes.stays(holder.node())
+        && !(holder.wasComplete() && observations.isAbsent(holder));
+  }
+
   boolean isSilent(Holder holder) {
-    Observation last = observation(holder);
-    long silence = age(last);
-    if (silence > config.repairDelay().toNanos() || (holder.isSilent() && last.state.isEmpty())) {
+    Observation last = observations.of(holder);
+    // A new term does not restart the delay of a node whose departure this node has seen.
+    long silence =
+        last.state().isEmpty() ? Math.max(age(last), nodes.goneFor(holder.node())) : age(last);
+    if (silence > config.repairDelay().toNanos()
+        || (holder.isSilent() && last.state().isEmpty())
+        || nodes.isSuperseded(holder.node())) {
       return true;
     }
     if (holder.wasComplete() && !isPutting()) {
       return false;
     }
     long sincePut = isPutting() ? world.now() - putStartedAt : silence;
-    return Math.min(silence, sincePut) > RESPONSE_TIMEOUT || isFailed.test(holder.node().id());
-  }
-
-  /** A holder's silence begins when this leader first looks at it. */
-  private Observation observation(Holder holder) {
-    return observations.computeIfAbsent(
-        holder.ticket(), ticket -> new Observation(Optional.empty(), world.now()));
+    return Math.min(silence, sincePut) > RESPONSE_TIMEOUT || nodes.isGone(holder.node());
   }
 
   private long age(Observation observation) {
-    return world.now() - observation.at;
-  }
-
-  private boolean isRecent(long time) {
-    return world.now() - time <= 2 * config.reportInterval().toNanos() + RESPONSE_TIMEOUT / 5;
+    return world.now() - observation.at();
   }
 }

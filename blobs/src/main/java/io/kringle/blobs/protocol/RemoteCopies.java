@@ -170,7 +170,7 @@ public final class RemoteCopies {
               (peer, inspected) -> inspect(peer, entry.id(), inspected),
               copies -> {
                 List<BlobStatus.Copy> all = copies.stream().flatMap(List::stream).toList();
-                done.accept(Result.ok(new BlobStatus(entry.toInfo(), all)));
+                done.accept(Result.ok(new BlobStatus(found.toInfo(), all)));
               });
         });
   }

@@ -331,7 +331,7 @@ final class LiveBlobs implements KringleBlobs, BlobTracker, FeatureRuntime {
                     KringleException.Kind.CORRUPT,
                     "the catalog described another blob than " + blob);
               }
-              return found.entry().toInfo();
+              return found.toInfo();
             });
   }
 

@@ -42,7 +42,7 @@ function Copies({ blob, nodes }) {
     <${Figures} items=${[
       ['Size', format.bytes(blob.length)],
       ['Pieces', format.count(blob.pieces)],
-      ['Durable copies', `${durable} of ${blob.copies}`, durable < blob.copies ? 'warn' : ''],
+      ['Durable copies', `${durable} of ${blob.wantedCopies}`, durable < blob.wantedCopies ? 'warn' : ''],
       ['Complete', format.count(complete.length)],
       ['Partial', format.count(nodes.length - complete.length)],
     ]} />
@@ -76,7 +76,7 @@ function Blobs() {
     { title: 'Blob', cell: (blob) => html`<a href=${link('blobs', { blob: blob.id })}>${label(blob)}</a>` },
     { title: 'Id', kind: 'optional', cell: (blob) => html`<code>${format.shortId(blob.id)}</code>` },
     { title: 'Size', kind: 'number', cell: (blob) => format.bytes(blob.length) },
-    { title: 'Copies', kind: 'number optional', cell: (blob) => blob.copies },
+    { title: 'Copies', kind: 'number optional', cell: (blob) => `${blob.copies} of ${blob.wantedCopies}` },
     { title: 'Created', kind: 'number', cell: (blob) => format.relative(blob.created) },
   ];
   return html`

@@ -44,7 +44,7 @@ class CatalogClientTest {
     CatalogItem.Entry entry =
         new CatalogItem.Entry(manifest.id(), 1, 1, 0, List.of(), List.of(), UnknownFields.NONE);
     Message found =
-        new BlobMessage.Found(entry, Optional.of(Bytes.of(manifest.encode())), List.of());
+        new BlobMessage.Found(entry, 0, Optional.of(Bytes.of(manifest.encode())), List.of());
     ItemCollections catalog =
         proxy(
             ItemCollections.class,

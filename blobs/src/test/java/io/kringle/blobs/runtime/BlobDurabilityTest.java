@@ -8,7 +8,6 @@ import io.kringle.BlobInfo;
 import io.kringle.BlobOptions;
 import io.kringle.KringleFuture;
 import io.kringle.blobs.content.BlobId;
-import io.kringle.blobs.runtime.net.BlobEngine;
 import io.kringle.testing.SimulatedRing;
 import io.kringle.testkit.TestSize;
 import java.nio.file.Path;
@@ -26,16 +25,6 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 class BlobDurabilityTest extends BlobRing {
   private static final BlobOptions ONE_COPY = BlobOptions.DEFAULT.copies(1);
-
-  /** Evicts every cached copy, so that only durable copies keep a blob alive. */
-  private void evictCaches() {
-    for (int node : nodes(any -> true)) {
-      disk(node)
-          .files
-          .values()
-          .removeIf(file -> file.isComplete && !file.marks.contains(BlobEngine.Purpose.DURABLE));
-    }
-  }
 
   static LongStream seeds() {
     return LongStream.rangeClosed(1, TestSize.of(2, 40));
@@ -88,7 +77,8 @@ class BlobDurabilityTest extends BlobRing {
       run(40);
       ring.await(isRestored, LIMIT);
     }
-    assertThat(warnings()).isEmpty();
+    run(5);
+    assertThat(isSafe()).isTrue();
     wanted.keySet().forEach(id -> get(at(catalogLeader()).delete(id.hex())));
     ring.await(() -> nodes(n -> ring.isUp(n) && !disk(n).files.isEmpty()).isEmpty(), LIMIT);
   }
@@ -104,14 +94,14 @@ class BlobDurabilityTest extends BlobRing {
 
     assertFails(UNAVAILABLE, at(other).get(id.hex(), Path.of("target")));
     run(120);
-    assertThat(warnings())
+    assertThat(problems())
         .singleElement()
         .asString()
         .contains("without a reachable copy", id.hex());
     ring.restart(holder);
     run(30);
     assertThat(holders(id)).containsExactly(holder);
-    assertThat(warnings()).isEmpty();
+    assertThat(problems()).isEmpty();
   }
 
   @Test
@@ -120,12 +110,12 @@ class BlobDurabilityTest extends BlobRing {
     BlobId id = put(0, "a", BlobOptions.DEFAULT.name("model"));
     nodes(any -> true).forEach(node -> disk(node).files.clear());
     run(60);
-    assertThat(warnings()).singleElement().asString().contains("without a reachable copy");
+    assertThat(problems()).singleElement().asString().contains("without a reachable copy");
 
     assertThat(get(at(1).put(Path.of("a"))).names()).containsExactly("model");
     assertThat(holders(id)).hasSizeGreaterThanOrEqualTo(3);
     run(30);
-    assertThat(warnings()).isEmpty();
+    assertThat(problems()).isEmpty();
   }
 
   @Test

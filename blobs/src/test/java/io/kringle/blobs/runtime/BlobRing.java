@@ -1,13 +1,16 @@
 package io.kringle.blobs.runtime;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 import io.kringle.BlobOptions;
+import io.kringle.Health;
 import io.kringle.Kringle;
 import io.kringle.KringleBlobs;
 import io.kringle.KringleException;
 import io.kringle.blobs.content.BlobId;
 import io.kringle.blobs.runtime.MemoryEngine.Disk;
+import io.kringle.blobs.runtime.net.BlobEngine;
 import io.kringle.testing.SimulatedRing;
 import io.kringle.testing.SimulatedRingBuilder;
 import java.nio.file.Path;
@@ -18,8 +21,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 
 /** A simulated ring whose nodes have a {@link MemoryEngine}, and the shortcuts of its tests. */
@@ -99,10 +104,48 @@ abstract class BlobRing {
   }
 
   List<String> warnings() {
+    return findings(Health::warnings);
+  }
+
+  List<String> risks() {
+    return findings(Health::risks);
+  }
+
+  List<String> problems() {
+    return findings(Health::problems);
+  }
+
+  /** Returns whether no running node objects to the loss of a node because of blobs. */
+  boolean isSafe() {
+    return findings(
+            health -> Stream.concat(health.problems().stream(), health.risks().stream()).toList())
+        .isEmpty();
+  }
+
+  private List<String> findings(Function<Health, List<String>> kind) {
     return nodes(ring::isUp).stream()
-        .flatMap(node -> get(ring.node(node).health()).warnings().stream())
-        .filter(warning -> warning.startsWith("blobs"))
+        .flatMap(node -> kind.apply(get(ring.node(node).health())).stream())
+        .filter(line -> line.startsWith("blobs"))
         .toList();
+  }
+
+  /** Runs until the signals allow the loss of a node, and returns the holders at that moment. */
+  List<Integer> holdersOnceSafe(BlobId id, int seconds) {
+    for (int tick = 0; !isSafe(); tick++) {
+      assertThat(tick).as("%s %s", problems(), risks()).isLessThan(20 * seconds);
+      ring.run(Duration.ofMillis(50));
+    }
+    return holders(id);
+  }
+
+  /** Evicts every cached copy, so that only durable copies keep a blob alive. */
+  void evictCaches() {
+    for (int node : nodes(any -> true)) {
+      disk(node)
+          .files
+          .values()
+          .removeIf(file -> file.isComplete && !file.marks.contains(BlobEngine.Purpose.DURABLE));
+    }
   }
 
   void assertFails(KringleException.Kind kind, CompletionStage<?> stage) {

@@ -33,7 +33,7 @@ final class BlobBackup {
   void writeAll(BackupFormat.FrameWriter file, LongConsumer progress) throws IOException {
     ring.forEach(
         blob -> {
-          var header = new BlobFrames.Header(blob.id(), blob.length(), blob.copies());
+          var header = new BlobFrames.Header(blob.id(), blob.length(), blob.wantedCopies());
           try (InputStream content = ring.open(blob.id())) {
             BlobFrames.write(file, header, content, progress);
             copied++;

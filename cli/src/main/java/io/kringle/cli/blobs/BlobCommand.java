@@ -70,6 +70,11 @@ public final class BlobCommand {
       }
     }
     node.print(blob, blob.id());
+    if (blob.copies() < blob.wantedCopies()) {
+      System.err.printf(
+          "note: the blob has only %s, one on each node; it gets the others when nodes join%n",
+          copies(blob));
+    }
   }
 
   @Command(
@@ -123,13 +128,17 @@ public final class BlobCommand {
     new BlobClient(node.client()).forEach(blob -> node.print(blob, format(blob)));
   }
 
+  private static String copies(BlobJson.Info blob) {
+    String wanted = blob.wantedCopies() + (blob.wantedCopies() == 1 ? " copy" : " copies");
+    return blob.copies() < blob.wantedCopies() ? blob.copies() + " of " + wanted : wanted;
+  }
+
   private static String format(BlobJson.Info blob) {
-    return "%s  %8s  %2s %-6s  %s  %s"
+    return "%s  %8s  %13s  %s  %s"
         .formatted(
             blob.id(),
             TextTable.size(blob.length()),
-            blob.copies(),
-            blob.copies() == 1 ? "copy" : "copies",
+            copies(blob),
             blob.created().truncatedTo(ChronoUnit.SECONDS),
             TerminalEscapes.text(String.join(", ", blob.names())))
         .stripTrailing();

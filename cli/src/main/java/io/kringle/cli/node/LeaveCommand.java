@@ -34,7 +34,9 @@ final class LeaveCommand implements Callable<Integer> {
 
   @Option(
       names = "--force",
-      description = "Leave even if too few nodes would remain to hold all replicas of the data.")
+      description =
+          "Leave even if too few nodes would remain to hold all replicas of the data."
+              + " The node still stays if it has the last copy of anything.")
   private boolean force;
 
   @Option(

@@ -58,7 +58,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** Transfers of blobs with slow or failing clients, and a scripted API in place of the ring. */
 final class BlobFaultsHttpTest {
   private static final BlobInfo HUGE =
-      new BlobInfo("a".repeat(64), KringleBlobs.MAX_LENGTH, 4096, 1, Instant.EPOCH, List.of());
+      new BlobInfo("a".repeat(64), KringleBlobs.MAX_LENGTH, 4096, 1, 1, Instant.EPOCH, List.of());
   private static final String UPLOAD = "POST /v1/blobs HTTP/1.1|Host: localhost|";
   private static final String HUGE_UPLOAD = UPLOAD + "Content-Length: " + HUGE.length() + "|";
   private static final String DOWNLOAD = "GET /v1/blobs/huge HTTP/1.1|Host: localhost||";

@@ -295,6 +295,7 @@ class KringleTest {
   @Test
   void aNodeThatBreaksAfterHandingOverItsDataStillLeaves() {
     Kringle leaver = start(Kringle.builder());
+    start(Kringle.builder().seeds(leaver.endpoint()));
     CompletableFuture<Void> running = new CompletableFuture<>();
     CompletableFuture<Void> closing = new CompletableFuture<>();
     CompletableFuture<Void> mayClose = new CompletableFuture<>();

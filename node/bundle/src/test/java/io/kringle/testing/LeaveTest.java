@@ -63,6 +63,19 @@ final class LeaveTest {
   }
 
   @Test
+  void aForcedLeaveTimesOutWhileNoOtherNodeIsReachable() {
+    try (SimulatedRing<Kringle> ring = ring(3)) {
+      ring.crash(1);
+      ring.crash(2);
+      ring.run(Duration.ofSeconds(30));
+
+      assertThatThrownBy(() -> ring.get(ring.node(0).leave(true, Duration.ofSeconds(20)), LATER))
+          .hasMessageContaining("none is reachable");
+      assertThat(ring.isUp(0)).isTrue();
+    }
+  }
+
+  @Test
   void aNodeThatLeavesBeforeItsFirstReplicaArrivesIsNotExpectedBack() {
     try (SimulatedRing<Kringle> ring = ring(3)) {
       int newcomer = ring.add();
@@ -97,6 +110,10 @@ final class LeaveTest {
       assertThat(ring.isUp(1)).isFalse();
       assertEverythingIsThere(ring, 0);
       ring.get(ring.node(0).leave(true, Duration.ofMinutes(1)), LATER);
+      assertEverythingIsThere(ring, 2);
+
+      assertThatThrownBy(() -> ring.get(ring.node(2).leave(true, Duration.ofMinutes(1)), LATER))
+          .hasMessageContaining("this is the only node");
       assertEverythingIsThere(ring, 2);
     }
   }

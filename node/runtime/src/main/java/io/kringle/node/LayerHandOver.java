@@ -9,6 +9,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.Function;
 
 /** Waits until the layers of a leaving node have handed over what they store outside the arcs. */
 final class LayerHandOver {
@@ -27,7 +28,8 @@ final class LayerHandOver {
   /**
    * Starts the hand-over.
    *
-   * @param forced whether to continue without it after half of the time
+   * @param forced whether to accept too few copies after half of the time. The last copy of
+   *     anything is never abandoned
    * @param done receives the time that is left, in this step if there is nothing to hand over
    */
   void begin(boolean forced, Duration within, Consumer<Result<Duration>> done) {
@@ -38,20 +40,37 @@ final class LayerHandOver {
 
   private void poll(boolean forced, Duration within, long start) {
     Duration left = within.minusNanos(world.now() - start);
-    List<String> pending =
-        layers.stream().flatMap(layer -> layer.pendingHandOver().stream()).toList();
-    if (pending.isEmpty() || (forced && left.compareTo(within.dividedBy(2)) <= 0)) {
+    List<String> pending = names(Layer::pendingHandOver);
+    List<String> last = names(Layer::lastCopies);
+    boolean mayGo = pending.isEmpty() || (forced && left.compareTo(within.dividedBy(2)) <= 0);
+    if (mayGo && last.isEmpty()) {
       end(Result.ok(left));
     } else if (left.isNegative()) {
-      end(
-          Result.failed(
-              Failure.Kind.TIMEOUT,
-              "Timed out while leaving the ring: "
-                  + String.join(" and ", pending)
-                  + " were not yet handed over to other nodes."));
+      String reason =
+          last.isEmpty()
+              ? String.join(" and ", pending) + " were not yet handed over to other nodes."
+              : "this node may have the last copy of some "
+                  + String.join(" and ", last)
+                  + ". Allow more time, add or start a node with enough disk space, or delete"
+                  + " them.";
+      end(Result.failed(Failure.Kind.TIMEOUT, "Timed out while leaving the ring: " + reason));
     } else {
       timer = world.after(POLL_INTERVAL, () -> poll(forced, within, start));
     }
+  }
+
+  private List<String> names(Function<Layer, Optional<String>> query) {
+    return layers.stream().flatMap(layer -> query.apply(layer).stream()).toList();
+  }
+
+  /** Lets one layer after the other delete what it has handed over. */
+  void erase(Runnable done) {
+    Runnable rest = done;
+    for (Layer layer : layers) {
+      Runnable next = rest;
+      rest = () -> layer.erase(next);
+    }
+    rest.run();
   }
 
   /** Fails the hand-over if it is still running. */

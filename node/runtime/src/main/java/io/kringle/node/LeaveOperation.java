@@ -111,7 +111,8 @@ final class LeaveOperation {
    */
   private void handedOver(ProtocolStack stack, Runnable depart) {
     isHandedOver = true;
-    Runnable finished = () -> calls.enter(stack, () -> stack.stopLayers(depart));
+    Runnable finished =
+        () -> calls.enter(stack, () -> stack.stopLayers(() -> stack.eraseLayers(depart)));
     var unused = platform.clock().after(Duration.ZERO, () -> finishWork.get().thenRun(finished));
   }
 

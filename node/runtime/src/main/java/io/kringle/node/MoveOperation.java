@@ -119,8 +119,8 @@ final class MoveOperation {
   }
 
   /**
-   * A ring without a spare node needs a forced leave. That would abandon blobs after half of its
-   * timeout, so it gets a longer one.
+   * A ring without a spare node needs a forced leave. That accepts too few copies of blobs after
+   * half of its timeout, so it gets a longer one.
    */
   private void leave(ProtocolStack stack, MemberList ring, Consumer<Result<Integer>> done) {
     if (!failure.isEmpty() || MembersLayer.of(stack).state() != RingMember.State.UP) {

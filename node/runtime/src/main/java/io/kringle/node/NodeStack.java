@@ -212,6 +212,11 @@ public final class NodeStack implements ProtocolStack {
     stopLayers(0, done);
   }
 
+  @Override
+  public void eraseLayers(Runnable done) {
+    handOver.erase(done);
+  }
+
   private void stopLayers(int first, Runnable done) {
     if (first == layers.size()) {
       done.run();

@@ -340,6 +340,9 @@ public final class SwarmEngine implements BlobEngine {
 
   @Override
   public CompletionStage<Void> release(BlobId id, Purpose purpose) {
+    if (purpose == Purpose.DURABLE) {
+      LOG.info("the copy of the blob {} is no longer needed as a durable copy", id);
+    }
     return change(() -> store().find(id).ifPresent(file -> mark(file, purpose, false)));
   }
 
@@ -387,8 +390,19 @@ public final class SwarmEngine implements BlobEngine {
   public CompletionStage<Void> remove(BlobId id) {
     return change(
         () -> {
+          Optional<LocalCopy> kept =
+              store()
+                  .find(id)
+                  .map(SwarmEngine::describe)
+                  .filter(c -> c.isDurable() || c.isPinned());
           synchronized (uploads) {
             if (uploads.stream().noneMatch(upload -> id.equals(upload.id)) && store().delete(id)) {
+              kept.ifPresent(
+                  copy ->
+                      LOG.info(
+                          "deleted the {} copy of the blob {}",
+                          copy.isPinned() ? "pinned" : "durable",
+                          id));
               removed(id);
             }
           }

@@ -20,9 +20,21 @@ public final class BlobJson {
 
   private BlobJson() {}
 
-  /** The description of a blob; {@code length} is in bytes. */
+  /**
+   * The description of a blob.
+   *
+   * @param length in bytes
+   * @param copies the number of durable copies that exist
+   * @param wantedCopies the number that the ring maintains if it has enough nodes
+   */
   public record Info(
-      String id, long length, int pieces, int copies, Instant created, List<String> names) {}
+      String id,
+      long length,
+      int pieces,
+      int copies,
+      int wantedCopies,
+      Instant created,
+      List<String> names) {}
 
   /** The response of {@code GET /v1/blobs}; {@code next} is the next page's {@code after}. */
   public record Page(List<Info> blobs, Optional<String> next) {}

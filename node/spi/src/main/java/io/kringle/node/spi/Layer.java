@@ -38,6 +38,19 @@ public interface Layer {
   }
 
   /**
+   * Names, in the plural, what the layer stores outside the arcs and may exist on no node that
+   * stays. Not even a forced leave continues until this is empty.
+   */
+  default Optional<String> lastCopies() {
+    return Optional.empty();
+  }
+
+  /** Deletes what a node that has left stores outside the arcs, then calls {@code done} once. */
+  default void erase(Runnable done) {
+    done.run();
+  }
+
+  /**
    * Called once when the node begins a stop in which it keeps its place, while it still serves. The
    * node may never return, so the layer makes sure that what it stores outside the arcs survives.
    */

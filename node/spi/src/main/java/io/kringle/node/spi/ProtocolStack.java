@@ -82,6 +82,9 @@ public interface ProtocolStack extends Inbound {
   /** Lets each layer {@linkplain Layer#stop finish its work}, as {@link #stop} does first. */
   void stopLayers(Runnable done);
 
+  /** Lets each layer {@linkplain Layer#erase delete its files}, once all data is handed over. */
+  void eraseLayers(Runnable done);
+
   /** Cancels {@link #leave}. */
   void stay();
 

@@ -50,7 +50,8 @@ public final class Decommission {
   /**
    * Starts the decommission.
    *
-   * @param force whether to continue when too few other nodes remain
+   * @param force whether to continue when too few other nodes remain. Each replica is still handed
+   *     over, so the last node of a ring cannot leave
    * @param whenDone the number of replicas that no other node could take; {@code TIMEOUT}, or
    *     {@code REFUSED} if too few nodes remain
    */
@@ -88,20 +89,25 @@ public final class Decommission {
     Optional<String> tooFew = forced ? Optional.empty() : tooFew(this::staysLonger);
     if (groups.isEmpty()) {
       end(Result.ok(0));
+    } else if (alone && groups.values().stream().allMatch(this::isOnlyMember)) {
+      end(
+          Result.failed(
+              Failure.Kind.REFUSED,
+              "Cannot leave: this is the only node, so all records would be lost. Add a node, or"
+                  + " stop this one instead."));
     } else if (tooFew.isPresent()) {
       end(
           Result.failed(
               Failure.Kind.REFUSED,
               "Cannot leave: " + tooFew.get() + ". Add a node or use --force."));
-    } else if (alone) {
-      end(Result.ok(groups.size()));
     } else if (node.world.now() >= deadline) {
       end(
           Result.failed(
               Failure.Kind.TIMEOUT,
               "Timed out while leaving the ring: "
                   + groups.size()
-                  + " arcs (key ranges) were not yet handed over to other nodes."));
+                  + " arcs (key ranges) were not yet handed over to other nodes"
+                  + (alone ? ", of which none is reachable." : ".")));
     } else {
       node.leavingPeers.add(node.self(), node.world.now());
       for (RaftGroup group : List.copyOf(groups.values())) {
@@ -111,6 +117,10 @@ public final class Decommission {
       announceToOtherLeaves();
       node.world.after(POLL_INTERVAL, this::poll);
     }
+  }
+
+  private boolean isOnlyMember(RaftGroup group) {
+    return group.replica.configuration().members().stream().allMatch(node::isSelf);
   }
 
   /** Notifies every member, as any of them may lead next. */

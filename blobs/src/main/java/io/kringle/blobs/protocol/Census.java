@@ -1,0 +1,85 @@
+package io.kringle.blobs.protocol;
+
+import io.kringle.blobs.content.BlobId;
+import io.kringle.blobs.messages.CatalogItem.Entry;
+import io.kringle.node.spi.HealthReport;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.function.Consumer;
+import java.util.function.Function;
+
+/**
+ * Sorts the visible blobs by what they lack. It is computed for each query, and counts only
+ * confirmed copies, so that it is never better than the leader's knowledge.
+ */
+final class Census {
+  private final List<BlobId> withoutCopy = new ArrayList<>();
+  private final List<BlobId> withTooFew = new ArrayList<>();
+  private final List<BlobId> withOnlyOne = new ArrayList<>();
+
+  /** The blobs that have a copy on each member, but had more before the ring shrank. */
+  private final List<BlobId> reduced = new ArrayList<>();
+
+  private Census() {}
+
+  static Census of(
+      Collection<Entry> entries, Function<BlobId, Placement> placements, NodeStates nodes) {
+    Census census = new Census();
+    int members = entries.isEmpty() ? 0 : Math.max(1, nodes.members());
+    for (Entry entry : entries) {
+      if (entry.isPublished()) {
+        census.add(entry, placements.apply(entry.id()), members);
+      }
+    }
+    return census;
+  }
+
+  private void add(Entry entry, Placement placement, int members) {
+    int confirmed = placement.confirmedCopies(entry);
+    if (confirmed == 0 && placement.isUnavailable(entry)) {
+      withoutCopy.add(entry.id());
+    } else if (confirmed < Math.min(entry.copies(), members)) {
+      withTooFew.add(entry.id());
+    } else if (confirmed == 1) {
+      withOnlyOne.add(entry.id());
+    } else if (confirmed < Math.min(entry.copies(), entry.holders().size())) {
+      reduced.add(entry.id());
+    }
+  }
+
+  int underReplicated() {
+    return withoutCopy.size() + withTooFew.size();
+  }
+
+  int unavailable() {
+    return withoutCopy.size();
+  }
+
+  void report(HealthReport report) {
+    describe(
+        withoutCopy,
+        "without a reachable copy",
+        "start their holders; if those are lost, put the blobs again or delete them",
+        report::problem);
+    describe(
+        withTooFew,
+        "with too few confirmed copies",
+        "if this lasts, start their holders, or add nodes or disk space",
+        report::risk);
+    describe(
+        withOnlyOne,
+        "with only one copy",
+        "put them again with --copies 2 or more, in a ring of that many nodes, or delete them",
+        report::risk);
+    describe(reduced, "that want more copies than nodes remain", "add nodes", report::warning);
+  }
+
+  private static void describe(
+      List<BlobId> blobs, String condition, String remedy, Consumer<String> out) {
+    if (!blobs.isEmpty()) {
+      out.accept(
+          "blobs %s: %d, such as %s; %s".formatted(condition, blobs.size(), blobs.get(0), remedy));
+    }
+  }
+}

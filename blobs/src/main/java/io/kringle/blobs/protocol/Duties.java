@@ -1,0 +1,159 @@
+package io.kringle.blobs.protocol;
+
+import io.kringle.blobs.content.BlobId;
+import io.kringle.blobs.messages.BlobMessage.Assignment;
+import io.kringle.blobs.messages.BlobMessage.Copy;
+import io.kringle.blobs.messages.BlobMessage.CopyState;
+import io.kringle.ring.Failure;
+import io.kringle.ring.Result;
+import io.kringle.ring.World;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Consumer;
+
+/** Downloads the copies that this node must keep, and tracks the progress of its assignments. */
+final class Duties {
+  /** The maximum number of downloads that restore copies. Those of puts are not limited. */
+  private static final int MAX_REPAIRS = 4;
+
+  private final World world;
+  private final CatalogClient catalog;
+  private final LocalStore store;
+  private final Duration retryDelay;
+  private final Runnable onProgress;
+  private final Map<BlobId, Duty> duties = new LinkedHashMap<>();
+
+  /** The incomplete pinned copies that are being downloaded. */
+  private final Set<BlobId> pinnedDownloads = new HashSet<>();
+
+  private int repairs;
+
+  /** This node's progress on one assignment. */
+  private static final class Duty {
+    final Assignment assignment;
+    CopyState state = CopyState.PARTIAL;
+    boolean isFetching;
+    long endedAt;
+
+    Duty(Assignment assignment) {
+      this.assignment = assignment;
+    }
+  }
+
+  Duties(
+      World world,
+      CatalogClient catalog,
+      LocalStore store,
+      Duration retryDelay,
+      Runnable onProgress) {
+    this.world = world;
+    this.catalog = catalog;
+    this.store = store;
+    this.retryDelay = retryDelay;
+    this.onProgress = onProgress;
+  }
+
+  void add(Assignment assignment) {
+    duties.put(assignment.id(), new Duty(assignment));
+  }
+
+  void remove(BlobId id) {
+    duties.remove(id);
+  }
+
+  boolean contains(BlobId id) {
+    return duties.containsKey(id);
+  }
+
+  int size() {
+    return duties.size();
+  }
+
+  /** Returns the number of assignments that are not yet met, other than those of puts. */
+  long unmet() {
+    return duties.values().stream()
+        .filter(duty -> duty.state != CopyState.COMPLETE && !duty.assignment.isUrgent())
+        .count();
+  }
+
+  /** Starts the downloads that are due, and returns the lines of a report on all assignments. */
+  List<Copy> advance(Map<BlobId, LocalCopy> local) {
+    List<Copy> lines = new ArrayList<>();
+    duties.forEach(
+        (id, duty) -> {
+          Optional<LocalCopy> whole =
+              Optional.ofNullable(local.get(id)).filter(LocalCopy::isComplete);
+          advance(duty, whole);
+          boolean isSyncing = duty.state == CopyState.PARTIAL && whole.isPresent();
+          lines.add(
+              new Copy(id, duty.assignment.ticket(), isSyncing ? CopyState.SYNCING : duty.state));
+        });
+    return lines;
+  }
+
+  /** Starts the download for an assignment whose copy is missing, damaged, or due for a retry. */
+  private void advance(Duty duty, Optional<LocalCopy> whole) {
+    if (duty.state == CopyState.COMPLETE && whole.filter(LocalCopy::isDurable).isEmpty()) {
+      duty.state = CopyState.PARTIAL;
+    }
+    boolean isDue =
+        duty.state == CopyState.PARTIAL
+            || (duty.state != CopyState.COMPLETE
+                && world.now() - duty.endedAt >= retryDelay.toNanos());
+    int slots = whole.isPresent() || duty.assignment.isUrgent() ? 0 : 1;
+    if (duty.isFetching || !isDue || repairs + slots > MAX_REPAIRS) {
+      return;
+    }
+    duty.isFetching = true;
+    repairs += slots;
+    Consumer<Result<Boolean>> done =
+        result -> {
+          repairs -= slots;
+          duty.isFetching = false;
+          duty.endedAt = world.now();
+          duty.state = result.fold(stored -> CopyState.COMPLETE, Duties::stateAfter);
+          onProgress.run();
+        };
+    if (whole.isPresent()) {
+      store.fetch(whole.get().manifest(), true, done);
+    } else {
+      BlobId id = duty.assignment.id();
+      catalog.manifest(
+          id,
+          result ->
+              result.proceed(
+                  done,
+                  manifest -> {
+                    if (contains(id)) {
+                      store.fetch(manifest, true, done);
+                    } else {
+                      done.accept(Result.ok(false));
+                    }
+                  }));
+    }
+  }
+
+  private static CopyState stateAfter(Failure failure) {
+    return failure.kind() == Failure.Kind.NO_SPACE ? CopyState.NO_SPACE : CopyState.FAILED;
+  }
+
+  /** Completes a pinned copy after a restart, or after one of its pieces has rotted. */
+  void resumePinned(LocalCopy copy) {
+    BlobId id = copy.manifest().id();
+    if (copy.isPinned()
+        && !copy.isComplete()
+        && !contains(id)
+        && pinnedDownloads.size() < MAX_REPAIRS
+        && pinnedDownloads.add(id)) {
+      Consumer<Result<Boolean>> done = result -> pinnedDownloads.remove(id);
+      catalog.manifest(
+          id, result -> result.proceed(done, manifest -> store.fetch(manifest, false, done)));
+    }
+  }
+}

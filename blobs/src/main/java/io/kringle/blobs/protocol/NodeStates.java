@@ -1,0 +1,138 @@
+package io.kringle.blobs.protocol;
+
+import io.kringle.KringleMembers;
+import io.kringle.blobs.BlobsConfig;
+import io.kringle.blobs.messages.BlobMessage;
+import io.kringle.blobs.messages.BlobMessage.Intent;
+import io.kringle.node.spi.LayerContext;
+import io.kringle.ring.BoundedMap;
+import io.kringle.ring.Id;
+import io.kringle.ring.LeafSet;
+import io.kringle.ring.Peer;
+import java.time.Duration;
+import java.util.stream.Stream;
+
+/** Tells the catalog's leader which nodes belong to the ring, are there, and intend to stay. */
+final class NodeStates {
+  /** How long a dead or stopped node counts as a member if it is no longer the voter of an arc. */
+  private static final long MEMBERSHIP = Duration.ofMinutes(5).toNanos();
+
+  /** How late a periodic report may be. */
+  private static final Duration TOLERANCE = Duration.ofSeconds(2);
+
+  private final LayerContext node;
+  private final long reportLifetime;
+
+  /** The nodes whose latest report said that they stop or leave. */
+  private final BoundedMap<Id, Announcement> intents = new BoundedMap<>(KringleMembers.MAX_MEMBERS);
+
+  private final BoundedMap<Id, Long> unreachableAt = new BoundedMap<>(KringleMembers.MAX_MEMBERS);
+  private final BoundedMap<Peer, Long> departedAt = new BoundedMap<>(BlobMessage.MAX_PEERS);
+
+  private record Announcement(long incarnation, Intent intent, long at) {}
+
+  NodeStates(LayerContext node) {
+    this.node = node;
+    reportLifetime =
+        node.settings().get(BlobsConfig.class).reportInterval().plus(TOLERANCE).toNanos();
+  }
+
+  void reported(Peer sender, Intent intent) {
+    unreachableAt.remove(sender.id());
+    if (intent == Intent.STAY) {
+      intents.remove(sender.id());
+    } else {
+      Announcement now = new Announcement(sender.incarnation(), intent, node.world().now());
+      intents.putNewest(sender.id(), now);
+    }
+  }
+
+  void unreachable(Peer peer) {
+    unreachableAt.putNewest(peer.id(), node.world().now());
+  }
+
+  void departed(Peer leaf) {
+    departedAt.putNewest(leaf, node.world().now());
+  }
+
+  /** Returns whether a report of this time is still the latest that a live node would have sent. */
+  boolean isCurrent(long reportedAt) {
+    return node.world().now() - reportedAt <= reportLifetime;
+  }
+
+  /** An intent expires with its report, so it cannot outlast the return of the node. */
+  Intent intent(Peer peer) {
+    return intents
+        .find(peer.id())
+        .filter(last -> last.incarnation() == peer.incarnation() && isCurrent(last.at()))
+        .map(Announcement::intent)
+        .orElse(Intent.STAY);
+  }
+
+  boolean stays(Peer peer) {
+    return intent(peer) == Intent.STAY;
+  }
+
+  /** Returns whether the connection to a node has failed since a time, and no report followed. */
+  boolean wasUnreachableSince(Peer peer, long time) {
+    return unreachableAt.find(peer.id()).filter(at -> at - time >= 0).isPresent();
+  }
+
+  /** Returns whether the ring knows that a node is dead, has stopped, or has another disk. */
+  boolean isGone(Peer peer) {
+    LeafSet leaves = node.ring().leafSet();
+    return node.ring().isFailed(peer.id())
+        || leaves
+            .find(peer.id())
+            .map(now -> now.incarnation() != peer.incarnation())
+            .orElseGet(() -> leaves.covers(peer.id()) && !leaves.mayHaveGaps());
+  }
+
+  /** Returns for how many nanoseconds a former leaf has been gone; zero for any other node. */
+  long goneFor(Peer peer) {
+    return departedAt
+        .find(peer)
+        .filter(at -> isGone(peer))
+        .map(at -> node.world().now() - at)
+        .orElse(0L);
+  }
+
+  /** Returns whether another node has taken the address of a node, which will thus not return. */
+  boolean isSuperseded(Peer peer) {
+    return peer.endpoint().isDialable()
+        && !node.ring().leafSet().contains(peer.id())
+        && live().anyMatch(each -> each.endpoint().equals(peer.endpoint()));
+  }
+
+  /** Returns the number of live nodes that stay; of a large ring, the size of a leaf set. */
+  int staying() {
+    return (int) (isSmallRing() ? live().filter(this::stays) : live()).count();
+  }
+
+  /** Returns the number of members that are not leaving, dead and stopped ones included. */
+  int members() {
+    Stream<Peer> voters = node.records().arcs().stream().flatMap(arc -> arc.members().stream());
+    // The ring forgets the nodes that have left.
+    Stream<Peer> absent =
+        departedAt.entrySet().stream()
+            .filter(each -> node.world().now() - each.getValue() < MEMBERSHIP)
+            .map(each -> each.getKey())
+            .filter(peer -> node.ring().find(peer.id()).isPresent());
+    return (int)
+        Stream.of(live(), voters, absent)
+            .flatMap(peers -> peers)
+            .filter(peer -> intent(peer) != Intent.LEAVE && !isSuperseded(peer))
+            .map(Peer::id)
+            .distinct()
+            .count();
+  }
+
+  /** Returns whether this node knows all live nodes. */
+  boolean isSmallRing() {
+    return node.ring().leafSet().isWholeRing();
+  }
+
+  private Stream<Peer> live() {
+    return Stream.concat(Stream.of(node.ring().self()), node.ring().leafSet().peers().stream());
+  }
+}

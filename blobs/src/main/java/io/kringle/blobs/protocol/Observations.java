@@ -1,0 +1,67 @@
+package io.kringle.blobs.protocol;
+
+import io.kringle.blobs.messages.BlobMessage.CopyState;
+import io.kringle.blobs.messages.CatalogItem.Holder;
+import io.kringle.ring.World;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/** Keeps what the holders of one blob have reported to the catalog's leader in its term. */
+final class Observations {
+  private final World world;
+  private final NodeStates nodes;
+
+  /** The latest report of each holder, by ticket. */
+  private final Map<Long, Observation> latest = new HashMap<>();
+
+  /** A report and its time. The state is empty before a holder's first report. */
+  record Observation(Optional<CopyState> state, long at) {
+    boolean is(CopyState expected) {
+      return state.equals(Optional.of(expected));
+    }
+  }
+
+  Observations(World world, NodeStates nodes) {
+    this.world = world;
+    this.nodes = nodes;
+  }
+
+  /** Records a holder's report, and returns whether its state has changed. */
+  boolean reported(long ticket, CopyState state) {
+    Observation before = latest.put(ticket, new Observation(Optional.of(state), world.now()));
+    return before == null || !before.is(state);
+  }
+
+  /** A holder's silence begins when this leader first looks at it. */
+  Observation of(Holder holder) {
+    return latest.computeIfAbsent(
+        holder.ticket(), ticket -> new Observation(Optional.empty(), world.now()));
+  }
+
+  /** Forgets the reports of former holders. */
+  void retain(List<Holder> holders) {
+    latest.keySet().retainAll(holders.stream().map(Holder::ticket).toList());
+  }
+
+  /** Returns whether there is any sign that a holder is not there now. */
+  boolean isAbsent(Holder holder) {
+    Observation last = of(holder);
+    return (holder.isSilent() && last.state().isEmpty())
+        || !nodes.isCurrent(last.at())
+        || nodes.wasUnreachableSince(holder.node(), last.at())
+        || nodes.isGone(holder.node());
+  }
+
+  /** Returns whether a holder is there, has reported a synced copy, and intends to stay. */
+  boolean isConfirmed(Holder holder) {
+    return of(holder).is(CopyState.COMPLETE) && !isAbsent(holder) && nodes.stays(holder.node());
+  }
+
+  /** Returns whether a holder is there, and had all pieces when it last reported to any leader. */
+  boolean isBelieved(Holder holder) {
+    return of(holder).state().map(CopyState::hasAllPieces).orElse(holder.wasComplete())
+        && !isAbsent(holder);
+  }
+}

@@ -1,0 +1,44 @@
+package io.kringle.blobs.protocol;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.kringle.blobs.content.Manifest;
+import io.kringle.blobs.messages.BlobMessage.Notice;
+import io.kringle.blobs.protocol.Retention.Action;
+import io.kringle.ring.World;
+import java.lang.reflect.Proxy;
+import java.time.Duration;
+import java.util.BitSet;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+
+class RetentionTest {
+  private static final Manifest MANIFEST = Manifest.of(1, Manifest.newDigest().digest());
+  private static final Optional<Notice.Kind> UNLISTED = Optional.of(Notice.Kind.UNLISTED);
+
+  private Duration now = Duration.ZERO;
+  private final Retention retention =
+      new Retention(
+          (World)
+              Proxy.newProxyInstance(
+                  World.class.getClassLoader(),
+                  new Class<?>[] {World.class},
+                  (self, method, arguments) -> now.toNanos()));
+
+  private Action after(Duration delay, boolean isPinned, Optional<Notice.Kind> notice) {
+    now = now.plus(delay);
+    return retention.decide(
+        new LocalCopy(MANIFEST, BitSet.valueOf(new long[] {1}), true, isPinned), notice);
+  }
+
+  @Test
+  void anUnlistedCopyExpiresAfterAWholeGracePeriodUnlessItIsPinned() {
+    assertThat(after(Duration.ZERO, false, UNLISTED)).isEqualTo(Action.NONE);
+    assertThat(after(Duration.ofDays(6), false, Optional.empty())).isEqualTo(Action.NONE);
+    assertThat(after(Duration.ofDays(2), false, UNLISTED)).isEqualTo(Action.NONE);
+    assertThat(after(Duration.ofDays(6), false, UNLISTED)).isEqualTo(Action.NONE);
+
+    assertThat(after(Duration.ofDays(2), true, UNLISTED)).isEqualTo(Action.NONE);
+    assertThat(after(Duration.ZERO, false, UNLISTED)).isEqualTo(Action.DELETE);
+  }
+}
