@@ -9,13 +9,16 @@ import io.kringle.Kringle;
 import io.kringle.cli.support.Exit;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
+import java.io.FilterOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.OutputStream;
 import java.io.PrintStream;
 import java.io.PrintWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.BeforeEach;
@@ -23,6 +26,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Isolated;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Runs the commands for blobs, and their backup, against real nodes. */
 @Isolated("it captures the output of commands")
@@ -32,6 +37,7 @@ final class BlobCommandTest {
   private final ByteArrayOutputStream err = new ByteArrayOutputStream();
   @TempDir Path directory;
   private Path file;
+  private OutputStream alsoOut = OutputStream.nullOutputStream();
 
   @BeforeEach
   void writeFile() throws IOException {
@@ -54,7 +60,14 @@ final class BlobCommandTest {
     ByteArrayOutputStream out = new ByteArrayOutputStream();
     err.reset();
     System.setIn(new ByteArrayInputStream(content));
-    System.setOut(new PrintStream(out, true, UTF_8));
+    System.setOut(
+        new PrintStream(out, true, UTF_8) {
+          @Override
+          public void write(byte[] bytes, int offset, int length) {
+            super.write(bytes, offset, length);
+            new PrintStream(alsoOut, false, UTF_8).write(bytes, offset, length);
+          }
+        });
     System.setErr(new PrintStream(err, true, UTF_8));
     try {
       PrintWriter errors = new PrintWriter(err, true, UTF_8);
@@ -95,6 +108,42 @@ final class BlobCommandTest {
       run(Exit.DONE, node, "blob", "delete", "models/a");
       run(Exit.NOT_FOUND, node, "blob", "get", id, directory.resolve("gone"));
       assertThat(directory.toFile().list()).containsExactlyInAnyOrder("model.bin", "copy.bin");
+    }
+  }
+
+  /** The blob is replaced before its content is read, while it is, and after all blobs are. */
+  @ParameterizedTest
+  @ValueSource(ints = {0, 1 << 20, 24 << 20})
+  void aBlobThatIsReplacedDuringABackupIsRestoredInOneOfItsVersions(int afterBytes)
+      throws IOException {
+    byte[] old = new byte[24 << 20];
+    ByteArrayOutputStream backup = new ByteArrayOutputStream();
+    try (Kringle node = start()) {
+      BlobOptions model = BlobOptions.DEFAULT.name("model");
+      String oldId = node.blobs().put(new ByteArrayInputStream(old), model).await().id();
+      alsoOut =
+          new FilterOutputStream(backup) {
+            @Override
+            public void write(byte[] bytes, int offset, int length) {
+              if (backup.size() <= afterBytes && backup.size() + length > afterBytes) {
+                node.blobs().put(file, model).await();
+                node.blobs().delete(oldId).await();
+              }
+              backup.write(bytes, offset, length);
+            }
+          };
+      run(Exit.DONE, node, "backup", "-", "--blobs");
+    }
+    Path saved = Files.write(directory.resolve("ring.backup"), backup.toByteArray());
+    alsoOut = OutputStream.nullOutputStream();
+
+    try (Kringle node = start()) {
+      run(Exit.DONE, node, "restore", saved);
+
+      Path copy = directory.resolve("copy.bin");
+      node.blobs().get("model", copy).await();
+      assertThat(Arrays.hashCode(Files.readAllBytes(copy)))
+          .isIn(Arrays.hashCode(old), Arrays.hashCode(content));
     }
   }
 

@@ -4,6 +4,7 @@ import io.kringle.BlobOptions;
 import io.kringle.KringleBlobs;
 import io.kringle.Names;
 import io.kringle.blobs.content.BlobId;
+import io.kringle.node.spi.BlobReference;
 import io.kringle.ring.Added;
 import io.kringle.ring.Bytes;
 import io.kringle.ring.Id;
@@ -12,6 +13,7 @@ import io.kringle.ring.Peer;
 import io.kringle.ring.Ranges;
 import io.kringle.ring.UnknownFields;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Stream;
 
 /** The data that the blob catalog stores in its replicated collection. */
@@ -56,7 +58,7 @@ public sealed interface CatalogItem extends Message {
       List<String> names,
       List<Holder> holders,
       @Added UnknownFields unknown)
-      implements CatalogItem {
+      implements CatalogItem, BlobReference {
 
     /** The start of the keys of all entries. */
     public static final String PREFIX = "b/";
@@ -71,6 +73,11 @@ public sealed interface CatalogItem extends Message {
     /** Returns whether applications can see the blob. */
     public boolean isPublished() {
       return copies > 0;
+    }
+
+    @Override
+    public Optional<String> referencedBlob() {
+      return isPublished() ? Optional.of(id.hex()) : Optional.empty();
     }
 
     public Entry withCopies(int count) {

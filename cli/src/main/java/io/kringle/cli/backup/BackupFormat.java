@@ -27,11 +27,17 @@ final class BackupFormat {
   /** Finishes a section. */
   static final byte FINISHED = 'F';
 
-  /** Describes a blob. All blobs come after the last section. */
+  /** The first frame of a file that promises the content of every blob that it describes. */
+  static final byte WITH_BLOBS = 'W';
+
+  /** Starts the content of a blob, before, within or after any section. */
   static final byte BLOB = 'B';
 
   /** The next bytes of the latest blob. */
   static final byte CONTENT = 'C';
+
+  /** Ends the content of a blob early, and discards it. */
+  static final byte ABANDONED = 'A';
 
   static final byte END = 'E';
 
@@ -137,15 +143,6 @@ final class BackupFormat {
       digest.update(frame);
       size += frame.length;
       return new Frame(type, payload);
-    }
-
-    /** Returns a hash of all bytes that have been read. */
-    byte[] fingerprint() {
-      try {
-        return ((MessageDigest) digest.clone()).digest();
-      } catch (CloneNotSupportedException e) {
-        throw new IllegalStateException("the JDK's SHA-256 can be cloned", e);
-      }
     }
 
     private void require(boolean isIntact) {

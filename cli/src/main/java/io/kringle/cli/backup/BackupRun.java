@@ -33,32 +33,45 @@ final class BackupRun {
     BackupFormat.FrameWriter file = new BackupFormat.FrameWriter(out);
     BackupVerifier verifier = new BackupVerifier();
     Optional<String> cursor = Optional.empty();
+    Optional<String> sectionStart = cursor;
     int attempts = 0;
-    do {
+    if (blobs.isPresent()) {
+      blobs.get().writeListed(file, progress);
+    }
+    while (true) {
       BackupService.Page page = ring.read(cursor);
       if (page.first()) {
         if (++attempts > MAX_ATTEMPTS) {
           throw CommandFailure.failed(
-              "the backup of the key range at %s was interrupted %d times; retry when the ring is stable"
-                  .formatted(page.from(), MAX_ATTEMPTS));
+              "the backup of the key range at %s was interrupted %d times; retry when the ring is stable%s"
+                  .formatted(
+                      page.from(),
+                      MAX_ATTEMPTS,
+                      blobs.isPresent() ? " and fewer blobs are deleted" : ""));
         }
         verifier.startSection(new Arc(Id.ofHex(page.from()), Id.ofHex(page.to())));
         file.write(BackupFormat.SECTION, HexFormat.of().parseHex(page.from() + page.to()));
       }
       verifier.page(page.content());
       file.write(BackupFormat.PAGE, page.content());
+      if (blobs.isPresent() && !blobs.get().writeMissing(verifier.blobs(), file, progress)) {
+        // The snapshot describes a blob that is gone, and a newer snapshot will not.
+        cursor = sectionStart;
+        continue;
+      }
       if (page.last()) {
+        sectionStart = page.next();
         verifier.finishSection();
         file.write(BackupFormat.FINISHED, new byte[0]);
         attempts = 0;
       }
       progress.accept(file.size());
       cursor = page.next();
-    } while (cursor.isPresent());
-    BackupVerifier.Counts counts = verifier.finish();
-    if (blobs.isPresent()) {
-      blobs.get().writeAll(file, progress);
+      if (cursor.isEmpty()) {
+        break;
+      }
     }
+    BackupVerifier.Counts counts = verifier.finish();
     file.end();
     return BackupSummary.of(counts, blobs.map(BlobBackup::copied).orElse(0L), file.size());
   }

@@ -8,8 +8,12 @@ import io.kringle.cli.support.TextTable;
 import io.kringle.http.model.BlobJson;
 import java.io.IOException;
 import java.io.InputStream;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
 import java.util.LongSummaryStatistics;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.LongConsumer;
 
 /**
@@ -18,6 +22,7 @@ import java.util.function.LongConsumer;
  */
 final class BlobBackup {
   private final BlobClient ring;
+  private final Set<String> written = new HashSet<>();
   private long copied;
 
   BlobBackup(NodeClient node) {
@@ -29,23 +34,71 @@ final class BlobBackup {
     return copied;
   }
 
-  /** Appends all blobs to a file; {@code progress} receives the size of the file. */
-  void writeAll(BackupFormat.FrameWriter file, LongConsumer progress) throws IOException {
-    ring.forEach(
-        blob -> {
-          var header = new BlobFrames.Header(blob.id(), blob.length(), blob.wantedCopies());
-          try (InputStream content = ring.open(blob.id())) {
-            BlobFrames.write(file, header, content, progress);
-            copied++;
-          } catch (CommandFailure failure) {
-            // A blob that was deleted after it was listed is not missing from the backup.
-            if (failure.exit() != Exit.NOT_FOUND) {
-              throw CommandFailure.failed(
-                  "the blob %s cannot be read (if it is lost, delete it): %s"
-                      .formatted(blob.id(), failure.getMessage()));
-            }
-          }
-        });
+  /**
+   * Starts a file with the blobs that exist now. The arcs then follow in quick succession, since
+   * only the blobs that are stored meanwhile remain. {@code progress} receives the file's size.
+   */
+  void writeListed(BackupFormat.FrameWriter file, LongConsumer progress) throws IOException {
+    file.write(BackupFormat.WITH_BLOBS, new byte[0]);
+    List<BlobJson.Info> listed = new ArrayList<>();
+    try {
+      ring.forEach(listed::add);
+    } catch (CommandFailure unavailable) {
+      // The list only saves time later: the sections decide which blobs the file needs.
+    }
+    for (BlobJson.Info blob : listed) {
+      write(blob, file, progress);
+    }
+  }
+
+  /** Appends those of the blobs that the file lacks, and returns false if one has been deleted. */
+  boolean writeMissing(Set<String> ids, BackupFormat.FrameWriter file, LongConsumer progress)
+      throws IOException {
+    for (String id : ids) {
+      if (!written.contains(id)) {
+        Optional<BlobJson.Info> blob = find(id);
+        if (blob.isEmpty() || !write(blob.get(), file, progress)) {
+          return false;
+        }
+      }
+    }
+    return true;
+  }
+
+  private Optional<BlobJson.Info> find(String id) {
+    try {
+      return Optional.of(ring.status(id).blob());
+    } catch (CommandFailure failure) {
+      if (failure.exit() == Exit.NOT_FOUND) {
+        return Optional.empty();
+      }
+      throw failure;
+    }
+  }
+
+  /** Appends a blob, and returns false if it was deleted before all of it had been read. */
+  private boolean write(BlobJson.Info blob, BackupFormat.FrameWriter file, LongConsumer progress)
+      throws IOException {
+    long start = file.size();
+    try (InputStream content = ring.open(blob.id())) {
+      var header = new BlobFrames.Header(blob.id(), blob.length(), blob.wantedCopies());
+      BlobFrames.write(file, header, content, progress);
+    } catch (CommandFailure failure) {
+      // Another time of creation shows that the blob was deleted and then stored again.
+      if (failure.exit() != Exit.NOT_FOUND
+          && find(blob.id()).filter(now -> now.created().equals(blob.created())).isPresent()) {
+        throw CommandFailure.failed(
+            "the blob %s cannot be read (if it is lost, delete it): %s"
+                .formatted(blob.id(), failure.getMessage()));
+      }
+      if (file.size() > start) {
+        file.write(BackupFormat.ABANDONED, new byte[0]);
+      }
+      return false;
+    }
+    written.add(blob.id());
+    copied++;
+    return true;
   }
 
   /** Stores a blob if the restored ring lists it without content, so that it can be repeated. */

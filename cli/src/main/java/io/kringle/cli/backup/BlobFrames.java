@@ -3,6 +3,7 @@ package io.kringle.cli.backup;
 import io.kringle.BlobOptions;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.OutputStream;
 import java.nio.ByteBuffer;
 import java.util.HexFormat;
 import java.util.function.LongConsumer;
@@ -69,12 +70,19 @@ final class BlobFrames {
     private final LongConsumer progress;
     private ByteBuffer chunk = ByteBuffer.allocate(0);
     private long unreadBytes;
+    private boolean isAbandoned;
 
     /** Creates a stream; {@code progress} receives the position in the file. */
     ContentStream(BackupFormat.FrameReader file, Header blob, LongConsumer progress) {
       this.file = file;
       this.progress = progress;
       unreadBytes = blob.length();
+    }
+
+    /** Skips the rest of the blob, and returns whether the file has all of its content. */
+    boolean finish() throws IOException {
+      transferTo(OutputStream.nullOutputStream());
+      return !isAbandoned;
     }
 
     @Override
@@ -90,6 +98,11 @@ final class BlobFrames {
           return -1;
         }
         BackupFormat.Frame frame = file.next();
+        if (frame.type() == BackupFormat.ABANDONED) {
+          isAbandoned = true;
+          unreadBytes = 0;
+          return -1;
+        }
         if (frame.type() != BackupFormat.CONTENT || frame.payload().length > unreadBytes) {
           throw new IllegalArgumentException("the content of a blob has the wrong length");
         }

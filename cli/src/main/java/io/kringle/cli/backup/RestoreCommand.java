@@ -81,7 +81,10 @@ final class RestoreCommand implements Callable<Integer> {
         progress.finish();
         node.print(Map.of("merged", merged), "merged " + BackupSummary.count(merged, "record"));
       } else {
-        boolean wrotePages = run.restore(in, blobs::restore);
+        boolean wrotePages = run.restore(in);
+        try (InputStream again = ProgressInputStream.open(file)) {
+          run.restoreBlobs(again, blobs::restore);
+        }
         progress.finish();
         report(backup.summary(), wrotePages, blobs);
       }

@@ -37,11 +37,11 @@ final class RestoreRun {
   }
 
   /**
-   * Fills an empty ring, and passes on the blobs once the ring is open.
+   * Fills an empty ring, and opens it.
    *
    * @return false if an earlier run has already written all pages
    */
-  boolean restore(InputStream in, VerifiedBackup.BlobConsumer blobs) throws IOException {
+  boolean restore(InputStream in) throws IOException {
     VerifiedBackup.SecondPass file = backup.reread(in, progress);
     boolean needsPages = ring.begin(plan);
     try {
@@ -55,8 +55,12 @@ final class RestoreRun {
           "the restore is unfinished, and the ring stays closed until you repeat the command: "
               + failure.getMessage());
     }
-    file.forEachBlob(blobs);
     return needsPages;
+  }
+
+  /** Passes on the blobs, which only an open ring can store. */
+  void restoreBlobs(InputStream file, VerifiedBackup.BlobConsumer blobs) throws IOException {
+    backup.reread(file, progress).forEachBlob(blobs);
   }
 
   /** Writes the records with a prefix to a ring in use, and returns their number. */

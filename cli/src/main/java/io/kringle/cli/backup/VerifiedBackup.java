@@ -7,10 +7,11 @@ import io.kringle.ring.Id;
 import io.kringle.spi.RestorePlan;
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.OutputStream;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.BitSet;
+import java.util.HashSet;
+import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 
@@ -23,10 +24,11 @@ final class VerifiedBackup {
 
   private byte[] digest = new byte[0];
   private long size;
-  private long blobs;
 
-  /** A hash of the file up to and including the first frame after the sections. */
-  private byte[] sectionsFingerprint = new byte[0];
+  /** The blobs with all their content, by their position in the file. */
+  private final BitSet wholeBlobs = new BitSet();
+
+  private long blobBytes;
 
   private VerifiedBackup() {}
 
@@ -48,8 +50,11 @@ final class VerifiedBackup {
 
   private void check(BackupFormat.FrameReader reader, LongConsumer progress) throws IOException {
     int sections = 0;
+    int blobs = 0;
+    boolean promisesBlobs = false;
+    Set<String> contents = new HashSet<>();
     BackupFormat.Frame frame = reader.next();
-    for (; isOfSection(frame); frame = reader.next()) {
+    for (; frame.type() != BackupFormat.END; frame = reader.next()) {
       byte[] payload = frame.payload();
       if (frame.type() == BackupFormat.SECTION && payload.length == 2 * Id.BYTES) {
         verifier.startSection(new Arc(Id.fromBytes(payload, 0), Id.fromBytes(payload, Id.BYTES)));
@@ -59,29 +64,35 @@ final class VerifiedBackup {
       } else if (frame.type() == BackupFormat.FINISHED) {
         verifier.finishSection();
         finished.set(sections);
+      } else if (frame.type() == BackupFormat.WITH_BLOBS) {
+        promisesBlobs = true;
+      } else if (frame.type() == BackupFormat.BLOB) {
+        promisesBlobs = true;
+        long start = reader.size();
+        BlobFrames.Header blob = BlobFrames.Header.decode(frame);
+        blobs = Math.incrementExact(blobs);
+        if (new BlobFrames.ContentStream(reader, blob, progress).finish()) {
+          wholeBlobs.set(blobs);
+          contents.add(blob.id());
+        }
+        blobBytes += reader.size() - start;
       } else {
         throw new IllegalArgumentException("it has an unknown frame");
       }
       progress.accept(reader.size());
     }
     verifier.finish();
-    sectionsFingerprint = reader.fingerprint();
-    for (; frame.type() != BackupFormat.END; frame = reader.next()) {
-      BlobFrames.Header blob = BlobFrames.Header.decode(frame);
-      new BlobFrames.ContentStream(reader, blob, progress)
-          .transferTo(OutputStream.nullOutputStream());
-      blobs++;
+    for (String id : verifier.blobs()) {
+      if (promisesBlobs && !contents.contains(id)) {
+        throw new IllegalArgumentException("it lists the blob " + id + " but lacks its content");
+      }
     }
     digest = frame.payload();
     size = reader.size();
   }
 
-  private static boolean isOfSection(BackupFormat.Frame frame) {
-    return frame.type() != BackupFormat.BLOB && frame.type() != BackupFormat.END;
-  }
-
-  /** Starts to read the file again; {@code progress} receives the number of bytes read. */
-  SecondPass reread(InputStream in, LongConsumer progress) throws IOException {
+  /** Starts to read the file again; {@code progress} counts all pages before the blobs. */
+  SecondPass reread(InputStream in, LongConsumer progress) {
     return new SecondPass(new BackupFormat.FrameReader(in), progress);
   }
 
@@ -91,51 +102,60 @@ final class VerifiedBackup {
   }
 
   /**
-   * Reads the pages of a verified file, and then its blobs. The methods throw a {@link
+   * Reads either the pages of a verified file or its blobs. The methods throw a {@link
    * CommandFailure} if the file has changed since it was verified.
    */
   final class SecondPass {
     private final BackupFormat.FrameReader reader;
     private final LongConsumer progress;
-    private BackupFormat.Frame frame;
 
-    private SecondPass(BackupFormat.FrameReader reader, LongConsumer progress) throws IOException {
+    private SecondPass(BackupFormat.FrameReader reader, LongConsumer progress) {
       this.reader = reader;
       this.progress = progress;
-      frame = nextUnchanged(reader);
     }
 
     /** Passes on the pages of the finished sections. */
     void forEachPage(Consumer<byte[]> action) throws IOException {
-      for (int sections = 0; isOfSection(frame); frame = nextUnchanged(reader)) {
+      long done = 0;
+      BackupFormat.Frame frame = nextUnchanged(reader);
+      for (int sections = 0; frame.type() != BackupFormat.END; frame = nextUnchanged(reader)) {
         sections += frame.type() == BackupFormat.SECTION ? 1 : 0;
         if (frame.type() == BackupFormat.PAGE && finished.get(sections)) {
           action.accept(frame.payload());
+          done += frame.payload().length;
+          progress.accept(done);
         }
-        progress.accept(reader.size());
       }
-      if (!Arrays.equals(reader.fingerprint(), sectionsFingerprint)) {
-        throw changed();
-      }
+      requireSameEnd(frame);
     }
 
-    /** Passes on the blobs, and skips the pages if they have not been read. */
+    /** Passes on the blobs that have all their content. */
     void forEachBlob(BlobConsumer action) throws IOException {
-      if (blobs == 0) {
+      if (wholeBlobs.isEmpty()) {
         return;
       }
-      forEachPage(page -> {});
+      long done = size - blobBytes;
+      BackupFormat.Frame frame = nextUnchanged(reader);
       try {
-        for (; frame.type() != BackupFormat.END; frame = reader.next()) {
-          BlobFrames.Header blob = BlobFrames.Header.decode(frame);
-          InputStream content = new BlobFrames.ContentStream(reader, blob, progress);
-          action.accept(blob, content);
-          content.transferTo(OutputStream.nullOutputStream());
+        for (int blobs = 0; frame.type() != BackupFormat.END; frame = reader.next()) {
+          if (frame.type() == BackupFormat.BLOB && wholeBlobs.get(++blobs)) {
+            BlobFrames.Header blob = BlobFrames.Header.decode(frame);
+            long shift = done - reader.size();
+            var content =
+                new BlobFrames.ContentStream(reader, blob, at -> progress.accept(at + shift));
+            action.accept(blob, content);
+            content.finish();
+            done = reader.size() + shift;
+          }
         }
       } catch (IllegalArgumentException fault) {
         throw changed();
       }
-      if (!Arrays.equals(frame.payload(), digest)) {
+      requireSameEnd(frame);
+    }
+
+    private void requireSameEnd(BackupFormat.Frame end) {
+      if (!Arrays.equals(end.payload(), digest)) {
         throw changed();
       }
     }
@@ -164,6 +184,6 @@ final class VerifiedBackup {
   }
 
   BackupSummary summary() {
-    return BackupSummary.of(verifier.finish(), blobs, size);
+    return BackupSummary.of(verifier.finish(), wholeBlobs.cardinality(), size);
   }
 }

@@ -7,7 +7,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.kringle.Kringle;
 import io.kringle.Retention;
+import io.kringle.blobs.content.BlobId;
 import io.kringle.blobs.content.Manifest;
+import io.kringle.blobs.messages.CatalogItem;
 import io.kringle.cli.Golden;
 import io.kringle.cli.support.CommandFailure;
 import io.kringle.node.Schemas;
@@ -23,6 +25,7 @@ import io.kringle.replication.messages.StoredState;
 import io.kringle.ring.Bytes;
 import io.kringle.ring.Codec;
 import io.kringle.ring.Id;
+import io.kringle.ring.UnknownFields;
 import io.kringle.ring.wire.KryoCodec;
 import io.kringle.testing.SimulatedRing;
 import java.io.ByteArrayInputStream;
@@ -169,6 +172,40 @@ final class BackupFormatTest {
     assertRefused("wrong length", fileWithBlob("weight"));
     assertRefused("wrong length", fileWithBlob("weights!"));
     assertRefused("unknown frame", fileWithBlob(BLOB, "!"));
+  }
+
+  @Test
+  void aFileWithBlobsMustHaveTheContentOfEachBlobThatItLists() throws IOException {
+    byte[] content = BLOB.getBytes(UTF_8);
+    BlobId id = Manifest.of(content.length, Manifest.newDigest().digest(content)).id();
+    var entry = new CatalogItem.Entry(id, 7, 2, 0, List.of("model"), List.of(), UnknownFields.NONE);
+    Row listed = new Row(ITEM.key(), new Stored.CollectionItem(4, Bytes.of(CODEC.encode(entry))));
+    byte[] plain = file(Id.ZERO, CLOCK, listed);
+    var promise = new BackupFormat.Frame(BackupFormat.WITH_BLOBS, new byte[0]);
+    var header =
+        new BackupFormat.Frame(BackupFormat.BLOB, new BlobFrames.Header(id.hex(), 7, 2).encode());
+    var abandoned = new BackupFormat.Frame(BackupFormat.ABANDONED, new byte[0]);
+    var whole = new BackupFormat.Frame(BackupFormat.CONTENT, content);
+
+    assertThat(verify(plain).summary().blobs()).isZero();
+    assertRefused("lacks its content", prefixed(plain, promise));
+    assertRefused("lacks its content", prefixed(plain, promise, header, abandoned));
+    assertThat(verify(prefixed(plain, promise, header, abandoned, header, whole)).summary().blobs())
+        .isOne();
+  }
+
+  private static byte[] prefixed(byte[] file, BackupFormat.Frame... frames) throws IOException {
+    ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+    BackupFormat.FrameWriter writer = new BackupFormat.FrameWriter(bytes);
+    for (BackupFormat.Frame frame : frames) {
+      writer.write(frame.type(), frame.payload());
+    }
+    BackupFormat.FrameReader reader = new BackupFormat.FrameReader(new ByteArrayInputStream(file));
+    for (var frame = reader.next(); frame.type() != BackupFormat.END; frame = reader.next()) {
+      writer.write(frame.type(), frame.payload());
+    }
+    writer.end();
+    return bytes.toByteArray();
   }
 
   @Test

@@ -37,7 +37,7 @@ final class SimulatedEndpoint implements BackupEndpoint {
   }
 
   boolean restore(byte[] file) throws IOException {
-    return run(file).restore(new ByteArrayInputStream(file), (blob, content) -> {});
+    return run(file).restore(new ByteArrayInputStream(file));
   }
 
   long merge(byte[] file, String prefix) throws IOException {

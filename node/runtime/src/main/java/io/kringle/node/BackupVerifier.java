@@ -1,5 +1,6 @@
 package io.kringle.node;
 
+import io.kringle.node.spi.BlobReference;
 import io.kringle.replication.messages.BackupMessage.Content;
 import io.kringle.replication.messages.BackupMessage.Row;
 import io.kringle.replication.messages.BackupRows;
@@ -12,14 +13,17 @@ import io.kringle.ring.Arc;
 import io.kringle.ring.Bytes;
 import io.kringle.ring.Codec;
 import io.kringle.ring.Id;
+import io.kringle.ring.MalformedMessageException;
 import io.kringle.ring.Result;
 import io.kringle.ring.wire.KryoCodec;
 import io.kringle.spi.RestorePlan;
 import java.util.Arrays;
+import java.util.LinkedHashSet;
 import java.util.Optional;
+import java.util.Set;
 
 /**
- * Checks that a backup is valid and complete, without a running node and in constant memory. Each
+ * Checks that a backup is valid and complete, without a running node and in bounded memory. Each
  * row must be valid and in order, each ledger must have all its items, and the finished sections
  * must cover every id exactly once.
  *
@@ -33,6 +37,7 @@ public final class BackupVerifier {
 
   private Optional<Section> section = Optional.empty();
   private Counts counts = new Counts(0, 0, 0);
+  private final Set<String> blobs = new LinkedHashSet<>();
   private long version;
   private int recoveries;
 
@@ -47,6 +52,7 @@ public final class BackupVerifier {
 
   private static final class Section {
     final Arc range;
+    final Set<String> blobs = new LinkedHashSet<>();
     Id lastId;
     String lastKey = "";
 
@@ -110,14 +116,33 @@ public final class BackupVerifier {
     } else if (row.value() instanceof StoredState state) {
       version = Math.max(version, state.version());
       in.records += state.value().isPresent() ? 1 : 0;
-    } else if (row.value() instanceof Stored.CollectionItem && !BackupRows.isClock(row.key())) {
+    } else if (row.value() instanceof Stored.CollectionItem item
+        && !BackupRows.isClock(row.key())) {
       require(
           in.lastKey.startsWith(StorageKeys.ofCollectionItem(id, BackupRows.CLOCK_KEY)),
           "a collection has no clock");
       in.items++;
+      blobOf(item).ifPresent(in.blobs::add);
     }
     in.lastId = id;
     in.lastKey = row.key();
+  }
+
+  private Optional<String> blobOf(Stored.CollectionItem item) {
+    try {
+      return codec.decode(item.value().array()) instanceof BlobReference reference
+          ? reference.referencedBlob()
+          : Optional.empty();
+    } catch (MalformedMessageException ignoredByAllFeatures) {
+      return Optional.empty();
+    }
+  }
+
+  /** Returns the ids of the blobs that the finished sections and the current one describe. */
+  public Set<String> blobs() {
+    Set<String> all = new LinkedHashSet<>(blobs);
+    section.ifPresent(current -> all.addAll(current.blobs));
+    return all;
   }
 
   private static boolean isAfter(String key, String other) {
@@ -132,6 +157,7 @@ public final class BackupVerifier {
   public void finishSection() {
     Section done = current();
     requireCompleteLedger(done);
+    blobs.addAll(done.blobs);
     covered = Optional.of(new Arc(covered.orElse(done.range).from(), done.range.to()));
     counts =
         new Counts(
