@@ -47,6 +47,7 @@ public interface BackupService {
 
   /**
    * Writes those records of a page whose keys have a prefix, over the records of a ring in use.
+   * Records that have expired since the backup are left out, and no key expires sooner than before.
    * Access tokens are left out, unless the prefix selects nothing else.
    *
    * @return the number of records written

@@ -21,7 +21,7 @@ public interface Backups {
   void begin(RestorePlan plan, Consumer<Result<Boolean>> done);
 
   /**
-   * Writes a page, and reports the number of its rows that were selected.
+   * Writes a page, and reports the number of records that it has written.
    *
    * @param prefix selects the records to merge into a ring in use; empty for a full restore
    */

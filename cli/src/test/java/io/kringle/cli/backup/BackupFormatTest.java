@@ -75,7 +75,7 @@ final class BackupFormatTest {
     ByteArrayOutputStream bytes = new ByteArrayOutputStream();
     BackupFormat.FrameWriter writer = new BackupFormat.FrameWriter(bytes);
     writer.write(BackupFormat.SECTION, HexFormat.of().parseHex(Id.ZERO.toString() + to));
-    writer.write(BackupFormat.PAGE, CODEC.encode(new Content(1_000, 2, 0, List.of(rows))));
+    writer.write(BackupFormat.PAGE, CODEC.encode(new Content(1_000, 3_000, 2, 0, List.of(rows))));
     writer.write(BackupFormat.FINISHED, new byte[0]);
     writer.end();
     return bytes.toByteArray();
@@ -140,7 +140,7 @@ final class BackupFormatTest {
     ByteArrayOutputStream bytes = new ByteArrayOutputStream();
     BackupFormat.FrameWriter writer = new BackupFormat.FrameWriter(bytes);
     writer.write(BackupFormat.SECTION, new byte[2 * Id.BYTES]);
-    writer.write(BackupFormat.PAGE, CODEC.encode(new Content(1_000, 2, 0, List.of())));
+    writer.write(BackupFormat.PAGE, CODEC.encode(new Content(1_000, 3_000, 2, 0, List.of())));
     writer.write(BackupFormat.FINISHED, new byte[0]);
     Manifest manifest =
         Manifest.of(BLOB.length(), Manifest.newDigest().digest(BLOB.getBytes(UTF_8)));

@@ -327,7 +327,10 @@ final class RestoreTest {
         Content page = (Content) codec.decode(payload);
         List<Row> rows =
             page.rows().stream().map(row -> isFeatureItem(row) ? change.apply(row) : row).toList();
-        payload = codec.encode(new Content(page.time(), page.version(), page.recoveries(), rows));
+        payload =
+            codec.encode(
+                new Content(
+                    page.time(), page.wallClock(), page.version(), page.recoveries(), rows));
       }
       writer.write(frame.type(), payload);
     }

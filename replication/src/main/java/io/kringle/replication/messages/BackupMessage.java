@@ -6,6 +6,7 @@ import io.kringle.ring.Id;
 import io.kringle.ring.Message;
 import io.kringle.routing.SentOnce;
 import io.kringle.spi.RestorePlan;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
@@ -23,13 +24,38 @@ public sealed interface BackupMessage extends ClientMessage {
    * The content of a page. Backup files store it in its wire encoding.
    *
    * @param time the arc's time at the snapshot
-   * @param version the highest version that the arc has purged or skipped
+   * @param wallClock the calendar time of the snapshot, in milliseconds since 1970
+   * @param version the highest version that the arc has skipped, or that an omitted record had
    * @param recoveries the number of recoveries of the arc, including those that restores added
    * @param rows in storage order
    */
-  record Content(long time, long version, int recoveries, List<Row> rows) implements Message {
+  record Content(long time, long wallClock, long version, int recoveries, List<Row> rows)
+      implements Message {
     public Content {
       rows = List.copyOf(rows);
+    }
+
+    /**
+     * Returns what exists this many milliseconds after the snapshot. Of a record that is deleted or
+     * has expired by then, only a fence remains.
+     */
+    public Content after(long millis) {
+      long now = time + millis;
+      long highest = version;
+      List<Row> existing = new ArrayList<>();
+      for (Row row : rows) {
+        if (row.value() instanceof StoredState stored) {
+          StoredState state = stored.asOf(now, 0);
+          if (state.value().isPresent() || state.fence() > 0) {
+            existing.add(new Row(row.key(), state));
+          } else {
+            highest = Math.max(highest, state.version());
+          }
+        } else {
+          existing.add(row);
+        }
+      }
+      return new Content(now, wallClock + millis, highest, recoveries, existing);
     }
   }
 

@@ -54,6 +54,7 @@ public final class BackupRows {
         return invalid("is too large, or was written by a later version of Kringle");
       }
       if (!isNumber(content.time())
+          || !isNumber(content.wallClock())
           || !isNumber(content.version())
           || content.recoveries() < 0
           || !content.rows().stream().allMatch(BackupRows::isValid)) {

@@ -258,20 +258,38 @@ public record StoredState(
         0, 0, newVersion, value, newTime, newExpires, List.of(), 0, contentType, fence);
   }
 
-  /** Returns the state after a restore has replaced it. Neither version nor fence goes back. */
+  /**
+   * Returns the state after a restore has replaced it. Neither version nor fence goes back, and a
+   * value is neither removed nor made to expire sooner.
+   */
   public StoredState replacedBy(
       long entryIndex, StoredState restored, TombstoneWatermark watermark) {
+    long newFence = Math.max(fence, restored.fence);
+    if (restored.value.isEmpty()) {
+      return new StoredState(
+          entryIndex,
+          changed,
+          version,
+          value,
+          restored.time,
+          expires,
+          done,
+          forgotten,
+          contentType,
+          newFence);
+    }
+    boolean isPermanent = restored.expires == NEVER || (value.isPresent() && expires == NEVER);
     return new StoredState(
         entryIndex,
         entryIndex,
         Math.max(restored.version, after(watermark.lastVersion(version))),
         restored.value,
         restored.time,
-        restored.expires,
+        isPermanent ? NEVER : Math.max(expires, restored.expires),
         done,
         forgotten,
         restored.contentType,
-        Math.max(fence, restored.fence));
+        newFence);
   }
 
   /** Returns the next version; it saturates. */

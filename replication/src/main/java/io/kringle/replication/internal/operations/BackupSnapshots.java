@@ -49,6 +49,7 @@ final class BackupSnapshots {
     final ArcStorage.View view = node.storage.view();
     final Arc range;
     final long time;
+    final long wallClock = node.world.wallClock();
     final long version;
     final int recoveries;
     Timer timeout = Timer.NONE;
@@ -136,7 +137,9 @@ final class BackupSnapshots {
         node.world.after(next.isPresent() ? IDLE_TIMEOUT : LINGER, () -> close(backup));
     return new BackupMessage.PageReply(
         snapshot.range,
-        new BackupMessage.Content(snapshot.time, snapshot.version, snapshot.recoveries, rows),
+        new BackupMessage.Content(
+                snapshot.time, snapshot.wallClock, snapshot.version, snapshot.recoveries, rows)
+            .after(0),
         next);
   }
 

@@ -4,6 +4,7 @@ import io.kringle.Names;
 import io.kringle.replication.Backups;
 import io.kringle.replication.internal.ReplicationContext;
 import io.kringle.replication.messages.BackupMessage;
+import io.kringle.replication.messages.BackupMessage.Content;
 import io.kringle.replication.messages.BackupMessage.PageReply;
 import io.kringle.replication.messages.BackupMessage.ReadPage;
 import io.kringle.replication.messages.BackupMessage.Row;
@@ -169,7 +170,13 @@ public final class RingBackups implements Backups {
     BackupRows.decode(node.codec, page)
         .<Integer>proceed(
             invalid -> client.later(done, invalid),
-            content -> {
+            stored -> {
+              // The clocks of a ring in use have kept running since the backup.
+              Content content =
+                  stored.after(
+                      prefix.isEmpty()
+                          ? 0
+                          : Math.max(0, node.world.wallClock() - stored.wallClock()));
               List<Row> rows =
                   content.rows().stream()
                       .filter(row -> prefix.isEmpty() || isMerged(row, prefix.get()))
@@ -180,16 +187,20 @@ public final class RingBackups implements Backups {
 
   /** A short prefix must not bring revoked access tokens back. */
   private static boolean isMerged(Row row, String prefix) {
-    return row.value() instanceof StoredState state
-        && state.value().isPresent()
+    return row.value() instanceof StoredState
         && row.key().startsWith(prefix)
         && row.key().startsWith(Names.INTERNAL) == prefix.startsWith(Names.INTERNAL);
+  }
+
+  private static boolean hasValue(Row row) {
+    return row.value() instanceof StoredState state && state.value().isPresent();
   }
 
   private void send(WriteRows all, int written, Consumer<Result<Integer>> done) {
     int total = all.rows().size();
     if (written >= total) {
-      client.later(done, Result.ok(total));
+      client.later(
+          done, Result.ok((int) all.rows().stream().filter(RingBackups::hasValue).count()));
       return;
     }
     List<Row> rows = all.rows().subList(written, Math.min(total, written + WriteRows.MAX_ROWS));
