@@ -33,6 +33,12 @@ public interface Inbound {
     contactRefused(endpoint, reason);
   }
 
+  /**
+   * Reports that a member of another, established ring has looked for its own ring at this node's
+   * address. Where certificates are required, that member is authenticated.
+   */
+  default void claimed(Endpoint member, String reason) {}
+
   /** Reports that the endpoint is an alias of this node. */
   default void contactIsSelf(Endpoint endpoint) {
     contactFailed(endpoint, "that is this node");

@@ -21,6 +21,12 @@ public interface RingListener {
    */
   default void anotherRing(Endpoint seed, Optional<OtherRing> ring, String reason) {}
 
+  /** As {@link Inbound#claimed}, at each attempt. */
+  default void claimed(Endpoint member, String reason) {}
+
+  /** Another ring has taken the place of this client's ring: the client must end. */
+  default void ringReplaced(String reason) {}
+
   /**
    * This node has no neighbours, and another live process has its identity: this node must stop.
    */

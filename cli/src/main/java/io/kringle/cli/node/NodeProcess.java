@@ -4,6 +4,7 @@ import io.kringle.Kringle;
 import io.kringle.cli.support.CommandFailure;
 import io.kringle.cli.support.Exit;
 import io.kringle.node.config.NodeConfig;
+import io.kringle.node.files.LeftMarker;
 import io.kringle.node.process.NodeBuilder;
 import java.util.Optional;
 import java.util.concurrent.CompletionException;
@@ -30,7 +31,12 @@ final class NodeProcess {
       return Exit.DONE;
     } catch (CompletionException failed) {
       Throwable cause = failed.getCause() == null ? failed : failed.getCause();
-      throw CommandFailure.failed(String.valueOf(cause.getMessage()));
+      // Starting again would not help, just as with invalid settings.
+      boolean hasLeft =
+          !config.client()
+              && config.data().filter(data -> new LeftMarker(data).exists()).isPresent();
+      throw new CommandFailure(
+          hasLeft ? Exit.USAGE : Exit.FAILED, String.valueOf(cause.getMessage()));
     }
   }
 

@@ -7,6 +7,7 @@ import io.kringle.Kringle;
 import io.kringle.KringleBuilder;
 import io.kringle.testkit.Await;
 import io.kringle.testkit.FreeAddresses;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -15,6 +16,7 @@ import java.util.concurrent.CompletionException;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -94,14 +96,16 @@ class OneRingTest {
   }
 
   @Test
-  void twoRingsThatHoldRecordsStayTwoAndSaySo() {
+  void twoRingsThatHoldRecordsStayTwoAndSaySo(@TempDir Path data) {
     List<String> addresses = FreeAddresses.of(2);
+    try (Kringle elsewhere = Kringle.builder().data(data).startAndWait()) {
+      join(elsewhere.store().put("key", "late"));
+    }
     Kringle early = join(at(addresses.get(0), List.of(addresses.get(1))).mayStartRing().start());
     nodes.add(early);
     join(early.store().put("key", "early"));
-    Kringle late = Kringle.builder().listen(addresses.get(1)).startAndWait();
+    Kringle late = Kringle.builder().listen(addresses.get(1)).data(data).startAndWait();
     nodes.add(late);
-    join(late.store().put("key", "late"));
 
     Await.await()
         .untilAsserted(

@@ -78,12 +78,18 @@ public final class HealthCheck implements RingListener {
     if (!ring.isActive()) {
       obstacles.add("the node is not part of a ring");
     }
-    if (ring instanceof Ring) {
+    if (ring instanceof Ring member) {
       checkArcs(obstacles);
+      member.claim().filter(any -> isOutnumbered()).ifPresent(obstacles::add);
     } else {
       ring.problem().ifPresent(obstacles::add);
     }
     return obstacles;
+  }
+
+  /** One forgotten node of an earlier ring must not take a ring of three out of service. */
+  private boolean isOutnumbered() {
+    return ring.leafSet().peers().size() < 2;
   }
 
   private void checkMember(Ring member, HealthReport report) {
@@ -93,6 +99,7 @@ public final class HealthCheck implements RingListener {
     SpaceHealth.problem(space).ifPresent(report::problem);
     member.otherRings().forEach(report::problem);
     ArcRisks.report(replication.records().arcs(), ring.self().id(), replicas, report);
+    member.claim().filter(any -> !isOutnumbered()).ifPresent(report::problem);
     lostRedundancy(member).forEach(report::warning);
     SpaceHealth.warning(space).ifPresent(report::warning);
     if (replication.stats().restoring() > 0) {

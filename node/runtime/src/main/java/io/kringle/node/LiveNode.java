@@ -415,7 +415,13 @@ public final class LiveNode implements Kringle {
   private void release(@Nullable Throwable failure) {
     leaving.interrupted("the node stopped before it had left the ring");
     meters.endExport();
-    stopFrontends()
+    CompletionStage<Void> quiet = CompletableFuture.completedFuture(null);
+    if (failure != null) {
+      features.forEach(FeatureRuntime::failed);
+      quiet = runIgnoringFailure("waiting for handlers", this::quiesce);
+    }
+    quiet
+        .thenCompose(done -> stopFrontends())
         .thenCompose(closed -> platform.release())
         .whenComplete(
             (ended, ignored) -> {

@@ -338,6 +338,11 @@ public final class NodeStack implements ProtocolStack {
   }
 
   @Override
+  public void claimed(Endpoint member, String reason) {
+    ring.claimed(member, reason);
+  }
+
+  @Override
   public void contactIsSelf(Endpoint endpoint) {
     ring.contactIsSelf(endpoint);
   }

@@ -5,6 +5,7 @@ import io.kringle.ring.Failure;
 import io.kringle.ring.Id;
 import io.kringle.ring.Invariant;
 import io.kringle.ring.LeafSet;
+import io.kringle.ring.OtherRing;
 import io.kringle.ring.Peer;
 import io.kringle.ring.Periodic;
 import io.kringle.ring.Result;
@@ -65,6 +66,9 @@ public final class ClientRing implements Membership {
 
   /** The latest report: the contact that made it, and its leaves. */
   private List<Peer> reported = List.of();
+
+  /** Present from the first failed attempt to find the ring until one of its members responds. */
+  private Optional<RingReplacement> outage = Optional.empty();
 
   private long digest;
   private Consumer<Result<Id>> done = result -> {};
@@ -237,12 +241,16 @@ public final class ClientRing implements Membership {
       return;
     }
     if (message instanceof LeavesReply reply
-        && reply.ringId().equals(ringId.orElse(reply.ringId()))) {
+        && !reply.ringId().equals(ringId.orElse(reply.ringId()))) {
+      died(from);
+      otherRing(from.endpoint(), new OtherRing(reply.ringId(), false), "it is in another ring");
+    } else if (message instanceof LeavesReply reply) {
+      outage = Optional.empty();
       endProbe(from);
       heard(from);
       onLeaves(from, reply);
     } else if (message instanceof RingMessage.JoinRefused refused) {
-      contactFailed(from.endpoint(), refused.reason());
+      search.ifPresent(running -> running.refused(from.endpoint(), refused.reason()));
       died(from);
     }
   }
@@ -334,6 +342,45 @@ public final class ClientRing implements Membership {
   @Override
   public void contactFailed(Endpoint endpoint, String reason) {
     search.ifPresent(running -> running.refused(endpoint, reason));
+    judge(evidence -> evidence.silent(endpoint));
+  }
+
+  @Override
+  public void otherRing(Endpoint endpoint, OtherRing ring, String reason) {
+    search.ifPresent(running -> running.refused(endpoint, reason));
+    judge(evidence -> evidence.foreign(endpoint));
+  }
+
+  /** Adds evidence while the client has lost its ring, and ends the client if it is replaced. */
+  private void judge(Consumer<RingReplacement> news) {
+    if (!isRunning || contact.isPresent() || ringId.isEmpty()) {
+      return;
+    }
+    RingReplacement evidence =
+        outage.orElseGet(() -> new RingReplacement(world, seeds, lastKnownMembers()));
+    outage = Optional.of(evidence);
+    news.accept(evidence);
+    if (evidence.isCertain()) {
+      String reason =
+          "the ring %s of this client has been replaced: none of its members responds, and another ring responds at %s; restart the client to join that ring"
+              .formatted(ringId.get(), evidence.foreign());
+      each(listener -> listener.ringReplaced(reason));
+      stop(Failure.Kind.REFUSED, reason);
+    }
+  }
+
+  /** Returns the latest report, or after a restart the peers that were not known to be dead. */
+  private List<Endpoint> lastKnownMembers() {
+    List<RememberedPeers.Remembered> all = remembered.snapshot();
+    boolean isAnyAlive = all.stream().anyMatch(each -> each.failures() == 0);
+    Stream<Peer> known =
+        reported.isEmpty()
+            ? all.stream()
+                .filter(each -> each.failures() == 0 || !isAnyAlive)
+                .limit(config.leafSetSize())
+                .map(RememberedPeers.Remembered::peer)
+            : reported.stream();
+    return known.map(Peer::endpoint).filter(Endpoint::isDialable).toList();
   }
 
   /** A permanent refusal by a seed is a configuration error, and ends the join. */

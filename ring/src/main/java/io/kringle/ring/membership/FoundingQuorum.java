@@ -9,11 +9,15 @@ import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 
 /**
  * Decides which node creates the ring when several start with the same seed nodes and find none.
  * The seed with the lowest id does, once enough seeds are waiting. The others join it.
+ *
+ * <p>No node creates a ring in its first {@link #WAIT_FOR_MEMBERS}, nor after a member of an
+ * existing ring has probed it: the node may have been in that ring before it lost its data.
  *
  * <p>A seed counts as waiting if it has said so recently. Two nodes both create a ring only if they
  * do not see each other, or one was counted late. Both rings are then empty, and one is abandoned
@@ -26,6 +30,9 @@ final class FoundingQuorum {
   /** The maximum age of a response that counts; longer than any pause between two requests. */
   static final Duration MAX_AGE = Duration.ofSeconds(5);
 
+  /** The time in which the members of an existing ring can respond or call. */
+  static final Duration WAIT_FOR_MEMBERS = Duration.ofMillis(1_500);
+
   private static final int MAX_NON_SEEDS = 8;
 
   private final Peer self;
@@ -36,6 +43,9 @@ final class FoundingQuorum {
 
   /** The addresses of waiting nodes that are not seeds, for diagnostics. */
   private final Set<Endpoint> nonSeeds = new LinkedHashSet<>();
+
+  private boolean hasWaited;
+  private Optional<Endpoint> member = Optional.empty();
 
   private record Waiting(Peer peer, long heardAt) {}
 
@@ -54,6 +64,15 @@ final class FoundingQuorum {
     return expected;
   }
 
+  void waited() {
+    hasWaited = true;
+  }
+
+  /** Notes a member of an existing ring. */
+  void probedBy(Endpoint existing) {
+    member = Optional.of(existing);
+  }
+
   void heard(Peer peer, long now) {
     if (!seeds.contains(peer.endpoint())) {
       addNonSeed(peer.endpoint());
@@ -70,7 +89,9 @@ final class FoundingQuorum {
 
   boolean isDue(long now) {
     waiting.values().removeIf(other -> now - other.heardAt() > MAX_AGE.toNanos());
-    return seeds.contains(self.endpoint())
+    return hasWaited
+        && member.isEmpty()
+        && seeds.contains(self.endpoint())
         && waiting.size() + 1 >= expected
         && waiting.values().stream().allMatch(other -> self.id().compareTo(other.peer().id()) < 0);
   }
@@ -81,6 +102,9 @@ final class FoundingQuorum {
    * both.
    */
   String progress() {
+    if (member.isPresent()) {
+      return "the ring of " + member.get() + " expects a member at this address";
+    }
     Set<Endpoint> present = new LinkedHashSet<>(waiting.keySet());
     Set<Endpoint> others = new LinkedHashSet<>(nonSeeds);
     (seeds.contains(self.endpoint()) ? present : others).add(self.endpoint());

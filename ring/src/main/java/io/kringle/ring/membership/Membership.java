@@ -45,6 +45,8 @@ public interface Membership extends RingView {
     contactRefused(endpoint, reason);
   }
 
+  default void claimed(Endpoint member, String reason) {}
+
   default void contactIsSelf(Endpoint endpoint) {
     contactFailed(endpoint, "that is this node");
   }

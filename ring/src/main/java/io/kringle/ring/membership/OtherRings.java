@@ -8,18 +8,25 @@ import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 /**
  * Tracks the seed nodes that belong to another ring, a sign that one deployment has split into two.
- * A seed is dropped when it appears in this ring, or after an hour without news.
+ * A seed is dropped when it appears in this ring, or after an hour without news. Also tracks the
+ * claims of other rings to this node's address.
  *
  * <p>Invariant: at most one entry per seed.
  */
 final class OtherRings implements RingListener {
   private static final Duration REMEMBERED = Duration.ofHours(1);
 
+  /** A ring that misses a member looks for it several times within this period. */
+  private static final Duration CLAIM_LASTS = Duration.ofMinutes(2);
+
   private final World world;
   private final Map<Endpoint, Seen> seen = new LinkedHashMap<>();
+
+  private Optional<Seen> claim = Optional.empty();
 
   private record Seen(String reason, long at) {}
 
@@ -29,6 +36,17 @@ final class OtherRings implements RingListener {
 
   void saw(Endpoint seed, String reason) {
     seen.put(seed, new Seen(reason, world.now()));
+  }
+
+  void claimedBy(Endpoint member, String reason) {
+    String line =
+        "%s, a member of another ring, expects its ring at this node's address (%s): stop one of the two rings, or correct that member's seeds; to move this node to the other ring, start it without its data"
+            .formatted(member, reason);
+    claim = Optional.of(new Seen(line, world.now()));
+  }
+
+  Optional<String> claim() {
+    return claim.filter(last -> world.now() - last.at() < CLAIM_LASTS.toNanos()).map(Seen::reason);
   }
 
   @Override

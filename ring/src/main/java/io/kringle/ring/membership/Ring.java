@@ -32,6 +32,7 @@ public final class Ring implements Membership {
   private final JoinHandler joinHandler;
   private final GapSearch gapSearch;
   private final PartitionSearch partitionSearch;
+  private final SeedWatch seedWatch;
   private final RingMembership membership;
   private final LeafUpdater updater;
   private final OtherRings otherRings;
@@ -75,6 +76,8 @@ public final class Ring implements Membership {
     partitionSearch = new PartitionSearch(world, config, request, leafSet, remembered);
     ReturnAnnouncer returnAnnouncer =
         new ReturnAnnouncer(world, config, traffic, leafSet, this::probe);
+    seedWatch = new SeedWatch(world, leafSet, remembered, this::probe);
+    leafSet.listen(seedWatch);
     membership =
         new RingMembership(
             world,
@@ -87,7 +90,14 @@ public final class Ring implements Membership {
             gossip,
             joinHandler,
             new RingMaintenance(
-                world, detector, gossip, gapSearch, partitionSearch, remembered, returnAnnouncer),
+                world,
+                detector,
+                gossip,
+                gapSearch,
+                partitionSearch,
+                remembered,
+                returnAnnouncer,
+                seedWatch),
             reporter);
     otherRings = new OtherRings(world);
     leafSet.listen(otherRings);
@@ -139,7 +149,7 @@ public final class Ring implements Membership {
   /**
    * Joins a ring for the first time, or creates it with other nodes that have the same seeds. If no
    * ring exists, the seeds wait until enough of them are up, and the one with the lowest id creates
-   * it.
+   * it. That takes at least 1.5 s, in which the members of an existing ring can call.
    *
    * @param newRingId the ring id if this node creates the ring
    * @param seeds this node creates a ring only if its own address is among them
@@ -335,16 +345,25 @@ public final class Ring implements Membership {
     refused(endpoint, Optional.of(ring), reason);
   }
 
-  private void searchFailed(Endpoint endpoint) {
+  @Override
+  public void claimed(Endpoint member, String reason) {
     if (isActive()) {
+      otherRings.claimedBy(member, reason);
+      leafSet.each(listener -> listener.claimed(member, reason));
+    }
+  }
+
+  private void searchFailed(Endpoint endpoint) {
+    if (isActive() && !seedWatch.isProbing(endpoint)) {
       partitionSearch.failed(endpoint);
     }
   }
 
   private void refused(Endpoint endpoint, Optional<OtherRing> ring, String reason) {
-    if (membership.contactRefused(endpoint, reason)) {
+    if (membership.contactRefused(endpoint, ring.isPresent(), reason)) {
       return;
     }
+    seedWatch.answered(endpoint);
     contactFailed(endpoint, reason);
     if (membership.isSeed(endpoint)) {
       otherRings.saw(endpoint, reason);
@@ -365,6 +384,11 @@ public final class Ring implements Membership {
   /** Describes each seed that belongs to another ring, in one line. */
   public List<String> otherRings() {
     return otherRings.lines();
+  }
+
+  /** Describes the latest claim of another ring to this node's address, if it is recent. */
+  public Optional<String> claim() {
+    return otherRings.claim();
   }
 
   /**

@@ -19,6 +19,7 @@ final class RingMaintenance {
   private final PartitionSearch partitionSearch;
   private final RememberedPeers remembered;
   private final ReturnAnnouncer returnAnnouncer;
+  private final SeedWatch seedWatch;
   private final List<Timer> timers = new ArrayList<>();
 
   RingMaintenance(
@@ -28,7 +29,9 @@ final class RingMaintenance {
       GapSearch gapSearch,
       PartitionSearch partitionSearch,
       RememberedPeers remembered,
-      ReturnAnnouncer returnAnnouncer) {
+      ReturnAnnouncer returnAnnouncer,
+      SeedWatch seedWatch) {
+    this.seedWatch = seedWatch;
     this.world = world;
     this.detector = detector;
     this.gossip = gossip;
@@ -38,11 +41,12 @@ final class RingMaintenance {
     this.returnAnnouncer = returnAnnouncer;
   }
 
-  void start(List<Endpoint> seeds) {
+  void start(List<Endpoint> seeds, List<Endpoint> contactPoints) {
     timers.add(detector.start());
     timers.add(Periodic.every(world, () -> HOUR, remembered::anHourPassed));
     gapSearch.start();
-    partitionSearch.start(seeds);
+    partitionSearch.start(contactPoints);
+    seedWatch.start(seeds);
     returnAnnouncer.start();
   }
 
@@ -52,6 +56,7 @@ final class RingMaintenance {
     gossip.stop();
     gapSearch.stop();
     partitionSearch.stop();
+    seedWatch.stop();
     returnAnnouncer.stop();
   }
 }

@@ -83,7 +83,7 @@ final class RingMembership {
 
   private List<Endpoint> seeds = List.of();
 
-  /** The seeds that have refused this node's join permanently. */
+  /** The contact points that have refused this node's join permanently. */
   private final Set<Endpoint> refusing = new LinkedHashSet<>();
 
   private Optional<JoinSearch> joining = Optional.empty();
@@ -146,10 +146,20 @@ final class RingMembership {
 
   void found(Id newRingId, List<Endpoint> seeds, int expected, Consumer<Result<Id>> done) {
     this.seeds = List.copyOf(seeds);
-    founding = Optional.of(new FoundingQuorum(self, seeds, expected, newRingId));
+    FoundingQuorum quorum = new FoundingQuorum(self, seeds, expected, newRingId);
+    founding = Optional.of(quorum);
     seek(EXPECTING, contactPoints(seeds), done);
-    timers.add(world.after(config.joinTimeout(), this::joinTimedOut));
-    foundIfDue();
+    Runnable waited =
+        () -> {
+          quorum.waited();
+          timers.add(world.after(config.joinTimeout(), this::joinTimedOut));
+          foundIfDue();
+        };
+    if (idRequest.isPresent()) {
+      waited.run();
+    } else {
+      timers.add(world.after(FoundingQuorum.WAIT_FOR_MEMBERS, waited));
+    }
   }
 
   void requestId(List<Endpoint> seeds, int expected, Consumer<Result<Id>> done) {
@@ -274,7 +284,7 @@ final class RingMembership {
   private void activate(List<Endpoint> contactPoints) {
     stopTimers();
     state = State.ACTIVE;
-    maintenance.start(contactPoints);
+    maintenance.start(seeds, contactPoints);
     leafSet.each(RingListener::joined);
     ringId.ifPresent(
         id -> {
@@ -304,7 +314,15 @@ final class RingMembership {
     } else if (message instanceof RingMessage.JoinRefused refused) {
       refused(from, refused);
     } else if (message instanceof RingMessage.Probe probe && probe.active()) {
-      joining.ifPresent(search -> search.ask(from));
+      probedBy(from);
+    }
+  }
+
+  /** Asks a member for the way in. In a public ring, any node could capture a founder so. */
+  private void probedBy(Peer member) {
+    if (founding.isEmpty() || isOneNodeEnough()) {
+      founding.ifPresent(quorum -> quorum.probedBy(member.endpoint()));
+      joining.ifPresent(search -> search.ask(member));
     }
   }
 
@@ -450,13 +468,16 @@ final class RingMembership {
 
   /**
    * Handles a permanent refusal; returns whether it ended the join. A seed's refusal does, except
-   * that a node that rejoins, or joins a public ring, continues while other seeds remain.
+   * that a node that rejoins, or joins a public ring, continues while other seeds remain. If the
+   * seeds are in another ring, its own may live on in its remembered peers.
    */
-  boolean contactRefused(Endpoint endpoint, String reason) {
+  boolean contactRefused(Endpoint endpoint, boolean isOtherRing, String reason) {
+    List<Endpoint> deciding =
+        isOtherRing && ringId.isPresent() ? knownContactPoints() : contactPoints(seeds);
     boolean ends = false;
-    if (state == State.SEEKING && seeds.contains(endpoint)) {
+    if (state == State.SEEKING && !seeds.isEmpty() && deciding.contains(endpoint)) {
       refusing.add(endpoint);
-      ends = ringId.isEmpty() && isOneNodeEnough() || refusing.containsAll(contactPoints(seeds));
+      ends = ringId.isEmpty() && isOneNodeEnough() || refusing.containsAll(deciding);
     }
     if (ends) {
       giveUp(

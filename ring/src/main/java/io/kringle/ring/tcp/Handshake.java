@@ -40,6 +40,12 @@ final class Handshake {
    */
   static final long KEEPS_ALIVE = 8;
 
+  /**
+   * A feature bit: the dialling node is a member of an established ring, and expects that ring at
+   * the dialled address.
+   */
+  static final long CLAIMS_ADDRESS = 16;
+
   private static final int MAGIC = 0x4b524e47; // KRNG
   private static final int HEADER = 7;
   private static final int HELLO = 1;

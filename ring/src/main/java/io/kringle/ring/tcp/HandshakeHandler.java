@@ -20,7 +20,8 @@ import org.slf4j.LoggerFactory;
  * instead, with a reason.
  *
  * <p>Invariant: a failed handshake can stop a node, or make it leave its ring, only if the node
- * dialled the connection and, with TLS, the peer is an authenticated member ({@link #fail}).
+ * dialled the connection and, with TLS, the peer is an authenticated member ({@link #fail}). The
+ * one exception is the claim of an authenticated member ({@link #isClaim}).
  */
 // Justification: a failed write or close closes the channel, and the close is handled.
 @SuppressWarnings("FutureReturnValueIgnored")
@@ -156,6 +157,9 @@ final class HandshakeHandler {
         throw new HandshakeException("a different node answers at this address: " + hello.id());
       }
     } catch (HandshakeException refused) {
+      if (refused.ring().isPresent() && isClaim(hello)) {
+        context.inbound().claimed(hello.advertised(), reason(refused));
+      }
       refuse(new Refusal(refused.isPermanent(), refused.ring(), reason(refused)));
       return;
     }
@@ -164,6 +168,16 @@ final class HandshakeHandler {
     } else {
       open(hello);
     }
+  }
+
+  /** Any program can authenticate in a public ring, so no claim counts there. */
+  private boolean isClaim(Hello hello) {
+    Mode mode = context.authenticator().mode();
+    return (hello.features() & Handshake.CLAIMS_ADDRESS) != 0
+        && !connection.isDialled()
+        && hello.advertised().isDialable()
+        && !proof.isClient()
+        && (mode == Mode.OPEN || (mode != Mode.PUBLIC && proof.provenId().isPresent()));
   }
 
   /** Accepts the peer after its verification. */

@@ -39,8 +39,17 @@ record TransportContext(
   static final String NOT_MEANT = "this is node ";
 
   Hello hello(int dial, Optional<Id> wanted) {
-    boolean isNewcomer = wanted.isEmpty() && ring.isJoining() && self.endpoint().isDialable();
-    return greeting(false, dial, wanted, isNewcomer ? Handshake.WANTS_DIAL_BACK : 0);
+    return greeting(false, dial, wanted, wanted.isEmpty() ? featuresOfContact() : 0);
+  }
+
+  /** A member dials a bare address only to look for its ring: at a seed, or a remembered peer. */
+  private long featuresOfContact() {
+    if (!self.endpoint().isDialable()) {
+      return 0;
+    } else if (ring.isJoining()) {
+      return Handshake.WANTS_DIAL_BACK;
+    }
+    return ring.isProvisional() ? 0 : Handshake.CLAIMS_ADDRESS;
   }
 
   Hello answer(int dials) {

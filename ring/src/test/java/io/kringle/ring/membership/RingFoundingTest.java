@@ -21,6 +21,7 @@ class RingFoundingTest extends OneNode {
 
   private void found(int expected, Endpoint... seeds) {
     ring.found(RING_ID, List.of(seeds), expected, outcomes::add);
+    world.pass(FoundingQuorum.WAIT_FOR_MEMBERS);
   }
 
   @Test
@@ -66,9 +67,20 @@ class RingFoundingTest extends OneNode {
   }
 
   @Test
-  void oneThatExpectsOnlyItselfStartsAtOnce() {
+  void oneThatExpectsOnlyItselfNeedsNoResponse() {
     found(1, SELF.endpoint());
     assertThat(ring.isActive()).isTrue();
+  }
+
+  @Test
+  void aFounderThatAMemberProbesAsksForTheWayInAndStartsNoRing() {
+    ring.found(RING_ID, List.of(SELF.endpoint()), 1, outcomes::add);
+    world.pass(Duration.ofSeconds(1));
+    ring.received(FAR, new RingMessage.Probe(true, List.of(), ""));
+    assertThat(world.take(FAR, JoinRequest.class)).hasSize(1);
+
+    world.pass(Duration.ofMinutes(1));
+    assertThat(outcomes).singleElement().asString().contains("expects a member at this address");
   }
 
   @Test

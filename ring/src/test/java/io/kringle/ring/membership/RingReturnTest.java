@@ -61,6 +61,32 @@ class RingReturnTest extends OneNode {
   }
 
   @Test
+  void aSeedOfAnotherRingEndsNothingWhileARememberedPeerMayLive() {
+    RememberedPeers memory = new RememberedPeers();
+    memory.reached(NEAR);
+    Ring returning = new Ring(world, RingConfig.DEFAULT, SELF, memory);
+    returning.resume(RING_ID, List.of(FAR.endpoint()), outcomes::add);
+
+    returning.otherRing(FAR.endpoint(), new OtherRing(Id.MAX, false), "ring id mismatch");
+
+    assertThat(outcomes).isEmpty();
+  }
+
+  @Test
+  void aSeedThatHasLeftIsProbedUntilANodeRespondsAtItsAddress() {
+    ring.create(RING_ID, List.of(FAR.endpoint()));
+    ring.received(FAR, new ProbeReply(true, List.of(SELF), ""));
+    ring.received(FAR, new RingMessage.Leaving(List.of(), true));
+    forget(FAR);
+    world.pass(FoundingQuorum.WAIT_FOR_MEMBERS);
+    assertThat(world.take(FAR, Probe.class)).hasSizeGreaterThan(1);
+
+    ring.contactRefused(FAR.endpoint(), "no certificate");
+    world.pass(FoundingQuorum.WAIT_FOR_MEMBERS);
+    assertThat(world.take(FAR, Probe.class)).isEmpty();
+  }
+
+  @Test
   void aStrangerWhereARememberedPeerWasEndsNothing() {
     ring.resume(RING_ID, List.of(FAR.endpoint()), outcomes::add);
 

@@ -1,8 +1,8 @@
 package io.kringle.testing;
 
+import io.kringle.node.entry.RingMemory;
 import io.kringle.node.files.Identity;
 import io.kringle.ring.Id;
-import io.kringle.ring.membership.RememberedPeers;
 import io.kringle.storage.SimulatedDisk;
 import java.util.Optional;
 import java.util.random.RandomGenerator;
@@ -12,7 +12,8 @@ final class SimulatedDirectory {
   private final RandomGenerator random;
   private final SimulatedDisk records = new SimulatedDisk();
   private Identity identity;
-  private RememberedPeers peers = new RememberedPeers();
+  private RingMemory memory = RingMemory.blank();
+  private boolean wasInRing;
 
   /** Creates an empty directory. {@code random} draws incarnations, and what survives a crash. */
   public SimulatedDirectory(Id id, RandomGenerator random) {
@@ -41,25 +42,30 @@ final class SimulatedDirectory {
   /** Deletes everything. The node starts again with the given id. */
   void replace(Id id) {
     records.lose();
-    peers = new RememberedPeers();
+    memory = RingMemory.blank();
     identity = new Identity(id, random.nextLong(), Optional.empty());
   }
 
   /** Deletes the records, and changes the id. The node remembers its ring and its peers. */
   void move(Id target) {
     records.lose();
-    identity = new Identity(target, random.nextLong(), identity.ringId());
+    identity = new Identity(target, random.nextLong(), Optional.empty());
   }
 
   Identity identity() {
     return identity;
   }
 
-  RememberedPeers peers() {
-    return peers;
+  RingMemory memory() {
+    return memory;
   }
 
-  void joinedRing(Id ring) {
-    identity = identity.inRing(ring);
+  void joinedRing() {
+    wasInRing = true;
+  }
+
+  /** Returns whether a ring may know the node's address, whatever has happened to its disk. */
+  boolean wasInRing() {
+    return wasInRing;
   }
 }

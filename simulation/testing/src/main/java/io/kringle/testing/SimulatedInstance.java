@@ -6,6 +6,7 @@ import io.kringle.node.LiveNode;
 import io.kringle.node.NodeStack;
 import io.kringle.node.config.NodeConfig;
 import io.kringle.node.config.StackConfig;
+import io.kringle.node.entry.RingEntry;
 import io.kringle.node.files.Identity;
 import io.kringle.node.spi.Mailbox;
 import io.kringle.node.spi.NodeFuture;
@@ -24,11 +25,11 @@ import io.kringle.testkit.SimulatedNode;
 import io.kringle.testkit.Simulation;
 import java.time.Duration;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.UnaryOperator;
 
 /**
  * A running instance of a simulated node, from its start to its crash or stop. After a crash its
@@ -93,7 +94,12 @@ final class SimulatedInstance {
                   self.isClient() ? new NoStorage() : directory.records().open(world);
               NodeStack stack =
                   new NodeStack(
-                      world, codec, self, StackConfig.of(config), records, directory.peers());
+                      world,
+                      codec,
+                      self,
+                      StackConfig.of(config),
+                      records,
+                      directory.memory().peers());
               assembled.complete(started -> new Parts(started, world, records, stack));
               return log.watching(stack);
             });
@@ -108,7 +114,7 @@ final class SimulatedInstance {
     simulation.kill(before);
     between.run();
     if (directory.id().equals(before) && !config.persistsRecords()) {
-      directory.lose();
+      directory.move(before);
     }
     simulation.rename(before, directory.id());
     parts = boot();
@@ -166,20 +172,15 @@ final class SimulatedInstance {
     return step -> current.world().after(Duration.ZERO, () -> step.run(current.stack()));
   }
 
-  /** Joins the ring in the directory, or else that of the seeds, or else creates one. */
+  /** Founds, joins or resumes a ring, as a real node does. */
   void enter(Consumer<Result<Id>> done) {
-    Optional<Id> known = directory.identity().ringId();
-    if (known.isPresent()) {
-      parts.stack().resume(known.get(), seeds, done);
-    } else if (seeds.isEmpty()) {
-      parts.stack().create(Id.random(parts.world().random()), seeds, done);
-    } else {
-      parts.stack().join(seeds, done);
-    }
+    new RingEntry(
+            config, seeds, directory.memory(), config.persistsRecords(), !directory.wasInRing())
+        .enter(parts.stack(), UnaryOperator.identity(), done);
   }
 
-  void entered(Id ring) {
-    directory.joinedRing(ring);
+  void entered() {
+    directory.joinedRing();
   }
 
   /** Deletes the directory: the node starts as a new member next. */

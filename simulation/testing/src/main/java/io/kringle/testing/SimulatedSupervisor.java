@@ -1,5 +1,6 @@
 package io.kringle.testing;
 
+import io.kringle.KringleException;
 import io.kringle.node.Supervisor;
 import io.kringle.node.spi.ApiFailures;
 import io.kringle.node.spi.CallQueue;
@@ -8,6 +9,7 @@ import io.kringle.node.spi.ProtocolStack;
 import io.kringle.ring.Id;
 import io.kringle.ring.Peer;
 import io.kringle.ring.Result;
+import io.kringle.ring.RingListener;
 import io.kringle.ring.Timer;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
@@ -82,6 +84,18 @@ final class SimulatedSupervisor implements Supervisor {
                 });
   }
 
+  /** Ends a client whose ring has been replaced. Its next start joins the new ring. */
+  private final class ReplacementListener implements RingListener {
+    @Override
+    public void ringReplaced(String reason) {
+      instance.inStep(
+          stack -> {
+            instance.directory().memory().forget();
+            giveUp(new KringleException(KringleException.Kind.CLOSED, reason));
+          });
+    }
+  }
+
   private void giveUp(Throwable failure) {
     stopping = true;
     calls.close();
@@ -92,7 +106,8 @@ final class SimulatedSupervisor implements Supervisor {
   private void entered(Result<Id> result, CompletableFuture<Id> joined) {
     if (result instanceof Result.Ok<Id> ok) {
       member = true;
-      instance.entered(ok.value());
+      instance.entered();
+      instance.ring().listen(new ReplacementListener());
       joined.complete(ok.value());
     } else if (result instanceof Result.Failed<Id> failed) {
       joined.completeExceptionally(ApiFailures.cannotStart(failed.failure().message()));

@@ -34,6 +34,7 @@ import org.slf4j.LoggerFactory;
  *   <li>{@code node.crt}: the certificate with which a ring has admitted the node
  *   <li>{@code trusted.crt}: further ring keys that the node trusts during a rotation
  *   <li>{@code revoked.txt}: see {@link RevocationFile}
+ *   <li>{@code left.txt}: see {@link LeftMarker}
  *   <li>{@code move.txt}: see {@link MoveFile}
  *   <li>{@code peers.json}: see {@link PeersFile}
  *   <li>{@code endpoint.txt}: the address of the node when it was last in its ring
@@ -94,14 +95,9 @@ public final class DataDirectory implements AutoCloseable {
         file.write(identity, false);
       }
       DataDirectory opened = new DataDirectory(path, lock, identity);
-      if (Files.exists(opened.left())) {
-        LOG.info(
-            "the node with the data directory {} had left its ring permanently, so it starts as a"
-                + " new node",
-            path);
-        if (!opened.hasJoinedRing()) {
-          wanted.ifPresent(opened::assignId);
-        }
+      if (Files.exists(opened.endpoint()) && !opened.hasJoinedRing()) {
+        // The node has left its ring, so no other node counts on its id.
+        wanted.ifPresent(opened::assignId);
       }
       requireSameId(path, opened.identity, wanted);
       return opened;
@@ -289,7 +285,6 @@ public final class DataDirectory implements AutoCloseable {
       Identity changed = identity.inRing(ringId);
       new IdentityFile(path).write(changed, false);
       identity = changed;
-      delete(left());
     }
   }
 
@@ -302,23 +297,26 @@ public final class DataDirectory implements AutoCloseable {
   }
 
   /**
-   * Records that the node has left its ring permanently. It next starts as a new member without
-   * records and peers, and logs that.
+   * Records that the node has left its ring permanently, and deletes its records and peers.
+   *
+   * @param staysAway whether {@link #refuseIfLeft} refuses further starts
    */
-  public void leftForGood(long newIncarnation) {
+  public void leftForGood(long newIncarnation, boolean staysAway) {
+    if (staysAway) {
+      new LeftMarker(path).write();
+    }
     Identity changed = new Identity(identity.id(), newIncarnation, Optional.empty());
     IdentityFile file = new IdentityFile(path);
     file.write(changed, true);
     identity = changed;
     delete(records());
     delete(peers());
-    try {
-      AtomicFile.write(left(), "This node has left its ring permanently.\n".getBytes(UTF_8));
-    } catch (IOException unwritable) {
-      throw ApiFailures.cannotStart(
-          "cannot write to " + path + ": " + reason(unwritable), unwritable);
-    }
     file.write(changed, false);
+  }
+
+  /** Throws if the node has left its ring, and the operator has not allowed its return. */
+  public void refuseIfLeft() {
+    new LeftMarker(path).refuseIfPresent();
   }
 
   /** Gives a node without replicas another id. It keeps its ring and its peers. */
@@ -327,10 +325,6 @@ public final class DataDirectory implements AutoCloseable {
     move.write(target, certificate);
     move.finish(random);
     identity = new IdentityFile(path).read();
-  }
-
-  private Path left() {
-    return path.resolve("left.txt");
   }
 
   /**

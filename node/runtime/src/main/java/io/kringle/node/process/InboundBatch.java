@@ -66,6 +66,11 @@ final class InboundBatch implements Inbound {
   }
 
   @Override
+  public void claimed(Endpoint member, String reason) {
+    add(stack -> stack.claimed(member, reason));
+  }
+
+  @Override
   public void contactIsSelf(Endpoint endpoint) {
     add(stack -> stack.contactIsSelf(endpoint));
   }

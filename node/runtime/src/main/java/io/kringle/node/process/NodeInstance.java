@@ -27,6 +27,9 @@ interface NodeInstance {
   /** Completes when the node has abandoned its provisional ring for that of a seed. */
   CompletionStage<Void> ringAbandoned();
 
+  /** Completes, with the reason, when another ring has taken the place of this client's ring. */
+  CompletionStage<String> ringReplaced();
+
   /** Completes, with the reason, when the node must restart as a new member without records. */
   CompletionStage<String> outdated();
 
@@ -38,7 +41,7 @@ interface NodeInstance {
   /** Moves damaged records aside if other nodes have them all, and returns whether it did. */
   boolean giveUpDamaged(String reason);
 
-  /** Deletes the stored id of the ring. Only after {@link #close}. */
+  /** Forgets the ring and its peers. Only after {@link #close}. */
   void forgetRing();
 
   /**
@@ -65,7 +68,7 @@ interface NodeInstance {
 
     /**
      * Prepares another id or role for a node that could not join because the ring has assigned it
-     * an id, or cannot dial it. Returns whether the start should be repeated.
+     * an id, cannot dial it, or has been replaced. Returns whether the start should be repeated.
      */
     default boolean fallBack(KringleException failure) {
       return false;

@@ -1,18 +1,18 @@
 package io.kringle.node.process;
 
 import akka.actor.typed.ActorRef;
-import io.kringle.KringleException;
 import io.kringle.node.NodeStack;
 import io.kringle.node.Schemas;
 import io.kringle.node.config.NodeConfig;
 import io.kringle.node.config.StackConfig;
+import io.kringle.node.entry.RingEntry;
+import io.kringle.node.entry.RingMemory;
 import io.kringle.node.files.DataDirectory;
 import io.kringle.node.files.Identity;
 import io.kringle.node.files.NodeSecurity;
 import io.kringle.node.files.PeersFile;
 import io.kringle.node.spi.ApiFailures;
 import io.kringle.node.spi.Mailbox;
-import io.kringle.node.spi.ProtocolStack;
 import io.kringle.node.spi.Step;
 import io.kringle.replication.ArcStorage;
 import io.kringle.ring.Endpoint;
@@ -42,7 +42,6 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
-import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -69,7 +68,9 @@ final class ProcessNode implements NodeInstance {
   private final Optional<Endpoint> endpointBefore;
   private final Executor disk;
   private final Consumer<Throwable> broken;
-  final RememberedPeers remembered;
+  private final RingMemory memory;
+  private final RingEntry entry;
+  private final RememberedPeers remembered;
   private final KryoCodec codec = new KryoCodec(Schemas.all());
   private final CompletableFuture<ActorRef<Step>> node = new CompletableFuture<>();
   private final StorageOpener opener;
@@ -78,8 +79,8 @@ final class ProcessNode implements NodeInstance {
   private final TcpTransport transport;
   private final CompletableFuture<Void> ringAbandoned = new CompletableFuture<>();
   private final CompletableFuture<String> outdated = new CompletableFuture<>();
+  private final CompletableFuture<String> ringReplaced = new CompletableFuture<>();
   private final List<ScheduledFuture<?>> periodicTasks;
-  private Optional<Id> ringId;
   private @Nullable NodeStack stack;
   private @Nullable ProvisionalRing choice;
 
@@ -104,7 +105,7 @@ final class ProcessNode implements NodeInstance {
       IdAssignment assignment,
       NodeRuntime runtime,
       Optional<DataDirectory> data,
-      RememberedPeers withoutData,
+      RingMemory memory,
       Executor disk,
       Consumer<Throwable> broken) {
     this.config = config;
@@ -115,10 +116,13 @@ final class ProcessNode implements NodeInstance {
     this.disk = disk;
     this.broken = broken;
     config.advertise().ifPresent(ProcessNode::requireKnownHost);
-    ringId = identity.ringId();
+    this.memory = memory;
+    boolean keepsRecords =
+        config.persistsRecords() || data.filter(DataDirectory::holdsRecords).isPresent();
+    entry =
+        new RingEntry(config, config.seeds(), memory, keepsRecords, config.listen().port() == 0);
     peersFile = data.map(directory -> new PeersFile(directory.peers()));
-    remembered = peersFile.map(PeersFile::load).orElse(withoutData);
-    savedPeers = remembered.version();
+    remembered = memory.peers();
     endpointBefore = data.flatMap(DataDirectory::endpointBefore);
     opener = new StorageOpener(config, codec, remembered);
     storage = opener.open(data, this::inStep);
@@ -226,7 +230,8 @@ final class ProcessNode implements NodeInstance {
                           world, codec, bound.self(), layers(bound.self()), storage, remembered);
                   made.addMetricsSource(metrics -> TransportMetrics.add(bound.stats(), metrics));
                   new HostMonitor(storage, security, runtime).attach(made);
-                  ProvisionalRing choosing = new ProvisionalRing(made, config, this::retire);
+                  ProvisionalRing choosing =
+                      new ProvisionalRing(made, config, memory, this::retire);
                   made.ring().listen(choosing);
                   made.ring().listen(new PeerRecorder(bound));
                   choice = choosing;
@@ -242,9 +247,9 @@ final class ProcessNode implements NodeInstance {
     return bound;
   }
 
-  Optional<Id> ringIdNow() {
+  private Optional<Id> ringIdNow() {
     NodeStack present = stack;
-    return present == null ? ringId : present.ringId().or(() -> ringId);
+    return present == null ? entry.resumed() : present.ringId().or(entry::resumed);
   }
 
   private void retire() {
@@ -292,37 +297,11 @@ final class ProcessNode implements NodeInstance {
 
   @Override
   public CompletionStage<Id> enter() {
-    Optional<Id> known = isAloneWithoutMemory() ? Optional.empty() : ringId;
-    CompletionStage<Id> entered;
-    if (known.isPresent()) {
-      checkPreviousAddress();
-      entered = ask((target, done) -> target.resume(known.get(), config.seeds(), done));
-    } else if (config.seeds().isEmpty()) {
-      entered = create();
-    } else if (config.expect() > 0) {
-      Id fresh = Id.random(new SecureRandom());
-      entered =
-          ask(
-              assignment.before(
-                  (target, done) -> target.found(fresh, config.seeds(), config.expect(), done)));
-    } else {
-      entered = ask(assignment.before((target, done) -> target.join(config.seeds(), done)));
-      entered =
-          config.mayStartRing() && !self().isClient()
-              ? entered.handle(this::orCreate).thenCompose(Function.identity())
-              : entered;
-    }
-    return entered.thenApplyAsync(this::remember, disk);
-  }
-
-  /**
-   * Returns whether the ring of the earlier instance is gone: this node was alone in it, and has no
-   * records of it. There is no ring to return to, and no node to ask.
-   */
-  private boolean isAloneWithoutMemory() {
-    return !config.persistsRecords()
-        && knowsNoOther()
-        && data.filter(DataDirectory::holdsRecords).isEmpty();
+    entry.resumed().ifPresent(any -> checkPreviousAddress());
+    CompletableFuture<Id> answer = new CompletableFuture<>();
+    node.join()
+        .tell(target -> entry.enter(target, assignment::before, result -> entered(answer, result)));
+    return answer.thenApplyAsync(this::remember, disk);
   }
 
   /**
@@ -337,26 +316,6 @@ final class ProcessNode implements NodeInstance {
 
   private boolean knowsNoOther() {
     return config.seeds().isEmpty() && remembered.snapshot().isEmpty();
-  }
-
-  /**
-   * Starts a ring if no seed answered. A node that a ring refused must not start another one beside
-   * it.
-   */
-  private CompletionStage<Id> orCreate(@Nullable Id joined, @Nullable Throwable failure) {
-    if (failure == null && joined != null) {
-      return CompletableFuture.completedFuture(joined);
-    }
-    boolean wasRefused =
-        failure != null
-            && failure.getCause() instanceof KringleException known
-            && known.kind() == KringleException.Kind.REFUSED;
-    return wasRefused ? CompletableFuture.failedFuture(failure) : create();
-  }
-
-  private CompletionStage<Id> create() {
-    Id fresh = Id.random(new SecureRandom());
-    return ask((target, done) -> target.create(fresh, config.seeds(), done));
   }
 
   /** Probes the previous address for this identity, to detect a start from a copied directory. */
@@ -380,12 +339,6 @@ final class ProcessNode implements NodeInstance {
     return ring;
   }
 
-  private CompletionStage<Id> ask(BiConsumer<ProtocolStack, Consumer<Result<Id>>> request) {
-    CompletableFuture<Id> answer = new CompletableFuture<>();
-    node.join().tell(target -> request.accept(target, result -> entered(answer, result)));
-    return answer;
-  }
-
   /**
    * Stores the peers before the ring id: a node that knows its ring must also be able to rejoin it.
    */
@@ -407,6 +360,11 @@ final class ProcessNode implements NodeInstance {
   @Override
   public CompletionStage<Void> ringAbandoned() {
     return ringAbandoned;
+  }
+
+  @Override
+  public CompletableFuture<String> ringReplaced() {
+    return ringReplaced;
   }
 
   @Override
@@ -435,12 +393,15 @@ final class ProcessNode implements NodeInstance {
 
   @Override
   public void forgetRing() {
+    memory.forget();
     data.ifPresent(DataDirectory::leftRing);
+    peersFile.ifPresent(file -> disk.execute(() -> file.save(List.of())));
   }
 
   @Override
   public void leftForGood() {
-    data.ifPresent(directory -> directory.leftForGood(new SecureRandom().nextLong()));
+    data.ifPresent(
+        directory -> directory.leftForGood(new SecureRandom().nextLong(), !self().isClient()));
   }
 
   /**
@@ -456,6 +417,11 @@ final class ProcessNode implements NodeInstance {
     @Override
     public void joined() {
       bound.enteredRing();
+    }
+
+    @Override
+    public void ringReplaced(String reason) {
+      ringReplaced.complete(reason);
     }
 
     /** Ends this instance. Later instances detect the same duplicate when they join. */

@@ -2,13 +2,14 @@ package io.kringle.node.process;
 
 import io.kringle.KringleException;
 import io.kringle.node.config.NodeConfig;
+import io.kringle.node.entry.RingMemory;
 import io.kringle.node.files.DataDirectory;
 import io.kringle.node.files.Identity;
 import io.kringle.node.files.NodeSecurity;
+import io.kringle.node.files.PeersFile;
 import io.kringle.node.files.RecordsLostException;
 import io.kringle.ring.Endpoint;
 import io.kringle.ring.Id;
-import io.kringle.ring.membership.RememberedPeers;
 import java.security.SecureRandom;
 import java.util.List;
 import java.util.Locale;
@@ -49,10 +50,10 @@ final class ProcessNodeFactory implements NodeInstance.Factory {
   private @Nullable ProcessNode last;
   private @Nullable DataDirectory directory;
 
-  /** The id, ring and peers of a node without a data directory, once it has moved. */
-  private Optional<Identity> moved = Optional.empty();
+  private RingMemory memory = RingMemory.blank();
 
-  private RememberedPeers movedPeers = new RememberedPeers();
+  /** The id of a node without a data directory, once it has been in a ring. */
+  private Optional<Id> ownId = Optional.empty();
 
   ProcessNodeFactory(NodeConfig config, NodeRuntime runtime) {
     this.config = config;
@@ -99,10 +100,7 @@ final class ProcessNodeFactory implements NodeInstance.Factory {
     Identity stored =
         data.map(DataDirectory::identity)
             .map(kept -> role.persistsRecords() ? kept : kept.withIncarnation(random.nextLong()))
-            .or(() -> moved.map(kept -> kept.withIncarnation(random.nextLong())))
-            .orElseGet(
-                () ->
-                    new Identity(security().idWithoutData(), random.nextLong(), Optional.empty()));
+            .orElseGet(this::identityWithoutData);
     Identity identity =
         assignment.apply(stored, data, !role.client() && security().acceptsAssignedId());
     Function<Endpoint, ProcessNode> startAt =
@@ -116,7 +114,7 @@ final class ProcessNodeFactory implements NodeInstance.Factory {
                 assignment,
                 runtime,
                 data,
-                new RememberedPeers(movedPeers.snapshot()),
+                memory,
                 disk,
                 broken);
     ProcessNode instance =
@@ -130,19 +128,31 @@ final class ProcessNodeFactory implements NodeInstance.Factory {
     return instance;
   }
 
+  private Identity identityWithoutData() {
+    if (ownId.isEmpty() && last != null && memory.ring().isPresent()) {
+      ownId = Optional.of(last.self().id());
+    }
+    return new Identity(
+        ownId.orElseGet(security()::idWithoutData), random.nextLong(), memory.ring());
+  }
+
   /** Changes the id of the next instance. Only after the last one has closed. */
   void move(Id target, Optional<String> certificate) {
     if (directory != null) {
       directory.move(target, certificate, random);
-    } else if (last != null) {
-      moved = Optional.of(new Identity(target, 0, last.ringIdNow()));
-      movedPeers = last.remembered;
+    } else {
+      ownId = Optional.of(target);
     }
   }
 
   @Override
   public boolean fallBack(KringleException failure) {
     if (assignment.isPending()) {
+      return true;
+    }
+    if (last != null && last.ringReplaced().isDone() && memory.ring().isPresent()) {
+      // A client that has not started yet holds nothing of its earlier ring.
+      last.forgetRing();
       return true;
     }
     boolean wasRefused =
@@ -156,7 +166,7 @@ final class ProcessNodeFactory implements NodeInstance.Factory {
         directory.becomeNewMember("the node has never joined, and cannot be dialled", random);
       }
       // The failed instance has created an empty store.
-      directory.leftRing();
+      last.forgetRing();
     }
     return true;
   }
@@ -179,7 +189,11 @@ final class ProcessNodeFactory implements NodeInstance.Factory {
     if (present == null) {
       present = DataDirectory.open(config.data().orElseThrow(), config.id(), random);
       directory = present;
+      if (!config.client()) {
+        present.refuseIfLeft();
+      }
       security().settleId(present);
+      memory = new RingMemory(present.identity().ringId(), new PeersFile(present.peers()).load());
       hadRecords = present.holdsRecords();
       reachability.opened(present);
     }

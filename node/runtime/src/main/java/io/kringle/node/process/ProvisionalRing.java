@@ -2,11 +2,15 @@ package io.kringle.node.process;
 
 import io.kringle.node.NodeStack;
 import io.kringle.node.config.NodeConfig;
+import io.kringle.node.entry.RingMemory;
+import io.kringle.replication.ArcStatus;
+import io.kringle.ring.Arc;
 import io.kringle.ring.Endpoint;
 import io.kringle.ring.Id;
 import io.kringle.ring.OtherRing;
 import io.kringle.ring.RingListener;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -22,7 +26,10 @@ import org.slf4j.LoggerFactory;
  * report that.
  *
  * <p>A node knows that its ring holds no records if it sees the whole ring and the ring has no more
- * nodes than a record has replicas, because it would then hold every record itself.
+ * nodes than a record has replicas, because it would then hold every record itself. A node without
+ * leaves may merely be cut off, so it must also be the only member of every arc.
+ *
+ * <p>A node that is alone in an empty ring also gives that up if another ring claims its address.
  */
 final class ProvisionalRing implements RingListener {
   private static final Logger LOG = LoggerFactory.getLogger(ProvisionalRing.class);
@@ -32,6 +39,7 @@ final class ProvisionalRing implements RingListener {
 
   private final NodeStack node;
   private final NodeConfig config;
+  private final RingMemory memory;
   private final Runnable abandoned;
   private Optional<Long> abandoningSince = Optional.empty();
   private boolean isAbandoning;
@@ -41,7 +49,8 @@ final class ProvisionalRing implements RingListener {
    * Creates the listener; {@code abandoned} runs in the node's last step, once it has left its
    * ring.
    */
-  ProvisionalRing(NodeStack node, NodeConfig config, Runnable abandoned) {
+  ProvisionalRing(NodeStack node, NodeConfig config, RingMemory memory, Runnable abandoned) {
+    this.memory = memory;
     this.node = node;
     this.config = config;
     this.abandoned = abandoned;
@@ -53,7 +62,32 @@ final class ProvisionalRing implements RingListener {
         && (config.mayStartRing() || config.expect() > 0)
         && node.ring().leafSet().isWholeRing()
         && node.ring().leafSet().peers().size() < config.replicas()
+        && (!node.ring().leafSet().peers().isEmpty() || isOnlyMember())
         && node.holdsNoData();
+  }
+
+  private boolean isOnlyMember() {
+    List<ArcStatus> arcs = node.records().arcs();
+    return node.ring().leafSet().peers().isEmpty()
+        && arcs.stream().allMatch(arc -> arc.members().equals(List.of(node.ring().self())))
+        && Arc.CIRCLE.firstOutside(arcs.stream().map(ArcStatus::arc).toList()).isEmpty();
+  }
+
+  @Override
+  public void claimed(Endpoint member, String reason) {
+    if (!isAbandoning && isOnlyMember() && node.holdsNoData()) {
+      LOG.info("the ring of {} expects a member at this address, so this node joins it", member);
+      abandon(
+          () -> {
+            memory.claimedBy(member);
+            abandoned.run();
+          });
+    }
+  }
+
+  private void abandon(Runnable done) {
+    isAbandoning = true;
+    node.abandonRing(done, () -> isAbandoning = false);
   }
 
   @Override
@@ -68,8 +102,7 @@ final class ProvisionalRing implements RingListener {
           "the seed node {} belongs to a different ring than this node, so this node now joins that"
               + " ring",
           seed);
-      isAbandoning = true;
-      node.abandonRing(abandoned, () -> isAbandoning = false);
+      abandon(abandoned);
     }
   }
 

@@ -143,6 +143,8 @@ final class RestartingSupervisor implements Supervisor {
           instance.ringAbandoned().thenRun(() -> onOwnThread(() -> changeRing(instance)));
       var unusedRenewal =
           instance.outdated().thenAccept(why -> onOwnThread(() -> becomeNewMember(instance, why)));
+      var unusedEnd =
+          instance.ringReplaced().thenAccept(why -> onOwnThread(() -> endReplaced(instance, why)));
       return instance;
     } catch (KringleException failed) {
       current = null;
@@ -225,6 +227,20 @@ final class RestartingSupervisor implements Supervisor {
         giveUp(failed);
       }
     }
+  }
+
+  /**
+   * Ends a client. It does not join the new ring by itself, because the versions, offsets and
+   * tokens that its application holds mean nothing there.
+   */
+  private void endReplaced(NodeInstance old, String reason) {
+    if (stopping || old != current) {
+      return;
+    }
+    calls.close();
+    old.close();
+    old.forgetRing();
+    giveUp(new KringleException(KringleException.Kind.CLOSED, reason));
   }
 
   /** Restarts without records; the other members of the groups have them. */

@@ -84,7 +84,8 @@ class DataDirectoryTest {
   void aNodeThatHasLeftMayTakeAnotherIdUntilItJoinsAgain() {
     try (DataDirectory directory = open("data", Optional.of(Id.MAX))) {
       directory.joinedRing(RING);
-      directory.leftForGood(7);
+      directory.servesAt(Endpoint.parse("a:7400"));
+      directory.leftForGood(7, true);
     }
 
     try (DataDirectory directory = open("data", Optional.of(Id.ZERO))) {

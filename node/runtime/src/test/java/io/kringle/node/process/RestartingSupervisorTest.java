@@ -70,6 +70,11 @@ final class RestartingSupervisorTest {
     }
 
     @Override
+    public CompletionStage<String> ringReplaced() {
+      return new CompletableFuture<>();
+    }
+
+    @Override
     public CompletionStage<String> outdated() {
       return new CompletableFuture<>();
     }

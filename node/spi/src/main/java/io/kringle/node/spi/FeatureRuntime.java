@@ -21,6 +21,9 @@ public interface FeatureRuntime {
   /** Adds the metrics of the API. Called in a step of the node. */
   default void metrics(ProtocolStack stack, MetricsSnapshot metrics) {}
 
+  /** Ends what the application holds, because the node has failed. {@link #drain} follows. */
+  default void failed() {}
+
   /** Rejects new work because the node stops. Completes when all running work has finished. */
   default CompletionStage<Void> drain() {
     return CompletableFuture.completedFuture(null);

@@ -84,12 +84,19 @@ final class LiveLease implements Lease, LeaseClaim.Holder {
     validity = new Validity(stack.layer(LeasesLayer.class).clock(), claim.validUntil());
   }
 
-  /** Moves the lease to a restarted instance of the node, unless that is in another ring. */
+  /** Loses the lease if the node has restarted into another ring than the one that granted it. */
+  void loseUnlessIn(Optional<Id> present) {
+    if (!present.equals(ring)) {
+      lost();
+    }
+  }
+
+  /** Moves the lease to a restarted instance of the node. */
   void resume(ProtocolStack stack) {
     LeasesLayer layer = stack.layer(LeasesLayer.class);
     long now = layer.clock().getAsLong();
     Duration left = remaining();
-    if (left.isZero() || !stack.ringId().equals(ring)) {
+    if (left.isZero()) {
       lost();
     } else {
       claim = layer.client().adopt(request, grant, now + left.toNanos());

@@ -25,6 +25,7 @@ import io.kringle.node.spi.NodeContext;
 import io.kringle.node.spi.ProtocolStack;
 import io.kringle.ring.Failure;
 import io.kringle.ring.Result;
+import io.kringle.ring.RingListener;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.LinkedHashSet;
@@ -277,6 +278,21 @@ final class LiveLeases implements KringleLeases, FeatureRuntime {
   @Override
   public void attach(ProtocolStack stack) {
     orphans = snapshot();
+    stack
+        .ring()
+        .listen(
+            new RingListener() {
+              /** Runs before a ring that this node has founded can grant anything. */
+              @Override
+              public void joined() {
+                orphans.forEach(lease -> lease.loseUnlessIn(stack.ringId()));
+              }
+            });
+  }
+
+  @Override
+  public void failed() {
+    snapshot().forEach(LiveLease::lost);
   }
 
   @Override

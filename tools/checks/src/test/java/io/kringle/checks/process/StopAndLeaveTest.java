@@ -100,6 +100,11 @@ final class StopAndLeaveTest {
         .isZero();
     assertEverythingIsThere("d");
 
+    Processes.Ended stays =
+        processes.run("node", "--listen", "127.0.0.1:0", "--data", ring.data("b").toString());
+    assertThat(stays.exit()).isEqualTo(2);
+    assertThat(stays.err()).contains("has left its ring", "left.txt");
+    Files.delete(ring.data("b").resolve("left.txt"));
     ring.startAll(List.of("b"), "--seeds", ring.node("a").listen());
     ring.awaitWhole();
     assertEverythingIsThere("b");

@@ -1,0 +1,80 @@
+package io.kringle.ring.membership;
+
+import io.kringle.ring.Endpoint;
+import io.kringle.ring.World;
+import java.time.Duration;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+
+/**
+ * Decides, during one outage of a client, whether another ring has taken the place of its own. That
+ * is so when an address has passed to another ring during the outage, and each of the last known
+ * members has since failed to respond. A seed that was in another ring all along proves nothing,
+ * unless all seeds are, and the outage lasts.
+ *
+ * <p>Invariant: each set holds only seeds, remembered peers and last known members.
+ */
+final class RingReplacement {
+  static final Duration LONG_OUTAGE = Duration.ofMinutes(2);
+
+  private final World world;
+  private final List<Endpoint> seeds;
+  private final List<Endpoint> members;
+  private final long begun;
+
+  /** The addresses at which no other ring was, at some time in this outage or just before. */
+  private final Set<Endpoint> notForeign;
+
+  private final Set<Endpoint> foreign = new LinkedHashSet<>();
+
+  /** The members that have not failed since the suspicion arose. */
+  private final Set<Endpoint> awaited;
+
+  private boolean isSuspected;
+
+  RingReplacement(World world, List<Endpoint> seeds, List<Endpoint> members) {
+    this.world = world;
+    this.seeds = seeds;
+    this.members = members;
+    begun = world.now();
+    notForeign = new LinkedHashSet<>(members);
+    awaited = new LinkedHashSet<>(members);
+  }
+
+  /** Notes an address at which no node has responded. */
+  void silent(Endpoint address) {
+    if (!foreign.contains(address)) {
+      notForeign.add(address);
+    }
+    if (isSuspected) {
+      awaited.remove(address);
+    }
+  }
+
+  /** Notes a node of another ring. The first suspicion makes the client ask all members again. */
+  void foreign(Endpoint address) {
+    foreign.add(address);
+    boolean isLong = world.now() - begun >= LONG_OUTAGE.toNanos();
+    boolean isEvidence =
+        notForeign.contains(address) || (isLong && !seeds.isEmpty() && foreign.containsAll(seeds));
+    if (isEvidence && !isSuspected) {
+      isSuspected = true;
+      members.stream()
+          .filter(member -> !member.equals(address))
+          .forEach(member -> world.contact(member, new RingMessage.LeavesRequest(0)));
+    }
+    if (isSuspected) {
+      awaited.remove(address);
+    }
+  }
+
+  boolean isCertain() {
+    return isSuspected && awaited.isEmpty();
+  }
+
+  /** Returns the addresses at which another ring has responded. */
+  List<Endpoint> foreign() {
+    return List.copyOf(foreign);
+  }
+}

@@ -1,0 +1,101 @@
+package io.kringle.ring.membership;
+
+import io.kringle.ring.Endpoint;
+import io.kringle.ring.Peer;
+import io.kringle.ring.RingListener;
+import io.kringle.ring.Timer;
+import io.kringle.ring.World;
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Supplier;
+
+/**
+ * Probes the address of a seed that was a leaf and has departed. The founder of a ring has no seeds
+ * of its own, so if it returns without its data, only such a probe tells it that its ring exists.
+ * {@link PartitionSearch} finds it too, but after it has founded another ring.
+ *
+ * <p>Invariants: {@code missing} has at most one entry per seed; a timer runs while it has any.
+ */
+final class SeedWatch implements RingListener {
+  /** Several probes fall into {@link FoundingQuorum#WAIT_FOR_MEMBERS}. */
+  private static final Duration INTERVAL = Duration.ofMillis(500);
+
+  private static final long MAX_NANOS = Duration.ofMinutes(15).toNanos();
+
+  private final World world;
+  private final LiveLeafSet leafSet;
+  private final RememberedPeers remembered;
+  private final Supplier<RingMessage.Probe> probe;
+
+  /** The seeds that are probed, with the time of their departure. */
+  private final Map<Endpoint, Long> missing = new LinkedHashMap<>();
+
+  private List<Endpoint> seeds = List.of();
+  private Timer timer = Timer.NONE;
+
+  SeedWatch(
+      World world,
+      LiveLeafSet leafSet,
+      RememberedPeers remembered,
+      Supplier<RingMessage.Probe> probe) {
+    this.world = world;
+    this.leafSet = leafSet;
+    this.remembered = remembered;
+    this.probe = probe;
+  }
+
+  /** Starts watching, also the seeds that have departed while this node was down. */
+  void start(List<Endpoint> given) {
+    seeds = List.copyOf(given);
+    if (leafSet.leaves().isWholeRing()) {
+      remembered.snapshot().forEach(known -> watch(known.peer().endpoint()));
+    }
+  }
+
+  void stop() {
+    seeds = List.of();
+    missing.clear();
+    timer.cancel();
+  }
+
+  @Override
+  public void departed(Peer peer, boolean inherited) {
+    watch(peer.endpoint());
+  }
+
+  private void watch(Endpoint address) {
+    if (seeds.contains(address)
+        && leafSet.leaves().peers().stream().noneMatch(leaf -> leaf.endpoint().equals(address))) {
+      if (missing.isEmpty()) {
+        timer = world.after(INTERVAL, this::probeAll);
+      }
+      missing.put(address, world.now());
+    }
+  }
+
+  @Override
+  public void met(Peer peer) {
+    answered(peer.endpoint());
+  }
+
+  /** Stops probing an address at which a member or a refusal has responded. */
+  void answered(Endpoint address) {
+    if (missing.remove(address) != null && missing.isEmpty()) {
+      timer.cancel();
+    }
+  }
+
+  boolean isProbing(Endpoint address) {
+    return missing.containsKey(address);
+  }
+
+  private void probeAll() {
+    missing.values().removeIf(since -> world.now() - since > MAX_NANOS);
+    if (!missing.isEmpty()) {
+      timer = world.after(INTERVAL, this::probeAll);
+      List.copyOf(missing.keySet()).forEach(seed -> world.contact(seed, probe.get()));
+    }
+  }
+}
