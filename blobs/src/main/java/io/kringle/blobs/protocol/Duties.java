@@ -1,6 +1,7 @@
 package io.kringle.blobs.protocol;
 
 import io.kringle.blobs.content.BlobId;
+import io.kringle.blobs.content.Manifest;
 import io.kringle.blobs.messages.BlobMessage.Assignment;
 import io.kringle.blobs.messages.BlobMessage.Copy;
 import io.kringle.blobs.messages.BlobMessage.CopyState;
@@ -8,12 +9,14 @@ import io.kringle.ring.Failure;
 import io.kringle.ring.Result;
 import io.kringle.ring.World;
 import java.time.Duration;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Queue;
 import java.util.Set;
 import java.util.function.Consumer;
 
@@ -21,6 +24,9 @@ import java.util.function.Consumer;
 final class Duties {
   /** The maximum number of downloads that restore copies. Those of puts are not limited. */
   private static final int MAX_REPAIRS = 4;
+
+  /** The maximum number of copies that are being synced, of which a restart has thousands. */
+  private static final int MAX_SYNCS = 4;
 
   private final World world;
   private final CatalogClient catalog;
@@ -32,7 +38,11 @@ final class Duties {
   /** The incomplete pinned copies that are being downloaded. */
   private final Set<BlobId> pinnedDownloads = new HashSet<>();
 
+  /** The complete copies that wait to be synced, which may mean hashing them. */
+  private final Queue<Runnable> waitingSyncs = new ArrayDeque<>();
+
   private int repairs;
+  private int syncs;
 
   /** This node's progress on one assignment. */
   private static final class Duty {
@@ -120,22 +130,35 @@ final class Duties {
           duty.state = result.fold(stored -> CopyState.COMPLETE, Duties::stateAfter);
           onProgress.run();
         };
-    if (whole.isPresent()) {
-      store.fetch(whole.get().manifest(), true, done);
-    } else {
-      BlobId id = duty.assignment.id();
+    if (whole.isEmpty()) {
       catalog.manifest(
-          id,
-          result ->
-              result.proceed(
-                  done,
-                  manifest -> {
-                    if (contains(id)) {
-                      store.fetch(manifest, true, done);
-                    } else {
-                      done.accept(Result.ok(false));
-                    }
-                  }));
+          duty.assignment.id(), result -> result.proceed(done, manifest -> fetch(manifest, done)));
+    } else if (duty.assignment.isUrgent()) {
+      fetch(whole.get().manifest(), done);
+    } else {
+      waitingSyncs.add(() -> fetch(whole.get().manifest(), done.andThen(result -> syncEnded())));
+      startSync();
+    }
+  }
+
+  private void syncEnded() {
+    syncs--;
+    startSync();
+  }
+
+  private void startSync() {
+    if (syncs < MAX_SYNCS && !waitingSyncs.isEmpty()) {
+      syncs++;
+      waitingSyncs.remove().run();
+    }
+  }
+
+  /** Does not create a copy again that was released or deleted while the duty waited. */
+  private void fetch(Manifest manifest, Consumer<Result<Boolean>> done) {
+    if (contains(manifest.id())) {
+      store.fetch(manifest, true, done);
+    } else {
+      world.after(Duration.ZERO, () -> done.accept(Result.ok(false)));
     }
   }
 

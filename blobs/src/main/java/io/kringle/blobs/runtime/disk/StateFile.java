@@ -43,7 +43,9 @@ record StateFile(Path path, Manifest manifest) {
             isKnown ? stored[index] == YES : FileIo.matches(data, manifest, piece, (at, b) -> {}));
       }
     }
-    if (marks.nextClearBit(PIECES) < size()) {
+    // Data that was written after its marks must be hashed again before the ring counts on it.
+    if (marks.nextClearBit(PIECES) < size()
+        || data.toFile().lastModified() > path.toFile().lastModified()) {
       marks.clear(SYNCED);
     }
     if (isDamaged) {

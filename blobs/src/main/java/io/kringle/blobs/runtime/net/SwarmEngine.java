@@ -390,19 +390,8 @@ public final class SwarmEngine implements BlobEngine {
   public CompletionStage<Void> remove(BlobId id) {
     return change(
         () -> {
-          Optional<LocalCopy> kept =
-              store()
-                  .find(id)
-                  .map(SwarmEngine::describe)
-                  .filter(c -> c.isDurable() || c.isPinned());
           synchronized (uploads) {
             if (uploads.stream().noneMatch(upload -> id.equals(upload.id)) && store().delete(id)) {
-              kept.ifPresent(
-                  copy ->
-                      LOG.info(
-                          "deleted the {} copy of the blob {}",
-                          copy.isPinned() ? "pinned" : "durable",
-                          id));
               removed(id);
             }
           }

@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -63,6 +64,17 @@ class DamagedFilesTest extends DiskFixture {
         assertThat(file(".manifest")).hasBinaryContent(manifest(content).encode());
       }
     }
+  }
+
+  @Test
+  void dataThatChangedWhileTheNodeWasDownIsNotSynced() throws IOException {
+    put(content).keep(KeepReason.DURABLE, true);
+    Damage.REPLACED.apply(file(".data"));
+    Files.setLastModifiedTime(file(".state"), FileTime.fromMillis(0));
+
+    restart(0, 0);
+
+    assertThat(find(content).sync()).isFalse();
   }
 
   @ParameterizedTest
