@@ -8,11 +8,13 @@ import io.kringle.MissedMessages;
 import io.kringle.PublishResult;
 import io.kringle.Retention;
 import io.kringle.SubscribeOptions;
+import io.kringle.replication.LedgerEpochs;
 import io.kringle.ring.Bytes;
 import io.kringle.ring.Failure;
 import io.kringle.ring.Result;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.function.Consumer;
 
 /**
@@ -186,6 +188,17 @@ public interface TopicOperations {
       received(event);
       done.run();
     }
+
+    /** Returns the epoch in which the start position of the options was read, if that is known. */
+    default OptionalInt epoch() {
+      return OptionalInt.empty();
+    }
+
+    /**
+     * Reports the topic's epochs before the subscription is confirmed, and again before the first
+     * message of a later epoch. The subscription then continues at the first reused number.
+     */
+    default void entered(LedgerEpochs epochs) {}
 
     /** Reports missed messages, between the messages before and after the gap. */
     default void missed(MissedMessages missed) {}

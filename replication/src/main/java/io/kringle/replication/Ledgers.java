@@ -12,8 +12,9 @@ import java.util.function.Consumer;
 
 /**
  * Replicated, linearizable append-only logs, each identified by an id and reachable from any node.
- * Items are numbered 1, 2, 3, …, without gaps or reuse despite failures. The oldest items are
- * trimmed according to the ledger's {@link Retention}. A ledger needs no creation.
+ * Items are numbered 1, 2, 3, …, without gaps or reuse despite failures; only a forced recovery or
+ * a restore reuses numbers (see {@link LedgerEpochs}). The oldest items are trimmed according to
+ * the ledger's {@link Retention}. A ledger needs no creation.
  *
  * <p>Call it within a step of the node. Each callback runs exactly once, in a later step.
  */
@@ -140,7 +141,13 @@ public interface Ledgers {
    * @param audience the number of subscribers at the leader
    */
   record Summary(
-      long firstStored, long first, long last, long bytes, Retention retention, int audience) {}
+      long firstStored,
+      long first,
+      long last,
+      long bytes,
+      Retention retention,
+      int audience,
+      LedgerEpochs epochs) {}
 
   /** An item with its number. */
   record Item(long sequence, Bytes payload) {}
@@ -153,10 +160,15 @@ public interface Ledgers {
    * @param items consecutive items, from the requested or the oldest retained one; at most about
    *     256 KiB, or one batch that was appended together
    */
-  record Page(long first, long last, List<Item> items) {
+  record Page(long first, long last, List<Item> items, LedgerEpochs epochs) {
     /** Copies the items. */
     public Page {
       items = List.copyOf(items);
+    }
+
+    /** Creates a page of a ledger that has never been recovered or restored. */
+    public Page(long first, long last, List<Item> items) {
+      this(first, last, items, LedgerEpochs.NONE);
     }
   }
 }

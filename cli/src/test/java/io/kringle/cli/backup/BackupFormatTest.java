@@ -13,6 +13,7 @@ import io.kringle.blobs.messages.CatalogItem;
 import io.kringle.cli.Golden;
 import io.kringle.cli.support.CommandFailure;
 import io.kringle.node.Schemas;
+import io.kringle.replication.LedgerEpochs;
 import io.kringle.replication.messages.BackupMessage.Content;
 import io.kringle.replication.messages.BackupMessage.Row;
 import io.kringle.replication.messages.BackupRows;
@@ -45,7 +46,9 @@ final class BackupFormatTest {
   private static final Id LEDGER = Id.ZERO.next();
   private static final Id COLLECTION = Id.MAX;
   private static final Row HEAD =
-      new Row(StorageKeys.ofLedger(LEDGER), new LedgerHead(9, 3, 3, 12, 2, Retention.DEFAULT));
+      new Row(
+          StorageKeys.ofLedger(LEDGER),
+          new LedgerHead(9, 3, 3, 12, 2, Retention.DEFAULT, LedgerEpochs.NONE));
   private static final Row MESSAGE =
       new Row(
           StorageKeys.ofItem(LEDGER, 3),

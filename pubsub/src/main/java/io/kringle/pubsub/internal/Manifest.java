@@ -9,15 +9,18 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
+import java.util.zip.CRC32C;
 
 /**
  * A placeholder in a topic's log that lists the chunks of a large message. It is appended after all
  * chunks are stored.
  *
  * @param size the size of the message in bytes
+ * @param checksum the CRC-32C of the message, since a restore or a recovery may reuse the numbers
+ *     of its chunks
  * @param chunks the sequence numbers of its chunks in the chunk ledger, in order
  */
-public record Manifest(int size, List<Long> chunks) {
+public record Manifest(int size, int checksum, List<Long> chunks) {
   /** The size of every chunk except the last. */
   public static final int CHUNK_BYTES = 512 << 10;
 
@@ -47,10 +50,16 @@ public record Manifest(int size, List<Long> chunks) {
     return Bytes.of(Arrays.copyOfRange(message.array(), from, to));
   }
 
+  static int checksumOf(Bytes message) {
+    CRC32C checksum = new CRC32C();
+    checksum.update(message.array());
+    return (int) checksum.getValue();
+  }
+
   public Bytes encode() {
     ByteBuffer buffer =
-        ByteBuffer.allocate(MAGIC.length + Integer.BYTES + Long.BYTES * chunks.size());
-    buffer.put(MAGIC).putInt(size);
+        ByteBuffer.allocate(MAGIC.length + 2 * Integer.BYTES + Long.BYTES * chunks.size());
+    buffer.put(MAGIC).putInt(size).putInt(checksum);
     chunks.forEach(buffer::putLong);
     return Bytes.of(buffer.array());
   }
@@ -61,13 +70,14 @@ public record Manifest(int size, List<Long> chunks) {
 
   /** Returns empty unless the payload is a valid manifest; any other item is a plain message. */
   private static Optional<Manifest> of(Bytes payload) {
-    int chunkBytes = payload.size() - MAGIC.length - Integer.BYTES;
+    int chunkBytes = payload.size() - MAGIC.length - 2 * Integer.BYTES;
     if (!hasMagic(payload) || chunkBytes < 0) {
       return Optional.empty();
     }
     ByteBuffer buffer = ByteBuffer.wrap(payload.array());
     buffer.position(MAGIC.length);
     int size = buffer.getInt();
+    int checksum = buffer.getInt();
     if (size < 0
         || size > TopicOperations.MAX_MESSAGE_BYTES
         || chunkBytes != count(size) * Long.BYTES) {
@@ -78,7 +88,7 @@ public record Manifest(int size, List<Long> chunks) {
       chunks.add(buffer.getLong());
     }
     boolean areNumbers = chunks.stream().allMatch(each -> each > 0 && each <= Ranges.MAX_NUMBER);
-    return areNumbers ? Optional.of(new Manifest(size, chunks)) : Optional.empty();
+    return areNumbers ? Optional.of(new Manifest(size, checksum, chunks)) : Optional.empty();
   }
 
   int chunkBytes(int number) {

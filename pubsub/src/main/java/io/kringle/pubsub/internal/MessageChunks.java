@@ -87,7 +87,8 @@ public final class MessageChunks {
         List.of(),
         there -> {
           if (there instanceof Result.Ok<List<Long>> ok) {
-            Bytes manifest = new Manifest(message.size(), ok.value()).encode();
+            Bytes manifest =
+                new Manifest(message.size(), Manifest.checksumOf(message), ok.value()).encode();
             ledgers.append(Id.ofKey(topic), once, manifest, timeout, ended);
           } else {
             ended.accept(notPublished(((Result.Failed<List<Long>>) there).failure()));
@@ -188,7 +189,9 @@ public final class MessageChunks {
       if (chunks < key.manifest().chunks().size()) {
         readOn();
       } else {
-        end(Result.ok(Optional.of(Bytes.of(message.array()))));
+        Bytes whole = Bytes.of(message.array());
+        boolean isSame = Manifest.checksumOf(whole) == key.manifest().checksum();
+        end(Result.ok(isSame ? Optional.of(whole) : Optional.empty()));
       }
     }
 

@@ -2,6 +2,7 @@ package io.kringle.pubsub.messages;
 
 import io.kringle.GroupOptions;
 import io.kringle.pubsub.GroupName;
+import io.kringle.replication.LedgerEpochs;
 import io.kringle.ring.Added;
 import io.kringle.ring.Message;
 import io.kringle.ring.Peer;
@@ -17,6 +18,7 @@ public sealed interface GroupMessage extends Message {
    * @param member the member's number on its node
    * @param startAfter the offset for a new group, or {@link #FROM_NOW}
    * @param leaving whether the member is leaving and returns its messages
+   * @param epoch the topic's epoch, to which the following numbers refer
    * @param inFlight the unacknowledged messages
    * @param done the acknowledgements that are not known to be committed
    * @param returned the messages that the member could not handle
@@ -31,6 +33,7 @@ public sealed interface GroupMessage extends Message {
       int concurrency,
       long ackTimeoutMillis,
       boolean leaving,
+      int epoch,
       List<Long> inFlight,
       List<Long> done,
       List<Long> returned,
@@ -47,6 +50,7 @@ public sealed interface GroupMessage extends Message {
       Ranges.within("startAfter", startAfter, FROM_NOW, Ranges.MAX_NUMBER);
       Ranges.within("concurrency", concurrency, 0, GroupOptions.MAX_CONCURRENCY);
       Ranges.millis("ackTimeoutMillis", ackTimeoutMillis);
+      Ranges.notNegative("epoch", epoch);
       inFlight = numbers("inFlight", inFlight);
       done = numbers("done", done);
       returned = numbers("returned", returned);
@@ -70,11 +74,15 @@ public sealed interface GroupMessage extends Message {
    * Delivers a message to a member.
    *
    * @param message the message, or its manifest if it is chunked
-   * @param reserved unused and always false; keeps the wire format
+   * @param epochs the topic's epochs; the message has its number in the latest
    * @param delivery one more than the number of failed deliveries
    */
   record Deliver(
-      GroupName name, long member, NumberedMessage message, boolean reserved, @Added int delivery)
+      GroupName name,
+      long member,
+      NumberedMessage message,
+      LedgerEpochs epochs,
+      @Added int delivery)
       implements GroupMessage {
     public Deliver {
       Ranges.within("delivery", delivery, 0, Integer.MAX_VALUE);

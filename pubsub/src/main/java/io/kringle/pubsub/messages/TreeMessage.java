@@ -2,6 +2,7 @@ package io.kringle.pubsub.messages;
 
 import io.kringle.AnycastOptions;
 import io.kringle.Names;
+import io.kringle.replication.LedgerEpochs;
 import io.kringle.ring.Added;
 import io.kringle.ring.Bytes;
 import io.kringle.ring.Id;
@@ -76,8 +77,10 @@ public sealed interface TreeMessage extends Message {
    *
    * @param last the parent's last sequence number
    * @param path the nodes from the root to the sender; empty while the sender is disconnected
+   * @param epochs the topic's epochs; {@code last} is a number of the latest
    */
-  record ParentHeartbeat(String topic, long last, List<Id> path) implements TreeMessage {
+  record ParentHeartbeat(String topic, long last, List<Id> path, LedgerEpochs epochs)
+      implements TreeMessage {
     public ParentHeartbeat {
       Ranges.number("last", last);
       path = Ranges.atMost("path", MAX_PATH, path);

@@ -1,8 +1,10 @@
 package io.kringle.pubsub.runtime;
 
+import io.kringle.replication.LedgerEpochs;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
@@ -20,6 +22,22 @@ final class DeliveryTracker {
 
   /** The number of the next message; 0 if it is not known yet. */
   private long next;
+
+  /** The topic's epoch, to which the numbers refer; empty until it is known. */
+  private OptionalInt epoch = OptionalInt.empty();
+
+  /** Returns the epoch of {@link #settled}; empty if there is no position yet. */
+  OptionalInt epoch() {
+    return hasBegun() ? epoch : OptionalInt.empty();
+  }
+
+  /** Forgets the messages whose numbers the topic has used again since. */
+  void enter(LedgerEpochs epochs) {
+    long kept = epochs.lastKeptOf(epoch.orElse(epochs.current()));
+    next = Math.min(next - 1, kept) + 1;
+    deliveries.keySet().removeIf(sequence -> sequence > kept);
+    epoch = OptionalInt.of(epochs.current());
+  }
 
   boolean hasBegun() {
     return next != 0;

@@ -15,11 +15,13 @@ import io.kringle.node.spi.ProtocolStack;
 import io.kringle.pubsub.TopicOperations;
 import io.kringle.pubsub.internal.admin.TopicIndex;
 import io.kringle.pubsub.messages.IndexMessage;
+import io.kringle.replication.LedgerEpochs;
 import io.kringle.ring.Bytes;
 import io.kringle.ring.Failure;
 import io.kringle.ring.Result;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
@@ -171,6 +173,16 @@ final class LiveSubscription implements TopicSubscription {
       @Override
       public void received(TopicOperations.Event event, Runnable done) {
         tracker.take(event.sequence(), () -> deliver(event), () -> calls.enter(stack, done));
+      }
+
+      @Override
+      public OptionalInt epoch() {
+        return tracker.epoch();
+      }
+
+      @Override
+      public void entered(LedgerEpochs epochs) {
+        tracker.enter(epochs);
       }
 
       @Override

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.kringle.pubsub.GroupName;
 import io.kringle.pubsub.protocol.Cluster;
 import io.kringle.pubsub.protocol.Cluster.Node;
+import io.kringle.replication.LedgerEpochs;
 import io.kringle.ring.Bytes;
 import io.kringle.ring.Message;
 import io.kringle.ring.Peer;
@@ -41,7 +42,8 @@ class TopicWireNumbersTest {
         new TreeMessage.Adopt(new TreeMessage.JoinTree(topic, peer, 1, false), 1),
         new TreeMessage.Invite(new TreeMessage.JoinTree(topic, peer, 1, false), 1),
         new TreeMessage.Invited(topic, 1),
-        new TreeMessage.ParentHeartbeat(topic, 1, List.of(peer.id())),
+        new TreeMessage.ParentHeartbeat(
+            topic, 1, List.of(peer.id()), LedgerEpochs.NONE.entering(1, 7)),
         new TreeMessage.Refresh(topic, 1, true),
         new TreeMessage.MessageBundle(
             List.of(new TreeMessage.MessageBatch(topic, 1, List.of(Bytes.EMPTY)))),

@@ -220,7 +220,7 @@ class DeadLetterTest {
     SortedMap<Long, Integer> aside = new TreeMap<>();
     aside.put(3L, 2);
     aside.put(9L, 1);
-    CommittedOffset place = new CommittedOffset(7, List.of(9L), aside, false);
+    CommittedOffset place = new CommittedOffset(7, List.of(9L), aside, false, 0);
     assertThat(CommittedOffset.of(place.toBytes())).contains(place);
     byte[] bytes = place.toBytes().array();
     for (int length = 0; length < bytes.length; length++) {

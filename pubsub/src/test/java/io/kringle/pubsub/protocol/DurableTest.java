@@ -255,7 +255,7 @@ class DurableTest {
   }
 
   private static Ledgers.Item item(long sequence, long term, long offset, Peer holder) {
-    return new Ledgers.Item(sequence, new DurableEntry(term, offset, holder).encode());
+    return new Ledgers.Item(sequence, new DurableEntry(term, offset, 0, holder).encode());
   }
 
   @Test
@@ -268,29 +268,29 @@ class DurableTest {
             "",
             "1 2",
             "1 2 x 4 h:5",
-            "x 2 " + Id.ZERO + " 4 h:5",
-            "-1 2 " + Id.ZERO + " 4 h:5",
-            "1 -2 " + Id.ZERO + " 4 h:5",
-            "1 2 " + Id.ZERO + " 4 h")) {
+            "x 2 " + Id.ZERO + " 4 h:5 0",
+            "-1 2 " + Id.ZERO + " 4 h:5 0",
+            "1 -2 " + Id.ZERO + " 4 h:5 0",
+            "1 2 " + Id.ZERO + " 4 h 0")) {
       items.add(new Ledgers.Item(5, Bytes.utf8(other)));
     }
     DurableState standing = DurableState.of(new Ledgers.Page(4, 5, items));
-    assertThat(standing).isEqualTo(new DurableState(5, 4, Optional.of(10L), Optional.of(a)));
+    assertThat(standing).isEqualTo(new DurableState(5, 4, Optional.of(10L), 0, Optional.of(a)));
   }
 
   @Test
   void marksAddUp() {
     Peer a = new Peer(Id.MAX, new Endpoint("::1", 1), -1);
     Peer b = new Peer(Id.ZERO, new Endpoint("host", 2), 7);
-    assertThat(DurableEntry.of(new DurableEntry(3, 4, a).encode()))
-        .contains(new DurableEntry(3, 4, a));
+    assertThat(DurableEntry.of(new DurableEntry(3, 4, 5, a).encode()))
+        .contains(new DurableEntry(3, 4, 5, a));
     List<Ledgers.Item> items = new ArrayList<>();
     items.add(item(4, DurableEntry.ACQUIRE, 10, a));
     items.add(item(5, DurableEntry.ACQUIRE, 10, b));
     items.add(item(6, 4, 30, a));
     items.add(item(7, 5, 20, b));
     DurableState standing = DurableState.of(new Ledgers.Page(4, 7, items));
-    assertThat(standing).isEqualTo(new DurableState(7, 5, Optional.of(30L), Optional.of(b)));
+    assertThat(standing).isEqualTo(new DurableState(7, 5, Optional.of(30L), 0, Optional.of(b)));
     items.add(item(8, DurableEntry.ACQUIRE, DurableEntry.DELETED, a));
     items.add(item(9, 5, 40, b));
     standing = DurableState.of(new Ledgers.Page(4, 9, items));

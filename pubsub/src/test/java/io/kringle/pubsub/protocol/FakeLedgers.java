@@ -2,6 +2,7 @@ package io.kringle.pubsub.protocol;
 
 import io.kringle.Retention;
 import io.kringle.pubsub.TopicsConfig;
+import io.kringle.replication.LedgerEpochs;
 import io.kringle.replication.Ledgers;
 import io.kringle.ring.Bytes;
 import io.kringle.ring.Failure;
@@ -39,6 +40,7 @@ public final class FakeLedgers implements Ledgers {
     private final Map<Peer, FakeLedgers> byPeer = new HashMap<>();
     private final Map<Id, Term> terms = new HashMap<>();
     private final Function<Id, Peer> closest;
+    private final Map<Id, LedgerEpochs> epochs = new HashMap<>();
     private Optional<Peer> dead = Optional.empty();
     private boolean isDamaged;
     private boolean isUnsettled;
@@ -66,6 +68,11 @@ public final class FakeLedgers implements Ledgers {
     /** An operator has recovered a ledger, from replicas that had so much. */
     public void cutTo(Id ledger, int last) {
       of(ledger).subList(last, of(ledger).size()).clear();
+      epochs.put(ledger, epochs(ledger).entering(epochs(ledger).current() + 1, last));
+    }
+
+    private LedgerEpochs epochs(Id ledger) {
+      return epochs.getOrDefault(ledger, LedgerEpochs.NONE);
     }
 
     /** How many of the reads from afar fail; 1: all of them. */
@@ -256,7 +263,11 @@ public final class FakeLedgers implements Ledgers {
     List<Item> items = shared.of(ledger);
     long first = shared.firsts.getOrDefault(ledger, 1L);
     int from = (int) Math.min(items.size(), Math.max(after, first - 1));
-    return new Page(first, items.size(), items.subList(from, Math.min(items.size(), from + 50)));
+    return new Page(
+        first,
+        items.size(),
+        items.subList(from, Math.min(items.size(), from + 50)),
+        shared.epochs(ledger));
   }
 
   @Override

@@ -13,6 +13,7 @@ import io.kringle.pubsub.messages.NumberedMessage;
 import io.kringle.pubsub.protocol.Cluster.Node;
 import io.kringle.pubsub.protocol.Cluster.Outcome;
 import io.kringle.pubsub.protocol.Cluster.Worker;
+import io.kringle.replication.LedgerEpochs;
 import io.kringle.ring.Bytes;
 import io.kringle.ring.Failure;
 import io.kringle.ring.Id;
@@ -381,7 +382,8 @@ class GroupTest {
       Outcome<Message> answer = new Outcome<>();
       NumberedMessage message = new NumberedMessage(sequence, Bytes.EMPTY);
       GroupMessage.Deliver hand =
-          new GroupMessage.Deliver(new GroupName(TOPIC, GROUP), numbers.get(0), message, false, 1);
+          new GroupMessage.Deliver(
+              new GroupName(TOPIC, GROUP), numbers.get(0), message, LedgerEpochs.NONE, 1);
       cluster.nodes.get(7).router.ask(node.peer, hand, AskOptions.DEFAULT, answer);
       cluster.run(1);
       assertThat(answer.value()).isEqualTo(new GroupMessage.DeliverAck(sequence));

@@ -110,12 +110,26 @@ class LargeMessagesTest {
     List<Bytes> heard = listen(cluster.nodes.get(3));
     cluster.run(2);
     Bytes largest = message(1, TopicOperations.MAX_MESSAGE_BYTES);
-    Bytes sly = new Manifest(5, List.of(1L, 2L)).encode();
+    Bytes sly = new Manifest(5, 0, List.of(1L, 2L)).encode();
     assertThat(publish(largest).value().sequence()).isEqualTo(1);
     cluster.run(5);
     assertThat(publish(sly).value().sequence()).isEqualTo(2);
     cluster.run(5);
     assertThat(heard).containsExactly(largest, sly);
+  }
+
+  @Test
+  void aMessageWhoseChunkNumbersWereReusedIsNotDeliveredWithOtherBytes() {
+    Bytes later = message(2, 3 * Manifest.CHUNK_BYTES);
+    assertThat(publish(message(1, later.size())).value().sequence()).isEqualTo(1);
+    cluster.ledgers.cutTo(MessageChunks.ledger(TOPIC), 0);
+    assertThat(publish(later).value().sequence()).isEqualTo(2);
+    Outcome<List<TopicOperations.Event>> read = new Outcome<>();
+
+    cluster.nodes.get(3).topics.read(TOPIC, 0, read);
+    cluster.run(5);
+
+    assertThat(read.value()).extracting(TopicOperations.Event::sequence).containsExactly(2L);
   }
 
   @Test
@@ -208,7 +222,7 @@ class LargeMessagesTest {
     }
     assertThat(sum).isEqualTo(size);
     List<Long> numbers = Collections.nCopies(Manifest.count(size), number);
-    Manifest manifest = new Manifest(size, numbers);
+    Manifest manifest = new Manifest(size, 0, numbers);
     assertThat(Manifest.isManifest(manifest.encode())).isTrue();
     assertThat(Manifest.decode(manifest.encode())).isEqualTo(manifest);
     assertThat(Manifest.isManifest(message(1, 100))).isFalse();
@@ -219,16 +233,16 @@ class LargeMessagesTest {
   void whatOnlyBeginsAsAManifestIsNone() {
     for (Manifest other :
         List.of(
-            new Manifest(1, List.of()),
-            new Manifest(1, List.of(1L, 2L)),
-            new Manifest(1, List.of(0L)),
-            new Manifest(1, List.of(Long.MAX_VALUE)),
-            new Manifest(-1, List.of(1L)),
-            new Manifest(Integer.MAX_VALUE, Collections.nCopies(4_096, 1L)))) {
+            new Manifest(1, 0, List.of()),
+            new Manifest(1, 0, List.of(1L, 2L)),
+            new Manifest(1, 0, List.of(0L)),
+            new Manifest(1, 0, List.of(Long.MAX_VALUE)),
+            new Manifest(-1, 0, List.of(1L)),
+            new Manifest(Integer.MAX_VALUE, 0, Collections.nCopies(4_096, 1L)))) {
       assertThat(Manifest.hasMagic(other.encode())).isTrue();
       assertThat(Manifest.isManifest(other.encode())).as("%s", other).isFalse();
     }
-    byte[] torn = new Manifest(1, List.of(1L)).encode().array();
+    byte[] torn = new Manifest(1, 0, List.of(1L)).encode().array();
     assertThat(Manifest.isManifest(Bytes.of(Arrays.copyOf(torn, torn.length - 1)))).isFalse();
     assertThat(Manifest.isManifest(Bytes.of(Arrays.copyOf(torn, torn.length - 11)))).isFalse();
   }

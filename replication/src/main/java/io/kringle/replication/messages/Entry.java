@@ -109,9 +109,17 @@ public sealed interface Entry extends Message {
    * @param ops one operation id per payload
    * @param at the required number of the first item, or {@link LedgerMessage.Add#ANYWHERE}; on a
    *     mismatch the entry has no effect
+   * @param epoch the number of recoveries of the arc when the entry was proposed
    */
   record AddItems(
-      long term, Id ledger, List<OpId> ops, List<Bytes> payloads, long at, long time, long first)
+      long term,
+      Id ledger,
+      List<OpId> ops,
+      List<Bytes> payloads,
+      long at,
+      long time,
+      long first,
+      int epoch)
       implements Entry {
     public AddItems {
       ops = List.copyOf(ops);

@@ -1,6 +1,7 @@
 package io.kringle.replication.messages;
 
 import io.kringle.Retention;
+import io.kringle.replication.LedgerEpochs;
 import io.kringle.replication.Ledgers;
 import io.kringle.replication.Records;
 import io.kringle.ring.Bytes;
@@ -129,7 +130,8 @@ public sealed interface LedgerMessage extends ClientMessage {
   record Retained(Retention retention) implements LedgerMessage, Reply {}
 
   /** The reply to {@link ReadLedger}. */
-  record LedgerPage(long first, long last, List<Bytes> payloads) implements LedgerMessage, Reply {
+  record LedgerPage(long first, long last, List<Bytes> payloads, LedgerEpochs epochs)
+      implements LedgerMessage, Reply {
     public LedgerPage {
       Ranges.atLeast("the sequence number of the log's oldest item", 1, first);
       Ranges.number("the sequence number of the log's oldest item", first);
@@ -139,7 +141,10 @@ public sealed interface LedgerMessage extends ClientMessage {
 
     public static LedgerPage of(Ledgers.Page page) {
       return new LedgerPage(
-          page.first(), page.last(), page.items().stream().map(Ledgers.Item::payload).toList());
+          page.first(),
+          page.last(),
+          page.items().stream().map(Ledgers.Item::payload).toList(),
+          page.epochs());
     }
 
     /** Returns the page for a request that started after this number. */
@@ -151,7 +156,7 @@ public sealed interface LedgerMessage extends ClientMessage {
           items.add(new Ledgers.Item(next++, payload));
         }
       }
-      return new Ledgers.Page(first, last, items);
+      return new Ledgers.Page(first, last, items, epochs);
     }
   }
 

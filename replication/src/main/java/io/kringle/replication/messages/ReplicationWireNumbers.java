@@ -7,6 +7,7 @@ import io.kringle.replication.ArcStatus;
 import io.kringle.replication.Edit;
 import io.kringle.replication.ItemCollections;
 import io.kringle.replication.KeyScan;
+import io.kringle.replication.LedgerEpochs;
 import io.kringle.replication.Ledgers;
 import io.kringle.replication.UpdateAttempt;
 import io.kringle.replication.Write;
@@ -167,6 +168,8 @@ public final class ReplicationWireNumbers {
         .addCarried(344, RecordMessage.KeyPage.class)
         .addCarried(345, LedgerMessage.AddAll.class)
         .addCarried(346, LedgerMessage.AddAllReply.class)
+        .add(347, LedgerEpochs.class)
+        .add(348, LedgerEpochs.Start.class)
         .add(349, UpdateAttempt.class);
     schema.allowFromClients(
         ClientMessage.Locate.class,

@@ -167,7 +167,8 @@ final class TotalApplicationTest {
             Collections.nCopies(count, value),
             random.nextBoolean() ? LedgerMessage.Add.ANYWHERE : number.getAsLong(),
             number.getAsLong(),
-            number.getAsLong());
+            number.getAsLong(),
+            (int) number.getAsLong());
       }
       default ->
           new Entry.KeepItems(

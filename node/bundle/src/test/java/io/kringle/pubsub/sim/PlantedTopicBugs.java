@@ -112,7 +112,7 @@ final class PlantedTopicBugs {
         () ->
             message ->
                 message instanceof ParentHeartbeat beat && !beat.path().isEmpty()
-                    ? new ParentHeartbeat(beat.topic(), beat.last() + 3, beat.path())
+                    ? new ParentHeartbeat(beat.topic(), beat.last() + 3, beat.path(), beat.epochs())
                     : message);
   }
 

@@ -140,8 +140,10 @@ public final class TopicInspector {
 
   private static Optional<TopicStatus.Durable> durable(
       String name, Ledgers.Page page, Summary messages) {
-    return DurableState.of(page)
+    DurableState state = DurableState.of(page);
+    return state
         .offset()
+        .map(offset -> Math.min(offset, messages.epochs().lastKeptOf(state.epoch())))
         .map(offset -> new TopicStatus.Durable(name, offset, retainedAfter(offset, messages)));
   }
 
@@ -180,6 +182,7 @@ public final class TopicInspector {
                                 counted.map(
                                     members ->
                                         latestOffset(page)
+                                            .map(offset -> offset.in(messages.epochs()))
                                             .map(
                                                 offset ->
                                                     new TopicStatus.Group(

@@ -2,7 +2,9 @@ package io.kringle.pubsub.internal.cursor;
 
 import io.kringle.SubscribeOptions;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Deque;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -49,6 +51,19 @@ final class DeliveryWindow {
   /** Returns the first unacknowledged sequence number, or {@code next} if there is none. */
   long first(long next) {
     return first == null ? next : first.sequence();
+  }
+
+  /** Forgets the messages after a sequence number. */
+  void dropAfter(long sequence) {
+    List<PendingDelivery> all = new ArrayList<>();
+    if (first != null) {
+      all.add(first);
+    }
+    if (others != null) {
+      all.addAll(others);
+    }
+    clear();
+    all.stream().filter(delivery -> delivery.sequence() <= sequence).forEach(this::add);
   }
 
   void clear() {

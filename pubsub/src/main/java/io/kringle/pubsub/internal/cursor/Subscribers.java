@@ -5,6 +5,7 @@ import io.kringle.SubscribeOptions.Start;
 import io.kringle.pubsub.TopicOperations.Subscriber;
 import io.kringle.pubsub.TopicOperations.Subscription;
 import io.kringle.pubsub.internal.TopicsContext;
+import io.kringle.pubsub.internal.durable.DurableState;
 import io.kringle.pubsub.internal.durable.DurableSubscription;
 import io.kringle.pubsub.internal.durable.DurableSubscriptions;
 import io.kringle.pubsub.messages.NumberedMessage;
@@ -14,7 +15,7 @@ import io.kringle.ring.Timer;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.Queue;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -106,11 +107,6 @@ public final class Subscribers {
     List.copyOf(all).forEach(local -> local.cursor.advance());
   }
 
-  /** Rewinds the cursors after the ledger has lost the messages after {@code last}. */
-  public void rewind(long last) {
-    all.forEach(local -> local.cursor.rewind(last));
-  }
-
   public void checkInvariants() {
     all.forEach(local -> local.cursor.checkInvariants());
   }
@@ -137,7 +133,7 @@ public final class Subscribers {
 
     private DurableSubscription durable(String name) {
       return new DurableSubscription(
-          context, durables, source.topic(), name, this::settled, this::cutOff);
+          context, durables, source.topic(), name, this::settled, this::epoch, this::cutOff);
     }
 
     public Subscriber subscriber() {
@@ -191,16 +187,30 @@ public final class Subscribers {
       DurableSubscription taking = durable;
       Start from = options.from();
       if (taking == null) {
-        cursor.seek(from, last, () -> positioned(now));
+        cursor.seek(from, subscriber.epoch(), last, () -> positioned(now));
       } else {
         Runnable take = () -> taking.take(() -> positioned(now));
-        taking.find(offset -> cursor.seek(startAt(offset), last, take));
+        taking.find(
+            stored -> {
+              if (from instanceof Start.Resume || stored.offset().isEmpty()) {
+                cursor.seek(from, epochOfStart(stored), last, take);
+              } else {
+                Start after = new Start.After(stored.offset().get());
+                cursor.seek(after, OptionalInt.of(stored.epoch()), last, take);
+              }
+            });
       }
     }
 
-    private Start startAt(Optional<Long> offset) {
-      boolean isToBe = options.from() instanceof Start.Resume;
-      return isToBe || offset.isEmpty() ? options.from() : new Start.After(offset.get());
+    /** A subscriber that resumes by number alone was last connected in the stored epoch. */
+    private OptionalInt epochOfStart(DurableState stored) {
+      return subscriber.epoch().isEmpty() && stored.offset().isPresent()
+          ? OptionalInt.of(stored.epoch())
+          : subscriber.epoch();
+    }
+
+    private int epoch() {
+      return cursor.epoch();
     }
 
     private void positioned(Waiting now) {

@@ -9,11 +9,13 @@ import io.kringle.pubsub.TopicOperations.Subscriber;
 import io.kringle.pubsub.internal.PageFetcher;
 import io.kringle.pubsub.internal.RelaySubscriber;
 import io.kringle.pubsub.messages.NumberedMessage;
+import io.kringle.replication.LedgerEpochs;
 import io.kringle.replication.Ledgers;
 import io.kringle.ring.Failure;
 import io.kringle.ring.Result;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -28,7 +30,7 @@ import org.slf4j.LoggerFactory;
  * <p>Invariants:
  *
  * <ol>
- *   <li>{@code next} only grows, unless the ledger loses its tail. Only message {@code next} is
+ *   <li>{@code next} only grows within an epoch of the topic. Only message {@code next} is
  *       delivered, which advances {@code next}, so messages arrive in order and once.
  *   <li>If {@code next} skips messages, {@code [missedFrom, next)} is reported before the next
  *       delivery.
@@ -53,6 +55,9 @@ final class TopicCursor {
   private final OpenPage page;
   private final Reassembler reassembler;
   private long next;
+
+  /** The epoch of the topic to which all numbers here refer. */
+  private int epoch;
 
   /** The first missed sequence number that has not been reported, or {@link #NONE}. */
   private long missedFrom = NONE;
@@ -87,41 +92,64 @@ final class TopicCursor {
   /**
    * Determines the start position, retrying indefinitely.
    *
+   * @param readIn the epoch in which the position {@code from} was read, if that is known
    * @param last all messages after this sequence number will reach this node
    * @param positioned called when the position is known, unless the cursor is closed first
    */
-  void seek(Start from, long last, Runnable positioned) {
+  void seek(Start from, OptionalInt readIn, long last, Runnable positioned) {
     if (from instanceof Start.Now) {
       next = last + 1;
+      enter(source.epochs());
       positioned.run();
     } else if (from instanceof Start.After after) {
-      seekAfter(Optional.of(after.sequence()), positioned);
+      seekAfter(Optional.of(after.sequence()), readIn, positioned);
     } else if (from instanceof Start.Resume after) {
-      seekAfter(Optional.of(after.sequence()), positioned);
+      seekAfter(Optional.of(after.sequence()), readIn, positioned);
     } else {
-      seekAfter(Optional.empty(), positioned);
+      seekAfter(Optional.empty(), readIn, positioned);
     }
   }
 
-  private void seekAfter(Optional<Long> given, Runnable positioned) {
-    if (!isClosed) {
-      source.read(given.orElse(0L), page -> seekInPage(page, given, positioned));
-    }
-  }
-
-  private void seekInPage(Result<Ledgers.Page> result, Optional<Long> given, Runnable positioned) {
+  private void seekAfter(Optional<Long> given, OptionalInt readIn, Runnable positioned) {
     if (isClosed) {
       return;
     }
-    if (result instanceof Result.Ok<Ledgers.Page> ok) {
-      Ledgers.Page first = ok.value();
-      next = given.map(after -> Math.min(after, first.last()) + 1).orElse(first.first());
+    source.read(
+        given.orElse(0L),
+        result -> {
+          if (!(result instanceof Result.Ok<Ledgers.Page> ok)) {
+            source.context().after(RETRY_DELAY, () -> seekAfter(given, readIn, positioned));
+          } else if (!isClosed) {
+            seekInPage(ok.value(), given, readIn);
+            positioned.run();
+          }
+        });
+  }
+
+  private void seekInPage(Ledgers.Page first, Optional<Long> given, OptionalInt readIn) {
+    next = given.map(after -> validPart(after, readIn, first) + 1).orElse(first.first());
+    enter(first.epochs());
+    if (given.isEmpty() || given.get() == next - 1) {
       take(first);
       page.keep();
-      positioned.run();
-    } else {
-      source.context().after(RETRY_DELAY, () -> seekAfter(given, positioned));
     }
+  }
+
+  /** Returns the position from which a reader misses no message that has a reused number. */
+  private static long validPart(long position, OptionalInt readIn, Ledgers.Page topic) {
+    long kept = readIn.isPresent() ? topic.epochs().lastKeptOf(readIn.getAsInt()) : position;
+    long valid = Math.min(position, kept);
+    // A position beyond the end can stem only from an earlier epoch.
+    return valid <= topic.last() ? valid : topic.epochs().currentStartsAfter(topic.last());
+  }
+
+  private void enter(LedgerEpochs epochs) {
+    epoch = epochs.current();
+    subscriber.entered(epochs);
+  }
+
+  int epoch() {
+    return epoch;
   }
 
   void open() {
@@ -146,13 +174,22 @@ final class TopicCursor {
     outstanding.clear();
   }
 
-  /**
-   * Rewinds after the ledger has lost the messages after {@code last}, whose numbers are reused.
-   */
-  void rewind(long last) {
-    next = Math.min(next, last + 1);
-    missedFrom = Math.min(missedFrom, next);
-    page.close();
+  /** Goes back to the first number that a later epoch uses again, if there is such an epoch. */
+  private void follow(LedgerEpochs epochs) {
+    if (isOpen && epochs.current() > epoch) {
+      long kept = epochs.lastKeptOf(epoch);
+      next = Math.min(next - 1, kept) + 1;
+      missedFrom = missedFrom < next ? missedFrom : NONE;
+      outstanding.dropAfter(kept);
+      reassembler.drop();
+      page.close();
+      enter(epochs);
+    }
+  }
+
+  /** Returns the next message from the node's memory, unless that is of another epoch. */
+  private Optional<NumberedMessage> remembered() {
+    return source.epochs().current() == epoch ? source.remembered(next) : Optional.empty();
   }
 
   void onMessage(NumberedMessage message) {
@@ -171,6 +208,7 @@ final class TopicCursor {
       return;
     }
     isAdvancing = true;
+    follow(source.epochs());
     boolean proceeds = isOpen;
     while (proceeds) {
       Optional<NumberedMessage> message = find();
@@ -194,7 +232,7 @@ final class TopicCursor {
     if (large.isPresent()) {
       return large;
     }
-    Optional<NumberedMessage> remembered = source.remembered(next);
+    Optional<NumberedMessage> remembered = remembered();
     if (remembered.isPresent()) {
       page.close();
       return remembered;
@@ -206,14 +244,25 @@ final class TopicCursor {
   private boolean isWhole(NumberedMessage message) {
     boolean isManifest = reassembler.isManifest(message);
     if (isManifest) {
+      int asked = epoch;
       reassembler.begin(
-          message, this::advance, () -> chunkIsGone(message.sequence()), this::advance);
+          message,
+          () -> reassembled(asked),
+          () -> chunkIsGone(asked, message.sequence()),
+          this::advance);
     }
     return !isManifest;
   }
 
-  private void chunkIsGone(long sequence) {
-    if (isOpen && next == sequence) {
+  private void reassembled(int asked) {
+    if (asked != epoch) {
+      reassembler.drop();
+    }
+    advance();
+  }
+
+  private void chunkIsGone(int asked, long sequence) {
+    if (isOpen && asked == epoch && next == sequence) {
       miss(sequence + 1);
     }
     advance();
@@ -250,23 +299,27 @@ final class TopicCursor {
   private void readIfBehind() {
     boolean isBehind = next <= source.last();
     hasCaughtUp = hasCaughtUp || isOpen && !isBehind && page.isEmpty();
-    boolean isLoaded = !page.isEmpty() || source.remembered(next).isPresent();
+    boolean isLoaded = !page.isEmpty() || remembered().isPresent();
     if (isOpen && isBehind && !isLoaded && !isReading && outstanding.hasCapacity(options, 0)) {
       isReading = true;
-      source.read(next - 1, this::read);
+      int asked = epoch;
+      source.read(next - 1, result -> read(asked, result));
     }
   }
 
-  private void read(Result<Ledgers.Page> result) {
+  private void read(int asked, Result<Ledgers.Page> result) {
     if (!isOpen) {
       isReading = false;
       return;
     }
     long before = next;
     if (result instanceof Result.Ok<Ledgers.Page> ok) {
-      take(ok.value());
+      follow(ok.value().epochs());
+      if (asked == epoch && ok.value().epochs().current() == epoch) {
+        take(ok.value());
+      }
     }
-    boolean isFurther = next > before || !page.isEmpty();
+    boolean isFurther = asked != epoch || next > before || !page.isEmpty();
     if (isFurther) {
       isReading = false;
       advance();

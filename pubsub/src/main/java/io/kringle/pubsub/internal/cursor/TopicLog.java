@@ -3,6 +3,7 @@ package io.kringle.pubsub.internal.cursor;
 import io.kringle.pubsub.TopicsConfig;
 import io.kringle.pubsub.internal.TopicsContext;
 import io.kringle.pubsub.messages.NumberedMessage;
+import io.kringle.replication.LedgerEpochs;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Consumer;
@@ -16,6 +17,7 @@ public final class TopicLog {
   private final Consumer<NumberedMessage> taken;
   private final RecentMessages history;
   private final TreeMap<Long, NumberedMessage> early = new TreeMap<>();
+  private LedgerEpochs epochs = LedgerEpochs.NONE;
   private long last = NumberedMessage.UNSET;
 
   /** Creates an empty log that passes each accepted message to {@code taken}. */
@@ -41,6 +43,21 @@ public final class TopicLog {
 
   public RecentMessages history() {
     return history;
+  }
+
+  /** Returns the topic's epochs. All messages here have their numbers in the latest. */
+  public LedgerEpochs epochs() {
+    return epochs;
+  }
+
+  /** Enters a later epoch, and forgets the messages whose numbers that epoch uses again. */
+  public void enter(LedgerEpochs later) {
+    long kept = later.lastKeptOf(epochs.current());
+    epochs = later;
+    early.tailMap(kept, false).clear();
+    if (hasBegun() && last > kept) {
+      begin(kept);
+    }
   }
 
   /** Starts to accept the messages after {@code sequence}. */

@@ -2,6 +2,7 @@ package io.kringle.pubsub.internal.cursor;
 
 import io.kringle.pubsub.internal.TopicsContext;
 import io.kringle.pubsub.messages.NumberedMessage;
+import io.kringle.replication.LedgerEpochs;
 import io.kringle.replication.Ledgers;
 import io.kringle.ring.Id;
 import io.kringle.ring.Result;
@@ -10,6 +11,10 @@ import java.util.function.Consumer;
 
 /** Gives a node's subscribers access to a topic's messages, both cached and stored. */
 public record TopicSource(TopicsContext context, String topic, Id key, TopicLog log) {
+
+  LedgerEpochs epochs() {
+    return log.epochs();
+  }
 
   long last() {
     return log.last();

@@ -15,18 +15,20 @@ import java.util.Optional;
  *     {@link #ACQUIRE} for this entry itself
  * @param offset all messages up to this one are acknowledged; {@link #DELETED} if the subscription
  *     was deleted
+ * @param epoch the topic's epoch, to which the offset refers
  * @param holder the subscriber's node
  */
-public record DurableEntry(long term, long offset, Peer holder) {
+public record DurableEntry(long term, long offset, int epoch, Peer holder) {
   public static final long ACQUIRE = 0;
   public static final long DELETED = -1;
 
   private static final String BETWEEN = " ";
-  private static final int PARTS = 5;
+  private static final int PARTS = 6;
 
   public DurableEntry {
     Ranges.number("term", term);
     Ranges.within("offset", offset, DELETED, Ranges.MAX_NUMBER);
+    Ranges.notNegative("epoch", epoch);
   }
 
   public Bytes encode() {
@@ -37,7 +39,8 @@ public record DurableEntry(long term, long offset, Peer holder) {
             String.valueOf(offset),
             holder.id().toString(),
             String.valueOf(holder.incarnation()),
-            holder.endpoint().toString()));
+            holder.endpoint().toString(),
+            String.valueOf(epoch)));
   }
 
   /** Decodes an entry. Returns empty for malformed bytes, which a peer may have written. */
@@ -50,7 +53,11 @@ public record DurableEntry(long term, long offset, Peer holder) {
       Peer holder =
           new Peer(Id.ofHex(parts[2]), Endpoint.parse(parts[4]), Long.parseLong(parts[3]));
       return Optional.of(
-          new DurableEntry(Long.parseLong(parts[0]), Long.parseLong(parts[1]), holder));
+          new DurableEntry(
+              Long.parseLong(parts[0]),
+              Long.parseLong(parts[1]),
+              Integer.parseInt(parts[5]),
+              holder));
     } catch (IllegalArgumentException malformed) {
       return Optional.empty();
     }

@@ -12,13 +12,16 @@ import java.util.Optional;
  * @param last the sequence number of the last item
  * @param term the sequence number of the last acquisition or deletion; 0 if there was none
  * @param offset the committed offset; empty if the subscription does not exist
+ * @param epoch the topic's epoch, to which the offset refers
  * @param holder the holder's node
  */
-public record DurableState(long last, long term, Optional<Long> offset, Optional<Peer> holder) {
+public record DurableState(
+    long last, long term, Optional<Long> offset, int epoch, Optional<Peer> holder) {
 
   public static DurableState of(Ledgers.Page page) {
     long term = 0;
     long forgotten = 0;
+    int epoch = 0;
     Optional<Long> offset = Optional.empty();
     Optional<Peer> holder = Optional.empty();
     for (Ledgers.Item item : page.items()) {
@@ -32,13 +35,18 @@ public record DurableState(long last, long term, Optional<Long> offset, Optional
         term = item.sequence();
         forgotten = term;
         offset = Optional.empty();
+        epoch = 0;
         holder = Optional.empty();
       } else if (its > forgotten) {
-        offset = Optional.of(Math.max(entry.offset(), offset.orElse(0L)));
+        if (entry.epoch() >= epoch) {
+          long former = entry.epoch() == epoch ? offset.orElse(0L) : 0;
+          offset = Optional.of(Math.max(entry.offset(), former));
+          epoch = entry.epoch();
+        }
         holder = its >= term ? Optional.of(entry.holder()) : holder;
         term = Math.max(term, its);
       }
     }
-    return new DurableState(page.last(), term, offset, holder);
+    return new DurableState(page.last(), term, offset, epoch, holder);
   }
 }

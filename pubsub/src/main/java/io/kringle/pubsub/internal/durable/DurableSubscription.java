@@ -12,6 +12,7 @@ import io.kringle.ring.Timer;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.IntSupplier;
 import java.util.function.LongConsumer;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
@@ -51,8 +52,9 @@ public final class DurableSubscription {
   private final String name;
   private final Id ledger;
   private final LongSupplier offset;
+  private final IntSupplier epoch;
   private final Consumer<Failure> lost;
-  private DurableState found = new DurableState(0, 0, Optional.empty(), Optional.empty());
+  private DurableState found = new DurableState(0, 0, Optional.empty(), 0, Optional.empty());
   private @Nullable Timer timer;
 
   /** The sequence number of the acquiring entry; 0 before the acquisition. */
@@ -71,6 +73,7 @@ public final class DurableSubscription {
    * Creates a subscription that is not acquired yet.
    *
    * @param offset supplies the sequence number up to which all messages are acknowledged
+   * @param epoch supplies the topic's epoch, to which that number refers
    * @param lost called once if the subscription is taken over or deleted
    */
   public DurableSubscription(
@@ -79,6 +82,7 @@ public final class DurableSubscription {
       String topic,
       String name,
       LongSupplier offset,
+      IntSupplier epoch,
       Consumer<Failure> lost) {
     this.context = context;
     this.durables = durables;
@@ -86,6 +90,7 @@ public final class DurableSubscription {
     this.name = name;
     this.ledger = DurableSubscriptions.ledger(topic, name);
     this.offset = offset;
+    this.epoch = epoch;
     this.lost = lost;
   }
 
@@ -98,11 +103,11 @@ public final class DurableSubscription {
   }
 
   /** Reads the committed offset, retrying until it succeeds or this object is closed. */
-  public void find(Consumer<Optional<Long>> then) {
+  public void find(Consumer<DurableState> then) {
     read(
         state -> {
           found = state;
-          then.accept(state.offset());
+          then.accept(state);
         },
         () -> find(then));
   }
@@ -131,7 +136,7 @@ public final class DurableSubscription {
     }
     long now = offset.getAsLong();
     write(
-        new DurableEntry(DurableEntry.ACQUIRE, now, context.self()),
+        new DurableEntry(DurableEntry.ACQUIRE, now, epoch.getAsInt(), context.self()),
         sequence -> {
           if (!isClosed) {
             took(sequence, now);
@@ -184,7 +189,7 @@ public final class DurableSubscription {
     idleTicks = 0;
     long now = offset.getAsLong();
     write(
-        new DurableEntry(term, now, context.self()),
+        new DurableEntry(term, now, epoch.getAsInt(), context.self()),
         sequence -> {
           isWriting = false;
           committed = now;
@@ -232,7 +237,8 @@ public final class DurableSubscription {
   /** Commits the final offset, and runs {@code done} whether or not that succeeded. */
   public void close(Runnable done) {
     boolean isToWrite = !isClosed && term != 0 && offset.getAsLong() != committed;
-    DurableEntry last = new DurableEntry(term, offset.getAsLong(), context.self());
+    DurableEntry last =
+        new DurableEntry(term, offset.getAsLong(), epoch.getAsInt(), context.self());
     stop();
     if (isToWrite) {
       write(last, sequence -> done.run(), done);

@@ -86,7 +86,7 @@ public final class DurableSubscriptions {
     }
     Id ledger = ledger(topic, name);
     DurableEntry entry =
-        new DurableEntry(DurableEntry.ACQUIRE, DurableEntry.DELETED, context.self());
+        new DurableEntry(DurableEntry.ACQUIRE, DurableEntry.DELETED, 0, context.self());
     context.append(
         ledger,
         entry.encode(),

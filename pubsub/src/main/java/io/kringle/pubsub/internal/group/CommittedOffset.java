@@ -1,5 +1,6 @@
 package io.kringle.pubsub.internal.group;
 
+import io.kringle.replication.LedgerEpochs;
 import io.kringle.ring.Bytes;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
@@ -18,9 +19,10 @@ import java.util.TreeMap;
  * @param aside the failure counts of failed, unacknowledged messages, which may be below {@code
  *     low}; at most {@link #MAX_ASIDE}
  * @param isQuiet whether no message is in flight, and none will be before the next commit
+ * @param epoch the topic's epoch, to which all numbers refer
  */
 public record CommittedOffset(
-    long low, List<Long> done, SortedMap<Long, Integer> aside, boolean isQuiet) {
+    long low, List<Long> done, SortedMap<Long, Integer> aside, boolean isQuiet, int epoch) {
   /** The maximum distance of a delivered message from {@link #low}. */
   static final int WINDOW = 1_024;
 
@@ -40,12 +42,23 @@ public record CommittedOffset(
     aside = Collections.unmodifiableSortedMap(new TreeMap<>(aside));
   }
 
+  /** Returns this offset in the topic's latest epoch, without the numbers that were reused. */
+  public CommittedOffset in(LedgerEpochs epochs) {
+    long kept = epochs.lastKeptOf(epoch);
+    return new CommittedOffset(
+        Math.min(low, kept),
+        done.stream().filter(sequence -> sequence <= kept).toList(),
+        new TreeMap<>(aside).headMap(kept, true),
+        isQuiet,
+        epochs.current());
+  }
+
   public Bytes toBytes() {
     int more = aside.isEmpty() ? 0 : Integer.BYTES + aside.size() * (Long.BYTES + Integer.BYTES);
-    int size = 2 + Long.BYTES + Integer.BYTES + done.size() * Long.BYTES + more;
+    int size = 2 + Long.BYTES + 2 * Integer.BYTES + done.size() * Long.BYTES + more;
     ByteBuffer buffer = ByteBuffer.allocate(size);
     buffer.put(aside.isEmpty() ? FORM : FORM_ASIDE).put((byte) (isQuiet ? 1 : 0));
-    buffer.putLong(low).putInt(done.size());
+    buffer.putInt(epoch).putLong(low).putInt(done.size());
     done.forEach(buffer::putLong);
     if (!aside.isEmpty()) {
       buffer.putInt(aside.size());
@@ -63,6 +76,7 @@ public record CommittedOffset(
         return Optional.empty();
       }
       boolean isQuiet = buffer.get() == 1;
+      int epoch = buffer.getInt();
       long low = buffer.getLong();
       int count = buffer.getInt();
       List<Long> done = new ArrayList<>();
@@ -74,7 +88,7 @@ public record CommittedOffset(
       for (int i = 0; i < Math.min(failed, MAX_ASIDE); i++) {
         aside.put(buffer.getLong(), buffer.getInt());
       }
-      return Optional.of(new CommittedOffset(low, done, aside, isQuiet));
+      return Optional.of(new CommittedOffset(low, done, aside, isQuiet, epoch));
     } catch (BufferUnderflowException tooShort) {
       return Optional.empty();
     }

@@ -7,6 +7,7 @@ import io.kringle.pubsub.TopicOperations;
 import io.kringle.pubsub.internal.Manifest;
 import io.kringle.pubsub.internal.TopicsContext;
 import io.kringle.pubsub.messages.NumberedMessage;
+import io.kringle.replication.LedgerEpochs;
 import io.kringle.replication.Ledgers;
 import io.kringle.ring.Bytes;
 import io.kringle.ring.Id;
@@ -50,36 +51,39 @@ final class DeadLetterTopic {
   }
 
   /** Publishes a dead letter. The result is empty if the message is no longer retained. */
-  void add(NumberedMessage message, Consumer<Result<Optional<PublishResult>>> done) {
+  void add(
+      NumberedMessage message,
+      LedgerEpochs epochs,
+      Consumer<Result<Optional<PublishResult>>> done) {
+    String position = epochs.current() + " " + message.sequence();
     if (Manifest.isManifest(message.payload())) {
       context
           .chunks()
           .read(
               name.topic(),
               Manifest.decode(message.payload()),
-              whole -> addReassembled(message.sequence(), whole, done));
+              whole -> addReassembled(position, whole, done));
     } else {
-      publish(message, done);
+      publish(position, message.payload(), done);
     }
   }
 
   private void addReassembled(
-      long sequence,
+      String position,
       Result<Optional<Bytes>> whole,
       Consumer<Result<Optional<PublishResult>>> done) {
     Optional<Bytes> found = whole.fold(some -> some, failure -> Optional.empty());
     if (found.isPresent()) {
-      publish(new NumberedMessage(sequence, found.get()), done);
+      publish(position, found.get(), done);
     } else {
       done.accept(whole.map(gone -> Optional.empty()));
     }
   }
 
-  private void publish(NumberedMessage message, Consumer<Result<Optional<PublishResult>>> done) {
-    Optional<String> once =
-        Optional.of(message.sequence() + " " + Id.hash(message.payload().array()));
-    topics.publish(
-        name.deadLetters(), once, message.payload(), published -> published(published, done));
+  private void publish(
+      String position, Bytes payload, Consumer<Result<Optional<PublishResult>>> done) {
+    Optional<String> once = Optional.of(position + " " + Id.hash(payload.array()));
+    topics.publish(name.deadLetters(), once, payload, published -> published(published, done));
   }
 
   private void published(

@@ -16,6 +16,7 @@ import io.kringle.pubsub.messages.GroupMessage.DeliverAck;
 import io.kringle.pubsub.messages.GroupMessage.MemberReport;
 import io.kringle.pubsub.messages.GroupMessage.ReportAck;
 import io.kringle.pubsub.messages.NumberedMessage;
+import io.kringle.replication.LedgerEpochs;
 import io.kringle.ring.Bytes;
 import io.kringle.ring.Failure;
 import io.kringle.ring.Message;
@@ -26,6 +27,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -66,6 +68,11 @@ final class GroupDispatcher implements RelaySubscriber {
   private final List<Runnable> early = new ArrayList<>();
 
   private @Nullable Subscription subscription;
+
+  /** The epoch of the committed offset; empty for a new group. */
+  private OptionalInt storedEpoch = OptionalInt.empty();
+
+  private LedgerEpochs epochs = LedgerEpochs.NONE;
   private boolean isOpen;
   private boolean hasEnded;
   private long dispatchFrom;
@@ -90,7 +97,7 @@ final class GroupDispatcher implements RelaySubscriber {
     } else {
       Duration grace = read.value().get().isQuiet() ? Duration.ZERO : lease();
       dispatchFrom = context.world().now() + grace.toNanos();
-      ledger.aside().headMap(ledger.low() + 1).forEach(pending::restore);
+      storedEpoch = OptionalInt.of(ledger.epoch());
       subscribe(read, ledger.low(), false);
     }
   }
@@ -118,6 +125,7 @@ final class GroupDispatcher implements RelaySubscriber {
       if (isNew) {
         ledger.begin(ok.value().next() - 1);
       }
+      ledger.aside().headMap(ledger.low() + 1).forEach(pending::restore);
       ledger.reopen();
       ledger.write(false, this::opened);
     }
@@ -138,6 +146,22 @@ final class GroupDispatcher implements RelaySubscriber {
     List<Runnable> reports = List.copyOf(early);
     early.clear();
     reports.forEach(Runnable::run);
+  }
+
+  @Override
+  public OptionalInt epoch() {
+    return storedEpoch;
+  }
+
+  /** An epoch that starts later ends this dispatcher; the next one starts from the offset. */
+  @Override
+  public void entered(LedgerEpochs latest) {
+    if (subscription == null) {
+      epochs = latest;
+      ledger.enter(latest);
+    } else {
+      end();
+    }
   }
 
   @Override
@@ -191,24 +215,31 @@ final class GroupDispatcher implements RelaySubscriber {
   }
 
   private void apply(MemberReport report, Member member) {
-    for (long sequence : report.done()) {
+    for (long sequence : stillValid(report.done(), report)) {
       member.inFlight().remove(sequence);
       if (ledger.done(sequence)) {
         pending.remove(sequence);
       }
     }
-    for (long sequence : report.returned()) {
+    for (long sequence : stillValid(report.returned(), report)) {
       if (report.leaving()) {
         pending.revoke(sequence, member);
       } else {
         failed(member, sequence);
       }
     }
-    report.inFlight().forEach(sequence -> pending.claim(sequence, member, context.world().now()));
+    stillValid(report.inFlight(), report)
+        .forEach(sequence -> pending.claim(sequence, member, context.world().now()));
     if (report.leaving()) {
       members.remove(member);
       List.copyOf(member.inFlight().keySet()).forEach(sequence -> pending.revoke(sequence, member));
     }
+  }
+
+  /** Leaves out the numbers that have referred to other messages since the member got them. */
+  private List<Long> stillValid(List<Long> sequences, MemberReport report) {
+    long kept = epochs.lastKeptOf(report.epoch());
+    return sequences.stream().filter(sequence -> sequence <= kept).toList();
   }
 
   private void confirm(Result<Long> written, Responder responder) {
@@ -272,7 +303,7 @@ final class GroupDispatcher implements RelaySubscriber {
     NumberedMessage numbered = new NumberedMessage(message.sequence, message.payload.get());
     if (message.failures >= member.attempts()) {
       message.isBusy = true;
-      deadLetters.add(numbered, whenCurrent(message, published -> deadLettered(message)));
+      deadLetters.add(numbered, epochs, whenCurrent(message, published -> deadLettered(message)));
       return;
     }
     message.holder = member;
@@ -281,7 +312,7 @@ final class GroupDispatcher implements RelaySubscriber {
         .routing()
         .ask(
             member.node(),
-            new Deliver(name, member.number(), numbered, false, message.failures + 1),
+            new Deliver(name, member.number(), numbered, epochs, message.failures + 1),
             AskOptions.within(lease()),
             response -> delivered(message.sequence, member, response));
   }

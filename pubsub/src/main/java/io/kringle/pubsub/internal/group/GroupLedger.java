@@ -3,6 +3,7 @@ package io.kringle.pubsub.internal.group;
 import io.kringle.Retention;
 import io.kringle.pubsub.GroupName;
 import io.kringle.pubsub.internal.TopicsContext;
+import io.kringle.replication.LedgerEpochs;
 import io.kringle.replication.Ledgers;
 import io.kringle.ring.Bytes;
 import io.kringle.ring.Failure;
@@ -58,6 +59,7 @@ final class GroupLedger {
 
   private long low;
   private long written;
+  private int epoch;
   private boolean isStale;
   private boolean isDirty;
   private boolean isWriting;
@@ -94,9 +96,26 @@ final class GroupLedger {
   private void restore(CommittedOffset offset) {
     low = offset.low();
     written = low;
+    epoch = offset.epoch();
+    done.clear();
     done.addAll(offset.done());
+    aside.clear();
     aside.putAll(offset.aside());
     advance();
+  }
+
+  /** Returns the topic's epoch, to which all numbers refer. */
+  int epoch() {
+    return epoch;
+  }
+
+  /** Moves the offset that was read to the topic's latest epoch. */
+  void enter(LedgerEpochs epochs) {
+    restore(offset(false).in(epochs));
+  }
+
+  private CommittedOffset offset(boolean isQuiet) {
+    return new CommittedOffset(low, List.copyOf(done), aside, isQuiet, epoch);
   }
 
   void create(Consumer<Result<Retention>> created) {
@@ -201,7 +220,7 @@ final class GroupLedger {
     isDirty = false;
     List<Consumer<Result<Long>>> callbacks = waiting;
     waiting = new ArrayList<>();
-    CommittedOffset offset = new CommittedOffset(low, List.copyOf(done), aside, isQuiet);
+    CommittedOffset offset = offset(isQuiet);
     context
         .ledgers()
         .appendAt(

@@ -13,6 +13,7 @@ import io.kringle.pubsub.messages.GroupMessage.MemberReport;
 import io.kringle.pubsub.messages.GroupMessage.Redirect;
 import io.kringle.pubsub.messages.GroupMessage.ReportAck;
 import io.kringle.pubsub.messages.NumberedMessage;
+import io.kringle.replication.LedgerEpochs;
 import io.kringle.ring.BoundedMap;
 import io.kringle.ring.Bytes;
 import io.kringle.ring.Failure;
@@ -73,6 +74,10 @@ final class GroupMember implements Membership {
   private final Set<Long> reportedFailures = new LinkedHashSet<>();
 
   private final Set<Long> recent = new LinkedHashSet<>();
+
+  /** The topic's epochs. All numbers above refer to the latest. */
+  private LedgerEpochs epochs = LedgerEpochs.NONE;
+
   private Optional<Peer> dispatcher = Optional.empty();
   private @Nullable Consumer<Result<Membership>> confirmed;
   private @Nullable Timer timeout;
@@ -142,6 +147,10 @@ final class GroupMember implements Membership {
    * delivery also confirms the membership, because the response to a report may be late or lost.
    */
   boolean onDeliver(GroupMessage.Deliver request) {
+    if (request.epochs().current() < epochs.current()) {
+      return false;
+    }
+    enter(request.epochs());
     NumberedMessage message = request.message();
     long sequence = message.sequence();
     boolean isKnown = isHandling(request) || done.contains(sequence) || recent.contains(sequence);
@@ -155,9 +164,25 @@ final class GroupMember implements Membership {
       reportedFailures.remove(sequence);
       inFlight.putNewest(
           sequence, new Delivery(Math.max(1, request.delivery()), context.world().now()));
-      context.later(() -> handle(message));
+      context.later(() -> handle(message, request.epochs().current()));
     }
     return true;
+  }
+
+  /** Forgets the messages whose numbers the topic has used again. */
+  private void enter(LedgerEpochs latest) {
+    if (latest.current() > epochs.current()) {
+      long kept = latest.lastKeptOf(epochs.current());
+      for (Set<Long> numbers : List.of(inFlight.keySet(), done, returned, recent)) {
+        numbers.removeIf(sequence -> sequence > kept);
+      }
+      epochs = latest;
+    }
+  }
+
+  /** Returns whether a number still refers to the message that had it in an epoch. */
+  private boolean isValid(long sequence, int epoch) {
+    return sequence <= epochs.lastKeptOf(epoch);
   }
 
   private boolean isHandling(GroupMessage.Deliver request) {
@@ -177,29 +202,29 @@ final class GroupMember implements Membership {
     }
   }
 
-  private void handle(NumberedMessage message) {
+  private void handle(NumberedMessage message, int epoch) {
     long sequence = message.sequence();
     if (Manifest.isManifest(message.payload())) {
       Manifest manifest = Manifest.decode(message.payload());
-      context.chunks().read(name.topic(), manifest, result -> handle(sequence, result));
+      context.chunks().read(name.topic(), manifest, result -> handle(sequence, epoch, result));
     } else {
-      invokeHandler(sequence, message.payload());
+      invokeHandler(sequence, epoch, message.payload());
     }
   }
 
   /** Drops a message that is no longer retained, and rejects one that cannot be read now. */
-  private void handle(long sequence, Result<Optional<Bytes>> message) {
+  private void handle(long sequence, int epoch, Result<Optional<Bytes>> message) {
     Optional<Bytes> whole = message.fold(found -> found, failure -> Optional.empty());
     if (whole.isPresent()) {
-      invokeHandler(sequence, whole.get());
-    } else {
+      invokeHandler(sequence, epoch, whole.get());
+    } else if (isValid(sequence, epoch)) {
       settle(sequence, message.isOk());
     }
   }
 
-  private void invokeHandler(long sequence, Bytes payload) {
+  private void invokeHandler(long sequence, int epoch, Bytes payload) {
     Delivery delivery = inFlight.get(sequence);
-    if (hasEnded || delivery == null) {
+    if (hasEnded || delivery == null || !isValid(sequence, epoch)) {
       return;
     }
     context.counters().delivered++;
@@ -208,7 +233,8 @@ final class GroupMember implements Membership {
           new Event(name.topic(), sequence, payload, delivery.number()),
           isHandled -> {
             // The failure of an earlier delivery was counted when it timed out.
-            if (isHandled || delivery.equals(inFlight.get(sequence))) {
+            if (isValid(sequence, epoch)
+                && (isHandled || delivery.equals(inFlight.get(sequence)))) {
               settle(sequence, isHandled);
             }
           });
@@ -257,6 +283,7 @@ final class GroupMember implements Membership {
             options.concurrency(),
             options.ackTimeout().toMillis(),
             isLeaving,
+            epochs.current(),
             List.copyOf(inFlight.keySet()),
             List.copyOf(done),
             List.copyOf(returned),

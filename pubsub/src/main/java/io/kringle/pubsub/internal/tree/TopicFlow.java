@@ -7,6 +7,7 @@ import io.kringle.pubsub.internal.cursor.TopicLog;
 import io.kringle.pubsub.messages.NumberedMessage;
 import io.kringle.pubsub.messages.TreeMessage.FetchRequest;
 import io.kringle.pubsub.messages.TreeMessage.FetchResponse;
+import io.kringle.replication.LedgerEpochs;
 import io.kringle.replication.Ledgers;
 import io.kringle.ring.Id;
 import io.kringle.ring.Peer;
@@ -79,9 +80,8 @@ final class TopicFlow {
   /** Catches up with the local ledger as the root. Returns whether it was read to its end. */
   boolean readLedger() {
     Optional<Ledgers.Page> page = context.ledgers().readLocal(key, log.last());
-    // A ledger that an operator has recovered may have lost its tail.
-    page.filter(some -> !log.hasBegun() || log.last() > some.last())
-        .ifPresent(some -> beginAgain(some.last()));
+    page.ifPresent(some -> enter(some.epochs()));
+    page.filter(some -> !log.hasBegun()).ifPresent(some -> log.begin(some.last()));
     while (page.filter(some -> log.last() < some.last()).isPresent()) {
       skipTo(page.get().first() - 1);
       page.get().items().forEach(item -> log.offer(numbered(item)));
@@ -99,9 +99,16 @@ final class TopicFlow {
     subscribers.advance();
   }
 
-  private void beginAgain(long last) {
-    log.begin(last);
-    subscribers.rewind(last);
+  /** Forgets the messages that the topic has lost, and returns whether the epoch is a new one. */
+  boolean enter(LedgerEpochs epochs) {
+    int former = log.epochs().current();
+    if (epochs.current() <= former) {
+      return false;
+    }
+    target = Math.min(target, epochs.lastKeptOf(former));
+    log.enter(epochs);
+    subscribers.advance();
+    return true;
   }
 
   private static NumberedMessage numbered(Ledgers.Item item) {
@@ -169,7 +176,8 @@ final class TopicFlow {
 
   private void onPage(Result<Ledgers.Page> result) {
     isReadingLedger = false;
-    if (result instanceof Result.Ok<Ledgers.Page> page) {
+    if (result instanceof Result.Ok<Ledgers.Page> page
+        && page.value().epochs().current() == log.epochs().current()) {
       caughtUp(toResponse(page.value()));
     }
   }

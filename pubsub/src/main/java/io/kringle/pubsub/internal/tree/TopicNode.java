@@ -168,7 +168,9 @@ public final class TopicNode {
   }
 
   private void beatTo(Peer child) {
-    context.world().send(child, new ParentHeartbeat(name, Math.max(0, log.last()), path()));
+    context
+        .world()
+        .send(child, new ParentHeartbeat(name, Math.max(0, log.last()), path(), log.epochs()));
   }
 
   /** Returns whether the peer is an ancestor, and so must not become a child. */
@@ -218,7 +220,7 @@ public final class TopicNode {
       if (cycle && up.isParent(from)) {
         seekParent(true);
       }
-    } else if (beat.path().isEmpty()) {
+    } else if (beat.path().isEmpty() || beat.epochs().current() < log.epochs().current()) {
       up.heard(from);
     } else if (!context.ring().isFailed(from.id())) {
       connected(from, beat);
@@ -228,9 +230,10 @@ public final class TopicNode {
   private void connected(Peer parent, ParentHeartbeat beat) {
     children.remove(parent.id());
     boolean changed = up.connected(parent, beat.path());
+    boolean isNewEpoch = flow.enter(beat.epochs());
     flow.setTarget(beat.last(), changed);
     confirm();
-    if (changed) {
+    if (changed || isNewEpoch) {
       children.peers().forEach(this::beatTo);
     }
     flow.pullIfBehind();

@@ -19,13 +19,13 @@ class CommittedOffsetTest {
   @Property(tries = 200)
   void whatIsWrittenIsRead(
       @ForAll long low, @ForAll @Size(max = 50) List<Long> done, @ForAll boolean isQuiet) {
-    CommittedOffset place = new CommittedOffset(low, done, new TreeMap<>(), isQuiet);
+    CommittedOffset place = new CommittedOffset(low, done, new TreeMap<>(), isQuiet, 0);
     assertThat(CommittedOffset.of(place.toBytes())).contains(place);
   }
 
   @Test
   void whatIsShortOrOfAnotherFormIsNone() {
-    byte[] bytes = new CommittedOffset(2, List.of(3L), new TreeMap<>(), false).toBytes().array();
+    byte[] bytes = new CommittedOffset(2, List.of(3L), new TreeMap<>(), false, 0).toBytes().array();
     for (int length = 0; length < bytes.length; length++) {
       assertThat(CommittedOffset.of(Bytes.of(Arrays.copyOf(bytes, length)))).isEmpty();
     }

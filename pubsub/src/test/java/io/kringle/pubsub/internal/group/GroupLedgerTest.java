@@ -137,7 +137,7 @@ class GroupLedgerTest {
     GroupLedger third = ledger();
     assertThat(third.read())
         .isEqualTo(
-            Result.ok(Optional.of(new CommittedOffset(11, List.of(), new TreeMap<>(), false))));
+            Result.ok(Optional.of(new CommittedOffset(11, List.of(), new TreeMap<>(), false, 0))));
   }
 
   @Test

@@ -1,6 +1,7 @@
 package io.kringle.replication.internal.leading;
 
 import io.kringle.Retention;
+import io.kringle.replication.LedgerEpochs;
 import io.kringle.replication.Ledgers;
 import io.kringle.replication.messages.LedgerHead;
 import io.kringle.replication.messages.LedgerItems;
@@ -19,6 +20,7 @@ final class LedgerPageBuilder {
   private static final int OVERHEAD = 16;
 
   private final LedgerHead head;
+  private final LedgerEpochs epochs;
   private final long now;
   private final List<Ledgers.Item> items = new ArrayList<>();
   private long first;
@@ -26,7 +28,8 @@ final class LedgerPageBuilder {
   private long bytes;
   private boolean isFull;
 
-  LedgerPageBuilder(LedgerHead head, long after, long now) {
+  LedgerPageBuilder(LedgerHead head, long after, long now, int epoch) {
+    this.epochs = head.epochsIn(epoch);
     this.head = head;
     this.now = now;
     this.first = head.first();
@@ -74,6 +77,6 @@ final class LedgerPageBuilder {
   }
 
   Ledgers.Page build() {
-    return new Ledgers.Page(first, head.last(), items);
+    return new Ledgers.Page(first, head.last(), items, epochs);
   }
 }

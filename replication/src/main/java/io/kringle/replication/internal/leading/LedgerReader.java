@@ -65,7 +65,8 @@ public final class LedgerReader {
     }
     LedgerHead head = found.get();
     LedgerPageBuilder page =
-        new LedgerPageBuilder(head, Math.min(after, head.last()), replica.clock.now());
+        new LedgerPageBuilder(
+            head, Math.min(after, head.last()), replica.clock.now(), replica.recoveries());
     while (page.wantsMore()) {
       Optional<LedgerItems> items = items(ledger, head, page.next());
       if (items.isEmpty()) {
@@ -82,7 +83,8 @@ public final class LedgerReader {
   }
 
   private Optional<Ledgers.Summary> summary(Id ledger, LedgerHead head) {
-    LedgerPageBuilder page = new LedgerPageBuilder(head, 0, replica.clock.now());
+    LedgerPageBuilder page =
+        new LedgerPageBuilder(head, 0, replica.clock.now(), replica.recoveries());
     long bytes = 0;
     while (page.wantsMore() && page.build().items().isEmpty()) {
       Optional<LedgerItems> batch = items(ledger, head, page.next());
@@ -97,6 +99,12 @@ public final class LedgerReader {
     int audience = replica.node.ledgerListeners().audience(ledger);
     return Optional.of(
         new Ledgers.Summary(
-            head.first(), oldest.first(), head.last(), bytes, head.retention(), audience));
+            head.first(),
+            oldest.first(),
+            head.last(),
+            bytes,
+            head.retention(),
+            audience,
+            oldest.epochs()));
   }
 }

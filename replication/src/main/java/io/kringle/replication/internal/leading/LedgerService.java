@@ -89,7 +89,15 @@ final class LedgerService {
     long first = ledger.firstToKeep(now, payloads.size(), bytes);
     List<OpId> ops = List.copyOf(operations.keySet());
     Entry entry =
-        new Entry.AddItems(replica.term(), add.ledger(), ops, payloads, add.at(), now, first);
+        new Entry.AddItems(
+            replica.term(),
+            add.ledger(),
+            ops,
+            payloads,
+            add.at(),
+            now,
+            first,
+            replica.recoveries());
     if (proposals.propose(entry, operations)) {
       ledger.proposed(replica.log.last(), payloads.size(), bytes, first);
     }

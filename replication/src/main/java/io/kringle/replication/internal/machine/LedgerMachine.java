@@ -65,7 +65,7 @@ public final class LedgerMachine {
     LedgerItems items =
         new LedgerItems(
             index, before.last() + 1, entry.ops(), entry.time(), before.total(), entry.payloads());
-    LedgerHead head = before.appended(index, entry.ops().size(), items.bytes());
+    LedgerHead head = before.appended(index, entry.epoch(), entry.ops().size(), items.bytes());
     if (!trim(index, ledger, head, entry.first())) {
       return Optional.empty();
     }
@@ -110,7 +110,14 @@ public final class LedgerMachine {
         buffer.put(
             ledger,
             row.key(),
-            new LedgerHead(index, head.first(), head.last(), head.total(), 0, head.retention()));
+            new LedgerHead(
+                index,
+                head.first(),
+                head.last(),
+                head.total(),
+                0,
+                head.retention(),
+                head.epochs()));
       }
     }
     return found.isPresent();
