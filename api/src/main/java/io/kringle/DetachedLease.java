@@ -11,5 +11,8 @@ import java.time.Duration;
  * @param validFor how long the holder may rely on the lease, counted from when it <em>sent</em> the
  *     request that returned this value: the time to live, less a margin for clock drift. After
  *     waiting for a lease, renew it before using it
+ * @param ring the id of the ring that has granted the lease. A new ring at the same addresses may
+ *     issue the same token again
  */
-public record DetachedLease(String name, String resource, long token, Duration validFor) {}
+public record DetachedLease(
+    String name, String resource, long token, Duration validFor, String ring) {}

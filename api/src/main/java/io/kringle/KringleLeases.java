@@ -78,6 +78,12 @@ public interface KringleLeases {
   KringleFuture<DetachedLease> renew(String name, long token);
 
   /**
+   * Like {@link #renew(String, long)}, but fails with {@code NOT_HELD} unless this node is in the
+   * {@linkplain DetachedLease#ring ring that has granted the lease}.
+   */
+  KringleFuture<DetachedLease> renew(String name, long token, String ring);
+
+  /**
    * Releases a detached lease, even a revoked one.
    *
    * @param name the name of the lease or its pool
@@ -86,6 +92,12 @@ public interface KringleLeases {
    *     fail this way after it has taken effect
    */
   KringleFuture<Void> release(String name, long token);
+
+  /**
+   * Like {@link #release(String, long)}, but fails with {@code NOT_HELD} unless this node is in the
+   * {@linkplain DetachedLease#ring ring that has granted the lease}.
+   */
+  KringleFuture<Void> release(String name, long token, String ring);
 
   /**
    * Takes a lease from its holder, whose next renewal fails. The lease passes on when the holder

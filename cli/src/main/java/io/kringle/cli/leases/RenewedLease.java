@@ -100,7 +100,10 @@ final class RenewedLease {
 
   private CompletableFuture<Boolean> renew(long sentAt) {
     NodeRequest request =
-        nodes.pinned().post(LeaseCommand.GRANT_PATH + "/renew", grant.name(), fence());
+        nodes
+            .pinned()
+            .post(LeaseCommand.GRANT_PATH + "/renew", grant.name(), fence())
+            .param("ring", grant.ring());
     return request
         .exchangeAsync()
         .thenApply(response -> onResponse(response, sentAt))
@@ -140,6 +143,7 @@ final class RenewedLease {
           nodes
               .pinned()
               .delete(LeaseCommand.GRANT_PATH, grant.name(), fence())
+              .param("ring", grant.ring())
               .exchangeAsync()
               .handle(
                   (response, failure) ->

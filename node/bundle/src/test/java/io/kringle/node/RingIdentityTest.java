@@ -4,6 +4,7 @@ import static io.kringle.testkit.Await.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.kringle.DetachedLease;
 import io.kringle.Kringle;
 import io.kringle.KringleBuilder;
 import io.kringle.Lease;
@@ -130,9 +131,10 @@ final class RingIdentityTest {
   }
 
   @Test
-  void aLoneMemberThatLosesItsDataLosesItsLeasesBeforeItGrantsThemAgain() {
+  void aLoneMemberThatLosesItsDataEndsTheLeasesOfItsEarlierRing() {
     Kringle node = start(Kringle.builder());
     Lease lease = node.leases().acquire("a", TTL, Await.LIMIT).await();
+    DetachedLease old = node.leases().acquireDetached("b", "old", TTL, Await.LIMIT).await();
     List<Boolean> validAtFounding = new CopyOnWriteArrayList<>();
 
     ((LiveNode) node)
@@ -146,6 +148,13 @@ final class RingIdentityTest {
 
     await().until(() -> !validAtFounding.isEmpty());
     assertThat(validAtFounding).containsExactly(false);
+    DetachedLease again = node.leases().acquireDetached("b", "new", TTL, Await.LIMIT).await();
+    assertThat(again.token()).isEqualTo(old.token());
+    assertThatThrownBy(() -> node.leases().renew("b", old.token(), old.ring()).await())
+        .hasMessageContaining("another ring");
+    assertThatThrownBy(() -> node.leases().release("b", old.token(), old.ring()).await())
+        .hasMessageContaining("another ring");
+    node.leases().renew("b", again.token(), again.ring()).await();
   }
 
   @Test

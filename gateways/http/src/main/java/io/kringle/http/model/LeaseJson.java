@@ -21,10 +21,10 @@ public final class LeaseJson {
   private LeaseJson() {}
 
   /** The response to acquiring or renewing a lease; see {@link DetachedLease}. */
-  public record Granted(String name, String resource, long token, long validMillis) {
+  public record Granted(String name, String resource, long token, long validMillis, String ring) {
     public static Granted of(DetachedLease lease) {
       return new Granted(
-          lease.name(), lease.resource(), lease.token(), lease.validFor().toMillis());
+          lease.name(), lease.resource(), lease.token(), lease.validFor().toMillis(), lease.ring());
     }
   }
 

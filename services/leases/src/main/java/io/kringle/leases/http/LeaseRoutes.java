@@ -12,6 +12,7 @@ import static io.kringle.http.route.RouteBuilder.delete;
 import static io.kringle.http.route.RouteBuilder.get;
 import static io.kringle.http.route.RouteBuilder.post;
 
+import io.kringle.KringleLeases;
 import io.kringle.LeaseStatus;
 import io.kringle.Names;
 import io.kringle.http.model.LeaseJson;
@@ -61,16 +62,16 @@ public final class LeaseRoutes implements RouteProvider {
             .responseHeaders("Location")
             .to(LeaseRoutes::acquire),
         post("renewLease", GRANT + "/renew", WORK, "renews a lease")
+            .parameters(text("ring"))
             .statuses(200, 409)
             .variables(integer("fence"))
             .returns(LeaseJson.Granted.class)
             .to(LeaseRoutes::renew),
         delete("releaseLease", GRANT, WORK, "releases a lease")
+            .parameters(text("ring"))
             .statuses(204, 409)
             .variables(integer("fence"))
-            .to(
-                (request, name, fence) ->
-                    noContent(request.node().leases().release(name, token(fence)))),
+            .to(LeaseRoutes::release),
         post(
                 "revokeLease",
                 GRANT + "/revoke",
@@ -109,7 +110,24 @@ public final class LeaseRoutes implements RouteProvider {
   }
 
   private static CompletionStage<Response> renew(Request request, String name, String fence) {
-    return ok(request.node().leases().renew(name, token(fence)).thenApply(LeaseJson.Granted::of));
+    KringleLeases leases = request.node().leases();
+    return ok(
+        request
+            .query()
+            .text("ring")
+            .map(ring -> leases.renew(name, token(fence), ring))
+            .orElseGet(() -> leases.renew(name, token(fence)))
+            .thenApply(LeaseJson.Granted::of));
+  }
+
+  private static CompletionStage<Response> release(Request request, String name, String fence) {
+    KringleLeases leases = request.node().leases();
+    return noContent(
+        request
+            .query()
+            .text("ring")
+            .map(ring -> leases.release(name, token(fence), ring))
+            .orElseGet(() -> leases.release(name, token(fence))));
   }
 
   private static long token(String fence) {

@@ -116,7 +116,8 @@ final class LiveLeases implements KringleLeases, FeatureRuntime {
                       name,
                       claim.grant().resource(),
                       claim.grant().token(),
-                      LeaseRequest.validity(ttl)),
+                      LeaseRequest.validity(ttl),
+                      ringOf(stack)),
               lease -> orTimeout(request, lease));
         });
   }
@@ -185,19 +186,50 @@ final class LiveLeases implements KringleLeases, FeatureRuntime {
 
   @Override
   public KringleFuture<DetachedLease> renew(String name, long token) {
-    return this.<LeaseMessage.Queued>ask(name, (layer, done) -> layer.renew(name, token, done))
-        .thenApply(
-            renewed ->
-                new DetachedLease(
+    return renewIn(Optional.empty(), name, token);
+  }
+
+  @Override
+  public KringleFuture<DetachedLease> renew(String name, long token, String ring) {
+    return renewIn(Optional.of(ring), name, token);
+  }
+
+  private KringleFuture<DetachedLease> renewIn(Optional<String> ring, String name, long token) {
+    return askIn(
+        ring,
+        name,
+        (stack, done) ->
+            layer(stack)
+                .renew(
                     name,
-                    renewed.resource().orElse(name),
                     token,
-                    LeaseRequest.validity(Duration.ofMillis(renewed.ttlMillis()))));
+                    result -> done.accept(result.map(got -> renewed(stack, name, token, got)))));
+  }
+
+  private static DetachedLease renewed(
+      ProtocolStack stack, String name, long token, LeaseMessage.Queued renewal) {
+    return new DetachedLease(
+        name,
+        renewal.resource().orElse(name),
+        token,
+        LeaseRequest.validity(Duration.ofMillis(renewal.ttlMillis())),
+        ringOf(stack));
+  }
+
+  private static String ringOf(ProtocolStack stack) {
+    return stack.ringId().map(Object::toString).orElse("");
   }
 
   @Override
   public KringleFuture<Void> release(String name, long token) {
     return change(name, (layer, done) -> layer.release(name, token, done));
+  }
+
+  @Override
+  public KringleFuture<Void> release(String name, long token, String ring) {
+    return this.<LeaseMessage.Applied>askIn(
+            Optional.of(ring), name, (stack, done) -> layer(stack).release(name, token, done))
+        .thenRun(() -> {});
   }
 
   @Override
@@ -212,10 +244,31 @@ final class LiveLeases implements KringleLeases, FeatureRuntime {
 
   /** Validates a name, and runs an operation in a step of the node. */
   <T> KringleFuture<T> ask(String name, BiConsumer<LeasesLayer, Consumer<Result<T>>> operation) {
+    return askIn(Optional.empty(), name, (stack, done) -> operation.accept(layer(stack), done));
+  }
+
+  /** Like {@link #ask}, but only in the given ring. */
+  private <T> KringleFuture<T> askIn(
+      Optional<String> ring,
+      String name,
+      BiConsumer<ProtocolStack, Consumer<Result<T>>> operation) {
     return calls.validating(
         () -> {
           LeaseFields.name("name", name);
-          return calls.ask((stack, done) -> operation.accept(layer(stack), done));
+          return calls.ask(
+              (stack, done) -> {
+                if (ring.isEmpty() || ring.get().equals(ringOf(stack))) {
+                  operation.accept(stack, done);
+                } else if (stack.ringId().isEmpty()) {
+                  done.accept(
+                      Result.failed(Failure.Kind.UNAVAILABLE, "this node is not in a ring yet"));
+                } else {
+                  done.accept(
+                      Result.failed(
+                          Failure.Kind.NOT_HELD,
+                          "the lease was granted by another ring than that of this node"));
+                }
+              });
         });
   }
 
