@@ -21,6 +21,9 @@ import java.util.List;
 public record RingHealth(
     State state, List<String> problems, List<String> risks, List<String> warnings) {
 
+  /** The end of each risk that lasts until an operator removes its cause. */
+  public static final String LASTING = " (waiting does not help)";
+
   /** The verdict on a ring. */
   public enum State {
     /** Any one node can be lost, with its disk, and all data stays available. */
@@ -36,6 +39,11 @@ public record RingHealth(
     problems = List.copyOf(problems);
     risks = List.copyOf(risks);
     warnings = List.copyOf(warnings);
+  }
+
+  /** Returns those of the risks that the ring may remove by itself, such as a missing copy. */
+  public static List<String> passing(List<String> risks) {
+    return risks.stream().filter(risk -> !risk.endsWith(LASTING)).toList();
   }
 
   /** Returns whether any one node can be lost now. */

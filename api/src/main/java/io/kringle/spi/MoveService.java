@@ -18,6 +18,9 @@ public interface MoveService {
   /** The lease that a member holds while it moves. */
   String LEASE = "kringle-move";
 
+  /** The {@linkplain Status#detail detail} of a move that an operator has cancelled. */
+  String CANCELLED = "the move was cancelled";
+
   /** The maximum timeout of a move. */
   Duration MAX_TIMEOUT = Duration.ofDays(30);
 

@@ -8,6 +8,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.kringle.BlobOptions;
 import io.kringle.Kringle;
+import io.kringle.KringleBuilder;
 import io.kringle.Lease;
 import io.kringle.PeerChannel;
 import io.kringle.ring.Id;
@@ -21,11 +22,14 @@ import java.io.InputStream;
 import java.io.PrintStream;
 import java.io.PrintWriter;
 import java.io.StringWriter;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Isolated;
 
 /** The command moves an embedded node that has neither seeds nor a data directory. */
@@ -34,8 +38,12 @@ class RebalanceTest {
   private static final byte[] PAYLOAD = "payload".getBytes(UTF_8);
 
   private static Kringle startAt(double offset, Kringle founder) {
+    return at(offset, founder).startAndWait();
+  }
+
+  private static KringleBuilder at(double offset, Kringle founder) {
     Id id = EvenIds.at(Id.ofHex(founder.id()).fraction() + offset, Id.ofKey("node " + offset));
-    return Kringle.builder().seeds(founder.endpoint()).set("id", id.toString()).startAndWait();
+    return Kringle.builder().seeds(founder.endpoint()).set("id", id.toString());
   }
 
   private static String run(Kringle node, String line) {
@@ -64,6 +72,30 @@ class RebalanceTest {
   }
 
   @Test
+  void theCommandWaitsUntilAStoppedNodeIsBack(@TempDir Path data) {
+    try (Kringle mover = Kringle.builder().http("127.0.0.1:0").startAndWait();
+        Kringle second = startAt(0.1, mover)) {
+      KringleBuilder third = at(0.1 + 1 / 3.0, mover).data(data);
+      try (Kringle stopping = third.startAndWait()) {
+        await().until(() -> second.members().list().await().members().size() == 3);
+        await().until(() -> stopping.members().list().await().health().isOk());
+      }
+      StringWriter err = new StringWriter();
+      String early = "rebalance --apply --timeout 2s --node " + mover.httpEndpoint().orElseThrow();
+      PrintWriter writer = new PrintWriter(err, true);
+      assertThat(Main.line(writer, writer).execute(early.split(" "))).isOne();
+      assertThat(err.toString()).contains("within 2s", "is stopped").doesNotContain("--force");
+
+      CompletableFuture<String> applied =
+          CompletableFuture.supplyAsync(() -> run(mover, "rebalance --apply"));
+      try (Kringle back = third.startAndWait()) {
+        assertThat(Await.join(applied)).startsWith("balanced");
+        assertThat(back.members().list().await().members()).hasSize(3);
+      }
+    }
+  }
+
+  @Test
   void theApplicationCarriesOnWhenItsNodeMovesInARingOfThree() throws IOException {
     try (Kringle mover = Kringle.builder().name("mover").http("127.0.0.1:0").startAndWait();
         Kringle second = startAt(0.1, mover);
@@ -79,7 +111,11 @@ class RebalanceTest {
       Lease lease = mover.leases().acquire("mine", Duration.ofHours(1), Await.LIMIT).await();
       await().until(() -> !run(mover, "rebalance").contains("problem:"));
       String blob =
-          mover.blobs().put(new ByteArrayInputStream(PAYLOAD), BlobOptions.DEFAULT).await().id();
+          mover
+              .blobs()
+              .put(new ByteArrayInputStream(PAYLOAD), BlobOptions.DEFAULT.copies(1))
+              .await()
+              .id();
       assertThat(run(mover, "rebalance"))
           .contains("mover", "each record has only 2 replicas", "after 1 move: a node leads up");
       JsonNode move = new ObjectMapper().readTree(run(mover, "rebalance --json")).at("/moves/0");

@@ -71,7 +71,7 @@ final class Census {
         withOnlyOne,
         "with only one copy",
         "put them again with --copies 2 or more, in a ring of that many nodes, or delete them",
-        report::risk);
+        report::lastingRisk);
     describe(reduced, "that want more copies than nodes remain", "add nodes", report::warning);
   }
 

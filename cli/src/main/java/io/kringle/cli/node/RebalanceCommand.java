@@ -1,7 +1,9 @@
 package io.kringle.cli.node;
 
+import io.kringle.RingHealth;
 import io.kringle.cli.client.ClientOptions;
 import io.kringle.cli.client.NodeClient;
+import io.kringle.cli.node.Patience.Setback;
 import io.kringle.cli.node.RebalancePlan.Step;
 import io.kringle.cli.security.MoveCertificates;
 import io.kringle.cli.support.CommandFailure;
@@ -15,6 +17,7 @@ import io.kringle.spi.MoveService.State;
 import io.kringle.spi.MoveService.Status;
 import io.kringle.testkit.Pause;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
@@ -36,9 +39,6 @@ final class RebalanceCommand implements Callable<Integer> {
   private static final String MOVE = "/v1/moves/{node}";
   private static final Duration POLL_INTERVAL = Duration.ofMillis(500);
 
-  /** The time for which a moving node may be unreachable. */
-  private static final Duration MAX_SILENCE = Duration.ofMinutes(2);
-
   @Mixin private final ClientOptions node = new ClientOptions();
   @Mixin private final MoveCertificates certificates = new MoveCertificates();
 
@@ -48,21 +48,25 @@ final class RebalanceCommand implements Callable<Integer> {
   @Option(
       names = "--timeout",
       paramLabel = "TIME",
-      description = "Time for a node to hand over its data, and again to catch up. Default: 10m.")
+      description =
+          "Time for a node to hand over its data, and again to catch up; also the longest wait for"
+              + " an unhealthy or unreachable ring. Default: 10m.")
   private Duration timeout = Duration.ofMinutes(10);
 
   private String lastProgress = "";
 
+  /** The most members that a healthy ring has had during this command. */
+  private int members;
+
   @Override
   public Integer call() throws InterruptedException {
     NodeClient client = node.client();
-    RebalancePlan plan = plan(client, List.of());
-    while (apply && !plan.moves().isEmpty() && plan.problems().isEmpty()) {
-      if (lastProgress.isEmpty()) {
-        System.err.println(plan.format());
-      }
-      move(client, plan.moves().get(0), Plural.of(plan.moves().size(), "move") + " left: ");
-      plan = plan(client, plan.moves().subList(1, plan.moves().size()));
+    Patience patience = new Patience(timeout, this::progress);
+    RebalancePlan plan;
+    try {
+      plan = apply ? apply(client, patience) : plan(client, patience, List.of());
+    } catch (Setback setback) {
+      throw new CommandFailure(Exit.UNAVAILABLE, String.valueOf(setback.getMessage()));
     }
     node.print(plan, plan.format());
     if (apply && !plan.problems().isEmpty()) {
@@ -71,49 +75,93 @@ final class RebalanceCommand implements Callable<Integer> {
     return Exit.DONE;
   }
 
-  /** Waits for a move that another command has started, since the ring lacks that node. */
-  private RebalancePlan plan(NodeClient client, List<Step> rest) throws InterruptedException {
-    while (isMoving(client)) {
-      Pause.of(POLL_INTERVAL);
+  /** Makes moves until none is left or a lasting problem prevents it; returns the last plan. */
+  private RebalancePlan apply(NodeClient client, Patience patience) throws InterruptedException {
+    List<Step> rest = List.of();
+    boolean isPrinted = false;
+    while (true) {
+      try {
+        RebalancePlan plan = plan(client, patience, rest);
+        if (plan.moves().isEmpty() || !plan.problems().isEmpty()) {
+          return plan;
+        }
+        if (!isPrinted) {
+          System.err.println(plan.format());
+          isPrinted = true;
+        }
+        rest = plan.moves();
+        move(client, patience, rest.get(0), Plural.of(rest.size(), "move") + " left: ");
+        rest = rest.subList(1, rest.size());
+        patience.renew();
+      } catch (Setback setback) {
+        patience.await(setback);
+      }
     }
-    RingJson.Ring ring = client.get("/v1/ring/nodes").read(RingJson.Ring.class);
-    if (ring.nodes().isEmpty()) {
-      throw new CommandFailure(Exit.UNAVAILABLE, "no member of the ring has responded");
-    } else if (isMoving(client)) {
-      return plan(client, rest);
-    } else if (apply) {
-      certificates.recordCurrent(ring.nodes().stream().map(RingJson.Node::id).toList());
-    }
-    return RebalancePlan.of(ring, rest, id -> client.get(MOVE, id).read(Status.class));
   }
 
-  private boolean isMoving(NodeClient client) {
-    boolean isHeld = client.get("/v1/leases/{lease}", MoveService.LEASE).exchange().status() == 200;
+  /** Waits for a move that another command has started, since the ring lacks that node. */
+  private RebalancePlan plan(NodeClient client, Patience patience, List<Step> rest)
+      throws InterruptedException {
+    while (isMoving(client, patience)) {
+      Pause.of(POLL_INTERVAL);
+    }
+    RingJson.Ring ring = patience.read(client.get("/v1/ring/nodes"), RingJson.Ring.class);
+    if (ring.nodes().isEmpty()) {
+      throw new Setback("no member of the ring has responded");
+    } else if (isMoving(client, patience)) {
+      return plan(client, patience, rest);
+    } else if (apply) {
+      requireHealthy(ring);
+      certificates.recordCurrent(ring.nodes().stream().map(RingJson.Node::id).toList());
+    }
+    return RebalancePlan.of(ring, rest, id -> patience.read(client.get(MOVE, id), Status.class));
+  }
+
+  /** A node that is cut off between its two ids has left the ring, so health does not miss it. */
+  private void requireHealthy(RingJson.Ring ring) {
+    List<String> obstacles = new ArrayList<>(ring.health().problems());
+    obstacles.addAll(RingHealth.passing(ring.health().risks()));
+    if (ring.nodes().size() < members) {
+      obstacles.add("only %d of %d nodes are in the ring".formatted(ring.nodes().size(), members));
+    }
+    if (!obstacles.isEmpty()) {
+      throw new Setback(obstacles.get(0));
+    }
+    members = ring.nodes().size();
+  }
+
+  private boolean isMoving(NodeClient client, Patience patience) {
+    boolean isHeld =
+        patience.exchange(client.get("/v1/leases/{lease}", MoveService.LEASE)).status() == 200;
     if (isHeld) {
       progress("waiting for a move that is in progress");
     }
     return isHeld;
   }
 
-  private void move(NodeClient client, Step step, String left) throws InterruptedException {
+  private void move(NodeClient client, Patience patience, Step step, String left)
+      throws InterruptedException {
     String label = "%s%s to %s: ".formatted(left, step.name(), RebalancePlan.brief(step.to()));
     Optional<String> certificate =
-        status(client, step.from())
-            .flatMap(Status::certificate)
+        patience
+            .read(client.get(MOVE, step.from()), Status.class)
+            .certificate()
             .map(current -> certificates.issue(current, Id.ofHex(step.to())));
     var request =
         new RingJson.MoveRequest(
             Optional.of(step.to()), certificate, Optional.of(timeout.toMillis() + "ms"));
     try {
-      Status status = client.post(MOVE, step.from()).json(request).read(Status.class);
+      Status status = patience.read(client.post(MOVE, step.from()).json(request), Status.class);
       while (status.state() == State.LEAVING || status.state() == State.JOINING) {
         String stage = status.state() == State.LEAVING ? "leaving" : "joining";
         progress(label + stage + ", stores " + Plural.of(status.arcs(), "arc"));
         status = nextStatus(client, step);
       }
       if (status.state() == State.FAILED) {
-        throw CommandFailure.failed(
-            "the move of %s has failed: %s".formatted(step.name(), status.detail()));
+        String reason = "the move of %s has failed: %s".formatted(step.name(), status.detail());
+        throw status.detail().equals(MoveService.CANCELLED)
+            ? CommandFailure.failed(reason)
+            : new Setback(reason);
       }
     } finally {
       status(client, step.from())
@@ -122,8 +170,8 @@ final class RebalanceCommand implements Callable<Integer> {
     }
   }
 
-  private static Status nextStatus(NodeClient client, Step step) throws InterruptedException {
-    long deadline = System.nanoTime() + MAX_SILENCE.toNanos();
+  private Status nextStatus(NodeClient client, Step step) throws InterruptedException {
+    long deadline = System.nanoTime() + timeout.toNanos();
     while (System.nanoTime() - deadline < 0) {
       Pause.of(POLL_INTERVAL);
       Optional<Status> status = status(client, step.from()).or(() -> status(client, step.to()));

@@ -27,7 +27,7 @@ final class ArcRisks {
           fewest == 1
               ? "keys have only one replica, and are lost with its node: "
               : "keys have only two replicas, and are unavailable if either fails: ";
-      report.risk(
+      report.lastingRisk(
           loss
               + (replicas < MIN_VOTERS ? "set kringle.replicas to 3" : "run at least three nodes"));
     } else if (led.stream().anyMatch(arc -> arc.health().state() != ArcHealth.State.OK)) {

@@ -4,6 +4,7 @@ import io.kringle.KringleException;
 import io.kringle.KringleException.Kind;
 import io.kringle.MemberList;
 import io.kringle.NodeInfo;
+import io.kringle.RingHealth;
 import io.kringle.RingMember;
 import io.kringle.node.NodeMessage.MoveRequest;
 import io.kringle.node.spi.ApiFailures;
@@ -16,10 +17,12 @@ import io.kringle.ring.Result;
 import io.kringle.spi.MoveService;
 import io.kringle.spi.MoveService.State;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -37,8 +40,8 @@ final class MoveOperation {
   private static final Duration LEASE_TTL = Duration.ofSeconds(30);
   private static final Duration POLL_INTERVAL = Duration.ofSeconds(1);
 
-  /** The time in which a busy ring must look healthy before the move. */
-  private static final Duration CHECK_TIMEOUT = Duration.ofSeconds(15);
+  /** Lets the move's own timeout pass before that of its leave. */
+  private static final Duration LEAVE_MARGIN = Duration.ofSeconds(15);
 
   /** The time for the application's calls to finish before the restart fails them. */
   private static final Duration QUIET_TIME = Duration.ofMillis(500);
@@ -77,7 +80,7 @@ final class MoveOperation {
   private CompletionStage<MemberList> move(long token, Runnable changeId) {
     supervise(token);
     CompletionStage<MemberList> moved =
-        awaitHealth(now() + CHECK_TIMEOUT.toNanos(), 1, 0)
+        awaitHealth(deadline, 1, 0)
             .thenCompose(ring -> calls.<Integer>ask((stack, done) -> leave(stack, ring, done)))
             // A forced leave also ends, with replicas, if all other nodes have gone.
             .thenCompose(kept -> node.supervisor.restart(kept == 0 ? changeId : () -> {}))
@@ -98,7 +101,9 @@ final class MoveOperation {
               if (thrown != null && ApiFailures.of(thrown).kind() == Kind.NOT_HELD) {
                 stay("the node has lost the lease " + MoveService.LEASE);
               } else if (now() - deadline > 0) {
-                stay("the node timed out while it handed over its data");
+                stay(
+                    "the node timed out while it waited for a healthy ring, or handed over its"
+                        + " data");
               }
               if (isInFlight()) {
                 after(POLL_INTERVAL).thenRun(() -> supervise(token));
@@ -131,21 +136,33 @@ final class MoveOperation {
     Mailbox instance = node.supervisor.mailbox();
     stack.leave(
         ring.members().size() <= replicas,
-        timeout.plus(CHECK_TIMEOUT).multipliedBy(2),
+        timeout.plus(LEAVE_MARGIN).multipliedBy(2),
         depart -> {
           state = State.JOINING;
           calls.hold();
           after(QUIET_TIME).thenRun(() -> instance.tell(same -> depart.run()));
         },
-        done);
+        left -> done.accept(explained(left)));
+  }
+
+  /** The advice of a refused leave is for an operator who removes the node. */
+  private static Result<Integer> explained(Result<Integer> left) {
+    return left instanceof Result.Failed<Integer> failed
+            && failed.failure().kind() == Failure.Kind.REFUSED
+        ? Result.failed(Failure.Kind.REFUSED, "too few nodes were reachable to take over its data")
+        : left;
   }
 
   /** Members change one by one, so a ring may look complete once between two changes. */
   private CompletionStage<MemberList> awaitHealth(long until, int timesInARow, int seen) {
     return node.members()
         .list()
+        .exceptionally(unreachable -> new MemberList(List.of(), List.of(), true))
         .thenCompose(
             ring -> {
+              if (state == State.LEAVING && !failure.isEmpty()) {
+                throw new KringleException(Kind.REFUSED, failure);
+              }
               Optional<String> problem = problem(ring, replicas);
               int inARow = problem.isEmpty() ? seen + 1 : 0;
               if (problem.isPresent() && now() - until > 0) {
@@ -180,7 +197,12 @@ final class MoveOperation {
         return Optional.of("arc %s is changing its members".formatted(arc.number()));
       }
     }
-    return Optional.of("some nodes did not respond").filter(any -> ring.partial());
+    if (ring.partial()) {
+      return Optional.of("some nodes did not respond");
+    }
+    RingHealth health = ring.health();
+    return Stream.concat(health.problems().stream(), RingHealth.passing(health.risks()).stream())
+        .findFirst();
   }
 
   private void end(@Nullable Throwable thrown) {
@@ -193,7 +215,12 @@ final class MoveOperation {
       failure = "no other node was left to take the data";
     } else if (failure.isEmpty()) {
       KringleException cause = ApiFailures.of(thrown);
-      failure = cause.kind() == Kind.TIMEOUT ? "another node is moving" : "" + cause.getMessage();
+      failure =
+          switch (cause.kind()) {
+            case TIMEOUT -> "another node is moving, or the ring does not respond";
+            case CLOSED -> MoveService.CANCELLED;
+            default -> String.valueOf(cause.getMessage());
+          };
     }
     LOG.warn("the move to the id {} has failed: {}", target, failure);
     state = State.FAILED;

@@ -1,6 +1,7 @@
 package io.kringle.node.spi;
 
 import io.kringle.Health;
+import io.kringle.RingHealth;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -24,6 +25,11 @@ public final class HealthReport {
    */
   public void risk(String line) {
     risks.add(line);
+  }
+
+  /** Adds a risk that only an operator can remove, so that no procedure waits for its end. */
+  public void lastingRisk(String line) {
+    risk(line + RingHealth.LASTING);
   }
 
   /** Reports something that deserves attention, but is no reason to postpone a restart. */
