@@ -1,0 +1,102 @@
+package io.kringle.ring.membership;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.kringle.ring.Endpoint;
+import io.kringle.ring.Id;
+import io.kringle.ring.OtherRing;
+import io.kringle.ring.Peer;
+import io.kringle.ring.RingListener;
+import io.kringle.ring.membership.RingMessage.LeavesReply;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** A client has lost the members NEAR and FAR; its only seed is a third address. */
+final class ClientRingReplacementTest extends OneNode {
+  private static final Endpoint SEED = new Endpoint("seed", 7400);
+
+  private final Peer self = new Peer(NEAR.id().next(), Endpoint.ofClient(NEAR.id().next()), 1);
+  private final ClientRing client =
+      new ClientRing(world, RingConfig.DEFAULT, self, new RememberedPeers());
+  private final List<String> replaced = new ArrayList<>();
+
+  @BeforeEach
+  void loseTheRing() {
+    client.listen(
+        new RingListener() {
+          @Override
+          public void ringReplaced(String reason) {
+            replaced.add(reason);
+          }
+        });
+    client.join(List.of(SEED), outcomes::add);
+    respond();
+    disconnect();
+  }
+
+  private void respond() {
+    client.received(NEAR, new LeavesReply(RING_ID, 1, List.of(NEAR, FAR)));
+  }
+
+  private void disconnect() {
+    for (Peer member : List.of(NEAR, NEAR, FAR, FAR)) {
+      client.unreachable(member, "connection reset");
+    }
+  }
+
+  private void foreign(Endpoint address) {
+    client.otherRing(address, new OtherRing(Id.MAX, false), "ring id mismatch");
+  }
+
+  private void silent(Peer... members) {
+    for (Peer member : members) {
+      client.contactFailed(member.endpoint(), "no response");
+    }
+  }
+
+  @Test
+  void anotherRingAtAMembersAddressEndsTheClientOnceTheOthersFailAgain() {
+    silent(NEAR, FAR);
+    foreign(FAR.endpoint());
+    assertThat(replaced).isEmpty();
+
+    silent(NEAR);
+    assertThat(replaced).singleElement().asString().contains(FAR.endpoint().toString());
+    assertThat(client.isActive()).isFalse();
+  }
+
+  @Test
+  void aMemberThatRespondsKeepsTheClientInItsRing() {
+    foreign(FAR.endpoint());
+    respond();
+    disconnect();
+    silent(NEAR, FAR);
+
+    assertThat(replaced).isEmpty();
+  }
+
+  @Test
+  void aSeedThatWasInAnotherRingAllAlongEndsOnlyALongOutage() {
+    foreign(SEED);
+    silent(NEAR, FAR);
+    foreign(SEED);
+    silent(NEAR, FAR);
+    assertThat(replaced).isEmpty();
+
+    world.pass(RingReplacement.LONG_OUTAGE);
+    foreign(SEED);
+    silent(NEAR, FAR);
+    assertThat(replaced).hasSize(1);
+  }
+
+  @Test
+  void aRingThatAppearsAtASilentSeedEndsTheClient() {
+    client.contactFailed(SEED, "connection refused");
+    foreign(SEED);
+    silent(NEAR, FAR);
+
+    assertThat(replaced).hasSize(1);
+  }
+}
