@@ -72,8 +72,14 @@ final class ReportHandler {
     report.copies().forEach(copy -> copies.put(copy.id(), copy));
     table.noteFreed(sender.id(), copies.keySet());
     List<Assignment> assigned = new ArrayList<>();
-    for (BlobId id : List.copyOf(table.entries().keySet())) {
+    List<Entry> concerned =
+        table.entries().values().stream()
+            .filter(entry -> copies.containsKey(entry.id()) || holder(entry, sender).isPresent())
+            .toList();
+    for (Entry before : concerned) {
+      BlobId id = before.id();
       Optional<Copy> copy = Optional.ofNullable(copies.get(id));
+      // The review of one blob may move a name, and so change the entry of another.
       table.get(id).ifPresent(entry -> observe(entry, sender, copy));
       table
           .get(id)

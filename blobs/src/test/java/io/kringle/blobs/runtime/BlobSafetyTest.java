@@ -96,6 +96,7 @@ class BlobSafetyTest extends BlobRing {
     get(at(node).pin(before.hex()));
     get(ring.leave(node));
     assertThat(disk(node).files).isEmpty();
+    run(20);
     assertThat(get(at(catalogLeader()).put(Path.of("b"), four)).copies()).isEqualTo(3);
 
     ring.loseDisk(node);
