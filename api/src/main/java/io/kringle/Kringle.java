@@ -184,17 +184,20 @@ public interface Kringle extends AutoCloseable {
   KringleFuture<Void> ended();
 
   /**
-   * Stops the node gracefully, so that it can rejoin later. The other nodes keep it in its replica
-   * groups for {@code kringle.keep-place} (default: 5 minutes).
+   * Stops the node gracefully. It can rejoin later, but the ring does not depend on that.
    *
    * <p>The node stops starting handlers and waits for the running ones, including those in clients
    * of its HTTP server; it interrupts them after half of {@code kringle.stop-timeout}. It then
    * stops the HTTP server. New service requests immediately go to the next owner of their key, and
-   * the node waits equally long for the responses to its own service calls. Finally, the node
-   * transfers the leadership of its arcs to other nodes.
+   * the node waits equally long for the responses to its own service calls. Finally, the node hands
+   * its data over or keeps its place, as {@link OnStop} describes. If a record would lose the
+   * majority of its replicas, the node waits until a spare node has replaced an absent one. If no
+   * node can, as when the whole ring stops, it logs {@code stop-at-risk} and stops at once.
    *
    * @return a stage that completes when the node has stopped, at the latest a few seconds after 1.5
-   *     times {@code kringle.stop-timeout}. Further calls only return an equivalent stage
+   *     times {@code kringle.stop-timeout}. It fails with {@code TIMEOUT}, and names what is at
+   *     risk, if the node stopped before other nodes had taken over. Further calls only return an
+   *     equivalent stage
    */
   KringleFuture<Void> stop();
 
@@ -241,7 +244,8 @@ public interface Kringle extends AutoCloseable {
   KringleFuture<LeaveProgress> cancelLeave();
 
   /**
-   * Stops the node like {@link #stop}, and blocks until it has stopped.
+   * Stops the node like {@link #stop}, and blocks until it has stopped. If the stop puts data at
+   * risk, this is only logged; wait for {@link #stop} to handle it.
    *
    * @throws IllegalStateException if called on an event loop; the node then keeps running
    */

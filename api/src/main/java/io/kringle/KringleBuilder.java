@@ -123,6 +123,14 @@ public interface KringleBuilder {
   }
 
   /**
+   * Sets what the node does with its data when it stops. Default: {@link OnStop#KEEP_PLACE} if its
+   * records are in a data directory, otherwise {@link OnStop#LEAVE}.
+   */
+  default KringleBuilder onStop(OnStop mode) {
+    return set("on-stop", mode.name().toLowerCase(Locale.ROOT).replace('_', '-'));
+  }
+
+  /**
    * Lets several nodes bootstrap a new ring together. Give all of them the same seed list, which
    * must include each of them. They start the ring once the expected number of seeds, including
    * this node, is waiting. If a seed already belongs to a ring, the node joins that ring instead.

@@ -87,6 +87,7 @@ public final class BlobsLayer implements Layer, RingListener {
 
   @Override
   public void joined() {
+    reporter.ifPresent(CopyReporter::joined);
     node.world().after(Duration.ZERO, this::report);
   }
 
@@ -105,6 +106,11 @@ public final class BlobsLayer implements Layer, RingListener {
   @Override
   public void unreachable(Peer peer, String reason) {
     nodes.unreachable(peer);
+  }
+
+  @Override
+  public Optional<String> pendingStart() {
+    return reporter.filter(CopyReporter::awaitsFirstCopies).map(each -> "durable copies of blobs");
   }
 
   @Override

@@ -51,6 +51,7 @@ final class CopyReporter {
   private boolean isBusy;
   private boolean isPrompted;
   private boolean isErased;
+  private boolean hasFirstCopies;
   private Intent intent = Intent.STAY;
 
   /** The copies of the latest round; empty before the first. */
@@ -65,7 +66,7 @@ final class CopyReporter {
   /** The latest response to a report with the current intent. */
   private Optional<Reliance> reliance = Optional.empty();
 
-  /** The time of that response, or else of the change of intent. */
+  /** The time of that response, or else of the change of intent, or of joining. */
   private long answeredAt;
 
   CopyReporter(LayerContext node, CatalogClient catalog, LocalStore store) {
@@ -175,6 +176,7 @@ final class CopyReporter {
       }
     }
     instructions.assigned().forEach(duties::add);
+    hasFirstCopies |= !duties.isRepairing();
     isPrompted |= !instructions.assigned().isEmpty();
     owesReport |= !deleted.isEmpty() && !node.ring().self().isClient();
     store.discard(released, deleted, () -> endRound(lines.size()));
@@ -190,6 +192,18 @@ final class CopyReporter {
               Duration delay = owesReport || intent != Intent.STAY ? SHORT_INTERVAL : interval;
               timer = node.world().after(isPrompted ? Duration.ZERO : delay, this::report);
             });
+  }
+
+  void joined() {
+    answeredAt = node.world().now();
+  }
+
+  /**
+   * Returns whether a starting node has yet to learn or to download its copies. It waits neither
+   * for a silent catalog, as during a restore, nor for a download that has failed once.
+   */
+  boolean awaitsFirstCopies() {
+    return hasReconciled ? !hasFirstCopies : isCatalogResponding();
   }
 
   void setLeaving(boolean isLeaving) {

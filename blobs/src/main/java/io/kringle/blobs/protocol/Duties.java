@@ -92,6 +92,12 @@ final class Duties {
         .count();
   }
 
+  /** Returns whether an assignment, other than that of a put, awaits its first outcome. */
+  boolean isRepairing() {
+    return duties.values().stream()
+        .anyMatch(duty -> duty.state == CopyState.PARTIAL && !duty.assignment.isUrgent());
+  }
+
   /** Starts the downloads that are due, and returns the lines of a report on all assignments. */
   List<Copy> advance(Map<BlobId, LocalCopy> local) {
     List<Copy> lines = new ArrayList<>();

@@ -81,6 +81,10 @@ final class ReportHandler {
       Optional<Copy> copy = Optional.ofNullable(copies.get(id));
       // The review of one blob may move a name, and so change the entry of another.
       table.get(id).ifPresent(entry -> observe(entry, sender, copy));
+      if (copies.isEmpty() && !sender.isClient()) {
+        // A new member must learn of its copies in the first response, or it would become ready.
+        supervisor.review(id);
+      }
       table
           .get(id)
           .flatMap(entry -> holder(entry, sender))

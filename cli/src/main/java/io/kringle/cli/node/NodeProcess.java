@@ -6,6 +6,7 @@ import io.kringle.cli.support.Exit;
 import io.kringle.node.config.NodeConfig;
 import io.kringle.node.files.LeftMarker;
 import io.kringle.node.process.NodeBuilder;
+import io.kringle.node.spi.ApiFailures;
 import java.util.Optional;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -40,12 +41,21 @@ final class NodeProcess {
     }
   }
 
-  /** Halts with code 0 after a graceful shutdown; otherwise the JVM would report the signal. */
+  /**
+   * Halts with code 0 after a graceful shutdown, and with 1 if it has put data at risk; otherwise
+   * the JVM would report the signal.
+   */
   private static void shutDown(Kringle node, AtomicBoolean isOutputLost) {
-    node.close();
+    Optional<Throwable> late =
+        node.stop()
+            .handle((done, failure) -> Optional.ofNullable(failure))
+            .toCompletableFuture()
+            .join();
     if (!isOutputLost.get() && !node.ended().toCompletableFuture().isCompletedExceptionally()) {
       System.out.flush();
-      Runtime.getRuntime().halt(Exit.DONE);
+      late.ifPresent(
+          failure -> System.err.println("kringle: " + ApiFailures.cause(failure).getMessage()));
+      Runtime.getRuntime().halt(late.isPresent() ? Exit.FAILED : Exit.DONE);
     }
   }
 

@@ -18,9 +18,10 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 
 /**
- * Determines the health of a node. A node is ready when it has joined its ring, and each of its
- * arcs has an established leader with a majority. After that, an arc may be leaderless for the
- * duration of an election. A client is ready while it reaches a member. Used in steps of the node.
+ * Determines the health of a node. A node is ready when it has joined its ring, votes in all arcs
+ * that belong on it, and each of them has an established leader with a majority. After that, an arc
+ * may be leaderless for the duration of an election. A client is ready while it reaches a member.
+ * Used in steps of the node.
  */
 public final class HealthCheck implements RingListener {
   /** The maximum number of peers that one message names. */
@@ -62,7 +63,7 @@ public final class HealthCheck implements RingListener {
   }
 
   Health check(List<Layer> layers) {
-    List<String> obstacles = obstaclesToReadiness();
+    List<String> obstacles = obstaclesToReadiness(layers);
     HealthReport report = new HealthReport();
     obstacles.forEach(report::problem);
     if (ring instanceof Ring member) {
@@ -73,7 +74,7 @@ public final class HealthCheck implements RingListener {
     return report.toHealth(obstacles.isEmpty());
   }
 
-  private List<String> obstaclesToReadiness() {
+  private List<String> obstaclesToReadiness(List<Layer> layers) {
     List<String> obstacles = new ArrayList<>();
     if (!ring.isActive()) {
       obstacles.add("the node is not part of a ring");
@@ -81,6 +82,11 @@ public final class HealthCheck implements RingListener {
     if (ring instanceof Ring member) {
       checkArcs(obstacles);
       member.claim().filter(any -> isOutnumbered()).ifPresent(obstacles::add);
+      if (!hasSettled && obstacles.isEmpty()) {
+        layers.stream()
+            .flatMap(layer -> layer.pendingStart().stream())
+            .forEach(what -> obstacles.add("the node does not yet hold its " + what));
+      }
     } else {
       ring.problem().ifPresent(obstacles::add);
     }
@@ -159,6 +165,8 @@ public final class HealthCheck implements RingListener {
     if (!replication.hasReplicas()) {
       problems.add(
           "the node stores no data yet: it has not been added as a replica of any arc (key range)");
+    } else if (!replication.hasInitialReplicas()) {
+      problems.add("the node does not yet hold all the arcs (key ranges) that belong on it");
     }
     replication.unavailableArcs().stream()
         .filter(arc -> arc.isOverdue() || !hasSettled)

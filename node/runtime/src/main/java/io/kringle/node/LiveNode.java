@@ -9,6 +9,7 @@ import io.kringle.KringleException;
 import io.kringle.KringleFuture;
 import io.kringle.LeaveProgress;
 import io.kringle.NodeInfo;
+import io.kringle.OnStop;
 import io.kringle.RecoveryConsent;
 import io.kringle.node.config.NodeConfig;
 import io.kringle.node.spi.ApiFailures;
@@ -71,6 +72,7 @@ public final class LiveNode implements Kringle {
   private final AtomicReference<@Nullable Consumer<Kringle>> setup = new AtomicReference<>();
 
   private volatile Optional<KringleException> startFailure = Optional.empty();
+  private volatile Result<OnStop> prepared = Result.ok(OnStop.KEEP_PLACE);
   private volatile Map<String, Frontend.Server> frontends = Map.of();
 
   public LiveNode(NodeConfig config, Platform platform, PayloadTypes payloadTypes) {
@@ -323,7 +325,12 @@ public final class LiveNode implements Kringle {
   @Override
   public KringleFuture<Void> stop() {
     finishWork().thenRun(supervisor::stop);
-    return ended();
+    return calls.expose(
+        stopped.thenCompose(
+            done ->
+                prepared instanceof Result.Failed<OnStop> late
+                    ? CompletableFuture.failedFuture(ApiFailures.of(late.failure()))
+                    : CompletableFuture.completedFuture(null)));
   }
 
   @Override
@@ -372,11 +379,16 @@ public final class LiveNode implements Kringle {
     }
   }
 
-  /** Front ends stop after the handlers, since clients that run tasks reply through them. */
+  /**
+   * Front ends stop after the handlers, since clients that run tasks reply through them. Features
+   * close last, since other nodes copy what they store.
+   */
   private CompletionStage<Void> finishWork() {
     return runIgnoringFailure("waiting for handlers", this::quiesce)
         .thenCompose(quiet -> stopFrontends())
-        .thenCompose(closed -> runIgnoringFailure("closing the features", this::closeFeatures));
+        .thenCompose(closed -> supervisor.prepareStop())
+        .thenAccept(result -> prepared = prepared.isOk() ? result : prepared)
+        .thenCompose(spared -> runIgnoringFailure("closing the features", this::closeFeatures));
   }
 
   private CompletionStage<Void> quiesce() {

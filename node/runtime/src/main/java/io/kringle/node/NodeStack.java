@@ -1,14 +1,15 @@
 package io.kringle.node;
 
 import io.kringle.Health;
+import io.kringle.OnStop;
 import io.kringle.RecoveryConsent;
-import io.kringle.RingMember;
 import io.kringle.node.config.StackConfig;
 import io.kringle.node.spi.Features;
 import io.kringle.node.spi.Layer;
 import io.kringle.node.spi.LayerContext;
 import io.kringle.node.spi.MetricsSnapshot;
 import io.kringle.node.spi.ProtocolStack;
+import io.kringle.node.stop.Departure;
 import io.kringle.replication.ArcStatus;
 import io.kringle.replication.ArcStorage;
 import io.kringle.replication.Backups;
@@ -63,7 +64,7 @@ public final class NodeStack implements ProtocolStack {
   private final NatTraversal nat;
   private final Replication replication;
   private final List<Layer> layers;
-  private final LayerHandOver handOver;
+  private final Departure departure;
   private final HealthCheck health;
   private final ClientGate gate;
   private final List<Consumer<MetricsSnapshot>> metricsSources = new ArrayList<>();
@@ -119,7 +120,8 @@ public final class NodeStack implements ProtocolStack {
             config.features(),
             nat);
     layers = Features.all().stream().map(feature -> feature.layer(context)).toList();
-    handOver = new LayerHandOver(world, layers);
+    Duration stopWithin = config.replication().stop().within();
+    departure = new Departure(world, ring, replication, layers, stopWithin, members()::enter);
     health = new HealthCheck(ring, replication, remembered, config.replication().replicas());
     ring.listen(health);
     members().serve(this);
@@ -201,28 +203,23 @@ public final class NodeStack implements ProtocolStack {
   }
 
   @Override
+  public void prepareStop(OnStop mode, Consumer<Result<OnStop>> done) {
+    departure.prepareStop(mode, done);
+  }
+
+  @Override
   public void stop(Runnable done) {
-    handOver.cancel();
-    Runnable leave = () -> ring.leave(done);
-    stopLayers(ring instanceof Ring ? () -> replication.prepareRestart(leave) : leave);
+    departure.stop(done);
   }
 
   @Override
   public void stopLayers(Runnable done) {
-    stopLayers(0, done);
+    departure.stopLayers(done);
   }
 
   @Override
   public void eraseLayers(Runnable done) {
-    handOver.erase(done);
-  }
-
-  private void stopLayers(int first, Runnable done) {
-    if (first == layers.size()) {
-      done.run();
-    } else {
-      layers.get(first).stop(() -> stopLayers(first + 1, done));
-    }
+    departure.eraseLayers(done);
   }
 
   /** Returns whether this node has neither records nor ledgers, and has voted for none. */
@@ -254,27 +251,7 @@ public final class NodeStack implements ProtocolStack {
       Duration within,
       Consumer<Runnable> handedOver,
       Consumer<Result<Integer>> done) {
-    if (!(ring instanceof Ring member)) {
-      // A client has nothing to hand over.
-      members().enter(RingMember.State.LEFT);
-      handedOver.accept(() -> ring.leave(() -> done.accept(Result.ok(0))));
-      return;
-    }
-    members().enter(RingMember.State.LEAVING);
-    Consumer<Result<Integer>> ended =
-        result -> {
-          members().enter(result.isOk() ? RingMember.State.LEFT : RingMember.State.UP);
-          if (result.isOk()) {
-            handedOver.accept(() -> member.leavePermanently(() -> done.accept(result)));
-          } else {
-            layers.forEach(layer -> layer.setLeaving(false));
-            done.accept(result);
-          }
-        };
-    handOver.begin(
-        forced,
-        within,
-        result -> result.proceed(ended, left -> replication.leave(forced, left, ended)));
+    departure.leave(forced, within, handedOver, done);
   }
 
   private MembersLayer members() {
@@ -283,8 +260,7 @@ public final class NodeStack implements ProtocolStack {
 
   @Override
   public void stay() {
-    handOver.cancel();
-    replication.cancelLeave();
+    departure.stay();
   }
 
   @Override

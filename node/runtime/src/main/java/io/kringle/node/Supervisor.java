@@ -1,7 +1,9 @@
 package io.kringle.node;
 
+import io.kringle.OnStop;
 import io.kringle.node.spi.Mailbox;
 import io.kringle.ring.Peer;
+import io.kringle.ring.Result;
 import java.util.concurrent.CompletionStage;
 
 /** Manages a node's life cycle: its start, any restarts after errors, and its stop. */
@@ -9,6 +11,12 @@ public interface Supervisor {
 
   /** Starts the node. Completes when it has joined or started its ring. */
   CompletionStage<?> start();
+
+  /**
+   * Runs {@link io.kringle.node.spi.ProtocolStack#prepareStop} if the node is in its ring. Always
+   * completes normally, and not on the event loop of a real node.
+   */
+  CompletionStage<Result<OnStop>> prepareStop();
 
   /** Stops the node gracefully. Completes when everything is closed. */
   CompletionStage<Void> stop();

@@ -84,6 +84,15 @@ public final class Absences {
     return notice(peer).filter(notice -> notice.givenAt() < since).isPresent();
   }
 
+  /** Makes the members that have left the leaf set overdue. */
+  void endAll(LeafSet leaves, long now) {
+    notices.replaceAll(
+        (id, notice) ->
+            leaves.contains(id) || notice.returning()
+                ? notice
+                : new Notice(notice.incarnation(), notice.givenAt(), now, false));
+  }
+
   /** Drops the notices from before {@code since} whose senders are still leaves. */
   public void expire(LeafSet leaves, long since) {
     notices

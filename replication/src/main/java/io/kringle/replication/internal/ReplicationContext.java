@@ -202,6 +202,37 @@ public final class ReplicationContext {
     return absences.contains(member) || isLeaving(member);
   }
 
+  /** Whether a node is this one, or is presumed alive with the same disk. */
+  public boolean isPresent(Peer member) {
+    return isSelf(member) || (!isGone(member) && liveness.isReachable(member));
+  }
+
+  /** Whether a node is present, and neither stopping nor leaving. */
+  public boolean stays(Peer member) {
+    return isPresent(member) && !isDeparting(member);
+  }
+
+  /** Whether a group lacks a majority now, or once its stopping and leaving voters are gone. */
+  public boolean isLosingMajority(Configuration group) {
+    return group.voters().stream().filter(this::stays).count() < group.majority();
+  }
+
+  /** Whether a majority of a group's voters is present, so that it can change its members. */
+  public boolean hasMajority(Configuration group) {
+    return group.voters().stream().filter(this::isPresent).count() >= group.majority();
+  }
+
+  /** Whether any leaf stays, and so could take something over from this node. */
+  public boolean hasStayingPeer() {
+    return ring.leafSet().peers().stream().anyMatch(this::stays);
+  }
+
+  /** Stops waiting for the stopped nodes, because a new member can take their place. */
+  public void endAbsences() {
+    absences.endAll(ring.leafSet(), world.now());
+    departedAt.clear();
+  }
+
   /** Whether the member's id is alive with another disk, so that the member cannot return. */
   public boolean hasLostDisk(Peer member) {
     Optional<Peer> now = ring.find(member.id());

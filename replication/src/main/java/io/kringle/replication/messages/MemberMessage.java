@@ -10,6 +10,9 @@ import java.util.Optional;
 
 /** A message about a node's absence or removal from a Raft group. */
 public sealed interface MemberMessage extends ReplicationMessage {
+  /** The arc of an announcement that concerns none of the receiver's groups. */
+  long NO_ARC = 0;
+
   /** Asks whether the sender is still a member, or which arc now covers the id {@code from}. */
   record StaleCheck(long arc, long generation, long term, @Added Optional<Id> from)
       implements MemberMessage {
@@ -55,11 +58,15 @@ public sealed interface MemberMessage extends ReplicationMessage {
     }
   }
 
+  /** Announces that the sender lacks replicas, and can take the place of absent members. */
+  record Newcomer(long arc, long generation, long term) implements MemberMessage {
+    public Newcomer {
+      FieldRanges.sameLineage(generation, term);
+    }
+  }
+
   /** Asks the group to replace the sender, which is leaving the ring. */
   record Leave(long arc, long generation, long term) implements MemberMessage {
-    /** The arc of an announcement to a node that shares no group with the sender. */
-    public static final long NO_ARC = 0;
-
     public Leave {
       FieldRanges.sameLineage(generation, term);
     }

@@ -116,6 +116,7 @@ public final class ReplicationWireNumbers {
         .addCarried(189, LedgerMessage.NotNext.class)
         .add(191, MemberMessage.Away.class)
         .add(192, MemberMessage.AwayReply.class)
+        .add(323, MemberMessage.Newcomer.class)
         .addCarried(193, ClientMessage.ConfigurationRequest.class)
         .addCarried(194, ClientMessage.ConfigurationReply.class)
         .add(195, DiskMessage.RestartNotice.class)

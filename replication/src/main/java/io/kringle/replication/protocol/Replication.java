@@ -19,6 +19,7 @@ import io.kringle.replication.internal.group.Decommission;
 import io.kringle.replication.internal.group.DiskCheck;
 import io.kringle.replication.internal.group.DiskGossip;
 import io.kringle.replication.internal.group.FinalCheckpoint;
+import io.kringle.replication.internal.group.InitialReplicas;
 import io.kringle.replication.internal.group.Merger;
 import io.kringle.replication.internal.group.Merges;
 import io.kringle.replication.internal.group.NewerVoterSets;
@@ -33,6 +34,7 @@ import io.kringle.replication.internal.group.RingObserver;
 import io.kringle.replication.internal.group.SenderVerification;
 import io.kringle.replication.internal.group.SpaceMonitor;
 import io.kringle.replication.internal.group.StaleReplicaCheck;
+import io.kringle.replication.internal.group.StopRisks;
 import io.kringle.replication.internal.group.UnderReplication;
 import io.kringle.replication.internal.leading.RecordService;
 import io.kringle.replication.internal.operations.OperationClient;
@@ -46,11 +48,7 @@ import io.kringle.replication.messages.ArcMeta;
 import io.kringle.replication.messages.Configuration;
 import io.kringle.replication.messages.DiskMessage;
 import io.kringle.replication.messages.DiskReport;
-import io.kringle.replication.messages.Entry;
 import io.kringle.replication.messages.MemberMessage;
-import io.kringle.replication.messages.Merging;
-import io.kringle.replication.messages.PastMerge;
-import io.kringle.replication.messages.PastSplit;
 import io.kringle.replication.messages.RecoveryMessage;
 import io.kringle.replication.messages.RemovedReplica;
 import io.kringle.replication.messages.ReplicationMessage;
@@ -58,7 +56,6 @@ import io.kringle.replication.messages.TombstoneWatermark;
 import io.kringle.ring.Arc;
 import io.kringle.ring.Codec;
 import io.kringle.ring.Failure;
-import io.kringle.ring.Id;
 import io.kringle.ring.Message;
 import io.kringle.ring.Peer;
 import io.kringle.ring.Result;
@@ -84,7 +81,7 @@ public final class Replication {
 
   final RaftGroups groups = new RaftGroups();
 
-  private final ReplicationContext node;
+  final ReplicationContext node;
 
   private final Transfers transfers;
   private final NewerVoterSets laterVoters;
@@ -96,12 +93,13 @@ public final class Replication {
   private final StaleReplicaCheck staleReplicas;
   private final UnderReplication underReplication;
   private final SpaceMonitor spaceMonitor;
-  private final Merges merges;
+  final Merges merges;
   private final Merger merger;
   private final RecoveryFencing fencing;
   private final Recoveries recoveries;
   private final PlannedAbsence plannedAbsence;
   private final Decommission decommission;
+  private final InitialReplicas initialReplicas;
   private final DiskGossip diskGossip;
   private final Records records;
   private final Ledgers ledgers;
@@ -118,7 +116,8 @@ public final class Replication {
       ReplicationConfig config,
       ArcStorage storage) {
     this.node =
-        new ReplicationContext(world, codec, ring, routing, config, storage, new Registry());
+        new ReplicationContext(
+            world, codec, ring, routing, config, storage, new ReplicaRegistry(this));
     this.transfers = new Transfers(world, config.transfer());
     this.staleReplicas = new StaleReplicaCheck(node, groups.byArc());
     this.verification = new SenderVerification(node, staleReplicas);
@@ -138,6 +137,7 @@ public final class Replication {
     this.fencing = new RecoveryFencing(node, groups.byArc(), verification);
     this.recoveries = new Recoveries(node, groups.byArc(), this::adopt);
     this.plannedAbsence = new PlannedAbsence(node, groups.byArc());
+    this.initialReplicas = new InitialReplicas(node, groups.all());
     this.diskGossip = new DiskGossip(node);
     OperationClient client = new OperationClient(node, server);
     this.records = new RingRecords(node, client, server, groups.all());
@@ -162,6 +162,7 @@ public final class Replication {
       }
     }
     diskCheck.begin();
+    initialReplicas.begin();
     hasStarted = true;
     server.listen();
     node.ring.listen(new RingObserver(node, groups, fencing));
@@ -217,6 +218,10 @@ public final class Replication {
       recoveries.onSurveyReply(from, surveyed);
     } else if (message instanceof MemberMessage.AwayReply noted) {
       plannedAbsence.onReply(from, noted);
+    } else if (message instanceof MemberMessage.Newcomer) {
+      if (node.ring.leafSet().contains(from.id())) {
+        node.endAbsences();
+      }
     } else if (group == null) {
       creation.received(from, message);
     } else if (fencing.isSameLineage(group, from, message)) {
@@ -266,7 +271,7 @@ public final class Replication {
    */
   public void prepareRestart(Runnable done) {
     decommission.cancel();
-    Runnable thenSaveClocks = () -> FinalCheckpoint.write(node, groups.all(), done);
+    Runnable thenSaveClocks = () -> finishStop(done);
     if (plannedAbsence.isTooFew()) {
       handOver(thenSaveClocks);
     } else {
@@ -281,7 +286,28 @@ public final class Replication {
    */
   public void handOver(Runnable done) {
     decommission.cancel();
-    decommission.begin(true, node.config.stop().within(), result -> done.run());
+    decommission.beginStop(done);
+  }
+
+  /** Renews the notice of an absence, which may have expired, and persists the arcs' clocks. */
+  public void finishStop(Runnable done) {
+    plannedAbsence.renew();
+    FinalCheckpoint.write(node, groups.all(), done);
+  }
+
+  /** Returns {@link StopRisks#of} this node's arcs. */
+  public List<String> stopRisks(boolean leaves) {
+    return StopRisks.of(node, groups.all(), leaves);
+  }
+
+  /** Whether a nearby node is alive, and neither stopping nor leaving. */
+  public boolean hasStayingPeer() {
+    return node.hasStayingPeer();
+  }
+
+  /** Whether this node has voted in all arcs that belong on it at one time since its start. */
+  public boolean hasInitialReplicas() {
+    return initialReplicas.isComplete();
   }
 
   /**
@@ -321,6 +347,7 @@ public final class Replication {
     node.leavingPeers.expire(node.ring.leafSet(), since);
     node.absences.expire(node.ring.leafSet(), since);
     spaceMonitor.tick();
+    initialReplicas.tick();
     node.deadSince.keySet().removeIf(id -> !node.ring.isFailed(id));
     node.liveness.retainOnly(this::isMember);
     for (RaftGroup group : List.copyOf(groups.all())) {
@@ -428,7 +455,7 @@ public final class Replication {
     groups.checkInvariants();
   }
 
-  private RaftGroup adopt(long arc, ArcMeta meta) {
+  RaftGroup adopt(long arc, ArcMeta meta) {
     RaftGroup group = new RaftGroup(node, transfers, arc, meta);
     groups.add(group);
     node.removedReplicas.opened(arc);
@@ -439,57 +466,5 @@ public final class Replication {
     RaftGroup group = adopt(arc, meta);
     diskCheck.offered(group);
     return group;
-  }
-
-  private final class Registry implements ReplicationContext.Replicas {
-    @Override
-    public void begin(long arc, ArcMeta meta, boolean campaigns) {
-      RaftGroup group = adopt(arc, meta);
-      if (campaigns) {
-        group.election.campaignNow();
-      } else {
-        group.election.begin();
-      }
-    }
-
-    @Override
-    public boolean isFree(Arc arc, long but) {
-      return groups.all().stream()
-          .allMatch(group -> group.replica.arc == but || !group.replica.range().overlaps(arc));
-    }
-
-    @Override
-    public boolean isAbandoned(Merging merging, long right, Id border) {
-      RaftGroup left = groups.byArc().get(merging.with());
-      return left != null
-          ? left.replica.hasOutlived(merging.term())
-          : node.removedReplicas
-              .find(merging.with())
-              .map(RemovedReplica::merge)
-              .filter(end -> end.filter(by -> by.canBeOf(merging.with(), right, border)).isEmpty())
-              .isPresent();
-    }
-
-    @Override
-    public void merge(PastMerge merge, Entry.CommitMerge entry) {
-      merges.apply(merge, entry);
-    }
-
-    @Override
-    public void merged(PastMerge merge, long arc, List<PastSplit> splits) {
-      merges.learn(merge, arc, splits);
-    }
-
-    @Override
-    public void forget(long arc) {
-      groups.remove(arc);
-    }
-
-    @Override
-    public boolean isGroupMember(Id id, long incarnation) {
-      return groups.all().stream()
-          .flatMap(group -> group.replica.configuration().members().stream())
-          .anyMatch(each -> each.incarnation() == incarnation && each.id().equals(id));
-    }
   }
 }

@@ -1,6 +1,7 @@
 package io.kringle.testing;
 
 import io.kringle.KringleException;
+import io.kringle.OnStop;
 import io.kringle.node.Supervisor;
 import io.kringle.node.spi.ApiFailures;
 import io.kringle.node.spi.CallQueue;
@@ -28,6 +29,7 @@ final class SimulatedSupervisor implements Supervisor {
   private final Runnable restarted;
   private final CompletableFuture<Void> ended = new CompletableFuture<>();
   private boolean member;
+  private boolean isPreparingStop;
   private boolean stopping;
 
   SimulatedSupervisor(
@@ -64,7 +66,7 @@ final class SimulatedSupervisor implements Supervisor {
   }
 
   private void restart(Runnable between, CompletableFuture<Void> joined) {
-    if (stopping) {
+    if (stopping || isPreparingStop) {
       joined.complete(null);
       return;
     }
@@ -115,6 +117,17 @@ final class SimulatedSupervisor implements Supervisor {
   }
 
   @Override
+  public CompletionStage<Result<OnStop>> prepareStop() {
+    if (stopping || !member) {
+      return CompletableFuture.completedFuture(Result.ok(OnStop.KEEP_PLACE));
+    }
+    CompletableFuture<Result<OnStop>> prepared = new CompletableFuture<>();
+    isPreparingStop = true;
+    instance.inStep(stack -> stack.prepareStop(instance.config().stopMode(), prepared::complete));
+    return prepared;
+  }
+
+  @Override
   public CompletionStage<Void> stop() {
     if (!stopping) {
       stopping = true;
@@ -138,7 +151,7 @@ final class SimulatedSupervisor implements Supervisor {
       end();
       return;
     }
-    Timer late = instance.world().after(instance.config().stopTimeout(), this::end);
+    Timer late = instance.world().after(instance.config().departureTimeout(), this::end);
     stack.stop(
         () -> {
           late.cancel();

@@ -2,6 +2,7 @@ package io.kringle.node.config;
 
 import com.typesafe.config.Config;
 import io.kringle.Durability;
+import io.kringle.OnStop;
 import io.kringle.node.spi.RequestLimits;
 import io.kringle.node.spi.admission.Capacity;
 import io.kringle.replication.ReplicationConfig;
@@ -52,6 +53,7 @@ public record NodeConfig(
     Durability durability,
     Duration startTimeout,
     Duration stopTimeout,
+    Optional<OnStop> onStop,
     Duration keepPlace,
     int restarts,
     Duration restartWindow,
@@ -66,6 +68,7 @@ public record NodeConfig(
     List<Record> frontends,
     StackConfig layers) {
   private static final Duration MIN_ABSENCE = Duration.ofSeconds(1);
+  private static final Duration MAX_DEPARTURE = Duration.ofSeconds(5);
 
   /** The upper bound of {@code store.max-value}, in bytes. */
   public static final int MAX_VALUE_BYTES = RequestLimits.MAX_VALUE_BYTES;
@@ -129,6 +132,7 @@ public record NodeConfig(
         durability,
         startTimeout,
         stopTimeout,
+        onStop,
         keepPlace,
         restarts,
         restartWindow,
@@ -150,6 +154,16 @@ public record NodeConfig(
         && data.isPresent()
         && durability != Durability.MEMORY
         && storageProvider().isPersistent();
+  }
+
+  /** Returns {@code on-stop}, or its default: only records that outlive the node keep a place. */
+  public OnStop stopMode() {
+    return onStop.orElse(persistsRecords() ? OnStop.KEEP_PLACE : OnStop.LEAVE);
+  }
+
+  /** Returns the timeout for the last messages of a stop, after the data is handed over. */
+  public Duration departureTimeout() {
+    return stopTimeout.compareTo(MAX_DEPARTURE) < 0 ? stopTimeout : MAX_DEPARTURE;
   }
 
   /** Returns the limits of gateway requests and key lookups: a feature's, or else the widest. */
@@ -286,6 +300,7 @@ public record NodeConfig(
         durability(config.getString("durability")),
         config.getDuration("start-timeout"),
         config.getDuration("stop-timeout"),
+        text(config, "on-stop").map(NodeConfig::onStop),
         config.getDuration("keep-place"),
         config.getInt("restarts"),
         config.getDuration("restart-window"),
@@ -339,6 +354,12 @@ public record NodeConfig(
     return parse(
         "security.mode must be open, prefer, require or public, was '%s'",
         name, text -> PeerAuthenticator.Mode.valueOf(text.toUpperCase(Locale.ROOT)));
+  }
+
+  private static OnStop onStop(String name) {
+    return parse(
+        "on-stop must be leave or keep-place, was '%s'",
+        name, text -> OnStop.valueOf(text.toUpperCase(Locale.ROOT).replace('-', '_')));
   }
 
   private static Durability durability(String name) {

@@ -79,7 +79,7 @@ public record StackConfig(
     return new StackConfig(ring, routing, replication, features, chosen, nat, relay);
   }
 
-  /** Leaves a fifth of the stop timeout for the final messages. */
+  /** Leaves a fifth of the stop timeout for the last checkpoint and the reply. */
   private static ReplicationConfig.Stop stop(NodeConfig node) {
     Duration within = node.stopTimeout().multipliedBy(4).dividedBy(5);
     return new ReplicationConfig.Stop(within, node.keepPlace());

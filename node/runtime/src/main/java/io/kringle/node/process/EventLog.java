@@ -27,6 +27,7 @@ final class EventLog {
       Set.of(
           "node-dead",
           "node-failed",
+          "stop-at-risk",
           "id-not-assigned",
           "arc-unavailable",
           "arc-recovered",

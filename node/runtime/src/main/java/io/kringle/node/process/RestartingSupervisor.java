@@ -2,13 +2,16 @@ package io.kringle.node.process;
 
 import io.kringle.DurationText;
 import io.kringle.KringleException;
+import io.kringle.OnStop;
 import io.kringle.node.Supervisor;
 import io.kringle.node.config.NodeConfig;
 import io.kringle.node.spi.ApiFailures;
 import io.kringle.node.spi.CallQueue;
 import io.kringle.node.spi.Mailbox;
+import io.kringle.ring.Failure;
 import io.kringle.ring.Id;
 import io.kringle.ring.Peer;
+import io.kringle.ring.Result;
 import io.kringle.storage.DamagedStorageException;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -87,6 +90,30 @@ final class RestartingSupervisor implements Supervisor {
       }
       throw failed;
     }
+  }
+
+  @Override
+  public synchronized CompletionStage<Result<OnStop>> prepareStop() {
+    return thread.isShutdown()
+        ? CompletableFuture.completedFuture(Result.ok(OnStop.KEEP_PLACE))
+        : CompletableFuture.supplyAsync(this::awaitPreparation, thread);
+  }
+
+  private Result<OnStop> awaitPreparation() {
+    NodeInstance present = current;
+    if (stopping || present == null) {
+      return Result.ok(OnStop.KEEP_PLACE);
+    }
+    CompletableFuture<Result<OnStop>> prepared = new CompletableFuture<>();
+    present.mailbox().tell(stack -> stack.prepareStop(config.stopMode(), prepared::complete));
+    Result<OnStop> late =
+        Result.failed(
+            Failure.Kind.TIMEOUT,
+            "The node did not respond within kringle.stop-timeout, so its data may not have been"
+                + " handed over. Stop no other node until 'kringle status' is ok.");
+    return prepared
+        .completeOnTimeout(late, config.stopTimeout().toNanos(), TimeUnit.NANOSECONDS)
+        .join();
   }
 
   @Override
@@ -323,10 +350,8 @@ final class RestartingSupervisor implements Supervisor {
       CompletableFuture<Boolean> left = new CompletableFuture<>();
       present.mailbox().tell(stack -> stack.stop(() -> left.complete(true)));
       try {
-        await(
-            left,
-            config.stopTimeout(),
-            "the graceful stop took longer than " + DurationText.of(config.stopTimeout()));
+        Duration timeout = config.departureTimeout();
+        await(left, timeout, "leaving the ring took longer than " + DurationText.of(timeout));
       } catch (KringleException late) {
         LOG.warn("{}: stopping the node immediately", late.getMessage());
       }

@@ -20,8 +20,15 @@ public interface Layer {
   default void unreachable(Peer peer, String reason) {}
 
   /**
-   * Finishes the layer's work before the node hands over its arcs, then calls {@code done} once.
+   * Names, in the plural, what a starting member must store outside the arcs and is still
+   * receiving. The node becomes ready only when this is empty, and never asks again. The layer must
+   * not wait for anything that may never come.
    */
+  default Optional<String> pendingStart() {
+    return Optional.empty();
+  }
+
+  /** Finishes the layer's work before the node leaves the ring, then calls {@code done} once. */
   default void stop(Runnable done) {
     done.run();
   }

@@ -1,6 +1,7 @@
 package io.kringle.node.spi;
 
 import io.kringle.Health;
+import io.kringle.OnStop;
 import io.kringle.RecoveryConsent;
 import io.kringle.replication.Backups;
 import io.kringle.replication.Records;
@@ -50,9 +51,15 @@ public interface ProtocolStack extends Inbound {
   void resume(Id ringId, List<Endpoint> seeds, Consumer<Result<Id>> done);
 
   /**
-   * Leaves the ring temporarily: this node hands over its leaderships, but stays a member of its
-   * replica groups.
+   * Makes the ring independent of this node, which still serves but is about to {@link #stop}. It
+   * cancels {@link #leave}, and cannot be undone. Only the first call chooses the mode.
+   *
+   * @param done receives {@code LEAVE} if other nodes have taken everything over, otherwise {@code
+   *     KEEP_PLACE}; or {@code TIMEOUT} with what is at risk
    */
+  void prepareStop(OnStop mode, Consumer<Result<OnStop>> done);
+
+  /** Leaves the ring, after {@link #prepareStop}, by default with {@code KEEP_PLACE}. */
   void stop(Runnable done);
 
   /**

@@ -105,9 +105,7 @@ public final class Quorum {
   }
 
   private boolean isCurrent(Peer voter, long last) {
-    return !node.isGone(voter)
-        && !node.isDeparting(voter)
-        && progress(voter).filter(each -> each.isCloseTo(last)).isPresent();
+    return node.stays(voter) && progress(voter).filter(each -> each.isCloseTo(last)).isPresent();
   }
 
   /** Whether this node and a majority can store values. */

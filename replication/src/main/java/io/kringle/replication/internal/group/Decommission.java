@@ -27,12 +27,19 @@ import java.util.function.Predicate;
 public final class Decommission {
   private static final Duration POLL_INTERVAL = Duration.ofMillis(250);
 
+  /** How long a stopping node waits for voters that have fallen silent, if it needs them. */
+  private static final long PATIENCE_NANOS = Duration.ofSeconds(5).toNanos();
+
   private final ReplicationContext node;
   private final Map<Long, RaftGroup> groups;
   private Optional<Consumer<Result<Integer>>> done = Optional.empty();
   private boolean forced;
   private boolean hasLeft;
   private long deadline;
+  private boolean isStopping;
+
+  /** When a stopping node last saw a chance to hand a replica over. */
+  private long possibleAt;
 
   public Decommission(ReplicationContext node, Map<Long, RaftGroup> groups) {
     this.node = node;
@@ -56,6 +63,21 @@ public final class Decommission {
    *     {@code REFUSED} if too few nodes remain
    */
   public void begin(boolean force, Duration within, Consumer<Result<Integer>> whenDone) {
+    isStopping = false;
+    start(force, within, whenDone);
+  }
+
+  /**
+   * Starts the decommission of a node that stops whatever the outcome. It ends early if no other
+   * node can take the remaining replicas, as when the whole ring stops.
+   */
+  public void beginStop(Runnable whenDone) {
+    isStopping = true;
+    possibleAt = node.world.now();
+    start(true, node.config.stop().within(), result -> whenDone.run());
+  }
+
+  private void start(boolean force, Duration within, Consumer<Result<Integer>> whenDone) {
     done = Optional.of(whenDone);
     forced = force;
     deadline = node.world.now() + within.toNanos();
@@ -85,6 +107,9 @@ public final class Decommission {
     if (!isInFlight()) {
       return;
     }
+    if (isStopping && canHandOver()) {
+      possibleAt = node.world.now();
+    }
     boolean alone = node.ring.leafSet().peers().isEmpty();
     Optional<String> tooFew = forced ? Optional.empty() : tooFew(this::staysLonger);
     if (groups.isEmpty()) {
@@ -100,6 +125,9 @@ public final class Decommission {
           Result.failed(
               Failure.Kind.REFUSED,
               "Cannot leave: " + tooFew.get() + ". Add a node or use --force."));
+    } else if (isStopping && !canHandOver() && !awaitsSilentVoter()) {
+      announceToAll();
+      end(Result.failed(Failure.Kind.REFUSED, "no other node can take the replicas over"));
     } else if (node.world.now() >= deadline) {
       end(
           Result.failed(
@@ -110,17 +138,34 @@ public final class Decommission {
                   + (alone ? ", of which none is reachable." : ".")));
     } else {
       node.leavingPeers.add(node.self(), node.world.now());
+      announceToAll();
       for (RaftGroup group : List.copyOf(groups.values())) {
-        announce(group);
         group.leadership().ifPresent(Leadership::reconcile);
       }
-      announceToOtherLeaves();
       node.world.after(POLL_INTERVAL, this::poll);
     }
   }
 
   private boolean isOnlyMember(RaftGroup group) {
     return group.replica.configuration().members().stream().allMatch(node::isSelf);
+  }
+
+  private boolean canHandOver() {
+    return node.hasStayingPeer()
+        && groups.values().stream()
+            .anyMatch(group -> node.hasMajority(group.replica.configuration()));
+  }
+
+  private boolean awaitsSilentVoter() {
+    return node.world.now() - possibleAt < PATIENCE_NANOS
+        && groups.values().stream()
+            .flatMap(group -> group.replica.configuration().voters().stream())
+            .anyMatch(voter -> !node.isPresent(voter) && !node.isDeparting(voter));
+  }
+
+  private void announceToAll() {
+    groups.values().forEach(this::announce);
+    announceToOtherLeaves();
   }
 
   /** Notifies every member, as any of them may lead next. */
@@ -142,7 +187,7 @@ public final class Decommission {
   private void announceToOtherLeaves() {
     for (Peer leaf : node.ring.leafSet().peers()) {
       if (!node.replicas.isGroupMember(leaf.id(), leaf.incarnation())) {
-        node.send(leaf, new MemberMessage.Leave(MemberMessage.Leave.NO_ARC, 0, 0));
+        node.send(leaf, new MemberMessage.Leave(MemberMessage.NO_ARC, 0, 0));
       }
     }
   }

@@ -10,22 +10,19 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Prepares a graceful, temporary stop, during which this node stays in its Raft groups. It notifies
  * the other members, transfers its leaderships, and waits until each leader confirms an up-to-date
  * majority without it.
  *
- * <p>It does not wait if the remaining voters cannot be a majority, and only briefly for a leader
- * that does not reply.
+ * <p>If the remaining voters are no majority, it waits until a spare node has become a voter. It
+ * does not wait if there is none, and only briefly for a leader that does not reply.
  *
  * <p>Invariant: {@code spared} holds the arcs whose leader has sent that confirmation since {@link
  * #begin}.
  */
 public final class PlannedAbsence {
-  private static final Logger LOG = LoggerFactory.getLogger(PlannedAbsence.class);
   private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
   private static final long SILENCE_NANOS = Duration.ofSeconds(2).toNanos();
 
@@ -38,6 +35,7 @@ public final class PlannedAbsence {
   private final List<Long> spared = new ArrayList<>();
   private Runnable done = () -> {};
   private long begun;
+  private long announcedAt;
   private boolean inFlight;
 
   public PlannedAbsence(ReplicationContext node, Map<Long, RaftGroup> groups) {
@@ -67,43 +65,46 @@ public final class PlannedAbsence {
   }
 
   private void poll() {
+    for (RaftGroup group : groups.values()) {
+      if (node.isLosingMajority(group.replica.configuration())) {
+        // An earlier confirmation counted on a voter that has begun to stop since.
+        spared.remove(Long.valueOf(group.replica.arc));
+        heldBackAt.put(group.replica.arc, node.world.now());
+      }
+    }
     List<RaftGroup> left = groups.values().stream().filter(this::isHeld).toList();
     boolean late = passed(begun) >= node.config.stop().within().toNanos();
     if (left.isEmpty() || late) {
-      end(left);
+      inFlight = false;
+      announce();
+      done.run();
       return;
     }
-    for (RaftGroup group : left) {
-      group.absenceNotices.announce(node.config.stop().keepPlace());
-      group.leadership().ifPresent(Leadership::reconcile);
-    }
+    announce();
+    left.forEach(group -> group.leadership().ifPresent(Leadership::reconcile));
     node.world.after(POLL_INTERVAL, this::poll);
   }
 
-  private void end(List<RaftGroup> left) {
-    inFlight = false;
-    // Also to the groups that were ready early: after a slow stop their notice has expired.
-    groups.values().forEach(group -> group.absenceNotices.announce(node.config.stop().keepPlace()));
-    List<RaftGroup> shared =
-        groups.values().stream()
-            .filter(
-                group -> lacksQuorum(group) && group.replica.configuration().voters().size() > 1)
-            .toList();
-    if (!shared.isEmpty()) {
-      LOG.warn(
-          "Stopping this node leaves {} arcs (key ranges) without a majority of replicas until it"
-              + " or another replica is back; one of them is {}",
-          shared.size(),
-          shared.get(0));
+  /** Repeats the notice of an absence that has begun, before the other nodes discard it. */
+  public void renew() {
+    if (node.absences.contains(node.self())
+        && passed(announcedAt) > node.config.stop().within().toNanos() / 2) {
+      announce();
     }
-    if (!left.isEmpty()) {
-      LOG.warn(
-          "Stopping this node although {} arcs (key ranges) are not yet ready to continue without"
-              + " it; one of them is {}",
-          left.size(),
-          left.get(0));
+  }
+
+  /** Notifies all members, and the other leaves, which would take this node for a spare one. */
+  private void announce() {
+    announcedAt = node.world.now();
+    Duration keepPlace = node.config.stop().keepPlace();
+    groups.values().forEach(group -> group.absenceNotices.announce(keepPlace));
+    for (Peer leaf : node.ring.leafSet().peers()) {
+      if (!node.replicas.isGroupMember(leaf.id(), leaf.incarnation())) {
+        node.send(
+            leaf,
+            new MemberMessage.Away(MemberMessage.NO_ARC, 0, 0, node.self(), keepPlace.toMillis()));
+      }
     }
-    done.run();
   }
 
   /** Whether the stop must wait for this group. */
@@ -112,8 +113,12 @@ public final class PlannedAbsence {
         group.replica.isAlive()
             && !group.replica.isInstalling()
             && group.replica.configuration().votes(node.self());
-    if (!concerns || lacksQuorum(group)) {
+    if (!concerns) {
       return false;
+    }
+    Configuration now = group.replica.configuration();
+    if (node.isLosingMajority(now)) {
+      return node.hasMajority(now) && canGainMajority(now);
     }
     if (group.replica.isLeader()) {
       return true;
@@ -121,6 +126,15 @@ public final class PlannedAbsence {
     Long heldBack = heldBackAt.get(group.replica.arc);
     boolean silent = passed(heldBack == null ? begun : heldBack) > SILENCE_NANOS;
     return !spared.contains(group.replica.arc) && !silent;
+  }
+
+  /** Whether the leader can add a voter that stays, or remove a surplus one that does not. */
+  private boolean canGainMajority(Configuration now) {
+    return node.ring.leafSet().peers().stream()
+        .anyMatch(
+            leaf ->
+                node.stays(leaf)
+                    && (!now.votes(leaf) || now.voters().size() > node.config.replicas()));
   }
 
   private long passed(long since) {
@@ -135,7 +149,7 @@ public final class PlannedAbsence {
 
   private long countOtherVoters(RaftGroup group) {
     return group.replica.configuration().voters().stream()
-        .filter(voter -> !node.isSelf(voter) && !node.isGone(voter) && !node.isDeparting(voter))
+        .filter(voter -> !node.isSelf(voter) && node.stays(voter))
         .count();
   }
 

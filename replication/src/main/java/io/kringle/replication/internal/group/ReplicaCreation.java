@@ -14,6 +14,7 @@ import io.kringle.replication.messages.ReplicationMessage;
 import io.kringle.replication.messages.SnapshotMessage;
 import io.kringle.ring.Id;
 import io.kringle.ring.Peer;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -81,6 +82,11 @@ public final class ReplicaCreation {
       checkThoseLedBy(from);
     } else if (message instanceof MemberMessage.Leave && node.ring.leafSet().contains(from.id())) {
       node.leavingPeers.add(from, node.world.now());
+    } else if (message instanceof MemberMessage.Away away
+        && away.millis() > 0
+        && Configuration.same(from, away.member())
+        && node.ring.leafSet().contains(from.id())) {
+      node.absences.add(from, Duration.ofMillis(away.millis()), node.world.now());
     }
   }
 

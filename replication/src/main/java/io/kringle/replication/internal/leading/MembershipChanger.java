@@ -17,6 +17,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.function.Predicate;
 
 /**
@@ -28,6 +29,9 @@ public final class MembershipChanger implements Leadership.Placement {
   private static final long MAX_SILENCE = Duration.ofSeconds(1).toNanos();
   private static final long TRANSFER_COOLDOWN = Duration.ofSeconds(3).toNanos();
 
+  /** Lets a restarting voter report back, and the nodes of a stopping ring all announce it. */
+  private static final long REPLACEMENT_DELAY = Duration.ofMillis(250).toNanos();
+
   private final Replica replica;
   private final Leadership leadership;
   private final ReplicationContext node;
@@ -35,6 +39,9 @@ public final class MembershipChanger implements Leadership.Placement {
   private final NeighbourhoodLookup neighbourhoods;
   private boolean rested = true;
   private long handedOverAt;
+
+  /** Since when a stop threatens the majority; empty while none does. */
+  private OptionalLong threatenedAt = OptionalLong.empty();
 
   public MembershipChanger(Replica replica, Leadership leadership) {
     this.replica = replica;
@@ -80,8 +87,46 @@ public final class MembershipChanger implements Leadership.Placement {
     } else if (node.absences.contains(node.self())) {
       transferBeforeStop(now);
     } else {
-      neighbourhoods.around(now).ifPresent(around -> step(now, around));
+      neighbourhoods
+          .around(now)
+          .filter(around -> !saveMajority(now, around))
+          .ifPresent(around -> step(now, around));
     }
+  }
+
+  /**
+   * Replaces absent and stopping voters, even if they are expected back, while a stop would cost
+   * the arc its majority: their disks may never return. Without a spare node they stay, unless they
+   * keep a leaving voter from being removed.
+   *
+   * @return whether this takes precedence over the usual placement
+   */
+  private boolean saveMajority(Configuration now, Neighbourhood around) {
+    Predicate<Peer> isAbsent = voter -> !node.isPresent(voter);
+    if (!node.isLosingMajority(now)
+        || now.voters().stream().noneMatch(isAbsent.or(node.absences::contains))) {
+      threatenedAt = OptionalLong.empty();
+      return false;
+    }
+    threatenedAt = OptionalLong.of(threatenedAt.orElse(node.world.now()));
+    if (node.world.now() - threatenedAt.getAsLong() < REPLACEMENT_DELAY) {
+      return true;
+    }
+    if (now.voters().size() > node.config.replicas()
+        && (removeVoter(now, isAbsent) || removeVoter(now, node::isDeparting))) {
+      return true;
+    }
+    List<Peer> spare = around.spare(now).stream().toList();
+    if (spare.isEmpty()) {
+      return now.voters().stream().anyMatch(voter -> node.isLeaving(voter) && node.isPresent(voter))
+          && now.voters().stream().anyMatch(node::stays)
+          && removeVoter(now, isAbsent);
+    }
+    return dropLearner(now, spare)
+        || promote(now)
+        || removeVoter(now, node::hasLostDisk)
+        || addLearner(now, spare)
+        || !now.learners().isEmpty();
   }
 
   /** Rolls back an abandoned merge: only the left arc's leader of one term could commit it. */
@@ -153,7 +198,9 @@ public final class MembershipChanger implements Leadership.Placement {
   private boolean promote(Configuration now) {
     for (Peer learner : now.learners()) {
       Optional<MemberProgress> progress = leadership.progress(learner);
-      if (progress.isEmpty() || progress.get().isInstallingSnapshot()) {
+      if (progress.isEmpty()
+          || progress.get().isInstallingSnapshot()
+          || node.isDeparting(learner)) {
         continue;
       }
       boolean complete = progress.get().isCloseTo(replica.log.last());
@@ -184,7 +231,8 @@ public final class MembershipChanger implements Leadership.Placement {
     for (Peer candidate : desired) {
       if (now.learners().isEmpty()
           && now.find(candidate.id()).isEmpty()
-          && !node.ring.isFailed(candidate.id())) {
+          && !node.ring.isFailed(candidate.id())
+          && !node.isDeparting(candidate)) {
         return propose(now.voters(), with(now.learners(), candidate));
       }
     }
@@ -279,13 +327,18 @@ public final class MembershipChanger implements Leadership.Placement {
     successor.ifPresent(this::handOver);
   }
 
-  /** Transfers leadership to the nearest voter that is ready, before a graceful stop. */
+  /**
+   * Transfers leadership to the nearest voter that is ready, before a graceful stop. If all voters
+   * stop, it adds one that stays.
+   */
   private void transferBeforeStop(Configuration now) {
     Id from = now.arc().from();
     now.voters().stream()
         .filter(voter -> !node.isSelf(voter) && isReady(now, voter))
         .reduce((one, other) -> from.isCloserTo(one.id(), other.id()) ? one : other)
-        .ifPresent(leadership.transfer()::begin);
+        .ifPresentOrElse(
+            leadership.transfer()::begin,
+            () -> neighbourhoods.around(now).ifPresent(around -> saveMajority(now, around)));
   }
 
   private void handOver(Peer successor) {

@@ -130,6 +130,39 @@ public final class Neighbourhood {
     return isCertain ? withoutNeedlessMoves(desired, seen) : List.of();
   }
 
+  /** Returns the arcs of the owners within reach whose desired replicas include {@code peer}. */
+  public List<Arc> placedOn(Peer peer) {
+    List<Arc> arcs = new ArrayList<>();
+    int edge = reach.isCircle() ? 0 : 1;
+    for (int i = edge; i < nodes.size() - edge; i++) {
+      Id owner = nodes.get(i).id();
+      if (Configuration.contains(desiredReplicas(owner, node.config.replicas()), peer)) {
+        Id before = nodes.get(Math.floorMod(i - 1, nodes.size())).id();
+        arcs.add(Arc.owned(before, owner, nodes.get((i + 1) % nodes.size()).id()));
+      }
+    }
+    return arcs;
+  }
+
+  /**
+   * Returns a node that stays and could become a voter of the group: its learner, or else the
+   * nearest one, if possible in a zone without a voter that stays.
+   */
+  Optional<Peer> spare(Configuration group) {
+    List<Peer> staying = group.voters().stream().filter(node::stays).toList();
+    List<Peer> spares =
+        candidates(group.arc().from(), node.config.replicas()).stream()
+            .flatMap(Optional::stream)
+            .filter(peer -> node.stays(peer) && !group.votes(peer))
+            .toList();
+    return Stream.of(
+            spares.stream().filter(group::learns),
+            spares.stream().filter(peer -> !sharesZone(peer, staying)),
+            spares.stream())
+        .flatMap(preferred -> preferred)
+        .findFirst();
+  }
+
   /** Returns the owner and its leaves, nearest first; empty where they are out of reach. */
   private List<Optional<Peer>> candidates(Id id, int count) {
     int middle = nodes.indexOf(owner(id));

@@ -1,4 +1,4 @@
-package io.kringle.node;
+package io.kringle.node.stop;
 
 import io.kringle.node.spi.Layer;
 import io.kringle.ring.Failure;

@@ -1,0 +1,117 @@
+package io.kringle.node.stop;
+
+import io.kringle.OnStop;
+import io.kringle.node.spi.Layer;
+import io.kringle.replication.protocol.Replication;
+import io.kringle.ring.Event;
+import io.kringle.ring.Failure;
+import io.kringle.ring.Result;
+import io.kringle.ring.World;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+
+/**
+ * Makes the ring independent of a stopping member, which may never return. The arcs and the layers
+ * work at the same time, and share one deadline. Used in steps of the node.
+ *
+ * <p>Invariant: the work begins once, and every caller receives its outcome.
+ */
+final class GracefulStop {
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(50);
+
+  private final World world;
+  private final Replication replication;
+  private final List<Layer> layers;
+  private final Duration within;
+  private final List<Consumer<Result<OnStop>>> waiting = new ArrayList<>();
+  private Optional<OnStop> mode = Optional.empty();
+  private Optional<Result<OnStop>> outcome = Optional.empty();
+  private long deadline;
+
+  /** Creates the operation, which waits for at most {@code within}. */
+  GracefulStop(World world, Replication replication, List<Layer> layers, Duration within) {
+    this.world = world;
+    this.replication = replication;
+    this.layers = layers;
+    this.within = within;
+  }
+
+  /** Returns whether {@link #prepare} was called. */
+  boolean hasBegun() {
+    return mode.isPresent();
+  }
+
+  /**
+   * Begins the work, unless it has begun.
+   *
+   * @param done receives {@code LEAVE} if other nodes have taken everything over, otherwise {@code
+   *     KEEP_PLACE}; or {@code TIMEOUT} with what is at risk. A risk that no waiting can remove, as
+   *     when the whole ring stops, is only reported as an event
+   */
+  void prepare(OnStop wanted, Consumer<Result<OnStop>> done) {
+    if (outcome.isPresent()) {
+      done.accept(outcome.get());
+      return;
+    }
+    waiting.add(done);
+    if (hasBegun()) {
+      return;
+    }
+    mode = Optional.of(wanted);
+    deadline = world.now() + within.toNanos();
+    if (leaves()) {
+      layers.forEach(layer -> layer.setLeaving(true));
+      replication.handOver(this::awaitLayers);
+    } else {
+      layers.forEach(Layer::prepareStop);
+      replication.prepareRestart(this::awaitLayers);
+    }
+  }
+
+  private boolean leaves() {
+    return mode.equals(Optional.of(OnStop.LEAVE));
+  }
+
+  private void awaitLayers() {
+    List<String> pending = new ArrayList<>();
+    for (Layer layer : layers) {
+      (leaves() ? layer.pendingHandOver() : layer.pendingStop()).ifPresent(pending::add);
+      if (leaves() && replication.hasStayingPeer()) {
+        layer.lastCopies().ifPresent(what -> pending.add("the last copies of some " + what));
+      }
+    }
+    if (pending.isEmpty() || isLate() || !replication.hasStayingPeer()) {
+      end(pending);
+    } else {
+      world.after(POLL_INTERVAL, this::awaitLayers);
+    }
+  }
+
+  private boolean isLate() {
+    return world.now() >= deadline;
+  }
+
+  private void end(List<String> pending) {
+    List<String> risks = new ArrayList<>(replication.stopRisks(leaves()));
+    pending.forEach(what -> risks.add(what + " were not handed over to other nodes"));
+    String risk = String.join("; ", risks);
+    if (!risks.isEmpty()) {
+      world.report(Event.of("stop-at-risk").with("timed-out", isLate()).with("risk", risk));
+    }
+    boolean hasLeft = leaves() && risks.isEmpty() && !replication.hasReplicas();
+    Result<OnStop> result =
+        isLate() && !risks.isEmpty()
+            ? Result.failed(
+                Failure.Kind.TIMEOUT,
+                "The node ran out of time while it stopped: "
+                    + risk
+                    + ". Stop no other node until 'kringle status' is ok, and raise"
+                    + " kringle.stop-timeout.")
+            : Result.ok(hasLeft ? OnStop.LEAVE : OnStop.KEEP_PLACE);
+    outcome = Optional.of(result);
+    waiting.forEach(each -> each.accept(result));
+  }
+}

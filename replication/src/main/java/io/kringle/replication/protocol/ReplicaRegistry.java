@@ -1,0 +1,77 @@
+package io.kringle.replication.protocol;
+
+import io.kringle.replication.internal.ReplicationContext;
+import io.kringle.replication.internal.group.RaftGroup;
+import io.kringle.replication.internal.group.RaftGroups;
+import io.kringle.replication.messages.ArcMeta;
+import io.kringle.replication.messages.Entry;
+import io.kringle.replication.messages.Merging;
+import io.kringle.replication.messages.PastMerge;
+import io.kringle.replication.messages.PastSplit;
+import io.kringle.replication.messages.RemovedReplica;
+import io.kringle.ring.Arc;
+import io.kringle.ring.Id;
+import java.util.List;
+
+/** Gives each replica access to the other replicas of its node. */
+final class ReplicaRegistry implements ReplicationContext.Replicas {
+  private final Replication replication;
+  private final RaftGroups groups;
+
+  ReplicaRegistry(Replication replication) {
+    this.replication = replication;
+    this.groups = replication.groups;
+  }
+
+  @Override
+  public void begin(long arc, ArcMeta meta, boolean campaigns) {
+    RaftGroup group = replication.adopt(arc, meta);
+    if (campaigns) {
+      group.election.campaignNow();
+    } else {
+      group.election.begin();
+    }
+  }
+
+  @Override
+  public boolean isFree(Arc arc, long but) {
+    return groups.all().stream()
+        .allMatch(group -> group.replica.arc == but || !group.replica.range().overlaps(arc));
+  }
+
+  @Override
+  public boolean isAbandoned(Merging merging, long right, Id border) {
+    RaftGroup left = groups.byArc().get(merging.with());
+    return left != null
+        ? left.replica.hasOutlived(merging.term())
+        : replication
+            .node
+            .removedReplicas
+            .find(merging.with())
+            .map(RemovedReplica::merge)
+            .filter(end -> end.filter(by -> by.canBeOf(merging.with(), right, border)).isEmpty())
+            .isPresent();
+  }
+
+  @Override
+  public void merge(PastMerge merge, Entry.CommitMerge entry) {
+    replication.merges.apply(merge, entry);
+  }
+
+  @Override
+  public void merged(PastMerge merge, long arc, List<PastSplit> splits) {
+    replication.merges.learn(merge, arc, splits);
+  }
+
+  @Override
+  public void forget(long arc) {
+    groups.remove(arc);
+  }
+
+  @Override
+  public boolean isGroupMember(Id id, long incarnation) {
+    return groups.all().stream()
+        .flatMap(group -> group.replica.configuration().members().stream())
+        .anyMatch(each -> each.incarnation() == incarnation && each.id().equals(id));
+  }
+}
