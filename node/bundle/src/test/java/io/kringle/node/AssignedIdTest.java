@@ -9,6 +9,8 @@ import io.kringle.ring.Id;
 import io.kringle.ring.placement.EvenIds;
 import io.kringle.testkit.Await;
 import io.kringle.testkit.FreeAddresses;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -85,7 +87,7 @@ final class AssignedIdTest {
   }
 
   @Test
-  void anIdLastsUntilItsNodeLeaves() {
+  void anIdLastsUntilItsNodeLeaves() throws IOException {
     Kringle first = started(builder().replicas(1).start());
     KringleBuilder second = builder().replicas(1).data(data).seeds(first.endpoint());
     Kringle before = started(second.start());
@@ -97,6 +99,7 @@ final class AssignedIdTest {
     assertThat(restarted.id()).isEqualTo(before.id());
 
     restarted.leave().await();
+    Files.delete(data.resolve("left.txt"));
     started(builder().replicas(1).seeds(first.endpoint()).start());
     Id again = Id.ofHex(started(second.start()).id());
     assertThat(again.distanceTo(Id.ofHex(before.id())).fraction()).isBetween(0.24, 0.26);

@@ -8,6 +8,7 @@ import io.kringle.DetachedLease;
 import io.kringle.Kringle;
 import io.kringle.KringleBuilder;
 import io.kringle.Lease;
+import io.kringle.LeaveProgress;
 import io.kringle.SingletonOptions;
 import io.kringle.testkit.Await;
 import io.kringle.testkit.FreeAddresses;
@@ -51,10 +52,10 @@ final class RingIdentityTest {
   }
 
   @Test
-  void aFounderWithoutADirectoryKeepsItsRingThoughNoPeerResponds() {
+  void aFounderWithoutADirectoryKeepsItsRingThoughNoPeerResponds(@TempDir Path data) {
     Kringle founder = start(Kringle.builder().set("ring.resume-alone", "100ms"));
     String ring = ring(founder);
-    start(Kringle.builder().seeds(founder.endpoint())).close();
+    start(Kringle.builder().seeds(founder.endpoint()).data(data)).close();
 
     restartInternally(founder);
     restartInternally(founder);
@@ -162,7 +163,16 @@ final class RingIdentityTest {
     Kringle founder = start(Kringle.builder());
     KringleBuilder builder = Kringle.builder().seeds(founder.endpoint()).data(data);
     Kringle leaver = start(builder);
-    leaver.leave(true, Await.LIMIT).await();
+    leaver.startLeave(true, Await.LIMIT).await();
+    await()
+        .until(
+            () ->
+                leaver
+                    .leaveProgress()
+                    .handle(
+                        (now, closed) -> closed != null || now.state() == LeaveProgress.State.LEFT)
+                    .await());
+    leaver.close();
 
     assertThatThrownBy(() -> start(builder)).hasMessageContainingAll("has left", "left.txt");
 

@@ -152,6 +152,10 @@ final class LeaveOperation {
             + " node stays");
   }
 
+  boolean hasLeft() {
+    return attempt.state() == LeaveProgress.State.LEFT;
+  }
+
   KringleFuture<LeaveProgress> progress() {
     return calls.read(this::progress);
   }

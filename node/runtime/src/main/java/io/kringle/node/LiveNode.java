@@ -324,6 +324,10 @@ public final class LiveNode implements Kringle {
 
   @Override
   public KringleFuture<Void> stop() {
+    if (leaving.hasLeft()) {
+      // The node is about to end, and must first record that it has left.
+      return ended();
+    }
     finishWork().thenRun(supervisor::stop);
     return calls.expose(
         stopped.thenCompose(

@@ -357,7 +357,7 @@ public final class ClientRing implements Membership {
       return;
     }
     RingReplacement evidence =
-        outage.orElseGet(() -> new RingReplacement(world, seeds, lastKnownMembers()));
+        outage.orElseGet(() -> new RingReplacement(world, seeds, reported, remembered));
     outage = Optional.of(evidence);
     news.accept(evidence);
     if (evidence.isCertain()) {
@@ -367,20 +367,6 @@ public final class ClientRing implements Membership {
       each(listener -> listener.ringReplaced(reason));
       stop(Failure.Kind.REFUSED, reason);
     }
-  }
-
-  /** Returns the latest report, or after a restart the peers that were not known to be dead. */
-  private List<Endpoint> lastKnownMembers() {
-    List<RememberedPeers.Remembered> all = remembered.snapshot();
-    boolean isAnyAlive = all.stream().anyMatch(each -> each.failures() == 0);
-    Stream<Peer> known =
-        reported.isEmpty()
-            ? all.stream()
-                .filter(each -> each.failures() == 0 || !isAnyAlive)
-                .limit(config.leafSetSize())
-                .map(RememberedPeers.Remembered::peer)
-            : reported.stream();
-    return known.map(Peer::endpoint).filter(Endpoint::isDialable).toList();
   }
 
   /** A permanent refusal by a seed is a configuration error, and ends the join. */

@@ -258,7 +258,7 @@ public final class Ring implements Membership {
     } else if (message instanceof RingMessage.Failed failed) {
       failed.peers().stream().filter(leafSet::isLeaf).forEach(probes::beginConfirming);
     } else if (message instanceof RingMessage.Suspected doubted) {
-      doubted(doubted.peer());
+      Optional.of(doubted.peer()).filter(leafSet::isLeaf).ifPresent(probes::begin);
     } else if (message instanceof RingMessage.Leaving leaving) {
       updater.left(from, leaving);
     } else if (!(message instanceof RingMessage.JoinRefused
@@ -269,12 +269,6 @@ public final class Ring implements Membership {
       // A late refusal, one in response to a partition search, or a message that concerns
       // clients changes nothing.
       throw new IllegalStateException("unexpected message type: " + message);
-    }
-  }
-
-  private void doubted(Peer peer) {
-    if (leafSet.isLeaf(peer)) {
-      probes.begin(peer);
     }
   }
 
@@ -365,11 +359,11 @@ public final class Ring implements Membership {
     }
     seedWatch.answered(endpoint);
     contactFailed(endpoint, reason);
-    if (membership.isSeed(endpoint)) {
+    if (membership.contacts().seeds().contains(endpoint)) {
       otherRings.saw(endpoint, reason);
-    }
-    if (isActive() && membership.isSeed(endpoint)) {
-      leafSet.each(listener -> listener.anotherRing(endpoint, ring, reason));
+      if (isActive()) {
+        leafSet.each(listener -> listener.anotherRing(endpoint, ring, reason));
+      }
     }
   }
 
@@ -459,7 +453,7 @@ public final class Ring implements Membership {
 
   @Override
   public List<Endpoint> contactPoints() {
-    return membership.knownContactPoints();
+    return membership.contacts().all();
   }
 
   @Override

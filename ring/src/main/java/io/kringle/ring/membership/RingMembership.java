@@ -68,7 +68,6 @@ final class RingMembership {
   private final World world;
   private final RingConfig config;
   private final Peer self;
-  private final RememberedPeers remembered;
   private final LeafTraffic traffic;
   private final LiveLeafSet leafSet;
   private final Probes probes;
@@ -81,7 +80,7 @@ final class RingMembership {
   private State state = State.OUTSIDE;
   private Optional<Id> ringId = Optional.empty();
 
-  private List<Endpoint> seeds = List.of();
+  private ContactPoints contacts;
 
   /** The contact points that have refused this node's join permanently. */
   private final Set<Endpoint> refusing = new LinkedHashSet<>();
@@ -114,7 +113,7 @@ final class RingMembership {
     this.world = world;
     this.config = config;
     this.self = self;
-    this.remembered = remembered;
+    contacts = new ContactPoints(self.endpoint(), List.of(), remembered);
     this.traffic = traffic;
     this.leafSet = leafSet;
     this.probes = probes;
@@ -126,18 +125,18 @@ final class RingMembership {
 
   void create(Id newRingId, List<Endpoint> seeds) {
     expectOutside();
-    this.seeds = List.copyOf(seeds);
+    contacts = contacts.withSeeds(seeds);
     ringId = Optional.of(newRingId);
-    activate(contactPoints(seeds));
+    activate(contacts.otherSeeds());
   }
 
   void join(List<Endpoint> seeds, Consumer<Result<Id>> done) {
-    this.seeds = List.copyOf(seeds);
-    List<Endpoint> contactPoints = contactPoints(seeds);
+    contacts = contacts.withSeeds(seeds);
+    List<Endpoint> contactPoints = contacts.otherSeeds();
     if (contactPoints.isEmpty()) {
       expectOutside();
       idRequest = Optional.empty();
-      done.accept(Result.failed(onlyItself()));
+      done.accept(Result.failed(contacts.onlyItself()));
       return;
     }
     seek(NEWCOMER, contactPoints, done);
@@ -145,10 +144,10 @@ final class RingMembership {
   }
 
   void found(Id newRingId, List<Endpoint> seeds, int expected, Consumer<Result<Id>> done) {
-    this.seeds = List.copyOf(seeds);
+    contacts = contacts.withSeeds(seeds);
     FoundingQuorum quorum = new FoundingQuorum(self, seeds, expected, newRingId);
     founding = Optional.of(quorum);
-    seek(EXPECTING, contactPoints(seeds), done);
+    seek(EXPECTING, contacts.otherSeeds(), done);
     Runnable waited =
         () -> {
           quorum.waited();
@@ -173,9 +172,9 @@ final class RingMembership {
   }
 
   void requestIdOnce(List<Endpoint> seeds, Consumer<Result<Id>> done) {
-    this.seeds = List.copyOf(seeds);
+    contacts = contacts.withSeeds(seeds);
     idRequest = Optional.of(new RingMessage.IdRequest(config.zone(), 0));
-    seek(ONCE, contactPoints(seeds).stream().limit(ONCE.concurrency()).toList(), done);
+    seek(ONCE, contacts.otherSeeds().stream().limit(ONCE.concurrency()).toList(), done);
     joining.ifPresent(search -> search.withoutRetry(this::joinTimedOut));
   }
 
@@ -195,29 +194,20 @@ final class RingMembership {
       onIdReply(new RingMessage.IdReply(Optional.of(self.id()), ""));
     } else if (state == State.SEEKING && own.isPresent()) {
       ringId = own;
-      activate(contactPoints(seeds));
+      activate(contacts.otherSeeds());
     }
   }
 
   void resume(Id knownRingId, List<Endpoint> seeds, Consumer<Result<Id>> done) {
     expectOutside();
-    this.seeds = List.copyOf(seeds);
+    contacts = contacts.withSeeds(seeds);
     ringId = Optional.of(knownRingId);
-    seek(RETURNING, knownContactPoints(), done);
+    seek(RETURNING, contacts.all(), done);
     timers.add(world.after(config.resumeAlone(), this::serveAlone));
   }
 
-  /** Returns the seeds, then the remembered peers. */
-  List<Endpoint> knownContactPoints() {
-    List<Endpoint> all = new ArrayList<>(seeds);
-    remembered.snapshot().forEach(known -> all.add(known.peer().endpoint()));
-    return contactPoints(all);
-  }
-
-  private List<Endpoint> contactPoints(List<Endpoint> endpoints) {
-    Set<Endpoint> contactPoints = new LinkedHashSet<>(endpoints);
-    contactPoints.remove(self.endpoint());
-    return List.copyOf(contactPoints);
+  ContactPoints contacts() {
+    return contacts;
   }
 
   private void seek(
@@ -284,7 +274,7 @@ final class RingMembership {
   private void activate(List<Endpoint> contactPoints) {
     stopTimers();
     state = State.ACTIVE;
-    maintenance.start(seeds, contactPoints);
+    maintenance.start(contacts.seeds(), contactPoints);
     leafSet.each(RingListener::joined);
     ringId.ifPresent(
         id -> {
@@ -435,7 +425,7 @@ final class RingMembership {
       joining.ifPresent(search -> search.isSelf(endpoint));
       boolean noneIsLeft = joining.filter(search -> search.contactPoints().isEmpty()).isPresent();
       if (noneIsLeft && ringId.isEmpty() && founding.isEmpty()) {
-        giveUp(onlyItself());
+        giveUp(contacts.onlyItself());
       } else {
         contactFailed(endpoint, "that is this node");
       }
@@ -458,14 +448,6 @@ final class RingMembership {
     }
   }
 
-  private Failure onlyItself() {
-    return Failure.of(
-        Failure.Kind.INVALID,
-        "the node has no seed but itself, "
-            + seeds
-            + ": add another seed, or start without seeds to create a ring");
-  }
-
   /**
    * Handles a permanent refusal; returns whether it ended the join. A seed's refusal does, except
    * that a node that rejoins, or joins a public ring, continues while other seeds remain. If the
@@ -473,9 +455,9 @@ final class RingMembership {
    */
   boolean contactRefused(Endpoint endpoint, boolean isOtherRing, String reason) {
     List<Endpoint> deciding =
-        isOtherRing && ringId.isPresent() ? knownContactPoints() : contactPoints(seeds);
+        isOtherRing && ringId.isPresent() ? contacts.all() : contacts.otherSeeds();
     boolean ends = false;
-    if (state == State.SEEKING && !seeds.isEmpty() && deciding.contains(endpoint)) {
+    if (state == State.SEEKING && !contacts.seeds().isEmpty() && deciding.contains(endpoint)) {
       refusing.add(endpoint);
       ends = ringId.isEmpty() && isOneNodeEnough() || refusing.containsAll(deciding);
     }
@@ -498,10 +480,6 @@ final class RingMembership {
       leafSet.forget();
       finish(Result.failed(Failure.Kind.REFUSED, reason));
     }
-  }
-
-  boolean isSeed(Endpoint endpoint) {
-    return seeds.contains(endpoint);
   }
 
   void checkInvariants() {

@@ -1,11 +1,13 @@
 package io.kringle.ring.membership;
 
 import io.kringle.ring.Endpoint;
+import io.kringle.ring.Peer;
 import io.kringle.ring.World;
 import java.time.Duration;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /**
  * Decides, during one outage of a client, whether another ring has taken the place of its own. That
@@ -17,6 +19,8 @@ import java.util.Set;
  */
 final class RingReplacement {
   static final Duration LONG_OUTAGE = Duration.ofMinutes(2);
+
+  private static final int MAX_REMEMBERED = 16;
 
   private final World world;
   private final List<Endpoint> seeds;
@@ -33,13 +37,28 @@ final class RingReplacement {
 
   private boolean isSuspected;
 
-  RingReplacement(World world, List<Endpoint> seeds, List<Endpoint> members) {
+  RingReplacement(
+      World world, List<Endpoint> seeds, List<Peer> reported, RememberedPeers remembered) {
     this.world = world;
     this.seeds = seeds;
-    this.members = members;
+    members =
+        (reported.isEmpty() ? lastAlive(remembered) : reported.stream())
+            .map(Peer::endpoint)
+            .filter(Endpoint::isDialable)
+            .toList();
     begun = world.now();
     notForeign = new LinkedHashSet<>(members);
     awaited = new LinkedHashSet<>(members);
+  }
+
+  /** Returns the peers of an earlier run, without those that were known to be dead. */
+  private static Stream<Peer> lastAlive(RememberedPeers remembered) {
+    List<RememberedPeers.Remembered> all = remembered.snapshot();
+    boolean isAnyAlive = all.stream().anyMatch(each -> each.failures() == 0);
+    return all.stream()
+        .filter(each -> each.failures() == 0 || !isAnyAlive)
+        .limit(MAX_REMEMBERED)
+        .map(RememberedPeers.Remembered::peer);
   }
 
   /** Notes an address at which no node has responded. */
