@@ -263,6 +263,10 @@ final class CopyReporter {
 
   /** Deletes the copies of a node that has left, except those that may exist nowhere else. */
   void erase(Runnable done) {
+    if (isErased) {
+      done.run();
+      return;
+    }
     isErased = true;
     List<BlobId> all = local.stream().flatMap(copies -> copies.keySet().stream()).toList();
     List<BlobId> deleted =

@@ -58,7 +58,15 @@ public final class Departure {
     if (mode == OnStop.LEAVE) {
       states.accept(RingMember.State.LEAVING);
     }
-    stopping.prepare(mode, done);
+    stopping.prepare(
+        mode,
+        result -> {
+          if (result.equals(Result.ok(OnStop.LEAVE))) {
+            eraseLayers(() -> done.accept(result));
+          } else {
+            done.accept(result);
+          }
+        });
   }
 
   /** Implements {@link ProtocolStack#stop}. */

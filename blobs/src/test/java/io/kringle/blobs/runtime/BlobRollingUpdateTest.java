@@ -1,0 +1,86 @@
+package io.kringle.blobs.runtime;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.kringle.BlobOptions;
+import io.kringle.KringleFuture;
+import io.kringle.blobs.content.BlobId;
+import io.kringle.testing.SimulatedRing;
+import java.time.Duration;
+import java.util.List;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Nodes stop and never return, and the operator waits only for readiness. */
+class BlobRollingUpdateTest extends BlobRing {
+
+  private List<BlobId> startWithBlobs(int nodes, String onStop, long seed) {
+    start(SimulatedRing.builder().nodes(nodes).seed(seed).set("on-stop", onStop));
+    return IntStream.rangeClosed(1, 3)
+        .mapToObj(copies -> put(0, "blob" + copies, BlobOptions.DEFAULT.copies(copies)))
+        .toList();
+  }
+
+  private void addAndAwaitReadiness() {
+    int added = ring.add();
+    get(ring.joined(added));
+    for (int tick = 0; !get(ring.node(added).health()).isReady(); tick++) {
+      assertThat(tick).isLessThan(600);
+      ring.run(Duration.ofMillis(100));
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource({"keep-place, true", "keep-place, false", "leave, true", "leave, false"})
+  void replacingEveryNodeLosesNoBlob(String onStop, boolean hasExtraNode) {
+    List<BlobId> blobs = startWithBlobs(3, onStop, 1);
+    for (int old = 0; old < 6; old++) {
+      if (hasExtraNode) {
+        addAndAwaitReadiness();
+      }
+      get(ring.stop(old));
+      evictCaches();
+      for (int copies = 1; copies <= blobs.size(); copies++) {
+        assertThat(holders(blobs.get(copies - 1))).hasSizeGreaterThan(copies / 2);
+      }
+      if (!hasExtraNode) {
+        addAndAwaitReadiness();
+      }
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource({"keep-place, 3", "keep-place, 6", "leave, 3", "leave, 6"})
+  void aWholeRingStopsQuickly(String onStop, int nodes) {
+    startWithBlobs(nodes, onStop, 2);
+
+    List<KringleFuture<Void>> stops = nodes(ring::isUp).stream().map(ring::stop).toList();
+    stops.forEach(stop -> ring.get(stop, Duration.ofSeconds(6)));
+    assertThat(nodes(ring::isUp)).isEmpty();
+  }
+
+  @Test
+  void aRestartMovesNoBlobThatKeepsItsMajority() {
+    start(5, 3);
+    BlobId id = put(0, "a");
+    List<Integer> before = holders(id);
+    for (int node : before) {
+      get(ring.stop(node));
+      run(5);
+      ring.restart(node);
+      get(ring.joined(node));
+      assertThat(holdersOnceSafe(id, 5)).isEqualTo(before);
+      run(10);
+    }
+  }
+
+  @Test
+  void aNodeThatLeavesWhenItStopsDeletesItsBlobs() {
+    startWithBlobs(4, "leave", 4);
+
+    get(ring.stop(0));
+    assertThat(disk(0).files).isEmpty();
+  }
+}
