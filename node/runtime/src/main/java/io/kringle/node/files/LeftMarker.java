@@ -28,8 +28,7 @@ public record LeftMarker(Path directory) {
     try {
       AtomicFile.write(file(), TEXT.getBytes(UTF_8));
     } catch (IOException unwritable) {
-      throw ApiFailures.cannotStart(
-          "cannot write " + file() + ": " + DataDirectory.reason(unwritable), unwritable);
+      throw ApiFailures.cannotStart("cannot write " + file() + ": " + unwritable, unwritable);
     }
   }
 
