@@ -51,6 +51,7 @@ spec:
     spec:
       automountServiceAccountToken: false
       enableServiceLinks: false
+      # Twice the setting stop-timeout, in which the node hands its data over.
       terminationGracePeriodSeconds: 30
       securityContext:
         runAsNonRoot: true
