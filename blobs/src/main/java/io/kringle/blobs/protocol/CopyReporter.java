@@ -276,7 +276,7 @@ final class CopyReporter {
     if (deleted.size() < all.size()) {
       node.world().report(Event.of("blobs-left-behind").with("count", all.size() - deleted.size()));
     }
-    store.discard(List.of(), deleted, done);
+    store.erase(deleted, done);
   }
 
   void health(HealthReport report) {

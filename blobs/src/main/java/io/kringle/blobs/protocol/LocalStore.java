@@ -22,4 +22,7 @@ public interface LocalStore {
 
   /** Turns the durable copies of some blobs into cache, and deletes the copies of others. */
   void discard(List<BlobId> released, List<BlobId> deleted, Runnable done);
+
+  /** Deletes copies because this node has left, and is about to end. */
+  void erase(List<BlobId> ids, Runnable done);
 }

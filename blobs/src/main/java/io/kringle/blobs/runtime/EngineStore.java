@@ -48,6 +48,11 @@ record EngineStore(BlobEngine engine, Executor steps) implements LocalStore {
     deliver(CompletableFuture.allOf(all).thenApply(discarded -> true), result -> done.run());
   }
 
+  @Override
+  public void erase(List<BlobId> ids, Runnable done) {
+    deliver(engine.erase(ids).thenApply(erased -> true), result -> done.run());
+  }
+
   private <T> void deliver(CompletionStage<T> stage, Consumer<Result<T>> done) {
     stage.whenComplete(
         (value, thrown) -> {

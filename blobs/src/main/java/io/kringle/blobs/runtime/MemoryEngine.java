@@ -200,6 +200,12 @@ public final class MemoryEngine implements BlobEngine {
   }
 
   @Override
+  public CompletionStage<Void> erase(List<BlobId> ids) {
+    ids.forEach(disk.files::remove);
+    return CompletableFuture.completedFuture(null);
+  }
+
+  @Override
   public CompletionStage<List<LocalCopy>> list() {
     return CompletableFuture.completedFuture(
         disk.files.values().stream().map(Stored::snapshot).toList());

@@ -245,13 +245,22 @@ public final class BlobStore implements AutoCloseable {
    * writers fail with {@code NOT_FOUND}. Blocks.
    */
   public synchronized boolean delete(BlobId id) {
-    return find(id).filter(file -> remove(file, "deleted", () -> true)).isPresent();
+    return find(id).filter(file -> remove(file, gone(file, "deleted"), () -> true)).isPresent();
   }
 
-  private synchronized boolean remove(BlobFile file, String how, BooleanSupplier condition) {
+  /** Like {@link #delete}, for a node that ends: readers and writers fail with {@code CLOSED}. */
+  public synchronized void erase(BlobId id) {
+    find(id).ifPresent(file -> remove(file, FileIo.closed(), () -> true));
+  }
+
+  private static KringleException gone(BlobFile file, String how) {
+    return new KringleException(Kind.NOT_FOUND, "blob " + file.manifest().id() + " was " + how);
+  }
+
+  private synchronized boolean remove(
+      BlobFile file, KringleException reason, BooleanSupplier condition) {
     BlobId id = file.manifest().id();
-    if (!file.retire(
-        new KringleException(Kind.NOT_FOUND, "blob " + id + " was " + how), condition)) {
+    if (!file.retire(reason, condition)) {
       return false;
     }
     files.remove(id);
@@ -287,7 +296,7 @@ public final class BlobStore implements AutoCloseable {
   }
 
   private boolean evict(BlobFile file) {
-    boolean evicted = remove(file, "evicted", file::isEvictable);
+    boolean evicted = remove(file, gone(file, "evicted"), file::isEvictable);
     if (evicted) {
       listener.evicted(file.manifest().id());
     }

@@ -72,6 +72,9 @@ public interface BlobEngine {
   /** Deletes a copy whatever its marks, unless it is absent or an {@link Upload} of it is open. */
   CompletionStage<Void> remove(BlobId id);
 
+  /** Deletes the copies of a node that has left. Their transfers fail with {@code CLOSED}. */
+  CompletionStage<Void> erase(List<BlobId> ids);
+
   /**
    * Lists all copies, including those of earlier runs. Called when the node starts and then
    * periodically, so it must create no directory or thread on a node without blobs.

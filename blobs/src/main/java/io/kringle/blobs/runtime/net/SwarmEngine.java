@@ -399,6 +399,11 @@ public final class SwarmEngine implements BlobEngine {
   }
 
   @Override
+  public CompletionStage<Void> erase(List<BlobId> ids) {
+    return ids.isEmpty() ? completedFuture(null) : change(() -> ids.forEach(store()::erase));
+  }
+
+  @Override
   public CompletionStage<List<LocalCopy>> list() {
     return query(List.of(), present -> present.list().stream().map(SwarmEngine::describe).toList());
   }
