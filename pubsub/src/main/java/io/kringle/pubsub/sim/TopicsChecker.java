@@ -134,6 +134,12 @@ final class TopicsChecker {
     seen(publication.topic(), number, publication.text());
   }
 
+  /** Forgets all sequence numbers, because a restored ring uses the latest of them again. */
+  void forgetNumbers() {
+    topics.clear();
+    numbers.clear();
+  }
+
   long last(String topic) {
     TreeMap<Long, String> known = topics.getOrDefault(topic, new TreeMap<>());
     return known.isEmpty() ? 0 : known.lastKey();

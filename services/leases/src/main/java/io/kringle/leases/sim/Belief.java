@@ -9,7 +9,7 @@ import io.kringle.sim.stack.StackNode;
  * Records the period during which a simulated client believes that it holds a lease. The holder
  * judges by its own clock, which may drift, and keeps its conviction while its process is paused.
  */
-final class Belief implements LeaseClaim.Holder {
+final class Belief implements LeaseClaim.Holder, LeaseChecker.Holder {
 
   final LeaseClaim claim;
   private final SimulatedProcess<StackNode> process;
@@ -27,13 +27,15 @@ final class Belief implements LeaseClaim.Holder {
   }
 
   /** Returns what {@link io.kringle.Lease#isValid} would return at this moment of true time. */
-  boolean isValid() {
+  @Override
+  public boolean isValid() {
     isEnded |=
         !process.runs(node) || validUntil - node.layer(LeasesLayer.class).clock().getAsLong() <= 0;
     return !isEnded;
   }
 
-  long token() {
+  @Override
+  public long token() {
     return claim.grant().token();
   }
 

@@ -46,10 +46,18 @@ final class LeaseChecker {
   private final RunContext context;
   private final Measurements measured;
   private final boolean isFaultless;
-  private final Map<String, Belief> latest = new HashMap<>();
+  private final Map<String, Holder> latest = new HashMap<>();
   private final List<Wait> waits = new ArrayList<>();
   private long calls;
   private Optional<String> violation = Optional.empty();
+
+  /** The holder of one grant. */
+  interface Holder {
+    /** Returns whether the holder believes, at this moment of true time, that it has the lease. */
+    boolean isValid();
+
+    long token();
+  }
 
   /** A call that has not completed, and its true start time. */
   record Wait(long number, LeaseRequest request, long since) {}
@@ -90,9 +98,9 @@ final class LeaseChecker {
   }
 
   /** Checks a grant against the previous holder of the same lease, resource or slot. */
-  void follows(String what, Belief belief) {
+  void follows(String what, Holder belief) {
     context.log(what + " is granted to " + belief);
-    Belief previous = latest.put(what, belief);
+    Holder previous = latest.put(what, belief);
     if (previous != null && previous.isValid()) {
       fail("%s has two holders: %s and %s".formatted(what, previous, belief));
     } else if (previous != null && previous.token() >= belief.token()) {

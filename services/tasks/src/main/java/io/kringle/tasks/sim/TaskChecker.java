@@ -91,6 +91,7 @@ final class TaskChecker {
     final Run run;
     final BooleanSupplier isAtWork;
     Optional<Outcome> outcome = Optional.empty();
+    boolean isBeforeRestore;
 
     Attempt(Run run, BooleanSupplier isAtWork) {
       this.run = run;
@@ -98,7 +99,7 @@ final class TaskChecker {
     }
 
     private boolean counts() {
-      return outcome.filter(Outcome.Returned.class::isInstance).isEmpty();
+      return !isBeforeRestore && outcome.filter(Outcome.Returned.class::isInstance).isEmpty();
     }
   }
 
@@ -113,6 +114,14 @@ final class TaskChecker {
     task.id = Optional.of(as.id());
     task.isOther = !as.isNew();
     task.acknowledgedAt = now.getAsLong();
+  }
+
+  /** Expects only the tasks in a backup that began at this time. Their attempts may be repeated. */
+  void restoredFrom(long backupNanos) {
+    added.values().stream()
+        .filter(task -> task.acknowledgedAt >= backupNanos)
+        .forEach(task -> task.id = Optional.empty());
+    attempts.values().forEach(ofTask -> ofTask.forEach(attempt -> attempt.isBeforeRestore = true));
   }
 
   void violation(String what) {

@@ -1,0 +1,106 @@
+package io.kringle.sim.lifecycle;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.kringle.node.spi.Features;
+import io.kringle.sim.faults.FaultKind;
+import io.kringle.sim.workload.Figure;
+import io.kringle.sim.workload.RunConfig;
+import io.kringle.sim.workload.RunResult;
+import io.kringle.sim.workload.SeedRuns;
+import io.kringle.testkit.TestSize;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** The documented procedures lose nothing, and the simulation would notice if they did. */
+final class LifecycleWorkloadTest {
+  private final LifecycleWorkload workload = new LifecycleWorkload();
+
+  private static RunConfig only(Procedure procedure) {
+    return RunConfig.of(procedure.ordinal(), FaultKind.parse("all"))
+        .with(LifecycleRun.PROCEDURES, 1);
+  }
+
+  @Test
+  void aRollingUpdateLosesNoDataOfAnyFeature() {
+    RunResult result = workload.run(only(Procedure.UPDATE_WITH_EXTRA_NODE));
+
+    assertThat(result.violation()).isEmpty();
+    assertThat(Activity.Provider.all())
+        .allSatisfy(each -> assertThat(result.measurements().count(each.figure())).isPositive());
+  }
+
+  @Test
+  void aSeedRepeatsItsRun() {
+    RunResult first = workload.run(only(Procedure.RESTORE));
+    RunResult second = workload.run(only(Procedure.RESTORE));
+
+    assertThat(first.violation()).isEmpty();
+    assertThat(second.traceHash()).isEqualTo(first.traceHash());
+  }
+
+  @Test
+  @Tag("long")
+  void noProcedureLosesData() {
+    int seeds = Procedure.values().length * TestSize.of(1, 10);
+
+    SeedRuns runs =
+        SeedRuns.run(workload::run, only(Procedure.ROLLING_RESTART), seeds, 1, any -> {});
+
+    assertThat(runs.violations()).isEmpty();
+    assertThat(runs.measurements().count(Operator.DESTROYED)).isPositive();
+  }
+
+  @Test
+  void everyFeatureThatStoresDataTakesPart() {
+    List<String> activities =
+        Activity.Provider.all().stream()
+            .map(provider -> provider.getClass().getEnclosingClass().getSimpleName())
+            .toList();
+
+    assertThat(Features.all())
+        .map(feature -> feature.getClass().getSimpleName().replace("Feature", "Activity"))
+        .filteredOn(expected -> !activities.contains(expected))
+        .containsOnly("MembersActivity", "PeersActivity");
+  }
+
+  @Test
+  void dataThatOnlyOneDiskHasIsFoundMissing() {
+    Activity.Provider careless =
+        new Activity.Provider(Figure.total("files", "files"), context -> new SingleCopy()) {};
+
+    RunResult result = new LifecycleRun(only(Procedure.REPLACE_DISKS), List.of(careless)).run();
+
+    assertThat(result.violation().orElseThrow())
+        .startsWith("the file is lost")
+        .contains("== replace disks", "destroy node0 and its disk");
+  }
+
+  /** Keeps a file on the first node only. */
+  private static final class SingleCopy implements Activity {
+    private Optional<Volume> place = Optional.empty();
+
+    @Override
+    public void install(Application node) {
+      place = place.or(() -> Optional.of(node.volume()));
+    }
+
+    @Override
+    public void act(Application node) {}
+
+    @Override
+    public void ringDestroyed(long backupNanos) {}
+
+    @Override
+    public Optional<String> audit(Application node) {
+      return Optional.empty();
+    }
+
+    @Override
+    public Optional<String> violation() {
+      return place.filter(volume -> !volume.exists()).map(gone -> "the file is lost");
+    }
+  }
+}

@@ -1,0 +1,159 @@
+package io.kringle.sim.lifecycle;
+
+import io.kringle.Kringle;
+import io.kringle.testing.SimulatedRing;
+import io.kringle.testing.SimulatedRingBuilder;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+
+/** The machines of a run, their disks, and the supervisor that restarts their processes. */
+final class Fleet {
+  private static final Duration SUPERVISION_INTERVAL = Duration.ofSeconds(1);
+
+  private final LifecycleContext context;
+  private final boolean hasDisks;
+  private final Consumer<Application> install;
+  private final List<Machine> machines = new ArrayList<>();
+  private final SimulatedRing<Kringle> ring;
+
+  /** The machine whose process is being created. */
+  private Machine starting = new Machine(0, false);
+
+  /** Starts the first member, which founds the ring. {@code install} equips each new process. */
+  Fleet(LifecycleContext context, boolean hasDisks, Consumer<Application> install) {
+    this.context = context;
+    this.hasDisks = hasDisks;
+    this.install = install;
+    machines.add(starting);
+    SimulatedRingBuilder<Kringle> builder =
+        SimulatedRing.builder().nodes(1).inlineHandlers().beforeJoin(this::created);
+    ring =
+        (hasDisks ? builder : builder.withoutDataDirectories()).startIn(context.run().simulation());
+    supervise();
+  }
+
+  private void created(Kringle node) {
+    Machine machine = starting;
+    Application process =
+        new Application(
+            machine.toString(), machine.isClient, node, machine.volume, () -> isUp(machine));
+    machine.process = Optional.of(process);
+    install.accept(process);
+  }
+
+  private boolean isUp(Machine machine) {
+    return ring.isUp(machine.number);
+  }
+
+  private void supervise() {
+    for (Machine machine : machines) {
+      if (machine.isUp()) {
+        machine.restartNanos = context.now() + 2 * SUPERVISION_INTERVAL.toNanos();
+      } else if (machine.isEnabled && context.now() >= machine.restartNanos) {
+        context.run().log("the supervisor restarts " + machine);
+        start(machine);
+      }
+    }
+    context.run().after(SUPERVISION_INTERVAL, this::supervise);
+  }
+
+  SimulatedRing<Kringle> ring() {
+    return ring;
+  }
+
+  boolean hasDisks() {
+    return hasDisks;
+  }
+
+  /** Returns the machines that are not retired, oldest first. */
+  List<Machine> all() {
+    return List.copyOf(machines);
+  }
+
+  List<Machine> members() {
+    return machines.stream().filter(machine -> !machine.isClient).toList();
+  }
+
+  /** Returns the processes whose nodes have joined a ring. */
+  List<Application> joined() {
+    return machines.stream()
+        .filter(this::hasJoined)
+        .flatMap(machine -> machine.running().stream())
+        .toList();
+  }
+
+  boolean hasJoined(Machine machine) {
+    var joined = ring.joined(machine.number).toCompletableFuture();
+    return machine.isUp() && joined.isDone() && !joined.isCompletedExceptionally();
+  }
+
+  /** Starts a node on a new machine. It founds a ring if no member runs. */
+  Machine add(boolean isClient) {
+    starting = new Machine(ring.size(), isClient);
+    machines.add(starting);
+    var unused = isClient ? ring.addClient() : ring.add();
+    return starting;
+  }
+
+  void start(Machine machine) {
+    machine.process.ifPresent(Application::end);
+    if (!hasDisks) {
+      eraseFiles(machine);
+    }
+    machine.isEnabled = true;
+    starting = machine;
+    ring.restart(machine.number);
+  }
+
+  /** Keeps the supervisor from restarting a process. */
+  void disable(Machine machine) {
+    machine.isEnabled = false;
+  }
+
+  /** Kills a process, which the supervisor restarts after a time. */
+  void crash(Machine machine, Duration downtime) {
+    ring.crash(machine.number);
+    machine.restartNanos = context.now() + downtime.toNanos();
+  }
+
+  /** Kills a process for good, if it runs; {@code isSilent} as a power cut does. */
+  void kill(Machine machine, boolean isSilent) {
+    disable(machine);
+    if (machine.isUp() && isSilent) {
+      ring.vanish(machine.number);
+    } else if (machine.isUp()) {
+      ring.crash(machine.number);
+    }
+  }
+
+  /** Empties the disk of a machine that is down. */
+  void erase(Machine machine, boolean keepsId) {
+    eraseFiles(machine);
+    if (keepsId) {
+      ring.loseDisk(machine.number);
+    } else {
+      ring.loseDiskAndId(machine.number);
+    }
+  }
+
+  private static void eraseFiles(Machine machine) {
+    machine.volume.erase();
+    machine.volume = new Volume();
+  }
+
+  /** Throws away a machine that is down, with its disk. */
+  void retire(Machine machine) {
+    machine.volume.erase();
+    machines.remove(machine);
+    count(machine, false);
+  }
+
+  /** Sets whether the ring must count a machine as a member. */
+  void count(Machine machine, boolean isCounted) {
+    machine.isCounted = isCounted;
+    context.resized((int) members().stream().filter(member -> member.isCounted).count());
+  }
+}

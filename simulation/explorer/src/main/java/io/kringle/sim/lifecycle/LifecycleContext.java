@@ -1,0 +1,108 @@
+package io.kringle.sim.lifecycle;
+
+import io.kringle.KringleException;
+import io.kringle.node.spi.ApiFailures;
+import io.kringle.ring.Id;
+import io.kringle.sim.RunContext;
+import io.kringle.sim.SeededRandom;
+import io.kringle.sim.workload.Measurements;
+import java.util.NavigableMap;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
+
+/** What the activities and the operator of one lifecycle simulation share. */
+public final class LifecycleContext {
+  private final RunContext run;
+  private final Measurements measured = new Measurements();
+
+  /** The number of members from each time on. */
+  private final NavigableMap<Long, Integer> sizes = new TreeMap<>();
+
+  private Optional<String> violation = Optional.empty();
+
+  LifecycleContext(RunContext run) {
+    this.run = run;
+    sizes.put(Long.MIN_VALUE, 0);
+  }
+
+  public RunContext run() {
+    return run;
+  }
+
+  public SeededRandom random() {
+    return run.random();
+  }
+
+  public Measurements measured() {
+    return measured;
+  }
+
+  /** Returns the true time in nanoseconds. */
+  public long now() {
+    return run.simulation().now();
+  }
+
+  /** Returns whether two processes run, and the network connects them. */
+  public boolean areConnected(Application one, Application other) {
+    return one.isRunning()
+        && other.isRunning()
+        && run.simulation()
+            .network()
+            .passes(Id.ofHex(one.kringle().id()), Id.ofHex(other.kringle().id()));
+  }
+
+  /**
+   * Returns the smallest size that the ring may have had since a time. A dead member counts, but
+   * one that is joining or was told to leave does not.
+   */
+  public int fewestMembersSince(long nanos) {
+    return sizes.tailMap(sizes.floorKey(nanos)).values().stream().min(Integer::compare).orElse(0);
+  }
+
+  void resized(int members) {
+    sizes.merge(now(), members, Math::min);
+    sizes.put(now() + 1, members);
+  }
+
+  /** Passes on the result of an operation, and ignores a failure that the API documents. */
+  public <T> void onSuccess(CompletionStage<T> operation, Consumer<T> next) {
+    onOutcome(operation, next, failure -> {});
+  }
+
+  /**
+   * Passes on the outcome of an operation. Any other exception, which a future would swallow, fails
+   * the run.
+   */
+  public <T> void onOutcome(
+      CompletionStage<T> operation, Consumer<T> next, Consumer<KringleException> failed) {
+    var unused =
+        operation
+            .handle(
+                (value, thrown) -> {
+                  if (thrown == null) {
+                    next.accept(value);
+                  } else if (ApiFailures.cause(thrown) instanceof KringleException known) {
+                    failed.accept(known);
+                  } else {
+                    fail("an operation failed with " + ApiFailures.cause(thrown));
+                  }
+                  return true;
+                })
+            .exceptionally(
+                thrown -> {
+                  fail("a callback threw " + ApiFailures.cause(thrown));
+                  return false;
+                });
+  }
+
+  /** Fails the run, unless it has already failed. */
+  public void fail(String reason) {
+    violation = violation.or(() -> Optional.of(reason));
+  }
+
+  Optional<String> violation() {
+    return violation;
+  }
+}

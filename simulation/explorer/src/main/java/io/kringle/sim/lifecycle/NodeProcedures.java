@@ -1,0 +1,124 @@
+package io.kringle.sim.lifecycle;
+
+import io.kringle.sim.SeededRandom;
+import java.time.Duration;
+import java.util.List;
+import java.util.stream.Stream;
+
+/** Carries out the {@linkplain Procedure procedures} in which nodes come and go. */
+record NodeProcedures(SeededRandom random, Fleet fleet, Terminal terminal, Operator operator) {
+  private static final int MAX_MEMBERS = 6;
+  private static final Duration MIN_GAP = Duration.ofMillis(100);
+  private static final Duration MAX_GAP = Duration.ofSeconds(20);
+
+  private List<Machine> inRandomOrder() {
+    return random.some(fleet.members(), fleet.members().size());
+  }
+
+  /** Lets the time pass that a machine needs to start a process. */
+  private void pause() {
+    terminal.sleep(random.between(MIN_GAP, MAX_GAP));
+  }
+
+  void rollingRestart() {
+    for (Machine machine : inRandomOrder()) {
+      operator.stop(machine);
+      pause();
+      operator.start(machine);
+      operator.awaitReady(machine);
+      operator.awaitOk();
+    }
+  }
+
+  /** Readiness does not promise that another node can fail, so none does. */
+  private void beginUpdate() {
+    operator.awaitCalm();
+    operator.awaitStatus();
+  }
+
+  void updateInPlace() {
+    beginUpdate();
+    boolean throwsDisksAway = fleet.hasDisks() && random.chance(0.5);
+    for (Machine machine : inRandomOrder()) {
+      operator.stop(machine);
+      if (throwsDisksAway) {
+        operator.erase(machine);
+      }
+      pause();
+      operator.start(machine);
+      operator.awaitReady(machine);
+    }
+  }
+
+  void updateWithExtraNode() {
+    beginUpdate();
+    boolean lingers = random.chance(0.5);
+    for (Machine old : inRandomOrder()) {
+      operator.awaitReady(operator.add());
+      if (lingers) {
+        pause();
+      }
+      fleet.count(old, false);
+      operator.stop(old);
+      fleet.retire(old);
+    }
+  }
+
+  void replaceDisks() {
+    for (Machine machine : inRandomOrder()) {
+      operator.destroy(machine);
+      pause();
+      operator.start(machine);
+      operator.awaitStatus();
+    }
+  }
+
+  void replaceWithExtraNode() {
+    for (Machine old : inRandomOrder()) {
+      grow(1);
+      remove(old);
+      operator.awaitOk();
+    }
+  }
+
+  void replaceWithoutExtraNode() {
+    for (Machine old : inRandomOrder()) {
+      remove(old);
+      pause();
+      grow(1);
+    }
+  }
+
+  void scale() {
+    int size = fleet.members().size();
+    if (size == Operator.REPLICAS || (size < MAX_MEMBERS && random.chance(0.5))) {
+      grow(random.between(1, MAX_MEMBERS - size));
+    }
+    int surplus = fleet.members().size() - Operator.REPLICAS;
+    for (Machine old : random.some(fleet.members(), random.between(1, surplus))) {
+      remove(old);
+      operator.awaitOk();
+    }
+  }
+
+  void leaveAndReturn() {
+    for (Machine machine : inRandomOrder()) {
+      operator.leave(machine);
+      fleet.erase(machine, true);
+      pause();
+      operator.start(machine);
+      operator.awaitReady(machine);
+      operator.awaitOk();
+    }
+  }
+
+  private void grow(int nodes) {
+    Stream.generate(operator::add).limit(nodes).toList().forEach(operator::awaitReady);
+    operator.awaitOk();
+  }
+
+  private void remove(Machine machine) {
+    operator.leave(machine);
+    fleet.retire(machine);
+  }
+}

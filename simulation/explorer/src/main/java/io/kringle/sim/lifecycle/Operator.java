@@ -1,0 +1,183 @@
+package io.kringle.sim.lifecycle;
+
+import io.kringle.Kringle;
+import io.kringle.RingHealth;
+import io.kringle.sim.SeededRandom;
+import io.kringle.sim.faults.FaultKind;
+import io.kringle.sim.workload.Figure;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Takes the steps of {@code docs/operations.md}. Like a real operator, it knows only what readiness
+ * and {@code status} tell it.
+ */
+final class Operator {
+  static final Figure DESTROYED =
+      Figure.total("destroyed", "nodes destroyed with their disks at a moment when status said ok");
+
+  /** The default of the setting {@code replicas}. */
+  static final int REPLICAS = 3;
+
+  /** The default timeout of {@code leave} and {@code rebalance}. */
+  static final Duration TIMEOUT = Duration.ofMinutes(10);
+
+  private static final double LOSES_A_NODE = 0.12;
+  private static final Duration MIN_ABSENCE = Duration.ofSeconds(1);
+  private static final Duration MAX_ABSENCE = Duration.ofSeconds(90);
+
+  private final LifecycleContext context;
+  private final SeededRandom random;
+  private final Fleet fleet;
+  private final Terminal terminal;
+  private final Traffic traffic;
+  private final UnplannedFaults faults;
+
+  Operator(
+      LifecycleContext context,
+      Fleet fleet,
+      Terminal terminal,
+      Traffic traffic,
+      UnplannedFaults faults) {
+    this.context = context;
+    this.fleet = fleet;
+    this.terminal = terminal;
+    this.traffic = traffic;
+    this.faults = faults;
+    random = context.random();
+  }
+
+  /** Completes a new ring, which may already have its founder, and starts its clients. */
+  void install(int members, int clients) {
+    terminal.note("install %d members and %d clients".formatted(members, clients));
+    fleet.members().forEach(this::awaitReady);
+    while (fleet.members().size() < members) {
+      awaitReady(fleet.add(false));
+    }
+    awaitStatus();
+    for (int i = 0; i < clients; i++) {
+      awaitReady(fleet.add(true));
+    }
+  }
+
+  /** Waits until {@code status} says ok. Sometimes a node is then lost, and is replaced. */
+  void awaitOk() {
+    awaitStatus();
+    while (faults.has(FaultKind.DISK_LOSS) && random.chance(LOSES_A_NODE)) {
+      loseAndReplace(random.pick(fleet.members()));
+    }
+  }
+
+  /** Waits until {@code status} says ok, and returns at that very moment. */
+  void awaitStatus() {
+    var unused =
+        terminal.retry(
+            "status to say ok",
+            () ->
+                terminal
+                    .askAny(node -> node.members().list())
+                    .flatMap(members -> ifOk(members.health())));
+    terminal.note("status says ok");
+    traffic.activities().forEach(Activity::statusIsOk);
+  }
+
+  private Optional<RingHealth> ifOk(RingHealth health) {
+    return health.isOk()
+        ? Optional.of(health)
+        : terminal.failed("%s %s %s".formatted(health.state(), health.problems(), health.risks()));
+  }
+
+  void awaitReady(Machine machine) {
+    var unused =
+        terminal.retry(
+            machine + " to be ready",
+            () ->
+                terminal
+                    .ask(machine, Kringle::health)
+                    .flatMap(
+                        health ->
+                            health.isReady() && fleet.hasJoined(machine)
+                                ? Optional.of(health)
+                                : terminal.failed(health.problems().toString())));
+    terminal.note(machine + " is ready");
+    fleet.count(machine, true);
+  }
+
+  /** Destroys a node and its disk. {@code status} must have said ok at this moment. */
+  void destroy(Machine machine) {
+    terminal.note("destroy " + machine + " and its disk");
+    context.measured().add(DESTROYED, 1);
+    fleet.kill(machine, random.chance(0.5));
+    erase(machine);
+  }
+
+  /** Destroys a node when {@code status} has just said ok, and replaces it after a while. */
+  void loseAndReplace(Machine machine) {
+    destroy(machine);
+    List<Machine> others = fleet.members().stream().filter(other -> other != machine).toList();
+    if (others.size() >= REPLICAS && random.chance(0.5)) {
+      awaitStatus();
+    } else {
+      terminal.sleep(random.between(MIN_ABSENCE, MAX_ABSENCE));
+    }
+    start(machine);
+    awaitReady(machine);
+    awaitStatus();
+  }
+
+  /** Empties the disk of a node that is down. Half of the nodes have an id that outlives it. */
+  void erase(Machine machine) {
+    boolean keepsId = random.chance(0.5);
+    terminal.note("%s has an empty disk and %s id".formatted(machine, keepsId ? "its" : "a new"));
+    fleet.erase(machine, keepsId);
+  }
+
+  Machine add() {
+    Machine machine = fleet.add(false);
+    terminal.note("add " + machine);
+    return machine;
+  }
+
+  void start(Machine machine) {
+    terminal.note("start " + machine);
+    fleet.start(machine);
+  }
+
+  /** Stops a node as SIGTERM does. */
+  void stop(Machine machine) {
+    terminal.note("stop " + machine);
+    fleet.disable(machine);
+    if (!fleet.hasDisks()) {
+      fleet.count(machine, false);
+    }
+    machine.running().ifPresent(process -> context.onSuccess(process.kringle().stop(), any -> {}));
+    terminal.await(machine + " to stop", () -> !machine.isUp());
+    if (!fleet.hasDisks()) {
+      erase(machine);
+    }
+  }
+
+  /** Makes a node leave, with {@code --force} if too few nodes remain. */
+  void leave(Machine machine) {
+    boolean isForced = fleet.members().size() <= REPLICAS;
+    terminal.note("leave " + (isForced ? "--force " : "") + machine);
+    fleet.count(machine, false);
+    var unused =
+        terminal.retry(
+            machine + " to leave",
+            () ->
+                terminal.ask(
+                    machine, node -> node.leave(isForced, TIMEOUT).thenApply(left -> true)));
+    fleet.disable(machine);
+    terminal.note(machine + " has left");
+  }
+
+  /** Waits until no node has a fault, and keeps it so until the next procedure. */
+  void awaitCalm() {
+    faults.allow(false);
+    terminal.await(
+        "all nodes to run",
+        () -> !faults.isActive() && fleet.all().stream().allMatch(Machine::isUp));
+  }
+}

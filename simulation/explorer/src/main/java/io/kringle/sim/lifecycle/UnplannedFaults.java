@@ -1,0 +1,126 @@
+package io.kringle.sim.lifecycle;
+
+import io.kringle.Kringle;
+import io.kringle.sim.SeededRandom;
+import io.kringle.sim.faults.FaultKind;
+import io.kringle.sim.workload.Figure;
+import io.kringle.storage.SimulatedDisk;
+import io.kringle.testing.SimulatedRing;
+import java.time.Duration;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/**
+ * Injects the faults that a ring promises to survive at any time: an unreliable network, drifting
+ * clocks, and one node at a time that crashes, pauses, has a slow disk or is cut off. None of them
+ * destroys data; the {@link Operator} does that when {@code status} allows it.
+ */
+final class UnplannedFaults {
+  static final Figure FAULTS = Figure.total("faults", "crashes, pauses, slow disks and cuts");
+
+  private static final Duration MEAN_INTERVAL = Duration.ofSeconds(30);
+  private static final Duration SHORTEST = Duration.ofSeconds(1);
+  private static final Duration LONGEST = Duration.ofSeconds(25);
+  private static final Duration SLOW_COMMIT = Duration.ofMillis(100);
+  private static final double MAX_SHARE_OF_MESSAGES = 0.01;
+  private static final double MAX_DRIFT = 0.02;
+
+  private final LifecycleContext context;
+  private final SeededRandom random;
+  private final Fleet fleet;
+  private final SimulatedRing<Kringle> ring;
+  private final Set<FaultKind> kinds;
+  private boolean isAllowed;
+  private boolean isActive;
+
+  UnplannedFaults(LifecycleContext context, Fleet fleet, Set<FaultKind> kinds) {
+    this.context = context;
+    this.fleet = fleet;
+    this.kinds = kinds;
+    random = context.random();
+    ring = fleet.ring();
+  }
+
+  /** Makes the network unreliable, in half of the runs. Nodes fail only after {@link #allow}. */
+  void begin() {
+    if (random.chance(0.5)) {
+      ring.lose(share(FaultKind.LOSS));
+      ring.duplicate(share(FaultKind.DUPLICATION));
+      ring.reorder(share(FaultKind.REORDERING));
+    }
+    repeat();
+  }
+
+  private double share(FaultKind kind) {
+    return has(kind) ? random.upTo(MAX_SHARE_OF_MESSAGES) : 0;
+  }
+
+  boolean has(FaultKind kind) {
+    return kinds.contains(kind);
+  }
+
+  /** Sets whether further nodes may fail. */
+  void allow(boolean mayFail) {
+    isAllowed = mayFail;
+  }
+
+  boolean isActive() {
+    return isActive;
+  }
+
+  private void repeat() {
+    List<FaultKind> possible =
+        Stream.of(
+                FaultKind.CRASH,
+                FaultKind.PARTITION,
+                FaultKind.PAUSE,
+                FaultKind.SLOW_DISK,
+                FaultKind.DRIFT)
+            .filter(this::has)
+            .toList();
+    List<Machine> running = fleet.all().stream().filter(Machine::isUp).toList();
+    if (!possible.isEmpty() && !running.isEmpty()) {
+      inject(random.pick(possible), random.pick(running));
+    }
+    context.run().after(random.about(MEAN_INTERVAL), this::repeat);
+  }
+
+  /** Injects a fault, unless it is not allowed now or another is active. */
+  void inject(FaultKind kind, Machine victim) {
+    // Without a data directory, a crash destroys the member's data.
+    boolean destroys = kind == FaultKind.CRASH && !victim.isClient && !fleet.hasDisks();
+    if (!isAllowed || isActive || destroys || !has(kind) || !victim.isUp()) {
+      return;
+    }
+    if (kind == FaultKind.DRIFT) {
+      ring.drift(victim.number, random.upTo(2 * MAX_DRIFT) - MAX_DRIFT);
+      return;
+    }
+    Duration lasts = random.between(SHORTEST, LONGEST);
+    context.run().log("fault: %s of %s for %d ms".formatted(kind.word(), victim, lasts.toMillis()));
+    context.measured().add(FAULTS, 1);
+    isActive = true;
+    switch (kind) {
+      case CRASH -> fleet.crash(victim, lasts);
+      case PAUSE -> ring.pause(victim.number, lasts);
+      case SLOW_DISK -> ring.slowDisk(victim.number, SLOW_COMMIT);
+      case PARTITION -> ring.partition(List.of(victim.number), others(victim));
+      default -> throw new IllegalArgumentException(kind + " is no fault of one node");
+    }
+    context.run().after(lasts, () -> end(victim));
+  }
+
+  private List<Integer> others(Machine victim) {
+    return fleet.all().stream()
+        .filter(other -> other != victim)
+        .map(other -> other.number)
+        .toList();
+  }
+
+  private void end(Machine victim) {
+    ring.heal();
+    ring.slowDisk(victim.number, SimulatedDisk.QUICK);
+    isActive = false;
+  }
+}

@@ -1,0 +1,19 @@
+package io.kringle.sim.lifecycle;
+
+/**
+ * Identifies one data directory. A feature that keeps files there maps volumes to their content.
+ */
+public final class Volume {
+  private boolean exists = true;
+
+  Volume() {}
+
+  /** Returns false once the directory is erased or thrown away. */
+  public boolean exists() {
+    return exists;
+  }
+
+  void erase() {
+    exists = false;
+  }
+}
