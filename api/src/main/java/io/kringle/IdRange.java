@@ -1,6 +1,9 @@
 package io.kringle;
 
+import java.util.List;
 import java.util.Locale;
+import java.util.Objects;
+import java.util.TreeSet;
 import java.util.regex.Pattern;
 
 /**
@@ -14,6 +17,7 @@ import java.util.regex.Pattern;
  */
 public record IdRange(String from, String to) {
 
+  private static final int BRIEF_DIGITS = 8;
   private static final Pattern ID = Pattern.compile("[0-9a-fA-F]{40}");
 
   /**
@@ -41,6 +45,27 @@ public record IdRange(String from, String to) {
   /** Returns whether this range contains every id. */
   public boolean isWholeRing() {
     return from.equals(to);
+  }
+
+  /** Returns the first digits of both ends, such as {@code 5f3a09c1..8c21e7d0}. */
+  public String brief() {
+    return from.substring(0, BRIEF_DIGITS) + ".." + to.substring(0, BRIEF_DIGITS);
+  }
+
+  /** Returns the longest ranges that lie outside all of the given ones, which may overlap. */
+  static List<IdRange> outside(List<IdRange> ranges) {
+    if (ranges.isEmpty()) {
+      return List.of(new IdRange("0".repeat(40), "0".repeat(40)));
+    }
+    TreeSet<String> starts = new TreeSet<>(ranges.stream().map(IdRange::from).toList());
+    return ranges.stream()
+        .map(IdRange::to)
+        .distinct()
+        .sorted()
+        .filter(end -> ranges.stream().noneMatch(range -> range.contains(end)))
+        .map(
+            end -> new IdRange(end, Objects.requireNonNullElse(starts.higher(end), starts.first())))
+        .toList();
   }
 
   private static String normalize(String id) {

@@ -8,10 +8,13 @@ import java.util.Optional;
  *
  * @param keys the keys that have a value, in ascending order of their UTF-8 bytes
  * @param next the cursor for the next page; empty on the last page
+ * @param missing the unavailable ranges whose keys this page lacks; empty unless the scan is
+ *     {@linkplain ScanOptions#allowingPartial partial}
  */
-public record KeyPage(List<String> keys, Optional<String> next) {
-  /** Copies the list. */
+public record KeyPage(List<String> keys, Optional<String> next, List<IdRange> missing) {
+  /** Copies the lists. */
   public KeyPage {
     keys = List.copyOf(keys);
+    missing = List.copyOf(missing);
   }
 }

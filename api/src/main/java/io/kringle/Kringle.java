@@ -166,6 +166,19 @@ public interface Kringle extends AutoCloseable {
   KringleFuture<ArcRecovery> recover(String arc, RecoveryConsent consent);
 
   /**
+   * Declares a range empty that has permanently lost all its replicas, so that it can be used
+   * again. Its versions and fencing tokens continue far above those of all other arcs. If a replica
+   * of the range returns later, its node sets the data aside and does not serve it.
+   *
+   * @param gap one of the {@link MemberList#gaps}
+   * @param consent anything but {@link RecoveryConsent#LOSE_RECORDS} changes nothing
+   * @return whether the range was declared empty, which is refused while a reachable node has a
+   *     replica of any part; fails with {@code INVALID} if this node is a client. After any other
+   *     failure, the call may be repeated
+   */
+  KringleFuture<GapRecovery> recoverGap(IdRange gap, RecoveryConsent consent);
+
+  /**
    * Returns the health of this node, as served at {@code /healthz}. The stage never fails, even if
    * the node is closed, overloaded or unresponsive.
    */

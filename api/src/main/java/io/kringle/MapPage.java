@@ -8,11 +8,14 @@ import java.util.Optional;
  *
  * @param entries the entries, each with a value
  * @param next the cursor for the next page; empty on the last page
+ * @param missing the unavailable ranges whose keys this page lacks; empty unless the scan is
+ *     {@linkplain ScanOptions#allowingPartial partial}
  * @param <V> the type of the values
  */
-public record MapPage<V>(List<MapEntry<V>> entries, Optional<String> next) {
-  /** Copies the list. */
+public record MapPage<V>(List<MapEntry<V>> entries, Optional<String> next, List<IdRange> missing) {
+  /** Copies the lists. */
   public MapPage {
     entries = List.copyOf(entries);
+    missing = List.copyOf(missing);
   }
 }

@@ -1,6 +1,7 @@
 package io.kringle;
 
 import java.util.List;
+import java.util.stream.Stream;
 
 /**
  * The nodes of a ring, as returned by {@link KringleMembers#list}.
@@ -31,5 +32,23 @@ public record MemberList(List<RingMember> members, List<NodeInfo> reports, boole
   /** Returns whether a node may be taken away now, and if not, why. */
   public RingHealth health() {
     return RingDiagnosis.of(this);
+  }
+
+  /**
+   * Returns the ranges of which no responding node has a replica, in clockwise order. Adjacent lost
+   * arcs form one gap. If this list is {@link #partial}, an unlisted node may have a replica.
+   */
+  public List<IdRange> gaps() {
+    return outside(arcs().stream());
+  }
+
+  /** Returns the ranges that cannot be served: the {@link #gaps} and the unavailable arcs. */
+  public List<IdRange> unavailableRanges() {
+    return outside(arcs().stream().filter(arc -> !arc.health().equals("unavailable")));
+  }
+
+  /** Arcs overlap while a replica has yet to learn of a split or a merge. */
+  private static List<IdRange> outside(Stream<NodeInfo.Replica> arcs) {
+    return IdRange.outside(arcs.map(arc -> new IdRange(arc.from(), arc.to())).toList());
   }
 }

@@ -10,6 +10,6 @@ public enum RecoveryConsent {
   /** Accepts losing the writes that this replica has not received. */
   LOSE_WRITES,
 
-  /** Also accepts losing the records that this replica lacks because it was still catching up. */
+  /** Also accepts losing the records that a replica has not received yet, or all those of a gap. */
   LOSE_RECORDS
 }

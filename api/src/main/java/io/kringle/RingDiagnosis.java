@@ -101,12 +101,12 @@ final class RingDiagnosis {
   /** An arc whose replicas are all down is not reported by anyone, and shows as a gap. */
   private List<String> unavailableKeys() {
     List<String> lines = new ArrayList<>(arcsThatAre("unavailable"));
-    Set<String> starts = arcs.stream().map(NodeInfo.Replica::from).collect(Collectors.toSet());
-    arcs.stream()
-        .filter(arc -> !ring.partial() && !starts.contains(arc.to()))
-        .forEach(arc -> lines.add("no responding node stores the keys after arc " + arc.number()));
-    if (arcs.isEmpty()) {
-      lines.add("no responding node stores any keys");
+    if (!ring.partial() || arcs.isEmpty()) {
+      for (IdRange gap : ring.gaps()) {
+        lines.add(
+            "no responding node stores the keys in %s: see 'kringle arc list'"
+                .formatted(gap.brief()));
+      }
     }
     return lines;
   }

@@ -19,8 +19,10 @@ import java.util.Optional;
  * @param from the lowest key to include, which need not exist or have the prefix; empty for none
  * @param after the cursor of the previous page; empty for the first page
  * @param limit the maximum number of keys on the page, 1 to {@value #MAX_LIMIT}
+ * @param partial whether to skip the ranges that are unavailable, instead of failing
  */
-public record ScanOptions(String prefix, String from, Optional<String> after, int limit) {
+public record ScanOptions(
+    String prefix, String from, Optional<String> after, int limit, boolean partial) {
   /** The maximum number of keys on a page. */
   public static final int MAX_LIMIT = 1_000;
 
@@ -31,6 +33,11 @@ public record ScanOptions(String prefix, String from, Optional<String> after, in
     Objects.requireNonNull(after, "the cursor is null");
   }
 
+  /** Selects a page that must be complete. */
+  public ScanOptions(String prefix, String from, Optional<String> after, int limit) {
+    this(prefix, from, after, limit, false);
+  }
+
   /** Selects the first 100 keys with a prefix. The empty prefix matches all keys. */
   public static ScanOptions prefix(String prefix) {
     return new ScanOptions(prefix, "", Optional.empty(), 100);
@@ -38,16 +45,24 @@ public record ScanOptions(String prefix, String from, Optional<String> after, in
 
   /** Returns a copy that omits the keys before the given one. */
   public ScanOptions withFrom(String key) {
-    return new ScanOptions(prefix, key, after, limit);
+    return new ScanOptions(prefix, key, after, limit, partial);
   }
 
   /** Returns a copy that continues at the cursor of a page, or starts over if that is empty. */
   public ScanOptions withAfter(Optional<String> cursor) {
-    return new ScanOptions(prefix, from, cursor, limit);
+    return new ScanOptions(prefix, from, cursor, limit, partial);
   }
 
   /** Returns a copy with the given maximum number of keys. */
   public ScanOptions withLimit(int keys) {
-    return new ScanOptions(prefix, from, after, keys);
+    return new ScanOptions(prefix, from, after, keys, partial);
+  }
+
+  /**
+   * Returns a copy that skips the ranges without a majority of replicas, instead of failing. Each
+   * page names them in {@link StorePage#missing}.
+   */
+  public ScanOptions allowingPartial() {
+    return new ScanOptions(prefix, from, after, limit, true);
   }
 }

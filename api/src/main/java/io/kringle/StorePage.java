@@ -15,10 +15,13 @@ import java.util.Optional;
  *     bounded by the limit and by 4 MiB
  * @param next the cursor for the next page; empty on the last page. The cursor reveals no key
  *     outside the scan's prefix
+ * @param missing the unavailable ranges whose keys this page lacks; empty unless the scan is
+ *     {@linkplain ScanOptions#allowingPartial partial}
  */
-public record StorePage(List<StoreEntry> entries, Optional<String> next) {
-  /** Copies the list. */
+public record StorePage(List<StoreEntry> entries, Optional<String> next, List<IdRange> missing) {
+  /** Copies the lists. */
   public StorePage {
     entries = List.copyOf(entries);
+    missing = List.copyOf(missing);
   }
 }

@@ -26,6 +26,22 @@ public interface BackupService {
    */
   KringleFuture<Page> read(Optional<String> cursor);
 
+  /** Reads like {@link #read}, but returns a {@link Page#missing} page for an unavailable range. */
+  KringleFuture<Page> readAvailable(Optional<String> cursor);
+
+  /**
+   * Reads, as a partial backup, a replica that this node has set aside because its range was
+   * declared empty.
+   *
+   * @param number the hexadecimal number from the node's health warning
+   */
+  KringleFuture<Page> readSetAside(String number, Optional<String> cursor);
+
+  /**
+   * Deletes a replica that this node has set aside; fails with {@code INVALID} if there is none.
+   */
+  KringleFuture<Void> discardSetAside(String number);
+
   /**
    * Starts or resumes a restore: closes all arcs to clients until {@link #finish}.
    *
@@ -61,10 +77,17 @@ public interface BackupService {
    * @param to the first id after the section; equal to {@code from} for the whole ring
    * @param first whether the page starts a section
    * @param last whether the page finishes its section
+   * @param missing whether the page stands for a whole section that could not be read
    * @param content the encoded data; must not be modified
    * @param next the cursor of the next page; empty at the end of the backup
    */
   @SuppressWarnings("ArrayRecordComponent") // Justification: pages are large, and never compared.
   record Page(
-      String from, String to, boolean first, boolean last, byte[] content, Optional<String> next) {}
+      String from,
+      String to,
+      boolean first,
+      boolean last,
+      boolean missing,
+      byte[] content,
+      Optional<String> next) {}
 }

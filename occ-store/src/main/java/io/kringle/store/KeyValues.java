@@ -10,6 +10,7 @@ import io.kringle.replication.WatchListener;
 import io.kringle.replication.WatchTarget;
 import io.kringle.replication.Write;
 import io.kringle.replication.WriteOutcome;
+import io.kringle.ring.Arc;
 import io.kringle.ring.Bytes;
 import io.kringle.ring.Failure;
 import io.kringle.ring.Result;
@@ -105,8 +106,9 @@ public interface KeyValues {
    * the scan is returned once, however the ring changes.
    *
    * @param keysOnly whether each entry has a value of zero bytes in place of its own
+   * @param skipped the ids to leave out
    */
-  void scan(ScanOptions options, boolean keysOnly, Consumer<Result<Page>> done);
+  void scan(ScanOptions options, boolean keysOnly, List<Arc> skipped, Consumer<Result<Page>> done);
 
   /** Counts the keys that a complete scan of a prefix would return. */
   void count(String prefix, Consumer<Result<Long>> done);

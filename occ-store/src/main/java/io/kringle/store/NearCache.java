@@ -248,8 +248,9 @@ public final class NearCache implements KeyValues {
   }
 
   @Override
-  public void scan(ScanOptions page, boolean keysOnly, Consumer<Result<Page>> done) {
-    store.scan(page, keysOnly, done);
+  public void scan(
+      ScanOptions page, boolean keysOnly, List<Arc> skipped, Consumer<Result<Page>> done) {
+    store.scan(page, keysOnly, skipped, done);
   }
 
   @Override

@@ -10,6 +10,7 @@ import io.kringle.replication.WatchListener;
 import io.kringle.replication.WatchTarget;
 import io.kringle.replication.Write;
 import io.kringle.replication.WriteOutcome;
+import io.kringle.ring.Arc;
 import io.kringle.ring.DeferredCalls;
 import io.kringle.ring.Failure;
 import io.kringle.ring.Result;
@@ -94,7 +95,8 @@ public final class Store implements KeyValues {
   }
 
   @Override
-  public void scan(ScanOptions options, boolean keysOnly, Consumer<Result<Page>> done) {
+  public void scan(
+      ScanOptions options, boolean keysOnly, List<Arc> skipped, Consumer<Result<Page>> done) {
     Optional<String> cursor = options.after().flatMap(ScanCursor::parse);
     if (passes(StoreLimits.ofScan(options, cursor), done)) {
       String from =
@@ -102,7 +104,7 @@ public final class Store implements KeyValues {
               .filter(key -> KeyScan.ORDER.compare(key, options.from()) > 0)
               .orElse(options.from());
       records.scan(
-          new KeyScan(options.prefix(), from, options.limit(), keysOnly),
+          new KeyScan(options.prefix(), from, options.limit(), keysOnly, skipped),
           timeout,
           found -> done.accept(found.map(Store::page)));
     }

@@ -3,6 +3,7 @@ package io.kringle.store;
 import io.kringle.WriteCondition;
 import io.kringle.replication.ArcHealth;
 import io.kringle.replication.ArcStatus;
+import io.kringle.replication.Epochs;
 import io.kringle.replication.KeyScan;
 import io.kringle.replication.Records;
 import io.kringle.replication.UpdateAttempt;
@@ -271,7 +272,8 @@ final class FakeRecords implements Records {
             0,
             List.of(),
             ArcHealth.OK,
-            1);
+            1,
+            Epochs.NONE);
     world.after(ONE_WAY, () -> done.accept(Result.ok(status)));
   }
 

@@ -163,7 +163,7 @@ final class StoreTest {
       Page page =
           value(
               fixture.<Page>await(
-                  done -> store.scan(new ScanOptions("k", "", after, 3), false, done)));
+                  done -> store.scan(new ScanOptions("k", "", after, 3), false, List.of(), done)));
       page.entries().forEach(entry -> met.add(entry.key()));
       next = page.next();
     } while (next.isPresent());
@@ -179,7 +179,10 @@ final class StoreTest {
               fixture.<Page>await(
                   done ->
                       store.scan(
-                          ScanOptions.prefix("").withAfter(Optional.of(cursor)), false, done)));
+                          ScanOptions.prefix("").withAfter(Optional.of(cursor)),
+                          false,
+                          List.of(),
+                          done)));
       assertThat(refused.kind()).as(cursor).isEqualTo(Failure.Kind.INVALID);
       assertThat(refused.message()).contains("older than 0.5.0");
     }
@@ -192,7 +195,8 @@ final class StoreTest {
       Failure refused =
           failure(
               fixture.<Page>await(
-                  done -> store.scan(ScanOptions.prefix("").withLimit(limit), false, done)));
+                  done ->
+                      store.scan(ScanOptions.prefix("").withLimit(limit), false, List.of(), done)));
       assertThat(refused.message()).contains("between 1 and 1000").contains(String.valueOf(limit));
     }
   }

@@ -1,6 +1,5 @@
 package io.kringle.replication;
 
-import io.kringle.ring.Added;
 import io.kringle.ring.Arc;
 import io.kringle.ring.Id;
 import io.kringle.ring.Message;
@@ -22,6 +21,7 @@ import java.util.Optional;
  * @param lags the lag of each other member; empty except at the leader
  * @param health the health of the group
  * @param generation of the last applied configuration; it grows with each change
+ * @param epochs those of this arc, or of a range that was declared empty if they are higher
  */
 public record ArcStatus(
     long number,
@@ -34,7 +34,8 @@ public record ArcStatus(
     long applied,
     List<Lag> lags,
     ArcHealth health,
-    @Added long generation)
+    long generation,
+    Epochs epochs)
     implements Message {
   public ArcStatus {
     members = List.copyOf(members);

@@ -1,9 +1,12 @@
 package io.kringle.replication;
 
+import io.kringle.ring.Arc;
 import io.kringle.ring.Bytes;
 import io.kringle.ring.Result;
 import io.kringle.spi.BackupService;
 import io.kringle.spi.RestorePlan;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
 
@@ -14,8 +17,8 @@ import java.util.function.Consumer;
  * <p>Call it within a step of the node. Each callback runs exactly once, in a later step.
  */
 public interface Backups {
-  /** Reads the next page of a backup. */
-  void read(Optional<String> cursor, Consumer<Result<BackupService.Page>> done);
+  /** Reads the next page of a backup, in which the {@code skipped} ranges are missing. */
+  void read(Optional<String> cursor, List<Arc> skipped, Consumer<Result<BackupService.Page>> done);
 
   /** Closes all arcs for a restore, and reports whether pages remain to be written. */
   void begin(RestorePlan plan, Consumer<Result<Boolean>> done);
@@ -30,4 +33,21 @@ public interface Backups {
 
   /** Opens all arcs after a restore. */
   void finish(RestorePlan plan, Consumer<Result<Boolean>> done);
+
+  /**
+   * Declares a range empty that has no replica; fails with {@code REFUSED} if it has one after all.
+   *
+   * @param others the replicas of all reachable nodes
+   */
+  void declareEmpty(Arc range, List<ArcStatus> others, Consumer<Result<Arc>> done);
+
+  /** Returns the ranges of the replicas that this node has set aside, by number. */
+  Map<Long, Arc> setAside();
+
+  /** Reads the next page of a replica that this node has set aside. */
+  void readSetAside(
+      long number, Optional<String> cursor, Consumer<Result<BackupService.Page>> done);
+
+  /** Deletes a replica that this node has set aside. */
+  void discardSetAside(long number, Consumer<Result<Void>> done);
 }

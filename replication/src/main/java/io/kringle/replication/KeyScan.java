@@ -2,6 +2,7 @@ package io.kringle.replication;
 
 import io.kringle.Names;
 import io.kringle.ring.Added;
+import io.kringle.ring.Arc;
 import io.kringle.ring.Bytes;
 import io.kringle.ring.Message;
 import io.kringle.spi.MediaType;
@@ -20,8 +21,9 @@ import java.util.Optional;
  * @param from the lowest key to return; empty starts at the first key with the prefix
  * @param limit the maximum number of records, 1 to {@value #MAX_LIMIT}
  * @param keysOnly whether each record has a value of zero bytes in place of its own
+ * @param skipped the ids to leave out, as ranges that do not touch each other
  */
-public record KeyScan(String prefix, String from, int limit, boolean keysOnly) {
+public record KeyScan(String prefix, String from, int limit, boolean keysOnly, List<Arc> skipped) {
   /** The maximum page size. */
   public static final int MAX_LIMIT = 1_000;
 
@@ -30,10 +32,16 @@ public record KeyScan(String prefix, String from, int limit, boolean keysOnly) {
 
   /** Checks the limit. */
   public KeyScan {
+    skipped = List.copyOf(skipped);
     if (limit < 1 || limit > MAX_LIMIT) {
       throw new IllegalArgumentException(
           "the page limit must be between 1 and " + MAX_LIMIT + ", was " + limit);
     }
+  }
+
+  /** Creates a scan of all ids. */
+  public KeyScan(String prefix, String from, int limit, boolean keysOnly) {
+    this(prefix, from, limit, keysOnly, List.of());
   }
 
   /** Whether a scan with this prefix lists a key. */

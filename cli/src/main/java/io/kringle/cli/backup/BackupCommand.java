@@ -44,11 +44,30 @@ final class BackupCommand implements Callable<Integer> {
       description = "Include the content of all blobs. Default: only their names and descriptions.")
   private boolean includesBlobs;
 
+  @Option(
+      names = "--partial",
+      description =
+          "Skip the key ranges that are unavailable. The file names them, and --verify exits 1 for"
+              + " such a file unless --partial is given too.")
+  private boolean allowsPartial;
+
+  @Option(
+      names = "--set-aside",
+      paramLabel = "NUMBER",
+      description =
+          "Write a partial backup of a replica that this node has set aside, because its range was"
+              + " declared empty. 'kringle status' shows the number.")
+  private Optional<String> setAside = Optional.empty();
+
   @Override
   public Integer call() throws IOException {
     if (verifies) {
       BackupSummary summary = verify(file).summary();
-      node.print(summary, "the backup is complete and intact: " + summary.text());
+      node.print(
+          summary,
+          (summary.lacksRanges() ? "the backup is intact: " : "the backup is complete and intact: ")
+              + summary.text());
+      return summary.lacksRanges() && !allowsPartial ? Exit.FAILED : Exit.DONE;
     } else if (file.equals("-")) {
       if (Terminal.isOut()) {
         throw CommandFailure.usage("a backup is binary: redirect the output, or name a file");
@@ -79,7 +98,7 @@ final class BackupCommand implements Callable<Integer> {
   private BackupSummary write(OutputStream out) throws IOException {
     LongConsumer pacer = rate.pacer();
     NodeClient client = node.client();
-    BackupEndpoint ring = new HttpBackupEndpoint(client);
+    BackupEndpoint ring = new HttpBackupEndpoint(client, allowsPartial, setAside);
     BlobBackup blobs = new BlobBackup(client);
     Progress progress = Progress.of("bytes written");
     try {
@@ -90,7 +109,8 @@ final class BackupCommand implements Callable<Integer> {
               out,
               progress.andThen(pacer));
       progress.finish();
-      if (!includesBlobs) {
+      // The catalog of blobs may lie in a missing range.
+      if (!includesBlobs && !summary.lacksRanges()) {
         blobs.warnOfAll("is not in the backup; add --blobs to include it");
       }
       return summary;

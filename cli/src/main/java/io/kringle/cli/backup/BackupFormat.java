@@ -24,6 +24,9 @@ final class BackupFormat {
 
   static final byte PAGE = 'P';
 
+  /** Stands for a whole section that a partial backup lacks; the payload is its range of ids. */
+  static final byte MISSING = 'M';
+
   /** Finishes a section. */
   static final byte FINISHED = 'F';
 

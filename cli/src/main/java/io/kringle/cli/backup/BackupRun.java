@@ -40,6 +40,17 @@ final class BackupRun {
     }
     while (true) {
       BackupService.Page page = ring.read(cursor);
+      if (page.missing()) {
+        verifier.skipSection(new Arc(Id.ofHex(page.from()), Id.ofHex(page.to())));
+        file.write(BackupFormat.MISSING, HexFormat.of().parseHex(page.from() + page.to()));
+        attempts = 0;
+        cursor = page.next();
+        sectionStart = cursor;
+        if (cursor.isEmpty()) {
+          break;
+        }
+        continue;
+      }
       if (page.first()) {
         if (++attempts > MAX_ATTEMPTS) {
           throw CommandFailure.failed(
@@ -73,6 +84,7 @@ final class BackupRun {
     }
     BackupVerifier.Counts counts = verifier.finish();
     file.end();
-    return BackupSummary.of(counts, blobs.map(BlobBackup::copied).orElse(0L), file.size());
+    return BackupSummary.of(
+        counts, verifier.missing(), blobs.map(BlobBackup::copied).orElse(0L), file.size());
   }
 }

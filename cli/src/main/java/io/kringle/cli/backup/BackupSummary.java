@@ -1,22 +1,54 @@
 package io.kringle.cli.backup;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
+import io.kringle.IdRange;
+import io.kringle.cli.support.PartialReads;
+import io.kringle.http.model.RingJson;
 import io.kringle.node.BackupVerifier;
+import java.util.List;
 import java.util.Locale;
 
 /** The amount of data in a backup file, as the commands print it. */
-record BackupSummary(long records, long messages, long items, long blobs, long bytes) {
-  static BackupSummary of(BackupVerifier.Counts counts, long blobs, long bytes) {
-    return new BackupSummary(counts.records(), counts.messages(), counts.items(), blobs, bytes);
+record BackupSummary(
+    long records,
+    long messages,
+    long items,
+    long blobs,
+    long bytes,
+    @JsonInclude(JsonInclude.Include.NON_EMPTY) List<RingJson.Range> missing) {
+  BackupSummary(long records, long messages, long items, long blobs, long bytes) {
+    this(records, messages, items, blobs, bytes, List.of());
+  }
+
+  static BackupSummary of(
+      BackupVerifier.Counts counts, List<IdRange> missing, long blobs, long bytes) {
+    return new BackupSummary(
+        counts.records(),
+        counts.messages(),
+        counts.items(),
+        blobs,
+        bytes,
+        RingJson.Range.of(missing));
   }
 
   String text() {
     return "%s, %s%s and %s (%s)"
-        .formatted(
-            count(records, "record"),
-            count(messages, "message"),
-            blobs == 0 ? "" : ", " + count(blobs, "blob"),
-            count(items, "other item"),
-            count(bytes, "byte"));
+            .formatted(
+                count(records, "record"),
+                count(messages, "message"),
+                blobs == 0 ? "" : ", " + count(blobs, "blob"),
+                count(items, "other item"),
+                count(bytes, "byte"))
+        + caveat();
+  }
+
+  boolean lacksRanges() {
+    return !missing.isEmpty();
+  }
+
+  /** Returns a further line that names what a partial backup lacks, or nothing. */
+  String caveat() {
+    return lacksRanges() ? "\nthe backup is partial: " + PartialReads.describe(missing) : "";
   }
 
   /** Returns, for example, {@code 1 record} or {@code 1,204 records}. */

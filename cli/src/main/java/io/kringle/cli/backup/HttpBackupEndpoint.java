@@ -5,12 +5,14 @@ import io.kringle.cli.client.NodeRequest;
 import io.kringle.cli.client.NodeResponse;
 import io.kringle.cli.support.CommandFailure;
 import io.kringle.cli.support.Exit;
+import io.kringle.cli.support.PartialReads;
 import io.kringle.http.model.BackupJson;
 import io.kringle.spi.BackupService;
 import io.kringle.spi.RestorePlan;
 import io.kringle.testkit.Pause;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.function.UnaryOperator;
 
 /**
  * Sends the backup and restore requests of the CLI over HTTP, and retries while the node or the
@@ -26,17 +28,32 @@ final class HttpBackupEndpoint implements BackupEndpoint {
   private static final Duration WALK_TIMEOUT = Duration.ofMinutes(10);
 
   private final NodeClient node;
+  private final boolean isPartial;
+  private final Optional<String> setAside;
 
   /** Until the node has responded once, a wrong address is likelier than a restart. */
   private volatile boolean hasResponded;
 
   HttpBackupEndpoint(NodeClient node) {
+    this(node, false, Optional.empty());
+  }
+
+  /** Creates an endpoint that reads only what is available, or a replica that was set aside. */
+  HttpBackupEndpoint(NodeClient node, boolean isPartial, Optional<String> setAside) {
     this.node = node;
+    this.isPartial = isPartial;
+    this.setAside = setAside;
   }
 
   @Override
   public BackupService.Page read(Optional<String> cursor) {
-    return send(node.post("/v1/backup").body(cursor.orElse("")).timeout(PAGE_TIMEOUT))
+    NodeRequest request =
+        node.post("/v1/backup")
+            .param("partial", Optional.of("true").filter(any -> isPartial))
+            .param("setAside", setAside);
+    return send(
+            request.body(cursor.orElse("")).timeout(PAGE_TIMEOUT),
+            failure -> isPartial ? failure : PartialReads.withHint(failure))
         .as(BackupJson.Page.class)
         .toApi();
   }
@@ -66,6 +83,10 @@ final class HttpBackupEndpoint implements BackupEndpoint {
   }
 
   private NodeResponse send(NodeRequest request) {
+    return send(request, failure -> failure);
+  }
+
+  private NodeResponse send(NodeRequest request, UnaryOperator<CommandFailure> explain) {
     long start = System.nanoTime();
     while (true) {
       try {
@@ -75,7 +96,8 @@ final class HttpBackupEndpoint implements BackupEndpoint {
           throw new CommandFailure(Exit.UNAVAILABLE, response.problem());
         }
         return response.requireSuccess();
-      } catch (CommandFailure failure) {
+      } catch (CommandFailure caught) {
+        CommandFailure failure = explain.apply(caught);
         if (failure.exit() != Exit.UNAVAILABLE
             || !hasResponded
             || System.nanoTime() - start > RETRY_TIMEOUT.toNanos()) {

@@ -2,10 +2,13 @@ package io.kringle.cli.backup;
 
 import io.kringle.cli.client.ClientOptions;
 import io.kringle.cli.client.NodeClient;
+import io.kringle.cli.support.ArgumentChecks;
 import io.kringle.cli.support.CommandFailure;
 import io.kringle.cli.support.Exit;
 import io.kringle.cli.support.Progress;
 import io.kringle.cli.support.ProgressInputStream;
+import io.kringle.ring.Arc;
+import io.kringle.ring.Id;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
@@ -49,6 +52,14 @@ final class RestoreCommand implements Callable<Integer> {
   private Optional<String> prefix = Optional.empty();
 
   @Option(
+      names = "--merge-range",
+      paramLabel = "FROM..TO",
+      description =
+          "Merge only the records whose ids lie in this range, as printed by 'arc recover' for a"
+              + " gap. Can be combined with --merge-prefix.")
+  private Optional<String> range = Optional.empty();
+
+  @Option(
       names = "--skip-epochs",
       paramLabel = "N",
       description =
@@ -67,31 +78,47 @@ final class RestoreCommand implements Callable<Integer> {
     if (file.equals("-") || (Files.exists(path) && !Files.isRegularFile(path))) {
       throw CommandFailure.usage("a restore reads its input twice, so it needs a regular file");
     }
+    Arc ids = range.map(RestoreCommand::parse).orElse(Arc.CIRCLE);
     LongConsumer pacer = rate.pacer();
     NodeClient client = node.client();
     BackupEndpoint ring = new HttpBackupEndpoint(client);
     BlobBackup blobs = new BlobBackup(client);
     VerifiedBackup backup = BackupCommand.verify(file);
-    Progress progress = Progress.of("bytes restored", backup.summary().bytes());
+    BackupSummary summary = backup.summary();
+    Progress progress = Progress.of("bytes restored", summary.bytes());
     ExecutorService writers = Executors.newFixedThreadPool(RestoreRun.MAX_IN_FLIGHT);
     try (InputStream in = ProgressInputStream.open(file)) {
       RestoreRun run = new RestoreRun(ring, backup, epochs, writers, progress.andThen(pacer));
-      if (prefix.isPresent()) {
-        long merged = run.merge(in, prefix.get());
+      if (prefix.isPresent() || range.isPresent()) {
+        long merged = run.merge(in, prefix.orElse(""), ids);
         progress.finish();
-        node.print(Map.of("merged", merged), "merged " + BackupSummary.count(merged, "record"));
+        node.print(
+            summary.lacksRanges()
+                ? Map.of("merged", merged, "missing", summary.missing())
+                : Map.of("merged", merged),
+            "merged " + BackupSummary.count(merged, "record") + summary.caveat());
       } else {
         boolean wrotePages = run.restore(in);
         try (InputStream again = ProgressInputStream.open(file)) {
           run.restoreBlobs(again, blobs::restore);
         }
         progress.finish();
-        report(backup.summary(), wrotePages, blobs);
+        report(summary, wrotePages, blobs);
       }
     } finally {
       writers.shutdownNow();
     }
     return Exit.DONE;
+  }
+
+  private static Arc parse(String range) {
+    ArgumentChecks.matches(
+        "[0-9a-f]{40}\\.\\.[0-9a-f]{40}",
+        "--merge-range",
+        "two ids of 40 hexadecimal digits as FROM..TO",
+        range);
+    int dots = range.indexOf("..");
+    return new Arc(Id.ofHex(range.substring(0, dots)), Id.ofHex(range.substring(dots + 2)));
   }
 
   private void report(BackupSummary summary, boolean wrotePages, BlobBackup blobs)

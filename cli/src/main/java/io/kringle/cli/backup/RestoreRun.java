@@ -1,6 +1,7 @@
 package io.kringle.cli.backup;
 
 import io.kringle.cli.support.CommandFailure;
+import io.kringle.ring.Arc;
 import io.kringle.spi.RestorePlan;
 import java.io.IOException;
 import java.io.InputStream;
@@ -46,7 +47,7 @@ final class RestoreRun {
     boolean needsPages = ring.begin(plan);
     try {
       if (needsPages) {
-        writePages(file, Optional.empty());
+        writePages(file, Optional.empty(), Arc.CIRCLE);
       }
       ring.finish(plan);
     } catch (CommandFailure failure) {
@@ -63,19 +64,20 @@ final class RestoreRun {
     backup.reread(file, progress).forEachBlob(blobs);
   }
 
-  /** Writes the records with a prefix to a ring in use, and returns their number. */
-  long merge(InputStream file, String prefix) throws IOException {
-    return writePages(backup.reread(file, progress), Optional.of(prefix));
+  /** Writes the records with a prefix in a range to a ring in use, and returns their number. */
+  long merge(InputStream file, String prefix, Arc range) throws IOException {
+    return writePages(backup.reread(file, progress), Optional.of(prefix), range);
   }
 
-  private long writePages(VerifiedBackup.SecondPass file, Optional<String> prefix)
+  private long writePages(VerifiedBackup.SecondPass file, Optional<String> prefix, Arc range)
       throws IOException {
     Window window = new Window();
     file.forEachPage(
         page -> {
+          byte[] selected = range.isCircle() ? page : backup.select(page, range);
           window.shrinkTo(MAX_IN_FLIGHT - 1);
           window.writes.add(
-              CompletableFuture.supplyAsync(() -> ring.write(plan, prefix, page), writers));
+              CompletableFuture.supplyAsync(() -> ring.write(plan, prefix, selected), writers));
         });
     window.shrinkTo(0);
     return window.merged;

@@ -59,6 +59,8 @@ final class VerifiedBackup {
       if (frame.type() == BackupFormat.SECTION && payload.length == 2 * Id.BYTES) {
         verifier.startSection(new Arc(Id.fromBytes(payload, 0), Id.fromBytes(payload, Id.BYTES)));
         sections = Math.incrementExact(sections);
+      } else if (frame.type() == BackupFormat.MISSING && payload.length == 2 * Id.BYTES) {
+        verifier.skipSection(new Arc(Id.fromBytes(payload, 0), Id.fromBytes(payload, Id.BYTES)));
       } else if (frame.type() == BackupFormat.PAGE) {
         verifier.page(payload);
       } else if (frame.type() == BackupFormat.FINISHED) {
@@ -174,6 +176,15 @@ final class VerifiedBackup {
     return CommandFailure.failed("the file has changed since it was verified");
   }
 
+  /** Returns a page with only those rows of this one that lie in a range. */
+  byte[] select(byte[] page, Arc range) {
+    try {
+      return verifier.select(page, range);
+    } catch (IllegalArgumentException fault) {
+      throw changed();
+    }
+  }
+
   /** Returns the plan for restoring this file, which is the same in every run. */
   RestorePlan plan(int epochs) {
     try {
@@ -184,6 +195,6 @@ final class VerifiedBackup {
   }
 
   BackupSummary summary() {
-    return BackupSummary.of(verifier.finish(), wholeBlobs.cardinality(), size);
+    return BackupSummary.of(verifier.finish(), verifier.missing(), wholeBlobs.cardinality(), size);
   }
 }

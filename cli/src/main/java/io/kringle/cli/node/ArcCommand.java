@@ -1,9 +1,12 @@
 package io.kringle.cli.node;
 
 import io.kringle.cli.client.ClientOptions;
+import io.kringle.cli.support.ArgumentChecks;
 import io.kringle.http.model.RingJson;
+import java.util.Map;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Parameters;
 
 /** Lists the arcs of the ring, and groups the commands for one arc. */
 @Command(
@@ -18,9 +21,34 @@ final class ArcCommand implements Runnable {
     list(options);
   }
 
-  @Command(description = "List the arcs (key ranges) with their leader, replicas and health.")
+  @Command(
+      description =
+          "List the arcs (key ranges) with their leader, replicas and health, and the gaps between"
+              + " them.")
   void list(@Mixin ClientOptions node) {
     RingJson.Ring ring = node.client().get("/v1/ring/nodes").read(RingJson.Ring.class);
     ring.arcs().forEach(arc -> node.print(arc, ArcFormatter.format(arc)));
+    for (RingJson.Range gap : ring.gaps()) {
+      node.print(
+          new Gap(gap.from(), gap.to(), "gap"), ArcFormatter.format(gap.toApi(), ring.partial()));
+    }
+  }
+
+  /** A range without replicas, as a line of JSON among those of the arcs. */
+  record Gap(String from, String to, String health) {}
+
+  @Command(
+      description = {
+        "Delete a replica that this node has set aside, because its range was declared empty.",
+        "It may be the only copy: save it first with 'kringle backup FILE --set-aside NUMBER'."
+      })
+  void discard(
+      @Mixin ClientOptions node,
+      @Parameters(paramLabel = "NUMBER", description = "The number that 'kringle status' shows.")
+          String number) {
+    ArgumentChecks.matches(
+        "[0-9A-Fa-f]{1,16}", "NUMBER", "a hexadecimal number from 'status'", number);
+    node.singleClient().delete("/v1/set-aside/{number}", number).exchange().requireSuccess();
+    node.print(Map.of("discarded", number), "discarded");
   }
 }

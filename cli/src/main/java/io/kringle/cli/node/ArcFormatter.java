@@ -1,5 +1,6 @@
 package io.kringle.cli.node;
 
+import io.kringle.IdRange;
 import io.kringle.cli.support.LineWrapper;
 import io.kringle.http.model.RingJson;
 import java.util.ArrayList;
@@ -26,6 +27,19 @@ final class ArcFormatter {
     return LineWrapper.lines("  ", INDENT, "  ", header)
         + LineWrapper.lines(indent + "members ", INDENT + "members ".length(), " ", members)
         + LineWrapper.words(indent, INDENT, health(arc.health(), arc.problems())).stripTrailing();
+  }
+
+  static String format(IdRange gap, boolean isPartial) {
+    String advice =
+        isPartial
+            ? "Not all nodes could be asked."
+            : "Start a node that has one, or see 'kringle arc recover " + gap.brief() + "'.";
+    return "  %-16s  %s to %s\n".formatted("gap", shortId(gap.from()), shortId(gap.to()))
+        + LineWrapper.words(
+                " ".repeat(INDENT),
+                INDENT,
+                "unavailable: no responding node has a replica. " + advice)
+            .stripTrailing();
   }
 
   static String health(String state, List<String> problems) {

@@ -1,11 +1,15 @@
 package io.kringle.cli.node;
 
 import io.kringle.cli.client.ClientOptions;
+import io.kringle.cli.client.NodeClient;
 import io.kringle.cli.support.ArgumentChecks;
 import io.kringle.cli.support.Exit;
 import io.kringle.cli.support.LineWrapper;
 import io.kringle.http.model.RingJson;
+import io.kringle.ring.Id;
+import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
@@ -23,7 +27,9 @@ import picocli.CommandLine.Parameters;
           + " replicas are discarded if their nodes return. Without --accept-data-loss, the"
           + " command only prints its plan and exits 2.",
       "The command exits 1 if a majority of the arc's replicas is alive, or if another surviving"
-          + " replica has more recent data."
+          + " replica has more recent data.",
+      "A gap, which has no replica left, is named as FROM..TO and is declared empty. That is"
+          + " refused while a reachable node has a replica of any part of it."
     })
 final class ArcRecoverCommand implements Callable<Integer> {
   private static final int INDENT = 9;
@@ -32,7 +38,9 @@ final class ArcRecoverCommand implements Callable<Integer> {
 
   @Parameters(
       paramLabel = "ARC",
-      description = "The hexadecimal number of the arc (key range), as shown by 'arc list'.")
+      description =
+          "The hexadecimal number of the arc (key range), or a gap as FROM..TO, as shown by 'arc"
+              + " list'.")
   private String arc = "";
 
   @Option(names = "--accept-data-loss", description = "Perform the recovery.")
@@ -45,6 +53,9 @@ final class ArcRecoverCommand implements Callable<Integer> {
 
   @Override
   public Integer call() {
+    if (arc.contains("..")) {
+      return recoverGap();
+    }
     ArgumentChecks.matches("[0-9A-Fa-f]{1,16}", "ARC", "a hexadecimal number from 'arc list'", arc);
     RingJson.Recovery recovery =
         node.singleClient()
@@ -56,6 +67,72 @@ final class ArcRecoverCommand implements Callable<Integer> {
       return Exit.DONE;
     }
     return recovery.obstacles().isEmpty() ? Exit.USAGE : Exit.FAILED;
+  }
+
+  private int recoverGap() {
+    ArgumentChecks.matches(
+        "[0-9a-f]{8,40}\\.\\.[0-9a-f]{8,40}", "ARC", "a gap FROM..TO from 'arc list'", arc);
+    int dots = arc.indexOf("..");
+    String from = arc.substring(0, dots);
+    String to = arc.substring(dots + 2);
+    NodeClient client = node.singleClient();
+    // The node explains why a range that matches no gap is refused.
+    RingJson.Range range =
+        client.get("/v1/ring/nodes").read(RingJson.Ring.class).gaps().stream()
+            .filter(each -> each.from().startsWith(from) && each.to().startsWith(to))
+            .findFirst()
+            .orElse(new RingJson.Range(padded(from), padded(to), Optional.empty()));
+    RingJson.RecoveredGap gap =
+        client
+            .post("/v1/gaps/recover")
+            .json(new RingJson.GapRequest(range.from(), range.to(), acceptDataLoss))
+            .timeout(Duration.ofMinutes(1))
+            .read(RingJson.RecoveredGap.class);
+    node.print(gap, format(gap));
+    if (gap.recovered()) {
+      return Exit.DONE;
+    }
+    return gap.obstacles().isEmpty() ? Exit.USAGE : Exit.FAILED;
+  }
+
+  private static String padded(String prefix) {
+    return prefix + "0".repeat(2 * Id.BYTES - prefix.length());
+  }
+
+  private static String format(RingJson.RecoveredGap gap) {
+    StringBuilder text =
+        new StringBuilder(
+            LineWrapper.lines("gap      ", INDENT, "  ", List.of(gap.from(), "to " + gap.to())));
+    for (RingJson.Absent member : gap.absent()) {
+      text.append(
+          LineWrapper.lines(
+              "absent   ",
+              INDENT + 2,
+              "  ",
+              List.of(member.name(), member.endpoint(), member.state())));
+    }
+    if (gap.recovered()) {
+      text.append("recovered: the range is empty and usable. To bring its records back:\n")
+          .append("  kringle restore FILE --merge-range " + gap.from() + ".." + gap.to());
+    } else if (gap.obstacles().isEmpty()) {
+      text.append(
+          LineWrapper.words(
+              "",
+              0,
+              "The range would be declared empty: its records, topics, tasks, sagas and leases"
+                  + " would be gone. If a node with a replica can be started, start it instead; one"
+                  + " that returns later only sets its data aside. Pass --accept-data-loss to"
+                  + " proceed."));
+    } else {
+      text.append(rejection(gap.obstacles()));
+    }
+    return text.toString().stripTrailing();
+  }
+
+  private static String rejection(List<String> obstacles) {
+    return obstacles.stream()
+        .map(obstacle -> LineWrapper.words("  ", 4, obstacle))
+        .collect(Collectors.joining("", "Recovery would be rejected:\n", ""));
   }
 
   static String format(RingJson.Recovery recovery) {
@@ -78,9 +155,7 @@ final class ArcRecoverCommand implements Callable<Integer> {
       return "recovered: this replica is now the only member; new members will be added";
     }
     if (!recovery.obstacles().isEmpty()) {
-      return recovery.obstacles().stream()
-          .map(obstacle -> LineWrapper.words("  ", 4, obstacle))
-          .collect(Collectors.joining("", "Recovery would be rejected:\n", ""));
+      return rejection(recovery.obstacles());
     }
     String incomplete =
         recovery.caughtUp()

@@ -6,11 +6,15 @@ import io.kringle.cli.client.NodeRequest;
 import io.kringle.cli.client.NodeResponse;
 import io.kringle.cli.support.ArgumentChecks;
 import io.kringle.cli.support.CommandFailure;
+import io.kringle.cli.support.PartialReads;
 import io.kringle.cli.support.Terminal;
 import io.kringle.cli.support.TerminalEscapes;
+import io.kringle.http.model.RingJson;
 import io.kringle.http.model.StoreJson;
+import java.util.LinkedHashSet;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -47,6 +51,12 @@ final class ScanCommand implements Runnable {
   @Option(names = "--keys-only", description = "Read no values, even with --json.")
   private boolean keysOnly;
 
+  @Option(
+      names = "--partial",
+      description = "Skip the key ranges that are unavailable, and name them on standard error.")
+  private boolean partial;
+
+  private final Set<RingJson.Range> missing = new LinkedHashSet<>();
   private long remaining;
 
   @Override
@@ -58,14 +68,22 @@ final class ScanCommand implements Runnable {
     NodeClient client = node.client();
     boolean needsValues = values || (node.json() && !keysOnly);
     Optional<String> cursor = Optional.empty();
-    do {
-      cursor = needsValues ? printRecords(client, cursor) : printKeys(client, cursor);
-    } while (cursor.isPresent() && remaining > 0);
+    try {
+      do {
+        cursor = needsValues ? printRecords(client, cursor) : printKeys(client, cursor);
+      } while (cursor.isPresent() && remaining > 0);
+    } catch (CommandFailure failure) {
+      throw partial ? failure : PartialReads.withHint(failure);
+    }
+    if (!missing.isEmpty()) {
+      System.err.println("the scan is partial: " + PartialReads.describe(missing));
+    }
   }
 
   private Optional<String> printRecords(NodeClient client, Optional<String> cursor) {
     StoreJson.Page page = request(client, "/v1/kv", cursor).read(StoreJson.Page.class);
     page.records().stream().limit(remaining).forEach(this::print);
+    page.missing().ifPresent(missing::addAll);
     remaining -= page.records().size();
     return page.next();
   }
@@ -78,6 +96,7 @@ final class ScanCommand implements Runnable {
     }
     StoreJson.Keys page = response.requireSuccess().as(StoreJson.Keys.class);
     page.keys().forEach(key -> node.print(Map.of("key", key), TerminalEscapes.text(key)));
+    page.missing().ifPresent(missing::addAll);
     remaining -= page.keys().size();
     return page.next();
   }
@@ -88,6 +107,7 @@ final class ScanCommand implements Runnable {
         .param("limit", Math.min(PAGE_SIZE, remaining))
         .param("prefix", prefix)
         .param("from", from)
+        .param("partial", Optional.of("true").filter(any -> partial))
         .param("after", cursor);
   }
 

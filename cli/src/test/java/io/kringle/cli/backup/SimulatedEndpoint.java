@@ -3,6 +3,7 @@ package io.kringle.cli.backup;
 import io.kringle.KringleException;
 import io.kringle.KringleFuture;
 import io.kringle.cli.support.CommandFailure;
+import io.kringle.ring.Arc;
 import io.kringle.spi.BackupService;
 import io.kringle.spi.RestorePlan;
 import io.kringle.testing.SimulatedRing;
@@ -10,6 +11,7 @@ import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.util.Optional;
+import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
@@ -19,6 +21,9 @@ final class SimulatedEndpoint implements BackupEndpoint {
 
   /** Called with each page that was read, to inject faults. */
   Consumer<BackupService.Page> afterRead = page -> {};
+
+  BiFunction<BackupService, Optional<String>, KringleFuture<BackupService.Page>> reader =
+      BackupService::read;
 
   Runnable afterWrite = () -> {};
 
@@ -41,7 +46,11 @@ final class SimulatedEndpoint implements BackupEndpoint {
   }
 
   long merge(byte[] file, String prefix) throws IOException {
-    return run(file).merge(new ByteArrayInputStream(file), prefix);
+    return run(file).merge(new ByteArrayInputStream(file), prefix, Arc.CIRCLE);
+  }
+
+  long merge(byte[] file, Arc range) throws IOException {
+    return run(file).merge(new ByteArrayInputStream(file), "", range);
   }
 
   private RestoreRun run(byte[] file) throws IOException {
@@ -51,7 +60,7 @@ final class SimulatedEndpoint implements BackupEndpoint {
 
   @Override
   public BackupService.Page read(Optional<String> cursor) {
-    BackupService.Page page = call(service -> service.read(cursor));
+    BackupService.Page page = call(service -> reader.apply(service, cursor));
     afterRead.accept(page);
     return page;
   }

@@ -139,9 +139,11 @@ class RoutePermissionsTest {
       POST /v1/leave -
       DELETE /v1/leave -
       POST /v1/arcs/{arc}/recover -
+      POST /v1/gaps/recover -
       GET /v1/moves/{node} monitor
       POST /v1/moves/{node} -
       POST /v1/backup -
+      DELETE /v1/set-aside/{number} -
       POST /v1/restore/begin -
       POST /v1/restore/pages -
       POST /v1/restore/finish -
@@ -261,7 +263,8 @@ class RoutePermissionsTest {
     for (Route route : RouteTable.ROUTES) {
       String path = route.path().toString();
       boolean namesOne =
-          path.contains("{") && !path.matches("/v1/(arcs|blobs|moves|peers|tokens|work)/.*");
+          path.contains("{")
+              && !path.matches("/v1/(arcs|blobs|moves|peers|set-aside|tokens|work)/.*");
       boolean isExempt =
           CHECKED_BY_HANDLER.contains(path)
               || CHECKED_BY_BLOB_HANDLER.contains(route.id())

@@ -1,5 +1,6 @@
 package io.kringle.node;
 
+import io.kringle.IdRange;
 import io.kringle.node.spi.BlobReference;
 import io.kringle.replication.messages.BackupMessage.Content;
 import io.kringle.replication.messages.BackupMessage.Row;
@@ -17,8 +18,10 @@ import io.kringle.ring.MalformedMessageException;
 import io.kringle.ring.Result;
 import io.kringle.ring.wire.KryoCodec;
 import io.kringle.spi.RestorePlan;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
@@ -30,7 +33,10 @@ import java.util.Set;
  * <p>The methods throw an {@link IllegalArgumentException} at the first fault. Not thread-safe.
  */
 public final class BackupVerifier {
+  private static final int MAX_MISSING = 65_536;
+
   private final Codec codec = new KryoCodec(Schemas.all());
+  private final List<IdRange> missing = new ArrayList<>();
 
   /** The ids of all finished sections. */
   private Optional<Arc> covered = Optional.empty();
@@ -81,17 +87,42 @@ public final class BackupVerifier {
     section = Optional.of(new Section(range));
   }
 
+  /** Notes a section that a partial backup lacks, which replaces an unfinished one. */
+  public void skipSection(Arc range) {
+    startSection(range);
+    finishSection();
+    require(missing.size() < MAX_MISSING, "it lacks too many ranges");
+    missing.add(new IdRange(range.from().toString(), range.to().toString()));
+  }
+
+  /** Returns the ranges that the backup lacks; empty unless it is partial. */
+  public List<IdRange> missing() {
+    return List.copyOf(missing);
+  }
+
   /** Checks the next page of the current section. */
   public void page(byte[] encoded) {
     Section current = current();
+    Content content = decode(encoded);
+
+    version = Math.max(version, content.version());
+    recoveries = Math.max(recoveries, content.recoveries());
+    content.rows().forEach(row -> check(current, row));
+  }
+
+  /** Returns a page with only those rows of the given one that lie in a range. */
+  public byte[] select(byte[] encoded, Arc range) {
+    Content content = decode(encoded);
+    return codec.encode(
+        content.with(content.rows().stream().filter(row -> range.contains(row.id())).toList()));
+  }
+
+  private Content decode(byte[] encoded) {
     Result<Content> decoded = BackupRows.decode(codec, Bytes.of(encoded));
     if (decoded instanceof Result.Failed<Content> failed) {
       throw new IllegalArgumentException(failed.failure().message());
     }
-    Content content = ((Result.Ok<Content>) decoded).value();
-    version = Math.max(version, content.version());
-    recoveries = Math.max(recoveries, content.recoveries());
-    content.rows().forEach(row -> check(current, row));
+    return ((Result.Ok<Content>) decoded).value();
   }
 
   private void check(Section in, Row row) {
@@ -171,7 +202,7 @@ public final class BackupVerifier {
     return section.orElseThrow(() -> new IllegalArgumentException("data lies outside a section"));
   }
 
-  /** Checks that nothing is missing, and returns the amount of data. */
+  /** Checks that every id is accounted for, and returns the amount of data. */
   public Counts finish() {
     require(covered.filter(Arc::isCircle).isPresent(), "it does not cover the whole ring");
     return counts;

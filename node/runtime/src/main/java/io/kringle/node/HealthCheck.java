@@ -7,6 +7,7 @@ import io.kringle.replication.ArcHealth;
 import io.kringle.replication.StorageSpace;
 import io.kringle.replication.UnavailableArc;
 import io.kringle.replication.protocol.Replication;
+import io.kringle.ring.Arc;
 import io.kringle.ring.Peer;
 import io.kringle.ring.RingListener;
 import io.kringle.ring.membership.Membership;
@@ -108,6 +109,10 @@ public final class HealthCheck implements RingListener {
     member.claim().filter(any -> !isOutnumbered()).ifPresent(report::problem);
     lostRedundancy(member).forEach(report::warning);
     SpaceHealth.warning(space).ifPresent(report::warning);
+    replication
+        .backups()
+        .setAside()
+        .forEach((number, range) -> report.warning(setAside(number, range)));
     if (replication.stats().restoring() > 0) {
       // Not a reason to be unready: the restore itself must reach the node.
       report.warning("the ring is closed to clients until a restore from a backup is finished");
@@ -200,5 +205,12 @@ public final class HealthCheck implements RingListener {
             peer.endpoint(),
             state,
             member.isBarred() ? " and " + UnavailableArc.BARRED : "");
+  }
+
+  private static String setAside(long number, Arc range) {
+    return ("this node has set aside its data of %s to %s, because that range was declared empty:"
+            + " on this node, save it with 'kringle backup FILE --set-aside %3$016x', and"
+            + " delete it with 'kringle arc discard %3$016x'")
+        .formatted(range.from().brief(), range.to().brief(), number);
   }
 }

@@ -2,12 +2,14 @@ package io.kringle.node;
 
 import io.kringle.KringleFuture;
 import io.kringle.node.spi.CallQueue;
+import io.kringle.node.spi.ProtocolStack;
 import io.kringle.replication.Backups;
 import io.kringle.ring.Bytes;
 import io.kringle.ring.Failure;
 import io.kringle.ring.Result;
 import io.kringle.spi.BackupService;
 import io.kringle.spi.RestorePlan;
+import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.BiConsumer;
@@ -18,7 +20,39 @@ record LiveBackups(CallQueue calls) implements BackupService {
   @Override
   public KringleFuture<Page> read(Optional<String> cursor) {
     Objects.requireNonNull(cursor, "cursor");
-    return ask((backups, done) -> backups.read(cursor, done));
+    return ask((backups, done) -> backups.read(cursor, List.of(), done));
+  }
+
+  @Override
+  public KringleFuture<Page> readAvailable(Optional<String> cursor) {
+    Objects.requireNonNull(cursor, "cursor");
+    return askMember(
+        (stack, done) ->
+            stack.unavailableRanges(
+                cursor.isPresent(), skipped -> stack.backups().read(cursor, skipped, done)));
+  }
+
+  @Override
+  public KringleFuture<Page> readSetAside(String number, Optional<String> cursor) {
+    Objects.requireNonNull(cursor, "cursor");
+    Result<Long> parsed = parse(number);
+    return ask(
+        (backups, done) ->
+            parsed.proceed(done, valid -> backups.readSetAside(valid, cursor, done)));
+  }
+
+  @Override
+  public KringleFuture<Void> discardSetAside(String number) {
+    Result<Long> parsed = parse(number);
+    return ask(
+        (backups, done) -> parsed.proceed(done, valid -> backups.discardSetAside(valid, done)));
+  }
+
+  private static Result<Long> parse(String number) {
+    return number.matches("[0-9A-Fa-f]{1,16}")
+        ? Result.ok(Long.parseUnsignedLong(number, 16))
+        : Result.failed(
+            Failure.Kind.INVALID, "the number of a replica must have 16 hexadecimal digits");
   }
 
   @Override
@@ -50,8 +84,12 @@ record LiveBackups(CallQueue calls) implements BackupService {
     return calls.expose(finished.thenRun(() -> {}));
   }
 
-  /** Members accept no backup messages from a client, which would only wait for a timeout. */
   private <T> KringleFuture<T> ask(BiConsumer<Backups, Consumer<Result<T>>> operation) {
+    return askMember((stack, done) -> operation.accept(stack.backups(), done));
+  }
+
+  /** Members accept no backup messages from a client, which would only wait for a timeout. */
+  private <T> KringleFuture<T> askMember(BiConsumer<ProtocolStack, Consumer<Result<T>>> operation) {
     return calls.ask(
         (stack, done) -> {
           if (stack.ring().self().isClient()) {
@@ -60,7 +98,7 @@ record LiveBackups(CallQueue calls) implements BackupService {
                     Failure.Kind.INVALID,
                     "this node is a client; back up and restore through a member"));
           } else {
-            operation.accept(stack.backups(), done);
+            operation.accept(stack, done);
           }
         });
   }

@@ -1,7 +1,9 @@
 package io.kringle.node;
 
 import io.kringle.ArcRecovery;
+import io.kringle.GapRecovery;
 import io.kringle.Health;
+import io.kringle.IdRange;
 import io.kringle.KeyLocation;
 import io.kringle.Kringle;
 import io.kringle.KringleClock;
@@ -37,6 +39,7 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
@@ -281,6 +284,13 @@ public final class LiveNode implements Kringle {
               KringleException.Kind.INVALID,
               "an arc number must have 16 hexadecimal digits, was '" + arc + "'"));
     }
+  }
+
+  @Override
+  public KringleFuture<GapRecovery> recoverGap(IdRange gap, RecoveryConsent consent) {
+    Objects.requireNonNull(gap, "the gap is null");
+    return calls.ask(
+        (stack, done) -> MembersLayer.of(stack).lostRanges().recover(stack, gap, consent, done));
   }
 
   @Override

@@ -4,11 +4,13 @@ import io.kringle.KringleMembers;
 import io.kringle.MemberList;
 import io.kringle.RingMember;
 import io.kringle.RingMember.State;
+import io.kringle.node.recovery.LostRanges;
 import io.kringle.node.spi.Layer;
 import io.kringle.node.spi.LayerContext;
 import io.kringle.node.spi.MemberSettings;
 import io.kringle.node.spi.MetricsSnapshot;
 import io.kringle.node.spi.ProtocolStack;
+import io.kringle.replication.ArcStatus;
 import io.kringle.ring.Arc;
 import io.kringle.ring.BoundedMap;
 import io.kringle.ring.Id;
@@ -23,6 +25,7 @@ import io.kringle.routing.Routing;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
@@ -35,6 +38,8 @@ final class MembersLayer implements Layer, RingListener {
 
   /** Lets a new leaf finish joining before it is asked for its name. */
   private static final Duration NAME_QUERY_DELAY = Duration.ofSeconds(1);
+
+  private static final Duration SURVEY_TIMEOUT = Duration.ofSeconds(10);
 
   private final LayerContext context;
 
@@ -50,6 +55,7 @@ final class MembersLayer implements Layer, RingListener {
   private Supplier<HostStatus> host = () -> HostStatus.NONE;
   private Consumer<State> stateListener = changed -> {};
   private Optional<MemberMonitor> monitor = Optional.empty();
+  private Optional<LostRanges> lostRanges = Optional.empty();
 
   MembersLayer(LayerContext context) {
     this.context = context;
@@ -81,11 +87,27 @@ final class MembersLayer implements Layer, RingListener {
         NodeMessage.CountHops.class,
         (delivery, request, responder) ->
             responder.reply(new NodeMessage.HopCount(delivery.hops())));
+    lostRanges = Optional.of(new LostRanges(context.world(), done -> survey(stack, done)));
     ids.serve(
         (sector, done) ->
             new RingWalk(
                     context.world(), routing, lastSeen, sector, (list, nodes) -> done.accept(nodes))
                 .start(describe(stack), IdAssigner.WALK_TIMEOUT));
+  }
+
+  private void survey(ProtocolStack stack, BiConsumer<MemberList, List<ArcStatus>> done) {
+    new RingWalk(
+            context.world(),
+            context.routing(),
+            lastSeen,
+            Arc.CIRCLE,
+            (list, nodes) ->
+                done.accept(list, nodes.stream().flatMap(node -> node.arcs().stream()).toList()))
+        .start(describe(stack), SURVEY_TIMEOUT);
+  }
+
+  LostRanges lostRanges() {
+    return lostRanges.orElseThrow();
   }
 
   private NodeMessage.MemberReply reply() {

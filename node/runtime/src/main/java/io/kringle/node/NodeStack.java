@@ -19,6 +19,7 @@ import io.kringle.replication.Recovery;
 import io.kringle.replication.UnavailableArc;
 import io.kringle.replication.messages.ReplicationMessage;
 import io.kringle.replication.protocol.Replication;
+import io.kringle.ring.Arc;
 import io.kringle.ring.Codec;
 import io.kringle.ring.Endpoint;
 import io.kringle.ring.Event;
@@ -366,6 +367,11 @@ public final class NodeStack implements ProtocolStack {
   @Override
   public void recover(long arc, RecoveryConsent consent, Consumer<Result<Recovery>> done) {
     replication.recover(arc, consent, done);
+  }
+
+  @Override
+  public void unavailableRanges(boolean acceptsRecent, Consumer<List<Arc>> done) {
+    members().lostRanges().unavailable(acceptsRecent, done);
   }
 
   @Override

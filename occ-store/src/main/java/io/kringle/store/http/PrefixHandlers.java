@@ -3,15 +3,18 @@ package io.kringle.store.http;
 import static io.kringle.http.route.Responses.ok;
 
 import io.kringle.DeletedPage;
+import io.kringle.IdRange;
 import io.kringle.KringleStore;
 import io.kringle.ScanOptions;
 import io.kringle.StoreEntry;
 import io.kringle.http.model.JsonBytes;
+import io.kringle.http.model.RingJson;
 import io.kringle.http.model.StoreJson;
 import io.kringle.http.route.Parameters;
 import io.kringle.http.route.Request;
 import io.kringle.http.server.Response;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 
@@ -29,14 +32,17 @@ final class PrefixHandlers {
             .thenApply(
                 page ->
                     new StoreJson.Page(
-                        page.entries().stream().map(PrefixHandlers::entry).toList(), page.next())));
+                        page.entries().stream().map(PrefixHandlers::entry).toList(),
+                        page.next(),
+                        ifAny(page.missing()))));
   }
 
   static CompletionStage<Response> scanKeys(Request request) {
     return ok(
         request
             .after(request.node().store().scanKeys(options(request.query())))
-            .thenApply(page -> new StoreJson.Keys(page.keys(), page.next())));
+            .thenApply(
+                page -> new StoreJson.Keys(page.keys(), page.next(), ifAny(page.missing()))));
   }
 
   static CompletionStage<Response> count(Request request) {
@@ -61,7 +67,12 @@ final class PrefixHandlers {
         ScanOptions.prefix(query.text("prefix").orElse(""))
             .withFrom(query.text("from").orElse(""))
             .withAfter(query.text("after"));
-    return query.count("limit").map(options::withLimit).orElse(options);
+    ScanOptions limited = query.count("limit").map(options::withLimit).orElse(options);
+    return query.flag("partial") ? limited.allowingPartial() : limited;
+  }
+
+  private static Optional<List<RingJson.Range>> ifAny(List<IdRange> missing) {
+    return missing.isEmpty() ? Optional.empty() : Optional.of(RingJson.Range.of(missing));
   }
 
   private static StoreJson.Entry entry(StoreEntry entry) {

@@ -52,7 +52,9 @@ public final class StoreRoutes implements RouteProvider {
   }
 
   private static List<Route> prefixRoutes() {
-    Parameter[] page = {text("prefix"), integer("limit"), text("after"), text("from")};
+    Parameter[] page = {
+      text("prefix"), integer("limit"), text("after"), text("from"), flag("partial")
+    };
     return List.of(
         get("listRecords", "/v1/kv", READ, "lists records [in key order](#key-prefixes)")
             .scope(Scope.QUERY)

@@ -100,7 +100,11 @@ final class LiveMap<V> implements KringleMap.Cached<V> {
     return store
         .scan(storeOptions(options))
         .thenApply(
-            page -> new MapPage<>(page.entries().stream().map(this::entry).toList(), page.next()));
+            page ->
+                new MapPage<>(
+                    page.entries().stream().map(this::entry).toList(),
+                    page.next(),
+                    page.missing()));
   }
 
   @Override
@@ -108,12 +112,18 @@ final class LiveMap<V> implements KringleMap.Cached<V> {
     return store
         .scanKeys(storeOptions(options))
         .thenApply(
-            page -> new KeyPage(page.keys().stream().map(this::mapKey).toList(), page.next()));
+            page ->
+                new KeyPage(
+                    page.keys().stream().map(this::mapKey).toList(), page.next(), page.missing()));
   }
 
   private ScanOptions storeOptions(ScanOptions options) {
     return new ScanOptions(
-        storeKey(options.prefix()), storeKey(options.from()), options.after(), options.limit());
+        storeKey(options.prefix()),
+        storeKey(options.from()),
+        options.after(),
+        options.limit(),
+        options.partial());
   }
 
   @Override

@@ -3,6 +3,7 @@ package io.kringle.store.runtime;
 import io.kringle.DeletedPage;
 import io.kringle.KeyPage;
 import io.kringle.KeyResult;
+import io.kringle.KringleException;
 import io.kringle.KringleFuture;
 import io.kringle.KringleMap;
 import io.kringle.KringleStore;
@@ -120,22 +121,29 @@ record LiveStore(
   public KringleFuture<StorePage> scan(ScanOptions options) {
     return page(options, false)
         .thenApply(
-            page ->
-                new StorePage(page.entries().stream().map(LiveStore::entry).toList(), page.next()));
+            found ->
+                new StorePage(
+                    found.page().entries().stream().map(LiveStore::entry).toList(),
+                    found.page().next(),
+                    found.missing()));
   }
 
   @Override
   public KringleFuture<KeyPage> scanKeys(ScanOptions options) {
     return page(options, true)
         .thenApply(
-            page ->
+            found ->
                 new KeyPage(
-                    page.entries().stream().map(KeyValues.Entry::key).toList(), page.next()));
+                    found.page().entries().stream().map(KeyValues.Entry::key).toList(),
+                    found.page().next(),
+                    found.missing()));
   }
 
-  private KringleFuture<KeyValues.Page> page(ScanOptions options, boolean keysOnly) {
+  private KringleFuture<ScannedPage> page(ScanOptions options, boolean keysOnly) {
     Objects.requireNonNull(options, "the options are null");
-    return calls.ask("scan", (stack, done) -> values.apply(stack).scan(options, keysOnly, done));
+    return calls.ask(
+        "scan",
+        (stack, done) -> ScannedPage.read(stack, values.apply(stack), options, keysOnly, done));
   }
 
   @Override
@@ -152,7 +160,11 @@ record LiveStore(
 
   @Override
   public KringleFuture<DeletedPage> deletePage(ScanOptions options) {
-    return PrefixDeletion.start(this, options, false);
+    return options.partial()
+        ? calls.failed(
+            new KringleException(
+                KringleException.Kind.INVALID, "a deletion cannot skip unavailable ranges"))
+        : PrefixDeletion.start(this, options, false);
   }
 
   @Override

@@ -42,6 +42,7 @@ public final class ReplicationContext {
   public final ArcStorage storage;
   public final Journal journal;
   public final KeyIndex keyIndex = new KeyIndex(this);
+  public final SetAsideReplicas setAside;
   public final Replicas replicas;
 
   private final LedgerListeners ledgerListeners = new LedgerListeners();
@@ -120,6 +121,13 @@ public final class ReplicationContext {
     this.replicas = replicas;
     this.journal = new Journal(world, storage);
     this.removedReplicas = new RemovedReplicas(codec);
+    this.setAside =
+        new SetAsideReplicas(
+            world,
+            codec,
+            storage,
+            counters,
+            (batch, row) -> keyIndex.removeRecord(batch, row.id(), row.key()));
     this.liveness = new MemberLiveness(ring);
     this.memberDisks = new MemberDisks(codec, replicas::isGroupMember);
   }

@@ -1,9 +1,11 @@
 package io.kringle.replication.messages;
 
+import io.kringle.replication.Epochs;
 import io.kringle.ring.Arc;
 import io.kringle.ring.Failure;
 import io.kringle.ring.Id;
 import io.kringle.ring.Message;
+import io.kringle.ring.Ranges;
 import io.kringle.routing.SentOnce;
 import io.kringle.spi.RestorePlan;
 import java.util.ArrayList;
@@ -33,6 +35,11 @@ public sealed interface BackupMessage extends ClientMessage {
       implements Message {
     public Content {
       rows = List.copyOf(rows);
+    }
+
+    /** Returns a page of the same snapshot, with those of these rows that exist. */
+    public Content with(List<Row> others) {
+      return new Content(time, wallClock, version, recoveries, others).after(0);
     }
 
     /**
@@ -105,6 +112,19 @@ public sealed interface BackupMessage extends ClientMessage {
 
   /** This many leading rows are committed. */
   record RowsWritten(int count) implements BackupMessage, Reply {}
+
+  /**
+   * Asks the owner of a range's first id to create an empty arc; the reply is {@link StepTaken}.
+   *
+   * @param arc the number of the new arc, which also identifies a repeated request
+   */
+  record CreateEmpty(long arc, Arc range, Epochs epochs) implements BackupMessage {
+    public CreateEmpty {
+      Ranges.number("a version", epochs.version());
+      Ranges.within(
+          "the number of recoveries", epochs.recoveries(), 1, RecoveryFence.MAX_RECOVERIES);
+    }
+  }
 
   /** Rejects a request without effect. */
   record Declined(Failure.Kind kind, String reason) implements BackupMessage, Reply {}

@@ -1,6 +1,7 @@
 package io.kringle.replication.messages;
 
 import io.kringle.Names;
+import io.kringle.replication.ArcStorage;
 import io.kringle.replication.ReplicationConfig;
 import io.kringle.replication.messages.BackupMessage.Content;
 import io.kringle.replication.messages.BackupMessage.Row;
@@ -13,9 +14,10 @@ import io.kringle.ring.Ranges;
 import io.kringle.ring.Result;
 import io.kringle.spi.BackupService;
 import java.nio.ByteBuffer;
+import java.util.List;
 import java.util.Optional;
 
-/** Validates the rows of a backup file, which is untrusted input. */
+/** Creates the rows of a backup, and validates those of a file, which is untrusted input. */
 public final class BackupRows {
   /**
    * The key of the hidden item that holds the offset of a restored collection's clock from its
@@ -34,6 +36,29 @@ public final class BackupRows {
         StorageKeys.ofCollectionItem(collection, CLOCK_KEY),
         new Stored.CollectionItem(
             0, Bytes.of(ByteBuffer.allocate(Long.BYTES).putLong(offset).array())));
+  }
+
+  /**
+   * Returns the rows for a stored value. Every collection starts with a clock, so that pages can be
+   * restored singly.
+   */
+  public static List<Row> of(
+      Optional<ArcStorage.RecordKey> previous, ArcStorage.StoredRecord stored, Stored value) {
+    if (value instanceof StoredState state) {
+      return List.of(
+          new Row(stored.key(), state.detached(state.version(), state.time(), state.expires())));
+    }
+    Row row = new Row(stored.key(), value);
+    return value instanceof Stored.CollectionItem && lacksClock(previous, stored)
+        ? List.of(clock(stored.id(), 0), row)
+        : List.of(row);
+  }
+
+  private static boolean lacksClock(
+      Optional<ArcStorage.RecordKey> previous, ArcStorage.StoredRecord item) {
+    String clock = StorageKeys.ofCollectionItem(item.id(), CLOCK_KEY);
+    return !item.key().equals(clock)
+        && previous.filter(each -> each.key().startsWith(clock)).isEmpty();
   }
 
   /** Returns whether a storage key is that of a collection's clock. */

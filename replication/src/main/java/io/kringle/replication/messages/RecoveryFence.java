@@ -20,11 +20,15 @@ import java.util.random.RandomGenerator;
  * @param arc the arc's number at the recovery, when it covered {@code from} to {@code to}
  * @param generation the first generation of the lineage
  * @param former at most {@value #MAX_FORMER} former members
+ * @param emptied the generation with which the range was last declared empty; 0: never
  */
-public record RecoveryFence(long arc, Id from, Id to, long generation, List<Peer> former) {
+public record RecoveryFence(
+    long arc, Id from, Id to, long generation, List<Peer> former, long emptied) {
   private static final int CHANGE_BITS = 32;
   private static final int DRAWN_BITS = 20;
-  private static final long MAX_RECOVERIES = (1L << (Long.SIZE - 1 - CHANGE_BITS - DRAWN_BITS)) - 1;
+
+  /** The maximum number of recoveries in a generation. */
+  public static final long MAX_RECOVERIES = (1L << (Long.SIZE - 1 - CHANGE_BITS - DRAWN_BITS)) - 1;
 
   /** Further former members are not notified, only answered. */
   private static final int MAX_FORMER = 16;
@@ -35,16 +39,26 @@ public record RecoveryFence(long arc, Id from, Id to, long generation, List<Peer
 
   /** Creates the fence of a replica that continues alone from this configuration. */
   static RecoveryFence by(long arc, Configuration before, RandomGenerator random) {
-    long recoveries = 1L + recoveries(before.generation());
-    long lineage = recoveries << DRAWN_BITS | random.nextInt(1 << DRAWN_BITS);
+    long generation = firstGeneration(1L + recoveries(before.generation()), random);
     List<Peer> former = new ArrayList<>(before.members());
     before.fence().ifPresent(earlier -> former.addAll(earlier.former()));
     return new RecoveryFence(
         arc,
         before.from(),
         before.to(),
-        lineage << CHANGE_BITS,
-        former.stream().distinct().limit(MAX_FORMER).toList());
+        generation,
+        former.stream().distinct().limit(MAX_FORMER).toList(),
+        before.fence().map(RecoveryFence::emptied).orElse(0L));
+  }
+
+  /** Creates the fence of a range that is declared empty, whose former members are unknown. */
+  public static RecoveryFence ofEmpty(long arc, Arc range, int recoveries, RandomGenerator random) {
+    long generation = firstGeneration(recoveries, random);
+    return new RecoveryFence(arc, range.from(), range.to(), generation, List.of(), generation);
+  }
+
+  private static long firstGeneration(long recoveries, RandomGenerator random) {
+    return (recoveries << DRAWN_BITS | random.nextInt(1 << DRAWN_BITS)) << CHANGE_BITS;
   }
 
   /** Returns the number of recoveries before a generation. */
@@ -84,5 +98,10 @@ public record RecoveryFence(long arc, Id from, Id to, long generation, List<Peer
   /** Whether this fence supersedes a replica of that generation. */
   public boolean isAbove(long other) {
     return lineage(generation) > lineage(other);
+  }
+
+  /** Whether the range was declared empty without the data of a replica of that generation. */
+  public boolean hasEmptied(long other) {
+    return lineage(emptied) > lineage(other);
   }
 }

@@ -5,6 +5,7 @@ import io.kringle.WriteCondition;
 import io.kringle.replication.ArcHealth;
 import io.kringle.replication.ArcStatus;
 import io.kringle.replication.Edit;
+import io.kringle.replication.Epochs;
 import io.kringle.replication.ItemCollections;
 import io.kringle.replication.KeyScan;
 import io.kringle.replication.LedgerEpochs;
@@ -171,6 +172,9 @@ public final class ReplicationWireNumbers {
         .addCarried(346, LedgerMessage.AddAllReply.class)
         .add(347, LedgerEpochs.class)
         .add(348, LedgerEpochs.Start.class)
+        .add(321, Epochs.class)
+        .addCarried(322, SetAsideReplica.class)
+        .addCarried(180, BackupMessage.CreateEmpty.class)
         .add(349, UpdateAttempt.class);
     schema.allowFromClients(
         ClientMessage.Locate.class,

@@ -16,6 +16,8 @@ public record RestoreMark(RestorePlan plan, boolean isFinished) {
     /** Opens the arc again, because another one could not be closed. */
     CANCEL,
     /** Opens the arc after all rows are written. */
-    FINISH
+    FINISH,
+    /** Remembers the plan's epochs, with which another range is declared empty. */
+    RESERVE
   }
 }

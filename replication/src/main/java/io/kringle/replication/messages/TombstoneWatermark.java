@@ -1,6 +1,6 @@
 package io.kringle.replication.messages;
 
-import io.kringle.ring.Added;
+import io.kringle.replication.Epochs;
 import io.kringle.ring.Message;
 import java.util.Optional;
 
@@ -13,15 +13,20 @@ import java.util.Optional;
  * @param version the highest version that any of them had
  * @param restore the arc's restore from a backup, which skips versions too. It is kept here because
  *     splits, merges and snapshots all pass the watermark on
+ * @param reserved the epochs of the latest range that was declared empty, in case it is lost again
  */
-public record TombstoneWatermark(long index, long version, @Added Optional<RestoreMark> restore)
-    implements Message {
+public record TombstoneWatermark(
+    long index, long version, Optional<RestoreMark> restore, Epochs reserved) implements Message {
   /** The watermark before any collection. */
-  public static final TombstoneWatermark NONE = new TombstoneWatermark(0, 0, Optional.empty());
+  public static final TombstoneWatermark NONE =
+      new TombstoneWatermark(0, 0, Optional.empty(), Epochs.NONE);
 
   public TombstoneWatermark raisedBy(Entry.Tombstone tombstone) {
     return new TombstoneWatermark(
-        Math.max(index, tombstone.index()), Math.max(version, tombstone.version()), restore);
+        Math.max(index, tombstone.index()),
+        Math.max(version, tombstone.version()),
+        restore,
+        reserved);
   }
 
   /** Returns the version that the next write of a key follows; {@code stored} is 0 if absent. */
@@ -42,13 +47,18 @@ public record TombstoneWatermark(long index, long version, @Added Optional<Resto
     Optional<RestoreMark> closed = Optional.of(new RestoreMark(entry.plan(), false));
     Optional<RestoreMark> next =
         switch (entry.step()) {
-          case CHECK -> restore;
+          case CHECK, RESERVE -> restore;
           case CLOSE -> restore.or(() -> closed);
           case CANCEL -> restore.equals(closed) ? Optional.empty() : restore;
           case FINISH ->
               restore.equals(closed) ? Optional.of(new RestoreMark(entry.plan(), true)) : restore;
         };
-    return new TombstoneWatermark(index, version, next);
+    Epochs planned = new Epochs(entry.plan().versionBase(), entry.plan().recoveries());
+    return new TombstoneWatermark(
+        index,
+        version,
+        next,
+        entry.step() == RestoreMark.Step.RESERVE ? reserved.max(planned) : reserved);
   }
 
   /** Returns the watermark of two merged arcs, with the restore of the one that is further on. */
@@ -56,6 +66,7 @@ public record TombstoneWatermark(long index, long version, @Added Optional<Resto
     return new TombstoneWatermark(
         Math.max(index, other.index),
         Math.max(version, other.version),
-        restore.filter(RestoreMark::isFinished).or(() -> other.restore).or(() -> restore));
+        restore.filter(RestoreMark::isFinished).or(() -> other.restore).or(() -> restore),
+        reserved.max(other.reserved));
   }
 }

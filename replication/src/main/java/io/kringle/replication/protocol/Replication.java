@@ -52,6 +52,7 @@ import io.kringle.replication.messages.MemberMessage;
 import io.kringle.replication.messages.RecoveryMessage;
 import io.kringle.replication.messages.RemovedReplica;
 import io.kringle.replication.messages.ReplicationMessage;
+import io.kringle.replication.messages.SetAsideReplica;
 import io.kringle.replication.messages.TombstoneWatermark;
 import io.kringle.ring.Arc;
 import io.kringle.ring.Codec;
@@ -153,6 +154,8 @@ public final class Replication {
       Message meta = node.codec.decode(stored.meta().array());
       if (meta instanceof RemovedReplica removed) {
         node.removedReplicas.restore(stored.arc(), removed);
+      } else if (meta instanceof SetAsideReplica kept) {
+        node.setAside.restore(stored.arc(), kept);
       } else if (meta instanceof DiskReport.All heard) {
         node.memberDisks.restore(heard);
       } else {
@@ -212,10 +215,8 @@ public final class Replication {
       diskGossip.received(from, heard);
     } else if (message instanceof RecoveryMessage.Recovered recovered) {
       fencing.received(from, recovered);
-    } else if (message instanceof RecoveryMessage.Survey survey) {
-      recoveries.onSurvey(from, survey);
-    } else if (message instanceof RecoveryMessage.SurveyReply surveyed) {
-      recoveries.onSurveyReply(from, surveyed);
+    } else if (message instanceof RecoveryMessage ofSurvey) {
+      recoveries.received(from, ofSurvey);
     } else if (message instanceof MemberMessage.AwayReply noted) {
       plannedAbsence.onReply(from, noted);
     } else if (message instanceof MemberMessage.Newcomer) {
@@ -223,6 +224,7 @@ public final class Replication {
         node.endAbsences();
       }
     } else if (group == null) {
+      fencing.onUnknownArc(from, message);
       creation.received(from, message);
     } else if (fencing.isSameLineage(group, from, message)) {
       verification.received(group, from, message);

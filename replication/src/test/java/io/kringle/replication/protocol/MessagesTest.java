@@ -76,7 +76,7 @@ final class MessagesTest {
           Optional.class,
           Optional.empty(),
           RecoveryFence.class,
-          new RecoveryFence(0, Id.ZERO, Id.ZERO, 0, List.of()),
+          new RecoveryFence(0, Id.ZERO, Id.ZERO, 0, List.of(), 0),
           DiskIntegrity.class,
           DiskIntegrity.SOUND,
           Peer.class,

@@ -79,7 +79,8 @@ final class SenderVerificationTest {
                 group.replica.range().from(),
                 group.replica.range().to(),
                 1L << 52,
-                group.replica.configuration().voters());
+                group.replica.configuration().voters(),
+                0);
         return new RecoveryMessage.Recovered(
             group.replica.arc, fence.generation(), fence.generation(), fence, List.of());
       }

@@ -268,7 +268,9 @@ final class ArchitectureTest {
         .resideInAPackage("io.kringle." + layer + ".internal..");
   }
 
-  /** The time of day can jump, so only schedules and the application's clock may read it. */
+  /**
+   * The time of day can jump, so only schedules, backups and the application's clock may read it.
+   */
   @Test
   void onlyTasksAndSchedulesKnowTheTimeOfDay() {
     noClasses()
@@ -277,6 +279,8 @@ final class ArchitectureTest {
         .and()
         .haveNameNotMatching(
             "io.kringle.tasks.internal.partition.(PartitionState|Scheduler)([$].*)?")
+        .and()
+        .haveNameNotMatching("io.kringle.replication.internal.BackupClock")
         .and()
         .haveNameNotMatching("io.kringle.testing.SimulatedPlatform[$]VirtualClock")
         .should()

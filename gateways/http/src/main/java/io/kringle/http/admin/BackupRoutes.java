@@ -1,6 +1,7 @@
 package io.kringle.http.admin;
 
 import static io.kringle.auth.Role.ADMIN;
+import static io.kringle.http.model.Parameter.flag;
 import static io.kringle.http.model.Parameter.integer;
 import static io.kringle.http.model.Parameter.text;
 import static io.kringle.http.route.ProblemException.badRequest;
@@ -8,8 +9,10 @@ import static io.kringle.http.route.ProblemException.conflicting;
 import static io.kringle.http.route.ProblemException.validated;
 import static io.kringle.http.route.Responses.noContent;
 import static io.kringle.http.route.Responses.ok;
+import static io.kringle.http.route.RouteBuilder.delete;
 import static io.kringle.http.route.RouteBuilder.post;
 
+import io.kringle.KringleFuture;
 import io.kringle.http.model.BackupJson;
 import io.kringle.http.model.Parameter;
 import io.kringle.http.route.Body;
@@ -48,11 +51,19 @@ public final class BackupRoutes implements RouteProvider {
                 "/v1/backup",
                 ADMIN,
                 "returns the next page of a [backup](backup.md#over-http)")
+            .parameters(flag("partial"), text("setAside"))
             .longRunning()
             .statuses(200, 413, 415)
             .accepts(Body.TEXT)
             .returns(BackupJson.Page.class)
             .to(BackupRoutes::read),
+        delete(
+                "discardSetAside",
+                "/v1/set-aside/{number}",
+                ADMIN,
+                "deletes a replica that this node has [set aside](operations.md#lost-range)")
+            .statuses(204)
+            .to((request, number) -> noContent(service(request).discardSetAside(number))),
         post(
                 "beginRestore",
                 "/v1/restore/begin",
@@ -95,8 +106,17 @@ public final class BackupRoutes implements RouteProvider {
         body -> {
           Optional<String> cursor =
               Optional.of(new String(body, StandardCharsets.UTF_8)).filter(text -> !text.isEmpty());
-          return ok(request.after(service(request).read(cursor)).thenApply(BackupJson.Page::of));
+          return ok(request.after(page(request, cursor)).thenApply(BackupJson.Page::of));
         });
+  }
+
+  private static KringleFuture<BackupService.Page> page(Request request, Optional<String> cursor) {
+    BackupService service = service(request);
+    Optional<String> setAside = request.query().text("setAside");
+    if (setAside.isPresent()) {
+      return service.readSetAside(setAside.get(), cursor);
+    }
+    return request.query().flag("partial") ? service.readAvailable(cursor) : service.read(cursor);
   }
 
   private static CompletionStage<Response> write(Request request) {

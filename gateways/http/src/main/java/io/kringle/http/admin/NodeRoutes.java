@@ -5,6 +5,7 @@ import static io.kringle.auth.Role.MONITOR;
 import static io.kringle.auth.Role.READ;
 import static io.kringle.http.route.ProblemException.badRequest;
 import static io.kringle.http.route.ProblemException.conflicting;
+import static io.kringle.http.route.ProblemException.validated;
 import static io.kringle.http.route.Responses.json;
 import static io.kringle.http.route.Responses.ok;
 import static io.kringle.http.route.Responses.problem;
@@ -15,6 +16,7 @@ import static io.kringle.http.route.RouteBuilder.post;
 import io.kringle.ArcRecovery;
 import io.kringle.DurationText;
 import io.kringle.Health;
+import io.kringle.IdRange;
 import io.kringle.LeaveProgress;
 import io.kringle.RecoveryConsent;
 import io.kringle.http.model.RingJson;
@@ -77,6 +79,16 @@ public final class NodeRoutes implements RouteProvider {
             .accepts(RingJson.RecoveryRequest.class)
             .returns(RingJson.Recovery.class)
             .to(NodeRoutes::recover),
+        post(
+                "recoverGap",
+                "/v1/gaps/recover",
+                ADMIN,
+                "[declares](#recovery) a range without replicas empty")
+            .longRunning()
+            .statuses(200, 409, 413, 415)
+            .accepts(RingJson.GapRequest.class)
+            .returns(RingJson.RecoveredGap.class)
+            .to(NodeRoutes::recoverGap),
         get("getMetrics", "/metrics", MONITOR, "returns metrics for Prometheus")
             .returns(Body.TEXT, 200)
             .to(NodeRoutes::metrics),
@@ -128,6 +140,23 @@ public final class NodeRoutes implements RouteProvider {
               .node()
               .recover(arc, consent)
               .thenApply(result -> recovered(result, consent));
+        });
+  }
+
+  private static CompletionStage<Response> recoverGap(Request request) {
+    return request.read(
+        body -> {
+          RingJson.GapRequest gap = RequestJson.parse(body, RingJson.GapRequest.class);
+          RecoveryConsent consent =
+              gap.acceptDataLoss() ? RecoveryConsent.LOSE_RECORDS : RecoveryConsent.DRY_RUN;
+          return request
+              .node()
+              .recoverGap(validated(() -> new IdRange(gap.from(), gap.to())), consent)
+              .thenApply(
+                  result ->
+                      result.recovered() || !gap.acceptDataLoss()
+                          ? json(200, RingJson.RecoveredGap.of(result))
+                          : problem(409, String.join("; ", result.obstacles())));
         });
   }
 

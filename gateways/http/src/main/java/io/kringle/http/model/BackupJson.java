@@ -13,15 +13,22 @@ public final class BackupJson {
    * Base64.
    */
   public record Page(
-      String from, String to, boolean first, boolean last, String base64, Optional<String> next) {
+      String from,
+      String to,
+      boolean first,
+      boolean last,
+      boolean missing,
+      String base64,
+      Optional<String> next) {
     public static Page of(BackupService.Page page) {
       String content = Base64.getEncoder().encodeToString(page.content());
-      return new Page(page.from(), page.to(), page.first(), page.last(), content, page.next());
+      return new Page(
+          page.from(), page.to(), page.first(), page.last(), page.missing(), content, page.next());
     }
 
     public BackupService.Page toApi() {
       return new BackupService.Page(
-          from, to, first, last, Base64.getDecoder().decode(base64), next);
+          from, to, first, last, missing, Base64.getDecoder().decode(base64), next);
     }
   }
 

@@ -1,6 +1,9 @@
 package io.kringle.http.model;
 
+import com.fasterxml.jackson.annotation.JsonProperty;
 import io.kringle.ArcRecovery;
+import io.kringle.GapRecovery;
+import io.kringle.IdRange;
 import io.kringle.KeyLocation;
 import io.kringle.MemberList;
 import io.kringle.NodeInfo;
@@ -21,7 +24,12 @@ public final class RingJson {
 
   /** The response of {@code GET /v1/ring/nodes}; {@code absent} members did not respond. */
   public record Ring(
-      List<Node> nodes, List<Absent> absent, List<Replica> arcs, boolean partial, Verdict health) {
+      List<Node> nodes,
+      List<Absent> absent,
+      List<Replica> arcs,
+      List<Range> gaps,
+      boolean partial,
+      Verdict health) {
     public static Ring of(MemberList ring) {
       Set<String> responded = ring.reports().stream().map(NodeInfo::id).collect(Collectors.toSet());
       return new Ring(
@@ -31,6 +39,7 @@ public final class RingJson {
               .map(Absent::of)
               .toList(),
           replicas(ring.arcs()),
+          Range.of(ring.gaps()),
           ring.partial(),
           Verdict.of(ring.health()));
     }
@@ -117,7 +126,17 @@ public final class RingJson {
   }
 
   /** A range of ids, with its number if it is a replicated arc. */
-  public record Range(String from, String to, Optional<String> number) {}
+  public record Range(String from, String to, Optional<String> number) {
+    public static List<Range> of(List<IdRange> ranges) {
+      return ranges.stream()
+          .map(each -> new Range(each.from(), each.to(), Optional.empty()))
+          .toList();
+    }
+
+    public IdRange toApi() {
+      return new IdRange(from, to);
+    }
+  }
 
   /** The leaf set of a node. */
   public record Leaves(List<NodeInfo.Member> clockwise, List<NodeInfo.Member> counterClockwise) {}
@@ -218,6 +237,25 @@ public final class RingJson {
           members,
           recovery.obstacles(),
           recovery.recovered());
+    }
+  }
+
+  /** The request of {@code POST /v1/gaps/recover}. */
+  public record GapRequest(
+      @JsonProperty(required = true) String from,
+      @JsonProperty(required = true) String to,
+      boolean acceptDataLoss) {}
+
+  /** The response of {@code POST /v1/gaps/recover}. */
+  public record RecoveredGap(
+      String from, String to, List<Absent> absent, List<String> obstacles, boolean recovered) {
+    public static RecoveredGap of(GapRecovery gap) {
+      return new RecoveredGap(
+          gap.range().from(),
+          gap.range().to(),
+          gap.absent().stream().map(Absent::of).toList(),
+          gap.obstacles(),
+          gap.recovered());
     }
   }
 

@@ -26,10 +26,12 @@ public final class StoreJson {
       Optional<Long> ttlMillis) {}
 
   /** The response of {@code GET /v1/kv}; {@code next} is the cursor of the next page. */
-  public record Page(List<Entry> records, Optional<String> next) {}
+  public record Page(
+      List<Entry> records, Optional<String> next, Optional<List<RingJson.Range>> missing) {}
 
   /** The response of {@code GET /v1/kv:keys}; {@code next} is the cursor of the next page. */
-  public record Keys(List<String> keys, Optional<String> next) {}
+  public record Keys(
+      List<String> keys, Optional<String> next, Optional<List<RingJson.Range>> missing) {}
 
   /** The response of {@code GET /v1/kv:count}. */
   public record Count(long count) {}

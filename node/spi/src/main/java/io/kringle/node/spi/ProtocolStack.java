@@ -6,6 +6,7 @@ import io.kringle.RecoveryConsent;
 import io.kringle.replication.Backups;
 import io.kringle.replication.Records;
 import io.kringle.replication.Recovery;
+import io.kringle.ring.Arc;
 import io.kringle.ring.Endpoint;
 import io.kringle.ring.Id;
 import io.kringle.ring.Inbound;
@@ -115,6 +116,13 @@ public interface ProtocolStack extends Inbound {
 
   /** Recovers an arc that has permanently lost its majority: see {@link Recovery}. */
   void recover(long arc, RecoveryConsent consent, Consumer<Result<Recovery>> done);
+
+  /**
+   * Asks all members which ranges cannot be served.
+   *
+   * @param acceptsRecent whether an answer from the last seconds will do, as for a further page
+   */
+  void unavailableRanges(boolean acceptsRecent, Consumer<List<Arc>> done);
 
   /** Returns the layer of a feature, or throws if the feature is not installed. */
   <L extends Layer> L layer(Class<L> type);

@@ -1,10 +1,13 @@
 package io.kringle.replication.internal.consensus;
 
 import io.kringle.replication.ArcStorage;
+import io.kringle.replication.Epochs;
+import io.kringle.replication.internal.BackupClock;
 import io.kringle.replication.internal.Journal;
 import io.kringle.replication.internal.ReplicationContext;
 import io.kringle.replication.internal.machine.RecordMachine;
 import io.kringle.replication.messages.ArcMeta;
+import io.kringle.replication.messages.BackupMessage;
 import io.kringle.replication.messages.Configuration;
 import io.kringle.replication.messages.Entry;
 import io.kringle.replication.messages.RecoveryFence;
@@ -259,6 +262,22 @@ public final class Replica implements Journal.Writer {
     int recovered = RecoveryFence.recoveries(generation());
     Optional<RestoreMark> restore = watermark().restore();
     return restore.isPresent() ? recovered + restore.get().plan().recoveries() : recovered;
+  }
+
+  /** Returns the highest epochs that this arc has reached, or that another has reserved. */
+  public Epochs epochs() {
+    return new Epochs(Math.max(0, watermark().lastVersion(0)), recoveries())
+        .max(watermark().reserved());
+  }
+
+  /** Returns an empty page of a backup that is taken now. */
+  public BackupMessage.Content backupHeader() {
+    return new BackupMessage.Content(
+        clock.now(),
+        BackupClock.now(node.world),
+        epochs().version(),
+        epochs().recoveries(),
+        List.of());
   }
 
   /** Whether the replica is waiting for the rest of a snapshot. */

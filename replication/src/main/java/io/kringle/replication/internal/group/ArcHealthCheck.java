@@ -68,7 +68,8 @@ public final class ArcHealthCheck {
         replica.applied(),
         lags(group),
         of(group),
-        replica.configurations.applied().generation());
+        replica.configurations.applied().generation(),
+        replica.epochs());
   }
 
   private ArcHealth verdict() {

@@ -64,7 +64,7 @@ record ConfigurationReport(ClientMessage.ConfigurationReply reply) {
         .committed()
         .fence()
         .filter(fence -> fence.isAbove(replica.generation()))
-        .filter(fence -> arc() == replica.arc || fence.range().covers(replica.range()));
+        .filter(fence -> arc() == replica.arc || includes(fence, replica));
   }
 
   /**
@@ -89,5 +89,18 @@ record ConfigurationReport(ClientMessage.ConfigurationReply reply) {
         && generation() >= replica.generation()
         && RecoveryFence.lineage(term()) == RecoveryFence.lineage(replica.term())
         && !names(replica.node.self());
+  }
+
+  /**
+   * Whether a fence concerns a replica of another arc. One that lies only partly in a range that
+   * was declared empty has usually missed a split, unless it leads and has applied everything.
+   */
+  static boolean includes(RecoveryFence fence, Replica replica) {
+    boolean isServing =
+        replica.isLeader() && replica.log.termAt(replica.applied()) == replica.term();
+    return fence.range().covers(replica.range())
+        || (isServing
+            && fence.hasEmptied(replica.generation())
+            && fence.range().overlaps(replica.range()));
   }
 }

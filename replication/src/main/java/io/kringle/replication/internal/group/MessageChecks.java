@@ -2,6 +2,8 @@ package io.kringle.replication.internal.group;
 
 import io.kringle.replication.messages.MemberMessage;
 import io.kringle.replication.messages.PastMerge;
+import io.kringle.replication.messages.RecoveryFence;
+import io.kringle.replication.messages.RecoveryMessage;
 import io.kringle.replication.messages.ReplicationMessage;
 import io.kringle.ring.Arc;
 import io.kringle.ring.Id;
@@ -29,9 +31,18 @@ record MessageChecks(
   public Id from() {
     Arc range = group.replica.range();
     return allegedSuccessor()
+        .or(() -> allegedEmptying().map(RecoveryFence::range))
         .filter(whole -> !whole.contains(range.from()) && range.contains(whole.from()))
         .map(Arc::from)
         .orElse(range.from());
+  }
+
+  /** Returns the fence by which the sender claims that the range was declared empty. */
+  private Optional<RecoveryFence> allegedEmptying() {
+    return message instanceof RecoveryMessage.Recovered recovered
+            && recovered.fence().hasEmptied(group.replica.generation())
+        ? Optional.of(recovered.fence())
+        : Optional.empty();
   }
 
   /** Returns the arc that the sender claims to be the successor. */
@@ -65,10 +76,14 @@ record MessageChecks(
 
   /**
    * Members that have all missed the fate of their arc cannot name its current members or
-   * successor, and would only keep each other from finding out.
+   * successor, and would only keep each other from finding out. A range is declared empty only
+   * while all its members are away, so none of them can know.
    */
   @Override
   public boolean isEquallyStale(ConfigurationReport report) {
+    if (allegedEmptying().isPresent()) {
+      return allegedEmptying().get().hasEmptied(report.generation());
+    }
     return isUnconfirmed
         && (allegedSuccessor().isPresent() || message.generation() > report.generation())
         && group.replica.leader().isEmpty()

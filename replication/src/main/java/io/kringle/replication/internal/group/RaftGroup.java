@@ -35,6 +35,7 @@ import io.kringle.ring.Peer;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.stream.LongStream;
 
 /**
@@ -344,13 +345,39 @@ public final class RaftGroup implements RoleTransitions {
     }
   }
 
+  /**
+   * Removes the replica of a range that was declared empty, and keeps its data. The end of the log
+   * may have acknowledged writes, so it is applied as far as it leaves the arc as it is.
+   */
+  void setAside(long generation) {
+    follow(replica.term(), Optional.empty());
+    long last = replica.commit();
+    while (last < replica.log.last() && !replica.log.entry(last + 1).isChange()) {
+      last++;
+    }
+    if (!replica.isInstalling()) {
+      applier.commitTo(last);
+    }
+    if (!replica.isRetired()) {
+      destroy(
+          List.of(),
+          generation,
+          batch -> node.setAside.add(replica.range(), replica.backupHeader(), batch));
+    }
+  }
+
   private void destroy(List<PastSplit> passed, long generation) {
+    destroy(passed, generation, batch -> node.keyIndex.removeRecords(batch, replica.range()));
+  }
+
+  private void destroy(
+      List<PastSplit> passed, long generation, Consumer<ArcStorage.Batch> disposeOfRecords) {
     retire();
     node.world.report(replica.event("replica-removed").with("generation", generation));
     ArcStorage.Batch batch = node.storage.batch();
     node.removedReplicas.add(replica.arc, replica.term(), generation, batch);
     replica.log.erase(batch);
-    node.keyIndex.removeRecords(batch, replica.range());
+    disposeOfRecords.accept(batch);
     List<SkippedArc> missed = SkippedArc.of(replica, passed);
     missed.forEach(half -> half.store(node, batch));
     node.storage.commit(batch, result -> {});

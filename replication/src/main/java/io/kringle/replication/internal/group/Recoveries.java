@@ -97,7 +97,16 @@ public final class Recoveries {
     node.world.after(RETRY_INTERVAL, () -> send(survey, time + 1));
   }
 
-  public void onSurvey(Peer from, RecoveryMessage.Survey survey) {
+  /** Handles a survey, or a reply to one. */
+  public void received(Peer from, RecoveryMessage message) {
+    if (message instanceof RecoveryMessage.Survey survey) {
+      onSurvey(from, survey);
+    } else if (message instanceof RecoveryMessage.SurveyReply reply) {
+      onSurveyReply(from, reply);
+    }
+  }
+
+  private void onSurvey(Peer from, RecoveryMessage.Survey survey) {
     Arc range = new Arc(survey.from(), survey.to());
     List<RecoveryMessage.ReplicaInfo> holdings =
         groups.values().stream()
@@ -110,7 +119,7 @@ public final class Recoveries {
             survey.arc(), survey.generation(), survey.term(), survey.number(), holdings));
   }
 
-  public void onSurveyReply(Peer from, RecoveryMessage.SurveyReply surveyed) {
+  private void onSurveyReply(Peer from, RecoveryMessage.SurveyReply surveyed) {
     inFlight
         .filter(survey -> survey.number() == surveyed.number())
         .ifPresent(

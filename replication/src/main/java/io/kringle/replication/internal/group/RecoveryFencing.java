@@ -6,6 +6,8 @@ import io.kringle.replication.messages.MemberMessage;
 import io.kringle.replication.messages.RecoveryFence;
 import io.kringle.replication.messages.RecoveryMessage;
 import io.kringle.replication.messages.ReplicationMessage;
+import io.kringle.replication.messages.SnapshotMessage;
+import io.kringle.ring.Id;
 import io.kringle.ring.Peer;
 import java.time.Duration;
 import java.util.List;
@@ -56,6 +58,31 @@ public final class RecoveryFencing {
     return false;
   }
 
+  /** Answers a message about an unknown arc whose ids have been declared empty since. */
+  public void onUnknownArc(Peer from, ReplicationMessage message) {
+    Optional<Id> id = Optional.empty();
+    if (message instanceof MemberMessage.StaleCheck check) {
+      id = check.from();
+    } else if (message instanceof SnapshotMessage.InstallSnapshot offer) {
+      id = Optional.of(offer.configuration().from());
+    }
+    for (RaftGroup group : groups.values()) {
+      if (id.filter(group.replica.range()::contains).isPresent()
+          && hasEmptied(group, message.generation())) {
+        announce(group, from);
+      }
+    }
+  }
+
+  private static boolean hasEmptied(RaftGroup group, long generation) {
+    return group
+        .replica
+        .configuration()
+        .fence()
+        .filter(fence -> fence.hasEmptied(generation))
+        .isPresent();
+  }
+
   private void announce(RaftGroup group, Peer other) {
     group
         .replica
@@ -80,6 +107,10 @@ public final class RecoveryFencing {
     for (RaftGroup group : groups.values()) {
       Optional<RecoveryFence> fence =
           group.replica.configuration().fence().filter(each -> group.replica.isLeader());
+      if (fence.isPresent() && hasEmptied(group, 0)) {
+        // An old replica would keep a learner from accepting its snapshot.
+        group.replica.configuration().learners().forEach(each -> announce(group, each));
+      }
       Long last = announcedAt.get(group.replica.arc);
       if (fence.isPresent() && (last == null || now - last >= ANNOUNCE_INTERVAL)) {
         announcedAt.put(group.replica.arc, now);
@@ -94,14 +125,15 @@ public final class RecoveryFencing {
     }
   }
 
-  /** Sends the fence immediately to a former member that has joined the ring. */
+  /** Sends the fence immediately to a node that has joined the ring, and may be a former member. */
   public void arrived(Peer peer) {
     for (RaftGroup group : groups.values()) {
       group
           .replica
           .configuration()
           .fence()
-          .filter(fence -> group.replica.isLeader() && Configuration.contains(fence.former(), peer))
+          .filter(fence -> group.replica.isLeader())
+          .filter(fence -> hasEmptied(group, 0) || Configuration.contains(fence.former(), peer))
           .ifPresent(fence -> announce(group, peer));
     }
   }
@@ -116,7 +148,7 @@ public final class RecoveryFencing {
     for (RaftGroup group : List.copyOf(groups.values())) {
       boolean isSame = group.replica.arc == recovered.arc();
       boolean isPart =
-          group.replica.arc != fence.arc() && fence.range().covers(group.replica.range());
+          group.replica.arc != fence.arc() && ConfigurationReport.includes(fence, group.replica);
       if ((isSame || isPart)
           && group.replica.isAlive()
           && fence.isAbove(group.replica.generation())) {

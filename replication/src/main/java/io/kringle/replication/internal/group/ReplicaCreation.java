@@ -172,6 +172,7 @@ public final class ReplicaCreation {
             .toList();
     inTheWay.forEach(staleReplicas::checkSoon);
     return inTheWay.isEmpty()
+        && !node.setAside.occupies(offer.configuration().arc())
         && !decommission.hasLeft()
         && offer.configuration().isValid()
         && offer.configuration().includes(node.self());

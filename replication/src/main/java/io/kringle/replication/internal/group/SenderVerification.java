@@ -227,7 +227,14 @@ public final class SenderVerification {
     Optional<PastMerge> successor = about.successor(report);
     List<PastSplit> splits =
         report.arc() == group.replica.arc ? report.reply().splits() : List.of();
-    if (fence.isPresent()) {
+    if (fence.isPresent() && fence.get().hasEmptied(group.replica.generation())) {
+      LOG.warn(
+          "Setting aside the local replica of {}: its key range was declared empty in this node's"
+              + " absence, as reported by {}. 'kringle status' says how to get its data",
+          group,
+          report.by());
+      group.setAside(fence.get().generation());
+    } else if (fence.isPresent()) {
       LOG.warn(
           "Discarding the local replica of {}: its key range was recovered from another replica"
               + " after losing its majority, as reported by {}",

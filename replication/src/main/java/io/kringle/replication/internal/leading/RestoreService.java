@@ -95,7 +95,9 @@ public final class RestoreService {
 
   private Optional<String> obstacle(RestorePlan plan, Step step) {
     Optional<RestoreMark> mark = replica.watermark().restore();
-    if (step == Step.CANCEL || mark.filter(each -> each.plan().equals(plan)).isPresent()) {
+    if (step == Step.CANCEL
+        || step == Step.RESERVE
+        || mark.filter(each -> each.plan().equals(plan)).isPresent()) {
       return Optional.empty();
     }
     if (mark.isPresent()) {

@@ -13,7 +13,6 @@ import io.kringle.replication.messages.ClientMessage;
 import io.kringle.replication.messages.RecordChecksum;
 import io.kringle.replication.messages.StorageKeys;
 import io.kringle.replication.messages.Stored;
-import io.kringle.replication.messages.StoredState;
 import io.kringle.ring.Arc;
 import io.kringle.ring.Failure;
 import io.kringle.ring.Id;
@@ -48,17 +47,12 @@ final class BackupSnapshots {
     final long number = node.world.random().nextLong();
     final ArcStorage.View view = node.storage.view();
     final Arc range;
-    final long time;
-    final long wallClock = node.world.wallClock();
-    final long version;
-    final int recoveries;
+    final BackupMessage.Content header;
     Timer timeout = Timer.NONE;
 
     Snapshot(Replica replica, Arc range) {
       this.range = range;
-      this.time = replica.clock.now();
-      this.version = replica.watermark().lastVersion(0);
-      this.recoveries = replica.recoveries();
+      this.header = replica.backupHeader();
     }
   }
 
@@ -118,15 +112,7 @@ final class BackupSnapshots {
             () -> groups.at(each.id()).ifPresent(group -> group.replica.damaged(each.id())));
         return new BackupMessage.SnapshotLost();
       }
-      if (value.get() instanceof Stored.CollectionItem && lacksClock(last, each)) {
-        rows.add(BackupRows.clock(each.id(), 0));
-      }
-      rows.add(
-          new Row(
-              each.key(),
-              value.get() instanceof StoredState state
-                  ? state.detached(state.version(), state.time(), state.expires())
-                  : value.get()));
+      rows.addAll(BackupRows.of(last, each, value.get()));
       last = Optional.of(new ArcStorage.RecordKey(each.id(), each.key()));
     }
     Optional<Bookmark> next =
@@ -135,20 +121,7 @@ final class BackupSnapshots {
     snapshot.timeout.cancel();
     snapshot.timeout =
         node.world.after(next.isPresent() ? IDLE_TIMEOUT : LINGER, () -> close(backup));
-    return new BackupMessage.PageReply(
-        snapshot.range,
-        new BackupMessage.Content(
-                snapshot.time, snapshot.wallClock, snapshot.version, snapshot.recoveries, rows)
-            .after(0),
-        next);
-  }
-
-  /** Every collection of a backup starts with a clock, so that pages can be restored singly. */
-  private static boolean lacksClock(
-      Optional<ArcStorage.RecordKey> previous, ArcStorage.StoredRecord item) {
-    String clock = StorageKeys.ofCollectionItem(item.id(), BackupRows.CLOCK_KEY);
-    return !item.key().equals(clock)
-        && previous.filter(each -> each.key().startsWith(clock)).isEmpty();
+    return new BackupMessage.PageReply(snapshot.range, snapshot.header.with(rows), next);
   }
 
   private void close(long backup) {

@@ -42,6 +42,10 @@ final class KeyCollector {
   }
 
   void collect() {
+    if (rounds.lowestUnread().isEmpty()) {
+      client.later(done, Result.ok(new KeyScan.Page(List.of(), Optional.empty())));
+      return;
+    }
     rounds.run(
         this::mayPrecedeEnd, this::roundEnded, failure -> done.accept(Result.failed(failure)));
   }

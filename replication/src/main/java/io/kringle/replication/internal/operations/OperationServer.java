@@ -5,6 +5,7 @@ import io.kringle.replication.Ledgers;
 import io.kringle.replication.Versioned;
 import io.kringle.replication.internal.ReplicationContext;
 import io.kringle.replication.internal.group.ArcHealthCheck;
+import io.kringle.replication.internal.group.EmptyArcs;
 import io.kringle.replication.internal.group.RaftGroup;
 import io.kringle.replication.internal.group.RaftGroups;
 import io.kringle.replication.internal.leading.LedgerReader;
@@ -74,6 +75,7 @@ public final class OperationServer {
         BackupMessage.WriteRows::at,
         (here, request, reply) -> here.restore().write(request, reply));
     on(BackupMessage.ReadPage.class, this::readPage);
+    on(BackupMessage.CreateEmpty.class, new EmptyArcs(node, groups)::create);
     UpdateTurns turns = new UpdateTurns(node.world, this);
     on(RecordMessage.WriteRequest.class, turns::write);
     on(RecordMessage.ReadAll.class, this::readAll);

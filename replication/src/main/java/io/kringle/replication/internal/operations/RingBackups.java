@@ -1,7 +1,9 @@
 package io.kringle.replication.internal.operations;
 
 import io.kringle.Names;
+import io.kringle.replication.ArcStatus;
 import io.kringle.replication.Backups;
+import io.kringle.replication.internal.BackupClock;
 import io.kringle.replication.internal.ReplicationContext;
 import io.kringle.replication.messages.BackupMessage;
 import io.kringle.replication.messages.BackupMessage.Content;
@@ -13,6 +15,7 @@ import io.kringle.replication.messages.BackupRows;
 import io.kringle.replication.messages.ClientMessage;
 import io.kringle.replication.messages.RestoreMark.Step;
 import io.kringle.replication.messages.StoredState;
+import io.kringle.ring.Arc;
 import io.kringle.ring.Bytes;
 import io.kringle.ring.Failure;
 import io.kringle.ring.Id;
@@ -23,6 +26,7 @@ import io.kringle.spi.RestorePlan;
 import java.time.Duration;
 import java.util.Base64;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
 
@@ -39,7 +43,8 @@ public final class RingBackups implements Backups {
   }
 
   @Override
-  public void read(Optional<String> cursor, Consumer<Result<BackupService.Page>> done) {
+  public void read(
+      Optional<String> cursor, List<Arc> skipped, Consumer<Result<BackupService.Page>> done) {
     Optional<ReadPage> request =
         cursor.isPresent()
             ? parse(cursor.get())
@@ -47,7 +52,13 @@ public final class RingBackups implements Backups {
                 new ReadPage(
                     node.world.random().nextLong(), Id.ZERO, Optional.empty(), Optional.empty()));
     request.ifPresentOrElse(
-        valid -> fetch(valid, done),
+        valid ->
+            skipped.stream()
+                .filter(range -> range.contains(valid.at()))
+                .findFirst()
+                .ifPresentOrElse(
+                    range -> client.later(done, Result.ok(missing(valid, range))),
+                    () -> fetch(valid, done)),
         () ->
             client.later(
                 done, Result.failed(Failure.Kind.INVALID, "the backup cursor is malformed")));
@@ -84,22 +95,68 @@ public final class RingBackups implements Backups {
   }
 
   private BackupService.Page page(ReadPage request, PageReply reply) {
-    Id end = request.end().orElse(reply.range().from());
-    Id to = reply.range().to();
     boolean isLast = reply.next().isEmpty();
-    ReadPage next =
-        isLast
-            ? new ReadPage(request.backup(), to, Optional.of(end), Optional.empty())
-            : new ReadPage(request.backup(), request.at(), request.end(), reply.next());
     return new BackupService.Page(
         reply.range().from().toString(),
-        to.toString(),
+        reply.range().to().toString(),
         request.after().isEmpty(),
         isLast,
+        false,
         node.codec.encode(reply.content()),
-        isLast && to.equals(end)
-            ? Optional.empty()
-            : Optional.of(Base64.getUrlEncoder().encodeToString(node.codec.encode(next))));
+        isLast
+            ? cursorAfter(request, reply.range())
+            : Optional.of(
+                cursor(new ReadPage(request.backup(), request.at(), request.end(), reply.next()))));
+  }
+
+  private BackupService.Page missing(ReadPage request, Arc skipped) {
+    Arc section =
+        request
+            .end()
+            .map(end -> BackupSnapshots.remainder(skipped, request.at(), end))
+            .orElse(skipped);
+    return new BackupService.Page(
+        section.from().toString(),
+        section.to().toString(),
+        true,
+        true,
+        true,
+        new byte[0],
+        cursorAfter(request, section));
+  }
+
+  private Optional<String> cursorAfter(ReadPage request, Arc section) {
+    Id end = request.end().orElse(section.from());
+    return section.to().equals(end)
+        ? Optional.empty()
+        : Optional.of(
+            cursor(
+                new ReadPage(request.backup(), section.to(), Optional.of(end), Optional.empty())));
+  }
+
+  private String cursor(ReadPage next) {
+    return Base64.getUrlEncoder().encodeToString(node.codec.encode(next));
+  }
+
+  @Override
+  public void declareEmpty(Arc range, List<ArcStatus> others, Consumer<Result<Arc>> done) {
+    new EmptyDeclaration(client, range, done).begin(others);
+  }
+
+  @Override
+  public Map<Long, Arc> setAside() {
+    return node.setAside.ranges();
+  }
+
+  @Override
+  public void readSetAside(
+      long number, Optional<String> cursor, Consumer<Result<BackupService.Page>> done) {
+    client.later(done, node.setAside.read(number, cursor));
+  }
+
+  @Override
+  public void discardSetAside(long number, Consumer<Result<Void>> done) {
+    node.setAside.discard(number, result -> client.later(done, result));
   }
 
   @Override
@@ -173,10 +230,7 @@ public final class RingBackups implements Backups {
             stored -> {
               // The clocks of a ring in use have kept running since the backup.
               Content content =
-                  stored.after(
-                      prefix.isEmpty()
-                          ? 0
-                          : Math.max(0, node.world.wallClock() - stored.wallClock()));
+                  stored.after(prefix.isEmpty() ? 0 : BackupClock.ageOf(stored, node.world));
               List<Row> rows =
                   content.rows().stream()
                       .filter(row -> prefix.isEmpty() || isMerged(row, prefix.get()))

@@ -11,7 +11,9 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
@@ -65,7 +67,17 @@ final class ScanRounds {
     this.countOnly = countOnly;
     this.deadline = deadline;
     this.each = each;
-    unread.add(new Part(Arc.CIRCLE, scan.from()));
+
+    TreeSet<Id> borders = new TreeSet<>(List.of(Id.ZERO));
+    scan.skipped().forEach(range -> borders.addAll(List.of(range.from(), range.to())));
+    for (Id from : borders) {
+      if (scan.skipped().stream().noneMatch(range -> range.contains(from))) {
+        unread.add(
+            new Part(
+                new Arc(from, Objects.requireNonNullElse(borders.higher(from), Id.ZERO)),
+                scan.from()));
+      }
+    }
   }
 
   /** Returns the key below which all records have been reported; empty if all have been. */
