@@ -38,7 +38,7 @@ final class CopyReporter {
   private static final Duration SHORT_INTERVAL = Duration.ofMillis(500);
 
   /** A catalog that is silent for longer than an election takes cannot have copies made. */
-  private static final long PATIENCE = Duration.ofSeconds(5).toNanos();
+  private static final long CATALOG_TIMEOUT_NANOS = Duration.ofSeconds(5).toNanos();
 
   private final LayerContext node;
   private final CatalogClient catalog;
@@ -258,7 +258,7 @@ final class CopyReporter {
   }
 
   private boolean isCatalogResponding() {
-    return node.world().now() - answeredAt < PATIENCE;
+    return node.world().now() - answeredAt < CATALOG_TIMEOUT_NANOS;
   }
 
   /** Deletes the copies of a node that has left, except those that may exist nowhere else. */

@@ -3,8 +3,8 @@ package io.kringle.cli.node;
 import io.kringle.RingHealth;
 import io.kringle.cli.client.ClientOptions;
 import io.kringle.cli.client.NodeClient;
-import io.kringle.cli.node.Patience.Setback;
 import io.kringle.cli.node.RebalancePlan.Step;
+import io.kringle.cli.node.Retries.TransientFailure;
 import io.kringle.cli.security.MoveCertificates;
 import io.kringle.cli.support.CommandFailure;
 import io.kringle.cli.support.Exit;
@@ -61,12 +61,12 @@ final class RebalanceCommand implements Callable<Integer> {
   @Override
   public Integer call() throws InterruptedException {
     NodeClient client = node.client();
-    Patience patience = new Patience(timeout, this::progress);
+    Retries retries = new Retries(timeout, this::progress);
     RebalancePlan plan;
     try {
-      plan = apply ? apply(client, patience) : plan(client, patience, List.of());
-    } catch (Setback setback) {
-      throw new CommandFailure(Exit.UNAVAILABLE, String.valueOf(setback.getMessage()));
+      plan = apply ? apply(client, retries) : plan(client, retries, List.of());
+    } catch (TransientFailure failure) {
+      throw new CommandFailure(Exit.UNAVAILABLE, String.valueOf(failure.getMessage()));
     }
     node.print(plan, plan.format());
     if (apply && !plan.problems().isEmpty()) {
@@ -76,12 +76,12 @@ final class RebalanceCommand implements Callable<Integer> {
   }
 
   /** Makes moves until none is left or a lasting problem prevents it; returns the last plan. */
-  private RebalancePlan apply(NodeClient client, Patience patience) throws InterruptedException {
+  private RebalancePlan apply(NodeClient client, Retries retries) throws InterruptedException {
     List<Step> rest = List.of();
     boolean isPrinted = false;
     while (true) {
       try {
-        RebalancePlan plan = plan(client, patience, rest);
+        RebalancePlan plan = plan(client, retries, rest);
         if (plan.moves().isEmpty() || !plan.problems().isEmpty()) {
           return plan;
         }
@@ -90,31 +90,31 @@ final class RebalanceCommand implements Callable<Integer> {
           isPrinted = true;
         }
         rest = plan.moves();
-        move(client, patience, rest.get(0), Plural.of(rest.size(), "move") + " left: ");
+        move(client, retries, rest.get(0), Plural.of(rest.size(), "move") + " left: ");
         rest = rest.subList(1, rest.size());
-        patience.renew();
-      } catch (Setback setback) {
-        patience.await(setback);
+        retries.renew();
+      } catch (TransientFailure failure) {
+        retries.await(failure);
       }
     }
   }
 
   /** Waits for a move that another command has started, since the ring lacks that node. */
-  private RebalancePlan plan(NodeClient client, Patience patience, List<Step> rest)
+  private RebalancePlan plan(NodeClient client, Retries retries, List<Step> rest)
       throws InterruptedException {
-    while (isMoving(client, patience)) {
+    while (isMoving(client, retries)) {
       Pause.of(POLL_INTERVAL);
     }
-    RingJson.Ring ring = patience.read(client.get("/v1/ring/nodes"), RingJson.Ring.class);
+    RingJson.Ring ring = retries.read(client.get("/v1/ring/nodes"), RingJson.Ring.class);
     if (ring.nodes().isEmpty()) {
-      throw new Setback("no member of the ring has responded");
-    } else if (isMoving(client, patience)) {
-      return plan(client, patience, rest);
+      throw new TransientFailure("no member of the ring has responded");
+    } else if (isMoving(client, retries)) {
+      return plan(client, retries, rest);
     } else if (apply) {
       requireHealthy(ring);
       certificates.recordCurrent(ring.nodes().stream().map(RingJson.Node::id).toList());
     }
-    return RebalancePlan.of(ring, rest, id -> patience.read(client.get(MOVE, id), Status.class));
+    return RebalancePlan.of(ring, rest, id -> retries.read(client.get(MOVE, id), Status.class));
   }
 
   /** A node that is cut off between its two ids has left the ring, so health does not miss it. */
@@ -125,25 +125,25 @@ final class RebalanceCommand implements Callable<Integer> {
       obstacles.add("only %d of %d nodes are in the ring".formatted(ring.nodes().size(), members));
     }
     if (!obstacles.isEmpty()) {
-      throw new Setback(obstacles.get(0));
+      throw new TransientFailure(obstacles.get(0));
     }
     members = ring.nodes().size();
   }
 
-  private boolean isMoving(NodeClient client, Patience patience) {
+  private boolean isMoving(NodeClient client, Retries retries) {
     boolean isHeld =
-        patience.exchange(client.get("/v1/leases/{lease}", MoveService.LEASE)).status() == 200;
+        retries.exchange(client.get("/v1/leases/{lease}", MoveService.LEASE)).status() == 200;
     if (isHeld) {
       progress("waiting for a move that is in progress");
     }
     return isHeld;
   }
 
-  private void move(NodeClient client, Patience patience, Step step, String left)
+  private void move(NodeClient client, Retries retries, Step step, String left)
       throws InterruptedException {
     String label = "%s%s to %s: ".formatted(left, step.name(), RebalancePlan.brief(step.to()));
     Optional<String> certificate =
-        patience
+        retries
             .read(client.get(MOVE, step.from()), Status.class)
             .certificate()
             .map(current -> certificates.issue(current, Id.ofHex(step.to())));
@@ -151,7 +151,7 @@ final class RebalanceCommand implements Callable<Integer> {
         new RingJson.MoveRequest(
             Optional.of(step.to()), certificate, Optional.of(timeout.toMillis() + "ms"));
     try {
-      Status status = patience.read(client.post(MOVE, step.from()).json(request), Status.class);
+      Status status = retries.read(client.post(MOVE, step.from()).json(request), Status.class);
       while (status.state() == State.LEAVING || status.state() == State.JOINING) {
         String stage = status.state() == State.LEAVING ? "leaving" : "joining";
         progress(label + stage + ", stores " + Plural.of(status.arcs(), "arc"));
@@ -161,7 +161,7 @@ final class RebalanceCommand implements Callable<Integer> {
         String reason = "the move of %s has failed: %s".formatted(step.name(), status.detail());
         throw status.detail().equals(MoveService.CANCELLED)
             ? CommandFailure.failed(reason)
-            : new Setback(reason);
+            : new TransientFailure(reason);
       }
     } finally {
       status(client, step.from())

@@ -28,7 +28,7 @@ public final class Decommission {
   private static final Duration POLL_INTERVAL = Duration.ofMillis(250);
 
   /** How long a stopping node waits for voters that have fallen silent, if it needs them. */
-  private static final long PATIENCE_NANOS = Duration.ofSeconds(5).toNanos();
+  private static final long SILENT_VOTER_TIMEOUT_NANOS = Duration.ofSeconds(5).toNanos();
 
   private final ReplicationContext node;
   private final Map<Long, RaftGroup> groups;
@@ -157,7 +157,7 @@ public final class Decommission {
   }
 
   private boolean awaitsSilentVoter() {
-    return node.world.now() - possibleAt < PATIENCE_NANOS
+    return node.world.now() - possibleAt < SILENT_VOTER_TIMEOUT_NANOS
         && groups.values().stream()
             .flatMap(group -> group.replica.configuration().voters().stream())
             .anyMatch(voter -> !node.isPresent(voter) && !node.isDeparting(voter));

@@ -23,7 +23,7 @@ public final class InitialReplicas {
    * How long the node waits while it receives nothing. A leader with other settings may never offer
    * a replica, and an arc without a majority cannot.
    */
-  private static final long PATIENCE_NANOS = Duration.ofMinutes(1).toNanos();
+  private static final long IDLE_TIMEOUT_NANOS = Duration.ofMinutes(1).toNanos();
 
   /** Most nodes have their replicas by then, and so do not stand in for an absent member. */
   private static final long ANNOUNCE_AFTER_NANOS = Duration.ofSeconds(2).toNanos();
@@ -75,7 +75,7 @@ public final class InitialReplicas {
     }
     complete =
         (groups.stream().allMatch(this::isConfirmed) && !lacksReplicas())
-            || node.world.now() - receivedAt > PATIENCE_NANOS;
+            || node.world.now() - receivedAt > IDLE_TIMEOUT_NANOS;
     return complete;
   }
 

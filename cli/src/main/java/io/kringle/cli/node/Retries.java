@@ -10,7 +10,7 @@ import java.time.Duration;
 import java.util.function.Consumer;
 
 /** Lets {@code rebalance} wait out faults, until a timeout has passed without progress. */
-final class Patience {
+final class Retries {
   private static final Duration RETRY_INTERVAL = Duration.ofSeconds(1);
 
   private final Duration timeout;
@@ -19,15 +19,15 @@ final class Patience {
   private boolean hasReachedNode;
 
   /** A failure that may pass by itself. */
-  static final class Setback extends RuntimeException {
+  static final class TransientFailure extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
-    Setback(String reason) {
+    TransientFailure(String reason) {
       super(reason, null, false, false);
     }
   }
 
-  Patience(Duration timeout, Consumer<String> progress) {
+  Retries(Duration timeout, Consumer<String> progress) {
     this.timeout = timeout;
     this.progress = progress;
   }
@@ -38,13 +38,13 @@ final class Patience {
   }
 
   /** Pauses before the next attempt, or ends the command if the timeout has passed. */
-  void await(Setback setback) throws InterruptedException {
+  void await(TransientFailure failure) throws InterruptedException {
     if (System.nanoTime() - since >= timeout.toNanos()) {
       throw CommandFailure.failed(
           "cannot rebalance the ring within %s: %s; run this command again when 'kringle status' shows no problem"
-              .formatted(DurationText.of(timeout), setback.getMessage()));
+              .formatted(DurationText.of(timeout), failure.getMessage()));
     }
-    progress.accept("waiting: " + setback.getMessage());
+    progress.accept("waiting: " + failure.getMessage());
     Pause.of(RETRY_INTERVAL);
   }
 
@@ -52,7 +52,7 @@ final class Patience {
    * Sends a request. An address at which no node has ever responded is probably wrong, and ends the
    * command.
    *
-   * @throws Setback if the node or its ring does not respond
+   * @throws TransientFailure if the node or its ring does not respond
    */
   NodeResponse exchange(NodeRequest request) {
     try {
@@ -63,7 +63,7 @@ final class Patience {
       if (!hasReachedNode || unreachable.exit() == Exit.USAGE) {
         throw unreachable;
       }
-      throw new Setback(String.valueOf(unreachable.getMessage()));
+      throw new TransientFailure(String.valueOf(unreachable.getMessage()));
     }
   }
 
@@ -71,7 +71,7 @@ final class Patience {
   <T> T read(NodeRequest request, Class<T> type) {
     NodeResponse response = exchange(request);
     if (response.status() >= 500 || response.status() == 404 || response.status() == 429) {
-      throw new Setback(response.problem());
+      throw new TransientFailure(response.problem());
     }
     return response.requireSuccess().as(type);
   }
