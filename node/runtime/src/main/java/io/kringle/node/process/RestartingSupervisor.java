@@ -112,7 +112,8 @@ final class RestartingSupervisor implements Supervisor {
             "The node did not respond within kringle.stop-timeout, so its data may not have been"
                 + " handed over. Stop no other node until 'kringle status' is ok.");
     return prepared
-        .completeOnTimeout(late, config.stopTimeout().toNanos(), TimeUnit.NANOSECONDS)
+        .completeOnTimeout(
+            late, config.stopTimeout().plusSeconds(1).toNanos(), TimeUnit.NANOSECONDS)
         .join();
   }
 

@@ -102,8 +102,9 @@ final class GracefulStop {
       world.report(Event.of("stop-at-risk").with("timed-out", isLate()).with("risk", risk));
     }
     boolean hasLeft = leaves() && risks.isEmpty() && !replication.hasReplicas();
+    boolean hasData = !pending.isEmpty() || !replication.isEmpty();
     Result<OnStop> result =
-        isLate() && !risks.isEmpty()
+        isLate() && !risks.isEmpty() && hasData
             ? Result.failed(
                 Failure.Kind.TIMEOUT,
                 "The node ran out of time while it stopped: "

@@ -142,7 +142,8 @@ public final class Decommission {
       for (RaftGroup group : List.copyOf(groups.values())) {
         group.leadership().ifPresent(Leadership::reconcile);
       }
-      node.world.after(POLL_INTERVAL, this::poll);
+      long pause = Math.min(POLL_INTERVAL.toNanos(), deadline - node.world.now());
+      node.world.after(Duration.ofNanos(pause), this::poll);
     }
   }
 
