@@ -17,6 +17,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -48,6 +49,9 @@ final class BlobsActivity implements Activity {
 
   /** The content in the latest backup, by id. */
   private final Map<String, String> saved = new HashMap<>();
+
+  /** The ids of the files that the new ring has inherited, and must adopt without a put. */
+  private final Set<String> inherited = new HashSet<>();
 
   /** The ids that the restored catalog lists and that have no content yet, once they are known. */
   private Optional<Set<String>> unrestored = Optional.empty();
@@ -163,7 +167,10 @@ final class BlobsActivity implements Activity {
   @Override
   public void ringDestroyed(long backupNanos) {
     blobs.keepUntil(backupNanos);
-    disks.clear();
+    inherited.clear();
+    ids.values().stream()
+        .filter(id -> copies(disk -> disk.has(id)) > 0)
+        .forEach(id -> inherited.add(id.hex()));
     unrestored = Optional.empty();
     isRestoring = true;
   }
@@ -190,7 +197,8 @@ final class BlobsActivity implements Activity {
   }
 
   private void listed(BlobPage page) {
-    List<String> listed = page.blobs().stream().map(BlobInfo::id).toList();
+    List<String> listed =
+        page.blobs().stream().map(BlobInfo::id).filter(id -> !inherited.contains(id)).toList();
     unrestored = unrestored.or(() -> Optional.of(new LinkedHashSet<>(listed)));
   }
 

@@ -31,14 +31,23 @@ record BackupProcedures(
   void restore() {
     Backup backup = backUp();
     operator.awaitCalm();
-    terminal.note("destroy the ring");
+    boolean keepsFiles = fleet.hasDisks() && context.random().chance(0.5);
+    terminal.note("destroy the ring" + (keepsFiles ? ", but keep the files of its members" : ""));
+    int members =
+        keepsFiles
+            ? fleet.members().size()
+            : context.random().between(Operator.REPLICAS, MAX_MEMBERS);
     int clients = fleet.all().size() - fleet.members().size();
     for (Machine machine : fleet.all()) {
       fleet.kill(machine, false);
+      if (keepsFiles && !machine.isClient) {
+        fleet.saveFiles(machine);
+      }
       fleet.retire(machine);
     }
     traffic.ringDestroyed(backup.beganNanos);
-    operator.install(context.random().between(Operator.REPLICAS, MAX_MEMBERS), clients);
+    operator.install(members, clients);
+    operator.endCalm();
     terminal.note("restore");
     RestorePlan plan = backup.plan;
     var unused =

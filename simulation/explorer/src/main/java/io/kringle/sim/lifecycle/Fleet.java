@@ -4,9 +4,11 @@ import io.kringle.Kringle;
 import io.kringle.testing.SimulatedRing;
 import io.kringle.testing.SimulatedRingBuilder;
 import java.time.Duration;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Queue;
 import java.util.function.Consumer;
 
 /** The machines of a run, their disks, and the supervisor that restarts their processes. */
@@ -18,6 +20,9 @@ final class Fleet {
   private final Consumer<Application> install;
   private final List<Machine> machines = new ArrayList<>();
   private final SimulatedRing<Kringle> ring;
+
+  /** The files of retired members, which the next new members get. */
+  private final Queue<Volume> inherited = new ArrayDeque<>();
 
   /** The machine whose process is being created. */
   private Machine starting = new Machine(0, false);
@@ -93,6 +98,9 @@ final class Fleet {
   /** Starts a node on a new machine. It founds a ring if no member runs. */
   Machine add(boolean isClient) {
     starting = new Machine(ring.size(), isClient);
+    if (!isClient && !inherited.isEmpty()) {
+      starting.volume = inherited.remove();
+    }
     machines.add(starting);
     var unused = isClient ? ring.addClient() : ring.add();
     return starting;
@@ -149,6 +157,12 @@ final class Fleet {
     machine.volume.erase();
     machines.remove(machine);
     count(machine, false);
+  }
+
+  /** Saves the files of a member that is down, but not its records or its id, for a new member. */
+  void saveFiles(Machine machine) {
+    inherited.add(machine.volume);
+    machine.volume = new Volume();
   }
 
   /** Sets whether the ring must count a machine as a member. */

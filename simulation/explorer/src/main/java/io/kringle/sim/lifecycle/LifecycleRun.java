@@ -92,7 +92,7 @@ final class LifecycleRun {
   }
 
   private void perform(Procedure procedure) {
-    faults.allow(true);
+    operator.endCalm();
     operator.awaitOk();
     terminal.headline(procedure.title());
     NodeProcedures nodes = new NodeProcedures(random, fleet, terminal, operator);

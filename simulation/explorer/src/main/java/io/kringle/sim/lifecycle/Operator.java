@@ -173,7 +173,11 @@ final class Operator {
     terminal.note(machine + " has left");
   }
 
-  /** Waits until no node has a fault, and keeps it so until the next procedure. */
+  void endCalm() {
+    faults.allow(true);
+  }
+
+  /** Waits until no node has a fault, and keeps it so until {@link #endCalm}. */
   void awaitCalm() {
     faults.allow(false);
     terminal.await(
