@@ -228,6 +228,9 @@ final class LostRangeTest {
     assertThat(endpoint.merge(file, "")).isPositive().isEqualTo(saved.size());
     saved.forEach(key -> assertThat(store().get(key).await().text()).contains("old"));
 
+    assertThatThrownBy(() -> ring.node(keeper).leave(true, MINUTE).await())
+        .hasMessageContaining("has set data aside");
+
     service.discardSetAside(number).await();
     assertThat(ring.node(keeper).health().await().warnings()).doesNotContain(warning);
   }

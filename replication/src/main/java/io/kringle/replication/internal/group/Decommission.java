@@ -112,7 +112,13 @@ public final class Decommission {
     }
     boolean alone = node.ring.leafSet().peers().isEmpty();
     Optional<String> tooFew = forced ? Optional.empty() : tooFew(this::staysLonger);
-    if (groups.isEmpty()) {
+    if (!isStopping && !node.setAside.ranges().isEmpty()) {
+      end(
+          Result.failed(
+              Failure.Kind.REFUSED,
+              "Cannot leave: this node has set data aside, of which it may have the only copy. Save"
+                  + " it and discard it, as 'kringle status' describes."));
+    } else if (groups.isEmpty()) {
       end(Result.ok(0));
     } else if (alone && groups.values().stream().allMatch(this::isOnlyMember)) {
       end(
