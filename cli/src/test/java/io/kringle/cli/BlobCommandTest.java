@@ -148,6 +148,36 @@ final class BlobCommandTest {
   }
 
   @Test
+  void aPartialBackupNamesALostBlobAndSavesTheOthers() {
+    Path names = directory.resolve("names.backup");
+    Path partial = directory.resolve("partial.backup");
+    String lost;
+    try (Kringle node = start()) {
+      lost =
+          node.blobs()
+              .put(new ByteArrayInputStream(new byte[100]), BlobOptions.DEFAULT)
+              .await()
+              .id();
+      run(Exit.DONE, node, "backup", names);
+    }
+    try (Kringle node = start()) {
+      run(Exit.DONE, node, "restore", names);
+      node.blobs().put(file, BlobOptions.DEFAULT.name("model")).await();
+
+      assertThat(run(Exit.DONE, node, "backup", partial, "--blobs", "--partial"))
+          .contains("lacks the content of 1 blob: " + lost);
+      assertThat(run(Exit.FAILED, node, "backup", partial, "--verify")).contains(lost);
+    }
+    try (Kringle node = start()) {
+      assertThat(run(Exit.DONE, node, "restore", partial)).contains(lost);
+
+      Path copy = directory.resolve("copy.bin");
+      node.blobs().get("model", copy).await();
+      assertThat(copy).hasBinaryContent(content);
+    }
+  }
+
+  @Test
   void aBackupIncludesBlobsOnRequest() {
     Path with = directory.resolve("with.backup");
     Path without = directory.resolve("without.backup");

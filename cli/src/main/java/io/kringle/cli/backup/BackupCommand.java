@@ -47,8 +47,8 @@ final class BackupCommand implements Callable<Integer> {
   @Option(
       names = "--partial",
       description =
-          "Skip the key ranges that are unavailable. The file names them, and --verify exits 1 for"
-              + " such a file unless --partial is given too.")
+          "Skip the key ranges and blobs that are unavailable. The file names them, and --verify"
+              + " exits 1 for such a file unless --partial is given too.")
   private boolean allowsPartial;
 
   @Option(
@@ -65,9 +65,9 @@ final class BackupCommand implements Callable<Integer> {
       BackupSummary summary = verify(file).summary();
       node.print(
           summary,
-          (summary.lacksRanges() ? "the backup is intact: " : "the backup is complete and intact: ")
+          (summary.isPartial() ? "the backup is intact: " : "the backup is complete and intact: ")
               + summary.text());
-      return summary.lacksRanges() && !allowsPartial ? Exit.FAILED : Exit.DONE;
+      return summary.isPartial() && !allowsPartial ? Exit.FAILED : Exit.DONE;
     } else if (file.equals("-")) {
       if (Terminal.isOut()) {
         throw CommandFailure.usage("a backup is binary: redirect the output, or name a file");
@@ -99,7 +99,7 @@ final class BackupCommand implements Callable<Integer> {
     LongConsumer pacer = rate.pacer();
     NodeClient client = node.client();
     BackupEndpoint ring = new HttpBackupEndpoint(client, allowsPartial, setAside);
-    BlobBackup blobs = new BlobBackup(client);
+    BlobBackup blobs = new BlobBackup(client, allowsPartial);
     Progress progress = Progress.of("bytes written");
     try {
       BackupSummary summary =

@@ -42,6 +42,9 @@ final class BackupFormat {
   /** Ends the content of a blob early, and discards it. */
   static final byte ABANDONED = 'A';
 
+  /** Names a blob whose content a partial backup lacks; the payload is its id. */
+  static final byte LOST_BLOB = 'L';
+
   static final byte END = 'E';
 
   private static final byte[] HEADER = "kringle backup 1\n".getBytes(StandardCharsets.US_ASCII);

@@ -8,6 +8,7 @@ import io.kringle.spi.BackupService;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.util.HexFormat;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.LongConsumer;
 
@@ -85,6 +86,10 @@ final class BackupRun {
     BackupVerifier.Counts counts = verifier.finish();
     file.end();
     return BackupSummary.of(
-        counts, verifier.missing(), blobs.map(BlobBackup::copied).orElse(0L), file.size());
+        counts,
+        verifier.missing(),
+        blobs.map(BlobBackup::skipped).orElse(List.of()),
+        blobs.map(BlobBackup::copied).orElse(0L),
+        file.size());
   }
 }

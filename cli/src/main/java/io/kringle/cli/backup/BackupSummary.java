@@ -15,20 +15,28 @@ record BackupSummary(
     long items,
     long blobs,
     long bytes,
-    @JsonInclude(JsonInclude.Include.NON_EMPTY) List<RingJson.Range> missing) {
+    @JsonInclude(JsonInclude.Include.NON_EMPTY) List<RingJson.Range> missing,
+    @JsonInclude(JsonInclude.Include.NON_EMPTY) List<String> missingBlobs) {
+  private static final int MAX_NAMED_BLOBS = 5;
+
   BackupSummary(long records, long messages, long items, long blobs, long bytes) {
-    this(records, messages, items, blobs, bytes, List.of());
+    this(records, messages, items, blobs, bytes, List.of(), List.of());
   }
 
   static BackupSummary of(
-      BackupVerifier.Counts counts, List<IdRange> missing, long blobs, long bytes) {
+      BackupVerifier.Counts counts,
+      List<IdRange> missing,
+      List<String> missingBlobs,
+      long blobs,
+      long bytes) {
     return new BackupSummary(
         counts.records(),
         counts.messages(),
         counts.items(),
         blobs,
         bytes,
-        RingJson.Range.of(missing));
+        RingJson.Range.of(missing),
+        missingBlobs);
   }
 
   String text() {
@@ -46,9 +54,23 @@ record BackupSummary(
     return !missing.isEmpty();
   }
 
-  /** Returns a further line that names what a partial backup lacks, or nothing. */
+  boolean isPartial() {
+    return lacksRanges() || !missingBlobs.isEmpty();
+  }
+
+  /** Returns further lines that name what a partial backup lacks, or nothing. */
   String caveat() {
-    return lacksRanges() ? "\nthe backup is partial: " + PartialReads.describe(missing) : "";
+    String label = "\nthe backup is partial: ";
+    return (lacksRanges() ? label + PartialReads.describe(missing) : "")
+        + (missingBlobs.isEmpty() ? "" : label + describeMissingBlobs());
+  }
+
+  private String describeMissingBlobs() {
+    return "it lacks the content of %s: %s%s"
+        .formatted(
+            count(missingBlobs.size(), "blob"),
+            String.join(", ", missingBlobs.stream().limit(MAX_NAMED_BLOBS).toList()),
+            missingBlobs.size() > MAX_NAMED_BLOBS ? ", ... (see --json)" : "");
   }
 
   /** Returns, for example, {@code 1 record} or {@code 1,204 records}. */

@@ -10,6 +10,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.util.ArrayList;
 import java.util.HashSet;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.LongSummaryStatistics;
 import java.util.Optional;
@@ -23,15 +24,28 @@ import java.util.function.LongConsumer;
 final class BlobBackup {
   private final BlobClient ring;
   private final Set<String> written = new HashSet<>();
+  private final List<String> skipped = new ArrayList<>();
+  private final boolean allowsPartial;
   private long copied;
 
   BlobBackup(NodeClient node) {
+    this(node, false);
+  }
+
+  /** With {@code allowsPartial}, a blob that cannot be read is named in the file and skipped. */
+  BlobBackup(NodeClient node, boolean allowsPartial) {
+    this.allowsPartial = allowsPartial;
     ring = new BlobClient(node);
   }
 
   /** Returns the number of blobs that have been written or restored. */
   long copied() {
     return copied;
+  }
+
+  /** Returns the ids of the blobs that a partial backup lacks. */
+  List<String> skipped() {
+    return List.copyOf(skipped);
   }
 
   /**
@@ -79,25 +93,48 @@ final class BlobBackup {
   /** Appends a blob, and returns false if it was deleted before all of it had been read. */
   private boolean write(BlobJson.Info blob, BackupFormat.FrameWriter file, LongConsumer progress)
       throws IOException {
+    if (allowsPartial && hasNoCopy(blob.id())) {
+      return skip(blob, file);
+    }
     long start = file.size();
     try (InputStream content = ring.open(blob.id())) {
       var header = new BlobFrames.Header(blob.id(), blob.length(), blob.wantedCopies());
       BlobFrames.write(file, header, content, progress);
     } catch (CommandFailure failure) {
       // Another time of creation shows that the blob was deleted and then stored again.
-      if (failure.exit() != Exit.NOT_FOUND
-          && find(blob.id()).filter(now -> now.created().equals(blob.created())).isPresent()) {
+      boolean exists =
+          failure.exit() != Exit.NOT_FOUND
+              && find(blob.id()).filter(now -> now.created().equals(blob.created())).isPresent();
+      if (exists && !allowsPartial) {
         throw CommandFailure.failed(
-            "the blob %s cannot be read (if it is lost, delete it): %s"
+            "the blob %s cannot be read (if it is lost, delete it, or add --partial): %s"
                 .formatted(blob.id(), failure.getMessage()));
       }
       if (file.size() > start) {
         file.write(BackupFormat.ABANDONED, new byte[0]);
       }
-      return false;
+      return exists && skip(blob, file);
     }
     written.add(blob.id());
     copied++;
+    return true;
+  }
+
+  /** Saves the time that a download would wait for its first piece. */
+  private boolean hasNoCopy(String id) {
+    try {
+      BlobJson.Status status = ring.status(id);
+      return status.blob().pieces() > 0
+          && status.nodes().stream().allMatch(copy -> copy.pieces() == 0);
+    } catch (CommandFailure unknown) {
+      return false;
+    }
+  }
+
+  private boolean skip(BlobJson.Info blob, BackupFormat.FrameWriter file) throws IOException {
+    file.write(BackupFormat.LOST_BLOB, HexFormat.of().parseHex(blob.id()));
+    written.add(blob.id());
+    skipped.add(blob.id());
     return true;
   }
 

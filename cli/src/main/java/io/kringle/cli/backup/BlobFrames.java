@@ -13,7 +13,7 @@ import java.util.function.LongConsumer;
  * its content. Invalid input causes an {@link IllegalArgumentException}.
  */
 final class BlobFrames {
-  private static final int ID_BYTES = 32;
+  static final int ID_BYTES = 32;
   private static final int HEADER_BYTES = ID_BYTES + Long.BYTES + Integer.BYTES;
   private static final int CHUNK_BYTES = 256 << 10;
 

@@ -11,6 +11,9 @@ import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.BitSet;
 import java.util.HashSet;
+import java.util.HexFormat;
+import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
@@ -27,6 +30,8 @@ final class VerifiedBackup {
 
   /** The blobs with all their content, by their position in the file. */
   private final BitSet wholeBlobs = new BitSet();
+
+  private final Set<String> lostBlobs = new LinkedHashSet<>();
 
   private long blobBytes;
 
@@ -68,6 +73,8 @@ final class VerifiedBackup {
         finished.set(sections);
       } else if (frame.type() == BackupFormat.WITH_BLOBS) {
         promisesBlobs = true;
+      } else if (frame.type() == BackupFormat.LOST_BLOB && payload.length == BlobFrames.ID_BYTES) {
+        lostBlobs.add(HexFormat.of().formatHex(payload));
       } else if (frame.type() == BackupFormat.BLOB) {
         promisesBlobs = true;
         long start = reader.size();
@@ -85,7 +92,7 @@ final class VerifiedBackup {
     }
     verifier.finish();
     for (String id : verifier.blobs()) {
-      if (promisesBlobs && !contents.contains(id)) {
+      if (promisesBlobs && !contents.contains(id) && !lostBlobs.contains(id)) {
         throw new IllegalArgumentException("it lists the blob " + id + " but lacks its content");
       }
     }
@@ -195,6 +202,11 @@ final class VerifiedBackup {
   }
 
   BackupSummary summary() {
-    return BackupSummary.of(verifier.finish(), verifier.missing(), wholeBlobs.cardinality(), size);
+    return BackupSummary.of(
+        verifier.finish(),
+        verifier.missing(),
+        List.copyOf(lostBlobs),
+        wholeBlobs.cardinality(),
+        size);
   }
 }
