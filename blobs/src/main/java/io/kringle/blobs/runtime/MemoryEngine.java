@@ -54,7 +54,8 @@ public final class MemoryEngine implements BlobEngine {
 
     /** Returns whether the disk has a complete copy on which the ring counts. */
     public boolean hasDurable(BlobId id) {
-      return has(id) && files.get(id).marks.contains(Purpose.DURABLE);
+      Stored file = files.get(id);
+      return file != null && file.isComplete && file.marks.contains(Purpose.DURABLE);
     }
   }
 

@@ -19,7 +19,7 @@ final class LifecycleWorkloadTest {
   private final LifecycleWorkload workload = new LifecycleWorkload();
 
   private static RunConfig only(Procedure procedure) {
-    return RunConfig.of(procedure.ordinal(), FaultKind.parse("all"))
+    return RunConfig.of(List.of(Procedure.values()).indexOf(procedure), FaultKind.parse("all"))
         .with(LifecycleRun.PROCEDURES, 1);
   }
 
