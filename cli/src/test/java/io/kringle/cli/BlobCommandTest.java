@@ -7,6 +7,7 @@ import io.kringle.BlobInfo;
 import io.kringle.BlobOptions;
 import io.kringle.Kringle;
 import io.kringle.cli.support.Exit;
+import io.kringle.testkit.Await;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.FilterOutputStream;
@@ -174,6 +175,22 @@ final class BlobCommandTest {
       Path copy = directory.resolve("copy.bin");
       node.blobs().get("model", copy).await();
       assertThat(copy).hasBinaryContent(content);
+    }
+  }
+
+  @Test
+  void aNodeThatHasLeftDeletesItsBlobFiles() {
+    Path data = directory.resolve("data");
+    try (Kringle stays = start();
+        Kringle leaves = Kringle.builder().data(data).seeds(stays.endpoint()).startAndWait()) {
+      Await.await().until(() -> leaves.health().await().isReady());
+      String id = leaves.blobs().put(file).await().id();
+      assertThat(data.resolve("blobs").resolve(id + ".data")).exists();
+
+      leaves.leave(true, Await.LIMIT).await();
+
+      assertThat(data.resolve("blobs")).isEmptyDirectory();
+      stays.blobs().get(id, directory.resolve("copy.bin")).await();
     }
   }
 

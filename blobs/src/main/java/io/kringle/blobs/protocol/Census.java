@@ -70,7 +70,7 @@ final class Census {
     describe(
         withOnlyOne,
         "with only one copy",
-        "put them again with --copies 2 or more, in a ring of that many nodes, or delete them",
+        "add nodes, or put them again with --copies 2 or more, or delete them",
         report::lastingRisk);
     describe(reduced, "that want more copies than nodes remain", "add nodes", report::warning);
   }

@@ -136,13 +136,18 @@ final class LiveBlobs implements KringleBlobs, BlobTracker, FeatureRuntime {
               upload.close();
               if (failure != null) {
                 // Frees the local copy, unless the catalog still has the blob.
-                var unused =
-                    calls.read(
-                        stack -> {
-                          stack.layer(BlobsLayer.class).prompt();
-                          return true;
-                        });
+                reportCopies();
               }
+            });
+  }
+
+  @Override
+  public void reportCopies() {
+    var unused =
+        calls.read(
+            stack -> {
+              stack.layer(BlobsLayer.class).prompt();
+              return true;
             });
   }
 

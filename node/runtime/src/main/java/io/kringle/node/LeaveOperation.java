@@ -33,6 +33,7 @@ final class LeaveOperation {
   private final CallQueue calls;
   private final Platform platform;
   private final Supplier<CompletionStage<Void>> finishWork;
+  private final Supplier<CompletionStage<Void>> closeFeatures;
   private final Runnable end;
   private volatile boolean isHandedOver;
   private volatile Attempt attempt = Attempt.NONE;
@@ -55,13 +56,16 @@ final class LeaveOperation {
    * Creates the operation.
    *
    * @param finishWork stops the application's work; never fails
+   * @param closeFeatures closes their files and threads; never fails
    * @param end stops the node after it has left
    */
   LeaveOperation(
       CallQueue calls,
       Platform platform,
       Supplier<CompletionStage<Void>> finishWork,
+      Supplier<CompletionStage<Void>> closeFeatures,
       Runnable end) {
+    this.closeFeatures = closeFeatures;
     this.calls = calls;
     this.platform = platform;
     this.finishWork = finishWork;
@@ -111,9 +115,14 @@ final class LeaveOperation {
    */
   private void handedOver(ProtocolStack stack, Runnable depart) {
     isHandedOver = true;
-    Runnable finished =
-        () -> calls.enter(stack, () -> stack.stopLayers(() -> stack.eraseLayers(depart)));
-    var unused = platform.clock().after(Duration.ZERO, () -> finishWork.get().thenRun(finished));
+    Runnable stopLayers = () -> calls.enter(stack, () -> stack.stopLayers(depart));
+    Runnable close = () -> offLoop(closeFeatures, stopLayers);
+    // A feature can delete its files only while it is open.
+    offLoop(finishWork, () -> calls.enter(stack, () -> stack.eraseLayers(close)));
+  }
+
+  private void offLoop(Supplier<CompletionStage<Void>> work, Runnable next) {
+    var unused = platform.clock().after(Duration.ZERO, () -> work.get().thenRun(next));
   }
 
   private void ended(Result<Integer> result) {

@@ -110,7 +110,13 @@ public final class LiveNode implements Kringle {
             config.client());
     features = Features.all().stream().map(feature -> feature.runtime(context)).toList();
     features.forEach(feature -> apis.putAll(feature.apis()));
-    leaving = new LeaveOperation(calls, platform, this::finishWorkToLeave, this::endLeft);
+    leaving =
+        new LeaveOperation(
+            calls,
+            platform,
+            () -> runIgnoringFailure("waiting for handlers", this::quiesce),
+            () -> runIgnoringFailure("closing the features", this::closeFeatures),
+            this::endLeft);
     Optional<NodeMover> mover =
         platform.relocation().map(means -> new NodeMover(this, config, calls, platform, means));
     mover.ifPresent(service -> apis.put(MoveService.class, service));
@@ -373,12 +379,6 @@ public final class LiveNode implements Kringle {
   @Override
   public KringleFuture<LeaveProgress> cancelLeave() {
     return leaving.cancel();
-  }
-
-  /** Keeps the front ends, through which a client follows the progress. */
-  private CompletionStage<Void> finishWorkToLeave() {
-    return runIgnoringFailure("waiting for handlers", this::quiesce)
-        .thenCompose(quiet -> runIgnoringFailure("closing the features", this::closeFeatures));
   }
 
   private void endLeft() {

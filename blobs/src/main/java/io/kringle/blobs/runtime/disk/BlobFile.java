@@ -61,6 +61,9 @@ public final class BlobFile {
   private volatile @Nullable KringleException removal;
   private volatile long lastUse;
 
+  /** Keeps a file with a time in the future from being verified again and again. */
+  private long checkedModification;
+
   /** The shared state of all files. {@code useClock} orders uses, and is ahead of file times. */
   record Context(
       BlobDirectory directory,
@@ -313,6 +316,18 @@ public final class BlobFile {
     }
     context.piecesLost().accept(this, lost);
     return false;
+  }
+
+  /** Verifies a synced copy again if another program has written to it. Blocks. */
+  void verifyIfModified() {
+    long modified = data.toFile().lastModified();
+    if (modified != checkedModification && isSynced() && state.isOlderThan(data)) {
+      checkedModification = modified;
+      synchronized (writeLock) {
+        set(SYNCED, false);
+      }
+      sync();
+    }
   }
 
   Path data() {

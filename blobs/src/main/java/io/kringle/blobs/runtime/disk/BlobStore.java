@@ -59,6 +59,9 @@ public final class BlobStore implements AutoCloseable {
     /** A piece was damaged on disk and is now missing, so it must be fetched again. */
     void pieceLost(BlobFile file, int piece);
 
+    /** A durable or pinned copy has lost pieces; called once after {@link #pieceLost} for each. */
+    default void damaged() {}
+
     /** A cached copy was removed to free space. */
     void evicted(BlobId id);
   }
@@ -131,6 +134,7 @@ public final class BlobStore implements AutoCloseable {
     if (!scrubbing) {
       scrubbing = true;
       scrubAfter(Scrubber.PAUSE_BETWEEN_PASSES);
+      checkAttributesPeriodically();
     }
   }
 
@@ -350,6 +354,9 @@ public final class BlobStore implements AutoCloseable {
         file.data(),
         pieces.nextSetBit(0));
     pieces.stream().forEach(piece -> listener.pieceLost(file, piece));
+    if (!file.isCache()) {
+      listener.damaged();
+    }
   }
 
   @SuppressWarnings("FutureReturnValueIgnored") // Justification: the task handles its failures.
@@ -357,14 +364,32 @@ public final class BlobStore implements AutoCloseable {
     background.schedule(this::scrub, delay.toNanos(), TimeUnit.NANOSECONDS);
   }
 
+  @SuppressWarnings("FutureReturnValueIgnored") // Justification: the task handles its failures.
+  private void checkAttributesPeriodically() {
+    long nanos = Scrubber.ATTRIBUTE_CHECK_INTERVAL.toNanos();
+    background.scheduleWithFixedDelay(this::checkAttributes, nanos, nanos, TimeUnit.NANOSECONDS);
+  }
+
+  private void checkAttributes() {
+    try {
+      scrubber.checkAttributes();
+    } catch (KringleException e) {
+      logUnlessClosed(e);
+    }
+  }
+
+  private static void logUnlessClosed(KringleException failure) {
+    if (failure.kind() != Kind.CLOSED) {
+      LOG.warn("cannot verify a blob: {}", failure.getMessage());
+    }
+  }
+
   private void scrub() {
     Duration delay = Scrubber.PAUSE_BETWEEN_PASSES;
     try {
       delay = scrubber.step();
     } catch (KringleException e) {
-      if (e.kind() != Kind.CLOSED) {
-        LOG.warn("cannot verify a blob: {}", e.getMessage());
-      }
+      logUnlessClosed(e);
     }
     scrubAfter(delay);
   }

@@ -13,12 +13,28 @@ final class Scrubber {
 
   static final Duration PAUSE_BETWEEN_PASSES = Duration.ofMinutes(1);
 
+  static final Duration ATTRIBUTE_CHECK_INTERVAL = Duration.ofSeconds(1);
+
   private final NavigableMap<BlobId, BlobFile> files;
   private @Nullable BlobFile current;
   private int piece;
 
   Scrubber(NavigableMap<BlobId, BlobFile> files) {
     this.files = files;
+  }
+
+  /** Finds removed and rewritten files, which a pass over all pieces might reach only in hours. */
+  void checkAttributes() {
+    for (BlobFile file : files.values()) {
+      if (file.isCache() || !file.isComplete()) {
+        continue;
+      }
+      if (file.data().toFile().length() < file.manifest().length()) {
+        file.verify(file.manifest().pieces() - 1, (at, chunk) -> {});
+      } else {
+        file.verifyIfModified();
+      }
+    }
   }
 
   /** Verifies the next piece, and returns the time until the next step. Not thread-safe. */

@@ -44,8 +44,7 @@ record StateFile(Path path, Manifest manifest) {
       }
     }
     // Data that was written after its marks must be hashed again before the ring counts on it.
-    if (marks.nextClearBit(PIECES) < size()
-        || data.toFile().lastModified() > path.toFile().lastModified()) {
+    if (marks.nextClearBit(PIECES) < size() || isOlderThan(data)) {
       marks.clear(SYNCED);
     }
     if (isDamaged) {
@@ -80,5 +79,10 @@ record StateFile(Path path, Manifest manifest) {
 
   void set(int index, boolean value) {
     FileIo.write(path, index, ByteBuffer.wrap(new byte[] {value ? YES : NO}));
+  }
+
+  /** Returns whether the data was written after the last change of a mark. */
+  boolean isOlderThan(Path data) {
+    return data.toFile().lastModified() > path.toFile().lastModified();
   }
 }

@@ -17,4 +17,7 @@ public interface BlobTracker {
    *     sources that the catalog has named are added, so an idle holder need not announce itself
    */
   CompletionStage<List<Peer>> announce(BlobId id, boolean isComplete);
+
+  /** Tells the catalog now that a copy on this node is gone or damaged. Does not block. */
+  default void reportCopies() {}
 }

@@ -157,6 +157,11 @@ public final class SwarmEngine implements BlobEngine {
     }
 
     @Override
+    public void damaged() {
+      tracker.reportCopies();
+    }
+
+    @Override
     public void evicted(BlobId id) {
       removed(id);
     }

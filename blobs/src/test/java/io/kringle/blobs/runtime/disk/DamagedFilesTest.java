@@ -13,6 +13,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.function.LongConsumer;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -64,6 +65,20 @@ class DamagedFilesTest extends DiskFixture {
         assertThat(file(".manifest")).hasBinaryContent(manifest(content).encode());
       }
     }
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void damageIsNoticedLongBeforeTheNextScrub(Damage damage) throws IOException {
+    put(content).keep(KeepReason.DURABLE, true);
+
+    damage.apply(file(".data"));
+    // File times are too coarse to order writes within one millisecond.
+    Files.setLastModifiedTime(file(".state"), FileTime.fromMillis(0));
+
+    Awaitility.await()
+        .atMost(Scrubber.PAUSE_BETWEEN_PASSES.dividedBy(2))
+        .until(() -> find(content).pieces().isEmpty());
   }
 
   @Test
