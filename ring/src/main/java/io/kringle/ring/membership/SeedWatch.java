@@ -24,6 +24,8 @@ final class SeedWatch implements RingListener {
 
   private static final long MAX_NANOS = Duration.ofMinutes(15).toNanos();
 
+  private static final int MAX_PROBERS = 8;
+
   private final World world;
   private final LiveLeafSet leafSet;
   private final RememberedPeers remembered;
@@ -62,7 +64,10 @@ final class SeedWatch implements RingListener {
 
   @Override
   public void departed(Peer peer, boolean inherited) {
-    watch(peer.endpoint());
+    // One prober is enough, and in a large ring many leaves would probe the same seed.
+    if (inherited || leafSet.leaves().peers().size() < MAX_PROBERS) {
+      watch(peer.endpoint());
+    }
   }
 
   private void watch(Endpoint address) {

@@ -82,6 +82,6 @@ class OverlayMarksTest {
   void oneSeedIsOneTraceOnEveryMachine() throws IOException {
     OverlayReport report =
         run(60, 500, Duration.ofMinutes(5), 0.01, Optional.of(Duration.ofMinutes(10)));
-    assertThat(HexFormat.of().toHexDigits(report.traceHash())).isEqualTo("6e4c601ec426a7b6");
+    assertThat(HexFormat.of().toHexDigits(report.traceHash())).isEqualTo("3f27912d5a680665");
   }
 }
