@@ -48,7 +48,8 @@ public interface KringleSagas {
 
   /**
    * Returns the sorted names of the unfinished and retained sagas. Each node reports up to 200 of
-   * the names that it leads; a name whose leader is unreachable is missing.
+   * the names that it leads; a name may be missing during an election. Fails with {@code
+   * UNAVAILABLE} if a key range has lost most of its replicas.
    */
   KringleFuture<List<String>> names();
 }

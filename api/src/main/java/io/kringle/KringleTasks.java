@@ -31,6 +31,9 @@ public interface KringleTasks {
    */
   <T> KringleQueue<T> queue(String name, Class<T> type);
 
-  /** Returns the status of every queue in the ring that has tasks or schedules, sorted by name. */
+  /**
+   * Returns the status of every queue in the ring that has tasks or schedules, sorted by name.
+   * Fails with {@code UNAVAILABLE} if a key range has lost most of its replicas.
+   */
   KringleFuture<List<QueueStatus>> queues();
 }

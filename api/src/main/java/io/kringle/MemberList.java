@@ -1,6 +1,8 @@
 package io.kringle;
 
 import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -45,6 +47,33 @@ public record MemberList(List<RingMember> members, List<NodeInfo> reports, boole
   /** Returns the ranges that cannot be served: the {@link #gaps} and the unavailable arcs. */
   public List<IdRange> unavailableRanges() {
     return outside(arcs().stream().filter(arc -> !arc.health().equals("unavailable")));
+  }
+
+  /**
+   * Returns the sorted names of one {@linkplain NodeInfo#resources kind} in the whole ring.
+   *
+   * @throws KringleException with {@code UNAVAILABLE} if a range has lost most of its replicas, so
+   *     that names would be missing
+   */
+  public List<String> resources(String kind) {
+    Set<String> responded = reports.stream().map(NodeInfo::id).collect(Collectors.toSet());
+    List<IdRange> lost = outside(arcs().stream().filter(arc -> hasMajority(arc, responded)));
+    if (!partial && !lost.isEmpty()) {
+      throw new KringleException(
+          KringleException.Kind.UNAVAILABLE,
+          "cannot list all %s, because the key range %s has lost most of its replicas: see 'kringle status'"
+              .formatted(kind, lost.get(0).brief()));
+    }
+    return reports.stream()
+        .flatMap(node -> node.resources(kind).stream())
+        .distinct()
+        .sorted()
+        .toList();
+  }
+
+  private static boolean hasMajority(NodeInfo.Replica arc, Set<String> responded) {
+    long live = arc.members().stream().filter(voter -> responded.contains(voter.id())).count();
+    return live > arc.members().size() / 2;
   }
 
   /** Arcs overlap while a replica has yet to learn of a split or a merge. */

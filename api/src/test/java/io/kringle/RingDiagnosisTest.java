@@ -1,6 +1,7 @@
 package io.kringle;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.kringle.RingMember.State;
 import java.util.List;
@@ -71,6 +72,15 @@ class RingDiagnosisTest {
   void aVoterWithoutItsReplicaIsARisk() {
     assertThat(healthWith(node("c", State.UP, List.of())).risks())
         .containsExactly("c lacks replicas that it is expected to have");
+  }
+
+  @Test
+  void namesAreNotListedWhileARangeLacksItsMajority() {
+    NodeInfo survivor = node("a", State.UP, List.of(ARC));
+    MemberList ring = new MemberList(List.of(survivor.member()), List.of(survivor), false);
+
+    assertThatThrownBy(() -> ring.resources("queues"))
+        .hasMessageContaining("cannot list all queues");
   }
 
   @Test

@@ -59,13 +59,7 @@ final class LiveSagas implements KringleSagas, FeatureRuntime {
         .node()
         .members()
         .list(LIST_TIMEOUT)
-        .thenApply(
-            ring ->
-                ring.reports().stream()
-                    .flatMap(node -> node.resources(Sagas.RESOURCE).stream())
-                    .distinct()
-                    .sorted()
-                    .toList());
+        .thenApply(ring -> ring.resources(Sagas.RESOURCE));
   }
 
   @Override

@@ -18,10 +18,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.stream.Collectors;
 
 /** The application's entry point to the durable task queues on a running node. */
 final class LiveTasks implements KringleTasks, FeatureRuntime {
@@ -64,10 +62,7 @@ final class LiveTasks implements KringleTasks, FeatureRuntime {
         .thenCompose(
             ring -> {
               CompletionStage<List<QueueStatus>> all = CompletableFuture.completedFuture(List.of());
-              for (String queue :
-                  ring.reports().stream()
-                      .flatMap(node -> node.resources(TasksLayer.QUEUES).stream())
-                      .collect(Collectors.toCollection(TreeSet::new))) {
+              for (String queue : ring.resources(TasksLayer.QUEUES)) {
                 all = all.thenCombine(status(queue), LiveTasks::with);
               }
               return all;
