@@ -61,6 +61,9 @@ final class BackupCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws IOException {
+    if (setAside.isPresent() && includesBlobs) {
+      throw CommandFailure.usage("a replica that is set aside has no blob content: omit --blobs");
+    }
     if (verifies) {
       BackupSummary summary = verify(file).summary();
       node.print(
@@ -112,6 +115,11 @@ final class BackupCommand implements Callable<Integer> {
       // The catalog of blobs may lie in a missing range.
       if (!includesBlobs && !summary.lacksRanges()) {
         blobs.warnOfAll("is not in the backup; add --blobs to include it");
+      }
+      if (includesBlobs && summary.lacksRanges() && summary.blobs() == 0) {
+        System.err.println(
+            "note: the backup has no blobs. If the list of blobs is in a missing range, copy the"
+                + " directory blobs/ of each node");
       }
       return summary;
     } catch (CommandFailure | IllegalArgumentException | IOException failure) {

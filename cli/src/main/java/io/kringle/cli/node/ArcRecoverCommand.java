@@ -34,6 +34,13 @@ import picocli.CommandLine.Parameters;
 final class ArcRecoverCommand implements Callable<Integer> {
   private static final int INDENT = 9;
 
+  /** What a gap takes with it although it belongs to data elsewhere. */
+  private static final String SIDE_EFFECTS =
+      "The range may also have held the positions of consumers of other topics, which then start as"
+          + " new ones; the list of all blobs, whose files the nodes then keep for only seven days;"
+          + " and leases whose holders outlast leases.recovery-delay. See 'Lost range' in the"
+          + " operations guide.";
+
   @Mixin private final ClientOptions node = new ClientOptions();
 
   @Parameters(
@@ -113,7 +120,8 @@ final class ArcRecoverCommand implements Callable<Integer> {
     }
     if (gap.recovered()) {
       text.append("recovered: the range is empty and usable. To bring its records back:\n")
-          .append("  kringle restore FILE --merge-range " + gap.from() + ".." + gap.to());
+          .append("  kringle restore FILE --merge-range " + gap.from() + ".." + gap.to() + "\n")
+          .append(LineWrapper.words("", 0, SIDE_EFFECTS));
     } else if (gap.obstacles().isEmpty()) {
       text.append(
           LineWrapper.words(
@@ -121,8 +129,9 @@ final class ArcRecoverCommand implements Callable<Integer> {
               0,
               "The range would be declared empty: its records, topics, tasks, sagas and leases"
                   + " would be gone. If a node with a replica can be started, start it instead; one"
-                  + " that returns later only sets its data aside. Pass --accept-data-loss to"
-                  + " proceed."));
+                  + " that returns later only sets its data aside. "
+                  + SIDE_EFFECTS
+                  + " Pass --accept-data-loss to proceed."));
     } else {
       text.append(rejection(gap.obstacles()));
     }
