@@ -23,20 +23,23 @@ final class DeliveryTracker {
   /** The number of the next message; 0 if it is not known yet. */
   private long next;
 
-  /** The topic's epoch, to which the numbers refer; empty until it is known. */
-  private OptionalInt epoch = OptionalInt.empty();
+  /** The topic's epoch, to which the numbers refer; negative until it is known. */
+  private int epoch = -1;
 
   /** Returns the epoch of {@link #settled}; empty if there is no position yet. */
   OptionalInt epoch() {
-    return hasBegun() ? epoch : OptionalInt.empty();
+    return hasBegun() && epoch >= 0 ? OptionalInt.of(epoch) : OptionalInt.empty();
   }
 
   /** Forgets the messages whose numbers the topic has used again since. */
   void enter(LedgerEpochs epochs) {
-    long kept = epochs.lastKeptOf(epoch.orElse(epochs.current()));
+    long kept = epochs.lastKeptOf(epoch < 0 ? epochs.current() : epoch);
     next = Math.min(next - 1, kept) + 1;
-    deliveries.keySet().removeIf(sequence -> sequence > kept);
-    epoch = OptionalInt.of(epochs.current());
+    // The map would retain its view, and a node may have many idle subscriptions.
+    if (!deliveries.isEmpty()) {
+      deliveries.keySet().removeIf(sequence -> sequence > kept);
+    }
+    epoch = epochs.current();
   }
 
   boolean hasBegun() {
