@@ -8,8 +8,8 @@ import java.util.List;
  *
  * <pre>{@code
  * RingHealth health = node.members().list().await().health();
- * if (health.isOk()) {
- *   restartNextNode();
+ * if (!health.isOk()) {
+ *   System.out.println("Do not stop a node now: " + health.problems() + health.risks());
  * }
  * }</pre>
  *
