@@ -179,6 +179,13 @@ final class BlobCommandTest {
   }
 
   @Test
+  void aFounderDoesNotWaitForBlobsToBecomeReady() {
+    try (Kringle node = start()) {
+      assertThat(node.health().await().problems()).noneMatch(line -> line.contains("blobs"));
+    }
+  }
+
+  @Test
   void aNodeThatHasLeftDeletesItsBlobFiles() {
     Path data = directory.resolve("data");
     try (Kringle stays = start();

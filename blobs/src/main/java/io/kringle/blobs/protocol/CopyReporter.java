@@ -200,10 +200,11 @@ final class CopyReporter {
 
   /**
    * Returns whether a starting node has yet to learn or to download its copies. It waits neither
-   * for a silent catalog, as during a restore, nor for a download that has failed once.
+   * for a silent catalog, as during a restore, nor for a download that has failed once. A node that
+   * is alone has nothing to download.
    */
   boolean awaitsFirstCopies() {
-    return hasReconciled ? !hasFirstCopies : isCatalogResponding();
+    return hasNeighbours() && (hasReconciled ? !hasFirstCopies : isCatalogResponding());
   }
 
   void setLeaving(boolean isLeaving) {
