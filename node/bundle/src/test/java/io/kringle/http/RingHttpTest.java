@@ -3,6 +3,7 @@ package io.kringle.http;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.kringle.testkit.Await;
 import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
 import java.util.List;
@@ -139,6 +140,8 @@ final class RingHttpTest extends GatewayTest {
 
   @Test
   void healthAndMetricsAreServed() {
+    // A member that has just joined is ready only when it holds its replicas.
+    Await.await().until(() -> get("/healthz").statusCode() == 200);
     for (String path : List.of("/healthz", "/livez", "/readyz")) {
       HttpResponse<String> health = get(path);
       assertThat(health.statusCode()).as(path).isEqualTo(200);

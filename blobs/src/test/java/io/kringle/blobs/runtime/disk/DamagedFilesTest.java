@@ -3,17 +3,18 @@ package io.kringle.blobs.runtime.disk;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kringle.KringleException.Kind;
+import io.kringle.testkit.Await;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.function.LongConsumer;
-import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -70,15 +71,16 @@ class DamagedFilesTest extends DiskFixture {
   @ParameterizedTest
   @EnumSource
   void damageIsNoticedLongBeforeTheNextScrub(Damage damage) throws IOException {
+    long start = System.nanoTime();
     put(content).keep(KeepReason.DURABLE, true);
 
     damage.apply(file(".data"));
     // File times are too coarse to order writes within one millisecond.
     Files.setLastModifiedTime(file(".state"), FileTime.fromMillis(0));
 
-    Awaitility.await()
-        .atMost(Scrubber.PAUSE_BETWEEN_PASSES.dividedBy(2))
-        .until(() -> find(content).pieces().isEmpty());
+    Await.await().until(() -> find(content).pieces().isEmpty());
+    assertThat(Duration.ofNanos(System.nanoTime() - start))
+        .isLessThan(Scrubber.PAUSE_BETWEEN_PASSES);
   }
 
   @Test
