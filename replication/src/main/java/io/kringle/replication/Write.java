@@ -1,5 +1,6 @@
 package io.kringle.replication;
 
+import io.kringle.Names;
 import io.kringle.WriteCondition;
 import io.kringle.ring.Added;
 import io.kringle.ring.Bytes;
@@ -103,5 +104,10 @@ public record Write(
     return outcome instanceof WriteOutcome.Conflict
         || (!isFenceOnly()
             && is(Edit.Increment.class) != (outcome instanceof WriteOutcome.Written));
+  }
+
+  /** Returns whether the record is one of Kringle's own, which only members may write. */
+  public boolean isInternal() {
+    return key.startsWith(Names.INTERNAL);
   }
 }

@@ -21,7 +21,10 @@ public final class Schema {
   private final TreeMap<Integer, Class<? extends Record>> types = new TreeMap<>();
   private final Set<Class<? extends Record>> carried = new LinkedHashSet<>();
   private final Set<Class<?>> fromClients = new LinkedHashSet<>();
-  private final Map<Class<?>, BiPredicate<Peer, Message>> conditions = new LinkedHashMap<>();
+  private final Map<Class<?>, ClientCondition> conditions = new LinkedHashMap<>();
+
+  /** What a client's message must meet, in words and as a test of the client and the message. */
+  public record ClientCondition(String rule, BiPredicate<Peer, Message> test) {}
 
   /**
    * Registers a message, or a record that messages contain.
@@ -66,14 +69,26 @@ public final class Schema {
   }
 
   /**
-   * Lets a client send a registered message that meets a condition, usually that the node which the
-   * message names is the client itself.
+   * Lets a client send a registered message if the node that the message names is the client
+   * itself.
    *
    * @param condition receives the client and its message
    */
   public <M extends Message> Schema allowFromClientsIf(
       Class<M> type, BiPredicate<Peer, M> condition) {
-    conditions.put(type, (client, message) -> condition.test(client, type.cast(message)));
+    return allowFromClientsIf(type, "in its own name", condition);
+  }
+
+  /**
+   * Lets a client send a registered message that meets a condition.
+   *
+   * @param rule completes the sentence "a client may send this only …"
+   */
+  public <M extends Message> Schema allowFromClientsIf(
+      Class<M> type, String rule, BiPredicate<Peer, M> condition) {
+    conditions.put(
+        type,
+        new ClientCondition(rule, (client, message) -> condition.test(client, type.cast(message))));
     return allowFromClients(type);
   }
 
@@ -83,7 +98,7 @@ public final class Schema {
   }
 
   /** Returns the condition of {@link #allowFromClientsIf}, if the type has one. */
-  public Optional<BiPredicate<Peer, Message>> clientCondition(Class<?> type) {
+  public Optional<ClientCondition> clientCondition(Class<?> type) {
     return Optional.ofNullable(conditions.get(type));
   }
 

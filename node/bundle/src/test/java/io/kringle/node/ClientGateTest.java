@@ -4,8 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.kringle.pubsub.messages.TreeMessage;
+import io.kringle.replication.Edit;
+import io.kringle.replication.Write;
 import io.kringle.replication.messages.ClientMessage;
 import io.kringle.replication.messages.CollectionMessage.CollectionRequest;
+import io.kringle.replication.messages.OpId;
+import io.kringle.replication.messages.RecordMessage;
+import io.kringle.replication.messages.RecordMessage.WriteAll;
+import io.kringle.replication.messages.RecordMessage.WriteRequest;
 import io.kringle.ring.Bytes;
 import io.kringle.ring.Endpoint;
 import io.kringle.ring.Event;
@@ -31,6 +37,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 /** Checks which messages a node accepts from a client. */
@@ -146,6 +153,28 @@ class ClientGateTest {
     assertRefused(
         hop(CLIENT, encoded(new TreeMessage.JoinTree("t", MEMBER, 1, true))),
         "a client may send JoinTree only in its own name");
+  }
+
+  @Test
+  void aClientCannotWriteKringlesOwnRecords() {
+    WriteRequest token = write(".kringle/tokens/0123456789abcdef");
+    WriteRequest other = write(".kringle");
+    String rule = " only for keys outside .kringle/";
+
+    assertRefused(hop(CLIENT, encoded(token)), "a client may send WriteRequest" + rule);
+    assertRefused(
+        hop(CLIENT, encoded(new WriteAll(List.of(other, token)))),
+        "a client may send WriteAll" + rule);
+    assertThat(gate.admits(MEMBER, hop(MEMBER, encoded(token)))).isTrue();
+    for (Message allowed :
+        List.of(other, new WriteAll(List.of(other)), new RecordMessage.Read(token.write().key()))) {
+      assertThat(gate.admits(CLIENT, hop(CLIENT, encoded(allowed)))).isTrue();
+    }
+  }
+
+  private static WriteRequest write(String key) {
+    return new WriteRequest(
+        new OpId(1, 1), Write.of(key, new Edit.RemoveFence()), 0, 0, Optional.empty());
   }
 
   @Test

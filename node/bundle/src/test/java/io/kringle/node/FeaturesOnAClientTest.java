@@ -23,6 +23,9 @@ import io.kringle.StoreChange;
 import io.kringle.SubscribeOptions;
 import io.kringle.TopicHandler;
 import io.kringle.TopicMessage;
+import io.kringle.auth.Grant;
+import io.kringle.auth.Role;
+import io.kringle.auth.Tokens;
 import io.kringle.testkit.Await;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
@@ -33,8 +36,10 @@ import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
@@ -272,10 +277,14 @@ class FeaturesOnAClientTest {
   @Test
   void httpWithTokensOfTheRing() throws IOException {
     String admin = Files.readString(directory.resolve("client/admin-token")).strip();
-    HttpResponse<String> issued =
-        send(admin, "POST", "/v1/tokens", "{\"name\":\"app\",\"roles\":[\"read\",\"write\"]}");
-    String token = issued.body().replaceFirst("(?s).*\"token\":\"([^\"]+)\".*", "$1");
+    Grant grant = new Grant("", "app", Set.of(Role.WRITE), Grant.ALL, Grant.ALL, Optional.empty());
+    String token =
+        Await.join(new Tokens(members.get(0).store()).issue(grant, Instant.now())).text();
 
+    assertThat(send(admin, "POST", "/v1/tokens", "{\"name\":\"a\",\"roles\":[\"admin\"]}").body())
+        .contains("through a member");
+    assertThat(send(admin, "DELETE", "/v1/tokens/" + token, "").body())
+        .contains("through a member");
     assertThat(send(token, "PUT", "/v1/kv/http", "hello").statusCode()).isBetween(200, 204);
     assertThat(send("wrong", "GET", "/v1/kv/http", "").statusCode()).isEqualTo(401);
     assertThat(send(admin, "POST", "/v1/backup", "{}").body()).contains("through a member");

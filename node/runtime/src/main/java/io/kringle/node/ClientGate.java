@@ -66,8 +66,12 @@ final class ClientGate {
       return Optional.of(Failure.of(Failure.Kind.NO_SERVICE, text));
     } else if (!SCHEMA.isAllowedFromClients(type)) {
       return violation("a client may not send " + type.getSimpleName());
-    } else if (!SCHEMA.clientCondition(type).map(rule -> rule.test(client, message)).orElse(true)) {
-      return violation("a client may send " + type.getSimpleName() + " only in its own name");
+    }
+    Optional<Schema.ClientCondition> broken =
+        SCHEMA.clientCondition(type).filter(condition -> !condition.test().test(client, message));
+    if (broken.isPresent()) {
+      return violation(
+          "a client may send " + type.getSimpleName() + " only " + broken.get().rule());
     }
     Optional<Bytes> body = body(message);
     if (body.isEmpty()) {

@@ -1,5 +1,6 @@
 package io.kringle.replication.messages;
 
+import io.kringle.Names;
 import io.kringle.Retention;
 import io.kringle.WriteCondition;
 import io.kringle.replication.ArcHealth;
@@ -184,12 +185,19 @@ public final class ReplicationWireNumbers {
         RecordMessage.ReadAll.class,
         RecordMessage.ReadStale.class,
         RecordMessage.ScanRequest.class,
-        RecordMessage.WriteRequest.class,
-        RecordMessage.WriteAll.class,
         LedgerMessage.Add.class,
         LedgerMessage.AddAll.class,
         LedgerMessage.ReadLedger.class,
         LedgerMessage.Retain.class,
         LedgerMessage.DescribeLedger.class);
+    // Whoever can write Kringle's own records can create an access token.
+    String rule = "for keys outside " + Names.INTERNAL;
+    schema
+        .allowFromClientsIf(
+            RecordMessage.WriteRequest.class, rule, (client, one) -> !one.write().isInternal())
+        .allowFromClientsIf(
+            RecordMessage.WriteAll.class,
+            rule,
+            (client, all) -> all.writes().stream().noneMatch(one -> one.write().isInternal()));
   }
 }

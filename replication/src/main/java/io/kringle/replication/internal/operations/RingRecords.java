@@ -102,7 +102,7 @@ public final class RingRecords implements Records {
       Duration timeout,
       Function<RecordMessage.WriteReply, T> value,
       Consumer<Result<T>> done) {
-    if (passes(ofWrite(write), done)) {
+    if (passes(violation(write), done)) {
       RecordMessage.WriteRequest pending = session.begin(write, update);
       client.call(
           Id.ofKey(write.key()),
@@ -117,6 +117,19 @@ public final class RingRecords implements Records {
                     reply -> checked(write, reply.outcome()).map(ok -> value.apply(reply))));
           });
     }
+  }
+
+  /** Members enforce the rule for clients too, but this tells the caller the way out at once. */
+  private Optional<Failure> violation(Write write) {
+    if (write.isInternal() && node.self().isClient()) {
+      return Optional.of(
+          Failure.of(
+              Failure.Kind.INVALID,
+              "a client cannot change access tokens or other records below "
+                  + Names.INTERNAL
+                  + "; do that through a member"));
+    }
+    return ofWrite(write);
   }
 
   private static Result<WriteOutcome> checked(Write write, WriteOutcome outcome) {
@@ -157,7 +170,7 @@ public final class RingRecords implements Records {
         writes,
         write ->
             request(
-                ofWrite(write),
+                violation(write),
                 () -> {
                   begun.add(session.begin(write, Optional.empty()));
                   return begun.get(begun.size() - 1);
