@@ -14,6 +14,7 @@ import io.kringle.http.model.BlobJson;
 import io.kringle.http.route.EntityTags;
 import io.kringle.http.route.ProblemException;
 import io.kringle.http.route.Request;
+import io.kringle.http.route.SharedLimit;
 import io.kringle.http.route.StreamSlots;
 import io.kringle.http.server.Response;
 import io.kringle.http.stream.DownloadStream;
@@ -27,7 +28,6 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.Semaphore;
 
 /** Handles the HTTP requests that upload, download and push blobs, and limits their number. */
 final class BlobTransfers {
@@ -41,25 +41,33 @@ final class BlobTransfers {
 
   private static final int MAX_DOWNLOADS = 128;
 
-  private final Semaphore uploads = new Semaphore(MAX_UPLOADS);
-  private final Semaphore downloads = new Semaphore(MAX_DOWNLOADS);
+  private final SharedLimit uploads = limit(MAX_UPLOADS, "uploads");
+  private final SharedLimit downloads = limit(MAX_DOWNLOADS, "downloads");
 
   private BlobTransfers() {}
+
+  private static SharedLimit limit(int max, String what) {
+    return new SharedLimit(
+        max,
+        what,
+        "%d %s are in progress, which is this node's maximum; retry, or use another node"
+            .formatted(max, what));
+  }
 
   private static BlobTransfers of(Request request) {
     return request.context().frontend().shared(BlobTransfers.class, BlobTransfers::new);
   }
 
   /** Takes a permit and a stream slot, and returns the action that frees both. */
-  private static Runnable admit(Request request, Semaphore permits, String what) {
-    StreamSlots.Slot slot = request.context().slots().take(GAUGE);
-    if (!permits.tryAcquire()) {
+  private static Runnable admit(Request request, SharedLimit permits) {
+    StreamSlots.Slot slot = request.context().slots().take(request.caller(), GAUGE);
+    Optional<String> denial = permits.take(request.caller(), 1);
+    if (denial.isPresent()) {
       slot.release();
-      throw new ProblemException(
-          503, what + " are in progress, which is this node's maximum; retry, or use another node");
+      throw new ProblemException(503, denial.get());
     }
     return () -> {
-      permits.release();
+      permits.release(request.caller(), 1);
       slot.release();
     };
   }
@@ -72,7 +80,7 @@ final class BlobTransfers {
     if (request.body().length().orElse(0) > KringleBlobs.MAX_LENGTH) {
       throw new ProblemException(413, "a blob has at most " + KringleBlobs.MAX_LENGTH + " bytes");
     }
-    Runnable release = admit(request, of(request).uploads, MAX_UPLOADS + " uploads");
+    Runnable release = admit(request, of(request).uploads);
     return conflicting(
             UploadStream.pipe(request, body -> request.node().blobs().put(body, options)))
         .whenComplete((blob, failure) -> release.run())
@@ -128,7 +136,7 @@ final class BlobTransfers {
             .filter(any -> request.header("If-Range").map(tag(blob)::equals).orElse(true))
             .flatMap(header -> ByteRange.parse(header, blob.length()));
     ByteRange part = range.orElse(new ByteRange(0, blob.length()));
-    Runnable release = admit(request, of(request).downloads, MAX_DOWNLOADS + " downloads");
+    Runnable release = admit(request, of(request).downloads);
     return DownloadStream.open(
             request.node().blobs().read(blob.id(), part.offset(), part.length()),
             part.length(),
@@ -151,7 +159,7 @@ final class BlobTransfers {
   }
 
   private static Response push(Request request, BlobInfo blob) {
-    StreamSlots.Slot slot = request.context().slots().take(GAUGE);
+    StreamSlots.Slot slot = request.context().slots().take(request.caller(), GAUGE);
     // Bounded by the number of nodes.
     EventQueue events = new EventQueue(Integer.MAX_VALUE);
     slot.onShutdown(events::end);

@@ -110,7 +110,13 @@ final class TokenCommand {
       description = "Revoke a token; exit 3 if it does not exist. All nodes reject it within 10 s.")
   void revoke(
       @Mixin ClientOptions node,
-      @Parameters(paramLabel = "ID", description = "The token id, from 'token list'.") String id) {
-    node.client().delete(PATH + "/{id}", id).send();
+      @Parameters(
+              paramLabel = "ID",
+              description = "The token id, from 'token list', or the whole token.")
+          String token) {
+    // URLs end up in the logs of proxies, so the secret is not sent.
+    node.client()
+        .delete(PATH + "/{id}", token.replaceFirst("(?s)^\\s*kringle_([^_]+)_.*", "$1"))
+        .send();
   }
 }

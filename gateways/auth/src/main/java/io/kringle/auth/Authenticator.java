@@ -43,6 +43,19 @@ public final class Authenticator {
 
   /** The result of authenticating a token. */
   public sealed interface Verdict {
+    /** The reason to log for a caller that has presented no token. */
+    String MISSING = "no token was presented";
+
+    /** Returns the reason to log if the token was not accepted. It never quotes the token. */
+    default Optional<String> failure() {
+      if (this instanceof Rejected rejected) {
+        return Optional.of(rejected.reason());
+      }
+      return this instanceof Throttled
+          ? Optional.of("too many invalid tokens from this address")
+          : Optional.empty();
+    }
+
     /** The token is valid. */
     record Accepted(Grant grant) implements Verdict {}
 

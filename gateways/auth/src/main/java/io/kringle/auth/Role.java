@@ -13,7 +13,7 @@ public enum Role {
   WRITE,
   /** Publishes messages, calls services, and adds tasks. */
   PUBLISH,
-  /** Serves service calls and runs tasks. */
+  /** Serves service calls, runs tasks, and consumes messages. */
   WORK,
   /** Reads health, metrics and the status of the ring. */
   MONITOR,

@@ -20,8 +20,12 @@ final class Token {
   /** The id of a node's local token, which is not stored in the ring. */
   static final String LOCAL = "local";
 
-  private static final Pattern FORM =
-      Pattern.compile("kringle_([0-9a-f]{16}|" + LOCAL + ")_[A-Za-z0-9_-]{43}");
+  static final Pattern ID = Pattern.compile("[0-9a-f]{16}|" + LOCAL);
+
+  /** Also matches a token whose secret was copied incompletely. Group 1 is the id. */
+  static final Pattern ANY_SECRET = Pattern.compile("kringle_(" + ID + ")_[A-Za-z0-9_-]*");
+
+  private static final Pattern FORM = Pattern.compile("kringle_(" + ID + ")_[A-Za-z0-9_-]{43}");
   private static final int ID_BYTES = 8;
   private static final int SECRET_BYTES = 32;
 

@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.regex.Matcher;
 
 /**
  * Creates, lists and revokes the tokens of a ring. Each token is a record under a reserved key, so
@@ -32,6 +33,19 @@ public final class Tokens {
   /** Returns the instance that all front ends of a node share. */
   public static Tokens of(FrontendContext context) {
     return context.shared(Tokens.class, () -> new Tokens(context.node().store().onLoop()));
+  }
+
+  /** Returns the id in a text that is a token or an id; empty if the text is neither. */
+  public static Optional<String> idOf(String text) {
+    Matcher token = Token.ANY_SECRET.matcher(text.strip());
+    return token.matches()
+        ? Optional.of(token.group(1))
+        : Optional.of(text.strip()).filter(Token.ID.asMatchPredicate());
+  }
+
+  /** Masks the secret of every token in a text. */
+  public static String redact(String text) {
+    return Token.ANY_SECRET.matcher(text).replaceAll("kringle_$1_***");
   }
 
   /** A new token; {@code text} is the secret, which is stored nowhere. */
@@ -102,8 +116,12 @@ public final class Tokens {
     return store.get(KEY_PREFIX + id).thenApply(Tokens::parse);
   }
 
+  /** A record that names another id permits nothing, since that id would not revoke it. */
   private static Optional<IssuedToken> parse(StoreEntry entry) {
-    return entry.value().flatMap(IssuedToken::parse);
+    return entry
+        .value()
+        .flatMap(IssuedToken::parse)
+        .filter(issued -> entry.key().equals(KEY_PREFIX + issued.grant().id()));
   }
 
   CompletableFuture<Optional<IssuedToken>> find(String id) {

@@ -9,6 +9,8 @@ import io.kringle.http.route.ProblemException;
 import io.kringle.http.route.Request;
 import io.kringle.http.route.Responses;
 import io.kringle.http.route.Route;
+import io.kringle.http.route.SharedLimit;
+import io.kringle.http.server.Permit;
 import io.kringle.http.server.Response;
 import java.util.List;
 import java.util.Optional;
@@ -23,18 +25,25 @@ import java.util.function.Function;
 final class AccessCheck {
   private static final String HEADER = "Authorization";
   private static final String SCHEME = "Bearer ";
+  private static final String PROTOCOL = "http";
 
   private final Optional<Authenticator> authenticator;
+  private final AuthFailureLog failures;
+  private final SharedLimit requests;
 
   /** The authenticator is empty if the node requires no tokens. */
-  AccessCheck(Optional<Authenticator> authenticator) {
+  AccessCheck(Optional<Authenticator> authenticator, AuthFailureLog failures, int maxRequests) {
     this.authenticator = authenticator;
+    this.failures = failures;
+    requests =
+        new SharedLimit(
+            maxRequests, "connections", maxRequests + " requests are in progress; retry later");
   }
 
   /**
    * Calls the handler if the caller is authorized. Otherwise fails with 400 or 401 for an invalid
    * token, 403 for missing permissions, 429 after too many invalid tokens, or 503 if the token
-   * cannot be verified.
+   * cannot be verified or has too many requests in progress.
    */
   CompletionStage<Response> admit(
       Route route, Request request, Function<Request, CompletionStage<Response>> handler) {
@@ -44,8 +53,7 @@ final class AccessCheck {
     }
     CompletableFuture<Grant> caller = caller(authenticator.get(), request).toCompletableFuture();
     if (caller.isDone()) {
-      return caller.thenCompose(
-          known -> revocable(known, enter(route, request.withCaller(known), handler)));
+      return caller.thenCompose(known -> enterWithToken(route, request.withCaller(known), handler));
     }
     request.body().hold();
     return caller
@@ -53,7 +61,7 @@ final class AccessCheck {
             (known, rejection) -> {
               CompletionStage<Response> result =
                   rejection == null
-                      ? revocable(known, enter(route, request.withCaller(known), handler))
+                      ? enterWithToken(route, request.withCaller(known), handler)
                       : CompletableFuture.failedFuture(rejection);
               request.body().release();
               return result;
@@ -62,16 +70,18 @@ final class AccessCheck {
         .thenCompose(Function.identity());
   }
 
-  private static CompletionStage<Grant> caller(Authenticator authenticator, Request request) {
+  private CompletionStage<Grant> caller(Authenticator authenticator, Request request) {
     List<String> values = request.http().headers().getAll(HEADER);
     if (values.size() > 1) {
       throw badRequest("a request must have at most one " + HEADER + " header");
     }
     if (values.isEmpty() || !values.get(0).regionMatches(true, 0, SCHEME, 0, SCHEME.length())) {
+      failures.record(PROTOCOL, request.from(), "", Verdict.MISSING);
       throw unauthorized("this request requires a token: " + HEADER + ": Bearer TOKEN");
     }
+    String token = values.get(0).substring(SCHEME.length()).strip();
     return authenticator
-        .authenticate(values.get(0).substring(SCHEME.length()).strip(), request.from())
+        .authenticate(token, request.from())
         .handle(
             (verdict, failure) -> {
               if (failure != null) {
@@ -81,6 +91,9 @@ final class AccessCheck {
                         + " retry later, or use this node's own token, from the file admin-token in"
                         + " its data directory");
               }
+              verdict
+                  .failure()
+                  .ifPresent(reason -> failures.record(PROTOCOL, request.from(), token, reason));
               return granted(verdict);
             });
   }
@@ -95,7 +108,7 @@ final class AccessCheck {
     throw unauthorized(((Verdict.Rejected) verdict).reason());
   }
 
-  private static ProblemException unauthorized(String reason) {
+  static ProblemException unauthorized(String reason) {
     return new ProblemException(401, reason).header("WWW-Authenticate", "Bearer");
   }
 
@@ -107,20 +120,36 @@ final class AccessCheck {
               route.permission().check(request, route.path());
               return handler.apply(request);
             });
-    return AuditLog.concerns(route)
+    return route.isAudited()
         ? result
             .exceptionally(Responses::failure)
             .thenApply(response -> AuditLog.record(route, request, response))
         : result;
   }
 
-  /** Ends a streamed response when its token expires or is revoked. */
-  private CompletionStage<Response> revocable(Grant caller, CompletionStage<Response> result) {
-    return result.thenApply(
-        response ->
-            response.streamed(
-                stream ->
-                    new RevocableStream(
-                        stream, () -> authenticator.orElseThrow().isStillValid(caller))));
+  /** Counts a request against its token's share, and ends it when the token is no longer valid. */
+  private CompletionStage<Response> enterWithToken(
+      Route route, Request request, Function<Request, CompletionStage<Response>> handler) {
+    Grant caller = request.caller();
+    Optional<String> denial = requests.take(caller, 1);
+    if (denial.isPresent()) {
+      return CompletableFuture.failedFuture(
+          new ProblemException(503, denial.get()).header("Connection", "close"));
+    }
+    request
+        .body()
+        .require(
+            new Permit() {
+              @Override
+              public CompletionStage<Boolean> isValid() {
+                return authenticator.orElseThrow().isStillValid(caller);
+              }
+
+              @Override
+              public void release() {
+                requests.release(caller, 1);
+              }
+            });
+    return enter(route, request, handler);
   }
 }

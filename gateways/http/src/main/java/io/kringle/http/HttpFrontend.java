@@ -74,8 +74,10 @@ public final class HttpFrontend implements Frontend {
             new HostNames(at, names),
             tls.isPresent() ? "https://" : "http://",
             gateway.allowedOrigins());
-    AccessCheck access = new AccessCheck(authenticator(context, settings, at));
     ServerLimits limits = ServerLimits.of(gateway, settings.storeTimeout());
+    AccessCheck access =
+        new AccessCheck(
+            authenticator(context, settings, at), AuthFailureLog.of(context), limits.connections());
     StreamSlots slots = new StreamSlots(gateway.maxEventStreams(), limits.waitingBytes());
     RouteContext shared =
         new RouteContext(

@@ -113,7 +113,10 @@ final class HttpGateway implements RequestHandler {
 
   @Override
   public Response reject(int status, String reason) {
-    return BrowserRules.harden(Responses.problem(status, reason));
+    return BrowserRules.harden(
+        status == 401
+            ? AccessCheck.unauthorized(reason).response()
+            : Responses.problem(status, reason));
   }
 
   @Override

@@ -13,6 +13,7 @@ import io.kringle.auth.Tokens;
 import io.kringle.http.route.Request;
 import io.kringle.http.route.Responses;
 import io.kringle.http.route.RouteBuilder;
+import io.kringle.http.server.Permit;
 import io.kringle.http.server.RequestBody;
 import io.kringle.http.server.Response;
 import io.netty.handler.codec.http.DefaultHttpRequest;
@@ -56,6 +57,11 @@ class AccessCheckTest {
         }
 
         @Override
+        public void require(Permit permit) {
+          throw new AssertionError("not called");
+        }
+
+        @Override
         public void hold() {
           events.add("held");
         }
@@ -90,7 +96,10 @@ class AccessCheckTest {
                   return asKringleFuture(ring);
                 });
     AccessCheck access =
-        new AccessCheck(Optional.of(new Authenticator(new Tokens(store), Optional.empty())));
+        new AccessCheck(
+            Optional.of(new Authenticator(new Tokens(store), Optional.empty())),
+            new AuthFailureLog(() -> 0, line -> {}),
+            1);
     DefaultHttpRequest http =
         new DefaultHttpRequest(HttpVersion.HTTP_1_1, HttpMethod.PUT, "/v1/kv/a");
     http.headers().add("Authorization", "Bearer " + TOKEN);

@@ -125,7 +125,7 @@ public final class WebRtcRoutes implements RouteProvider {
       throw new ProblemException(
           503, "this node is a client or is still joining; browsers must use a member of the ring");
     }
-    StreamSlots.Slot slot = request.context().slots().take(GAUGE);
+    StreamSlots.Slot slot = request.context().slots().take(request.caller(), GAUGE);
     int capacity = Math.min(MAX_QUEUED_SIGNALS, slot.bytes() / MAX_SIGNAL_BYTES);
     BrowserSession session =
         signalling.open(new EventQueue(Math.max(MIN_QUEUED_SIGNALS, capacity)));

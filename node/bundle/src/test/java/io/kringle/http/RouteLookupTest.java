@@ -107,6 +107,7 @@ class RouteLookupTest {
                         Permission.NONE,
                         Optional.empty(),
                         false,
+                        false,
                         request -> {
                           throw new AssertionError("not called");
                         }))

@@ -11,6 +11,7 @@ import io.kringle.http.route.Request;
 import io.kringle.http.route.Route;
 import io.kringle.http.route.RouteBuilder;
 import io.kringle.http.route.Scope;
+import io.kringle.http.server.Permit;
 import io.kringle.http.server.RequestBody;
 import io.netty.handler.codec.http.DefaultHttpRequest;
 import io.netty.handler.codec.http.HttpVersion;
@@ -54,8 +55,8 @@ class RoutePermissionsTest {
       GET /v1/topics/{topic}/status read
       DELETE /v1/topics/{topic} -
       POST /v1/topics/{topic} publish
-      GET /v1/topics/{topic} read
-      POST /v1/topics/{topic}/streams/{stream}/ack read
+      GET /v1/topics/{topic} read,work
+      POST /v1/topics/{topic}/streams/{stream}/ack work
       POST /v1/topics/{topic}/anycast publish
       PUT /v1/topics/{topic}/retention -
       DELETE /v1/topics/{topic}/durable/{name...} -
@@ -173,6 +174,11 @@ class RoutePermissionsTest {
 
     @Override
     public CompletionStage<Void> disconnected() {
+      throw new AssertionError("not called");
+    }
+
+    @Override
+    public void require(Permit permit) {
       throw new AssertionError("not called");
     }
 

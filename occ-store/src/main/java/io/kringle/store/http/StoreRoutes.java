@@ -78,6 +78,7 @@ public final class StoreRoutes implements RouteProvider {
             .statuses(200, 412)
             .headers(FENCING_TOKEN)
             .longRunning()
+            .audited()
             .returns(StoreJson.Deleted.class)
             .to(PrefixHandlers::delete));
   }

@@ -39,7 +39,7 @@ final class WatchStream {
     if (key.isPresent() == prefix.isPresent()) {
       throw badRequest("specify either ?key=K or ?prefix=P");
     }
-    StreamSlots.Slot slot = request.context().slots().take(GAUGE);
+    StreamSlots.Slot slot = request.context().slots().take(request.caller(), GAUGE);
     WatchStream stream = new WatchStream();
     slot.onShutdown(stream::end);
     return request

@@ -84,6 +84,11 @@ record SubscriptionQuery(
         });
   }
 
+  /** Returns whether the subscriber takes messages that another subscriber then does not get. */
+  boolean consumes() {
+    return group.isPresent() || subscribe.durable().isPresent() || acceptsAnycasts;
+  }
+
   private static GroupOptions join(Request request, Start start) {
     Parameters query = request.query();
     GroupOptions defaults = GroupOptions.DEFAULT;

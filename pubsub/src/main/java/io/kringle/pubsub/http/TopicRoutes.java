@@ -4,6 +4,7 @@ import static io.kringle.auth.Role.ADMIN;
 import static io.kringle.auth.Role.MONITOR;
 import static io.kringle.auth.Role.PUBLISH;
 import static io.kringle.auth.Role.READ;
+import static io.kringle.auth.Role.WORK;
 import static io.kringle.http.model.Parameter.choice;
 import static io.kringle.http.model.Parameter.duration;
 import static io.kringle.http.model.Parameter.flag;
@@ -125,6 +126,7 @@ public final class TopicRoutes implements RouteProvider {
             .returns(Body.json(PublishResult.class), 202)
             .to(TopicRoutes::publish),
         get("subscribe", TOPIC, READ, "[subscribes](#subscribing) to a topic")
+            .or(WORK)
             .parameters(SubscriptionQuery.PARAMETERS)
             .headers(integer("Last-Event-ID"))
             .events(TopicStreams.GAUGE, EVENTS)
@@ -132,7 +134,7 @@ public final class TopicRoutes implements RouteProvider {
         post(
                 "acknowledgeMessages",
                 TOPIC + "/streams/{stream}/ack",
-                READ,
+                WORK,
                 "[acknowledges](#acknowledging) messages")
             .parameters(integer("message"), integer("upto"))
             .statuses(200, 404)

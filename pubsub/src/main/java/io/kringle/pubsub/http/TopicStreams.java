@@ -4,6 +4,8 @@ import static io.kringle.http.route.ProblemException.badRequest;
 import static io.kringle.http.route.Responses.json;
 
 import io.kringle.KringleTopics;
+import io.kringle.auth.Grant;
+import io.kringle.auth.Role;
 import io.kringle.http.model.TopicJson;
 import io.kringle.http.route.Parameters;
 import io.kringle.http.route.ProblemException;
@@ -44,9 +46,10 @@ final class TopicStreams {
 
   static CompletionStage<Response> open(Request request, String topic) {
     SubscriptionQuery options = SubscriptionQuery.of(request);
+    authorize(request.caller(), topic, options);
     TopicStreams streams = of(request);
     int buffer = request.settings().eventBuffer();
-    StreamSlots.Slot slot = request.context().slots().take(GAUGE);
+    StreamSlots.Slot slot = request.context().slots().take(request.caller(), GAUGE);
     EventSubscriber subscriber =
         new EventSubscriber(
             new TopicJson.Accepted(request.node().id(), streams.numbers.incrementAndGet()),
@@ -91,6 +94,18 @@ final class TopicStreams {
                       release.run();
                       stream.cancel().run();
                     }));
+  }
+
+  private static void authorize(Grant caller, String topic, SubscriptionQuery options) {
+    Optional<String> denial =
+        options.consumes()
+            ? caller
+                .topicDenial(Role.WORK, topic)
+                .map(reason -> reason + ", which groups, durable subscriptions and anycasts need")
+            : caller.topicDenial(Role.READ, topic);
+    if (denial.isPresent()) {
+      throw new ProblemException(403, denial.get());
+    }
   }
 
   private static byte[] joined(Optional<String> group, Optional<String> ackPath) {

@@ -198,9 +198,18 @@ public final class TokenRoutes implements RouteProvider {
                         page.next())));
   }
 
-  private static CompletionStage<Response> revoke(Request request, String id) {
+  /** Takes an id or a whole token. No error quotes more than the id. */
+  private static CompletionStage<Response> revoke(Request request, String token) {
+    String hint = "; GET /v1/tokens lists all tokens";
+    String id =
+        Tokens.idOf(token)
+            .orElseThrow(
+                () ->
+                    new ProblemException(404, "this is neither a token nor the id of one" + hint));
     return noContentOr404(
         tokens(request).revoke(id),
-        "no token has the id " + Names.abbreviate(id) + "; GET /v1/tokens lists all tokens");
+        id.equals("local")
+            ? "a node's own token cannot be revoked; delete its file admin-token and restart it"
+            : "no token has the id " + Names.abbreviate(id) + hint);
   }
 }

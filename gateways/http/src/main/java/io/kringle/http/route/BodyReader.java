@@ -1,9 +1,11 @@
 package io.kringle.http.route;
 
+import io.kringle.auth.Grant;
 import io.kringle.http.server.RequestBody;
 import io.netty.buffer.ByteBuf;
 import java.time.Duration;
 import java.util.Arrays;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
@@ -14,11 +16,15 @@ public final class BodyReader {
   /** The maximum time that a client may take to send a body. */
   public static final Duration TIMEOUT = Duration.ofSeconds(30);
 
-  private final MemoryBudget budget;
+  private final SharedLimit budget;
 
   /** Creates a reader with a budget in bytes. */
   public BodyReader(long budget) {
-    this.budget = new MemoryBudget(budget);
+    this.budget =
+        new SharedLimit(
+            budget,
+            "memory for request bodies",
+            "too many request bodies are in memory; retry later");
   }
 
   /**
@@ -27,16 +33,16 @@ public final class BodyReader {
    * @param use processes the body, which counts against the budget until the returned stage
    *     completes
    * @return the result of {@code use}; fails with 413 if the body is too large, 503 if the budget
-   *     is exhausted, and 400 if the body is incomplete
+   *     or the caller's share of it is exhausted, and 400 if the body is incomplete
    * @throws ProblemException 413 if the declared length is too large
    */
   public <T> CompletionStage<T> read(
-      RequestBody body, int maxBytes, Function<byte[], CompletionStage<T>> use) {
+      Grant caller, RequestBody body, int maxBytes, Function<byte[], CompletionStage<T>> use) {
     OptionalLong length = body.length();
     if (length.orElse(0) > maxBytes) {
       throw tooLarge(maxBytes);
     }
-    Reading reading = new Reading(length, maxBytes);
+    Reading reading = new Reading(caller, length, maxBytes);
     return body.read(reading)
         .handle((done, failure) -> reading.bytes(failure))
         .thenCompose(use)
@@ -52,15 +58,17 @@ public final class BodyReader {
     /** The initial buffer size: a client may declare a large body and send little. */
     private static final int FIRST_BYTES = 4 << 10;
 
+    private final Grant caller;
     private final int expected;
     private final int maxBytes;
     private byte[] bytes;
     private int read;
     private long reserved;
     private boolean isTooLarge;
-    private boolean isOverBudget;
+    private Optional<String> denial = Optional.empty();
 
-    Reading(OptionalLong length, int maxBytes) {
+    Reading(Grant caller, OptionalLong length, int maxBytes) {
+      this.caller = caller;
       this.maxBytes = maxBytes;
       expected = (int) length.orElse(Integer.MAX_VALUE);
       bytes = new byte[Math.min(expected, FIRST_BYTES)];
@@ -70,8 +78,10 @@ public final class BodyReader {
     public void take(ByteBuf part) {
       int more = part.readableBytes();
       isTooLarge |= more > maxBytes - read;
-      isOverBudget = isOverBudget || (!isTooLarge && !budget.reserve(more));
-      if (isTooLarge || isOverBudget) {
+      if (!isTooLarge && denial.isEmpty() && more > 0) {
+        denial = budget.take(caller, more);
+      }
+      if (isTooLarge || denial.isPresent()) {
         release();
         return;
       }
@@ -88,8 +98,8 @@ public final class BodyReader {
       if (isTooLarge) {
         throw tooLarge(maxBytes);
       }
-      if (isOverBudget) {
-        throw new ProblemException(503, "too many request bodies are in memory; retry later");
+      if (denial.isPresent()) {
+        throw new ProblemException(503, denial.get());
       }
       if (failure != null) {
         throw new ProblemException(
@@ -101,7 +111,7 @@ public final class BodyReader {
     }
 
     void release() {
-      budget.release(reserved);
+      budget.release(caller, reserved);
       reserved = 0;
       bytes = new byte[0];
     }

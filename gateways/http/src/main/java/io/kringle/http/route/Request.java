@@ -86,7 +86,7 @@ public record Request(
   /** Reads the body, as {@link BodyReader#read} does; rejects a compressed body with 415. */
   public <T> CompletionStage<T> read(int maxBytes, Function<byte[], CompletionStage<T>> handler) {
     requireUncompressed();
-    return context.bodies().read(body, maxBytes, handler);
+    return context.bodies().read(caller, body, maxBytes, handler);
   }
 
   /** Rejects a compressed body with 415. */

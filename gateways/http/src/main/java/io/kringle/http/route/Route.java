@@ -18,6 +18,7 @@ import java.util.function.Function;
  * @param streamGauge present if the response is an event stream; names the gauge of open streams
  * @param isLongRunning whether the duration depends on the amount of data, so that no timeout
  *     applies
+ * @param isAudited whether each request is written to the audit log
  */
 public record Route(
     String id,
@@ -29,6 +30,7 @@ public record Route(
     Permission permission,
     Optional<String> streamGauge,
     boolean isLongRunning,
+    boolean isAudited,
     Function<Request, CompletionStage<Response>> handler) {
   /** The statuses that any route may return. */
   public static final List<Integer> COMMON_STATUSES =

@@ -30,6 +30,7 @@ public final class RouteBuilder {
   private Permission permission;
   private Optional<String> streamGauge = Optional.empty();
   private boolean isLongRunning;
+  private boolean isAudited;
   private List<Parameter> variables = List.of();
   private List<Parameter> parameters = List.of();
   private List<Parameter> headers = List.of();
@@ -45,6 +46,7 @@ public final class RouteBuilder {
     this.path = new PathTemplate(path);
     this.description = description;
     permission = new Permission(List.of(role), this.path.scope().orElse(Scope.RING));
+    isAudited = role == Role.ADMIN && !method.equals(HttpMethod.GET);
   }
 
   public static RouteBuilder get(String id, String path, Role role, String description) {
@@ -72,6 +74,21 @@ public final class RouteBuilder {
     return permission(
         new Permission(
             Stream.concat(permission.roles().stream(), Stream.of(alternatives)).toList(), scope));
+  }
+
+  /** Admits a further role. The handler must check which role a request needs. */
+  public RouteBuilder or(Role alternative) {
+    permission =
+        new Permission(
+            Stream.concat(permission.roles().stream(), Stream.of(alternative)).toList(),
+            permission.scope());
+    return this;
+  }
+
+  /** Writes each request to the audit log, like every change that needs the role admin. */
+  public RouteBuilder audited() {
+    isAudited = true;
+    return this;
   }
 
   /** Admits callers without a token. */
@@ -222,6 +239,7 @@ public final class RouteBuilder {
         permission,
         streamGauge,
         isLongRunning,
+        isAudited,
         handler);
   }
 }

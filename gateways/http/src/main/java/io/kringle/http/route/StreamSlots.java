@@ -1,8 +1,9 @@
 package io.kringle.http.route;
 
+import io.kringle.auth.Grant;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
@@ -18,7 +19,7 @@ public final class StreamSlots {
 
   private final int max;
   private final long budget;
-  private final AtomicInteger taken = new AtomicInteger();
+  private final SharedLimit streams;
   private final AtomicLong takenBytes = new AtomicLong();
   private final Set<Slot> open = ConcurrentHashMap.newKeySet();
 
@@ -26,34 +27,39 @@ public final class StreamSlots {
   public StreamSlots(int max, long budget) {
     this.max = max;
     this.budget = budget;
+    streams =
+        new SharedLimit(
+            max,
+            "event streams",
+            max
+                + " event streams are open already, which is this node's maximum (a request that"
+                + " waits for a lease or transfers a blob counts as a stream); retry later");
   }
 
-  /** Takes a slot that counts towards a gauge; rejects the request with 503 if none is free. */
-  public Slot take(String gauge) {
+  /**
+   * Takes a slot that counts towards a gauge; rejects the request with 503 if none is free for the
+   * caller.
+   */
+  public Slot take(Grant caller, String gauge) {
     long left = Math.max(0, budget - takenBytes.get());
     long min = Math.max(1, budget / Math.max(1, max));
-    return take(gauge, (int) Math.min(MAX_QUEUE_BYTES, Math.max(min, left / FRACTION)));
+    return take(caller, gauge, (int) Math.min(MAX_QUEUE_BYTES, Math.max(min, left / FRACTION)));
   }
 
-  private Slot take(String gauge, int bytes) {
-    if (taken.incrementAndGet() > max) {
-      taken.decrementAndGet();
-      throw new ProblemException(
-              503,
-              max
-                  + " event streams are open already, which is this node's maximum (a request that"
-                  + " waits for a lease or transfers a blob counts as a stream); retry later")
-          .header("Connection", "close");
+  private Slot take(Grant caller, String gauge, int bytes) {
+    Optional<String> denial = streams.take(caller, 1);
+    if (denial.isPresent()) {
+      throw new ProblemException(503, denial.get()).header("Connection", "close");
     }
-    Slot slot = new Slot(gauge, bytes);
+    Slot slot = new Slot(caller, gauge, bytes);
     takenBytes.addAndGet(slot.bytes);
     open.add(slot);
     return slot;
   }
 
   /** Takes a slot for a request that occupies its connection for long, but queues no events. */
-  public Slot takeForWaiting() {
-    return take("", 0);
+  public Slot takeForWaiting(Grant caller) {
+    return take(caller, "", 0);
   }
 
   /** Returns the number of open streams that count towards a gauge. */
@@ -67,11 +73,13 @@ public final class StreamSlots {
 
   /** The permit for one open stream. */
   public final class Slot {
+    private final Grant caller;
     private final String gauge;
     private final int bytes;
     private volatile Runnable end = () -> {};
 
-    private Slot(String gauge, int bytes) {
+    private Slot(Grant caller, String gauge, int bytes) {
+      this.caller = caller;
       this.gauge = gauge;
       this.bytes = bytes;
     }
@@ -89,7 +97,7 @@ public final class StreamSlots {
     /** Frees the slot. Idempotent. */
     public void release() {
       if (open.remove(this)) {
-        taken.decrementAndGet();
+        streams.release(caller, 1);
         takenBytes.addAndGet(-bytes);
       }
     }

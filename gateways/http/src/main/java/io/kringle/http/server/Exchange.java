@@ -30,6 +30,11 @@ import org.jspecify.annotations.Nullable;
 final class Exchange {
   private static final int NO_CONTENT = 204;
   private static final int NOT_MODIFIED = 304;
+  private static final String REVOKED =
+      "the token was revoked or has expired during the request, which may have taken effect";
+  private static final String UNVERIFIED =
+      "cannot verify the token any more, because the nodes that store it are unavailable; retry"
+          + " later";
 
   interface Listener {
     /** Called when the response has been sent. */
@@ -49,6 +54,7 @@ final class Exchange {
   private boolean isLast;
   private boolean isSending;
   private boolean isAborted;
+  private boolean isInterrupted;
   private long lastProgress;
   private long progress;
 
@@ -132,7 +138,7 @@ final class Exchange {
                 content,
                 headers,
                 EmptyHttpHeaders.INSTANCE))
-        .addListener((Future<Void> written) -> listener.finished(isLast || !written.isSuccess()));
+        .addListener((Future<Void> written) -> finish(isLast || !written.isSuccess()));
   }
 
   private void sendStream(Response response, ResponseStream source) {
@@ -163,7 +169,12 @@ final class Exchange {
     stream.ifPresent(StreamWriter::close);
     // Only the end of the connection tells the client that the rest of a body will not come.
     boolean isCutShort = response.flatMap(Response::length).orElse(0L) > written();
-    listener.finished(isLast || isCutShort);
+    finish(isLast || isCutShort);
+  }
+
+  private void finish(boolean closes) {
+    body.permit().close();
+    listener.finished(closes);
   }
 
   private long written() {
@@ -212,7 +223,16 @@ final class Exchange {
   }
 
   void tick(long now, RequestHandler handler) {
-    if (isSending) {
+    PermitWatch.Status permit = body.permit().poll(now);
+    if (isInterrupted) {
+      // The client has not taken the end of its response.
+      channel.close();
+    } else if (permit == PermitWatch.Status.INVALID) {
+      interrupt(handler.reject(401, REVOKED));
+    } else if (permit == PermitWatch.Status.UNKNOWN && (stream.isPresent() || !body.isOver())) {
+      // A complete request may have taken effect, so its client must not be told to repeat it.
+      interrupt(handler.reject(503, UNVERIFIED));
+    } else if (isSending) {
       watchProgress(now);
     } else if (response.isEmpty() && body.isLate(now, limits.body())) {
       String part = body.isStreamed() ? "more of the body" : "the body";
@@ -225,6 +245,21 @@ final class Exchange {
     } else {
       sendIfDue();
     }
+  }
+
+  /** Ends an exchange that has lost its permit, and frees whatever it holds. */
+  private void interrupt(Response refusal) {
+    isInterrupted = true;
+    if (isSending) {
+      stream.ifPresent(StreamWriter::end);
+      return;
+    }
+    isLast = true;
+    response.ifPresent(Response::drop);
+    response = Optional.of(refusal);
+    body.abort("the request has lost its permission");
+    body.disconnected().complete(null);
+    sendIfDue();
   }
 
   /** Closes the connection of a client that has stopped reading. */
@@ -245,6 +280,7 @@ final class Exchange {
 
   void abort() {
     isAborted = true;
+    body.permit().close();
     body.fail("the client closed the connection");
     reportDisconnect();
     if (stream.isPresent()) {

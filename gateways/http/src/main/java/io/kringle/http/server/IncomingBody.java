@@ -36,6 +36,7 @@ final class IncomingBody implements RequestBody {
   private final long begun = System.nanoTime();
   private final CompletableFuture<Void> end = new CompletableFuture<>();
   private final CompletableFuture<Void> disconnected = new CompletableFuture<>();
+  private final PermitWatch permit = new PermitWatch();
   private Reader reader = NO_READER;
   private boolean isAwaitingContinue;
   private boolean isHeld;
@@ -102,6 +103,15 @@ final class IncomingBody implements RequestBody {
   @Override
   public CompletableFuture<Void> disconnected() {
     return disconnected;
+  }
+
+  @Override
+  public void require(Permit granted) {
+    permit.begin(granted, System.nanoTime());
+  }
+
+  PermitWatch permit() {
+    return permit;
   }
 
   boolean isStreamed() {

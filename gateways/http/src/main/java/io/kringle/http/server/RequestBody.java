@@ -46,4 +46,11 @@ public interface RequestBody {
    * the handler has responded.
    */
   CompletionStage<Void> disconnected();
+
+  /**
+   * Makes the rest of the request and its response depend on a permit. If the permit is lost, the
+   * body fails, the client counts as {@linkplain #disconnected disconnected}, and a streamed
+   * response ends. Called at most once, on the connection's thread.
+   */
+  void require(Permit permit);
 }

@@ -65,11 +65,24 @@ final class StreamWriter {
       isCaughtUp = !writeChunk();
     }
     if (!isOver && stream.isOver()) {
-      isOver = true;
-      channel
-          .write(LastHttpContent.EMPTY_LAST_CONTENT)
-          .addListener((Future<Void> write) -> sentAll.run());
+      writeEnd();
     }
+    channel.flush();
+  }
+
+  private void writeEnd() {
+    isOver = true;
+    channel
+        .write(LastHttpContent.EMPTY_LAST_CONTENT)
+        .addListener((Future<Void> write) -> sentAll.run());
+  }
+
+  /** Ends the body early, and releases the stream without waiting for the client. */
+  void end() {
+    if (!isOver) {
+      writeEnd();
+    }
+    close();
     channel.flush();
   }
 

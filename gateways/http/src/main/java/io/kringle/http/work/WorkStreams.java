@@ -77,7 +77,7 @@ public final class WorkStreams {
     boolean confirms = request.query().flag("confirm");
     int concurrency =
         request.query().count("concurrency", request.settings().eventBuffer()).orElse(1);
-    StreamSlots.Slot slot = request.context().slots().take(GAUGE);
+    StreamSlots.Slot slot = request.context().slots().take(request.caller(), GAUGE);
     EventQueue events = new EventQueue(WorkDispatcher.maxEvents(concurrency));
     Session session;
     try {

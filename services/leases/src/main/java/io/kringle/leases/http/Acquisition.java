@@ -52,7 +52,7 @@ final class Acquisition {
 
   private static CompletionStage<DetachedLease> whileConnected(
       Request request, Supplier<KringleFuture<DetachedLease>> acquire) {
-    StreamSlots.Slot slot = request.context().slots().takeForWaiting();
+    StreamSlots.Slot slot = request.context().slots().takeForWaiting(request.caller());
     CompletableFuture<DetachedLease> pending = acquire.get().toCompletableFuture();
     CompletableFuture<Void> disconnected = request.body().disconnected().toCompletableFuture();
     slot.onShutdown(() -> pending.cancel(false));

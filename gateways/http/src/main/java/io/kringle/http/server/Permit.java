@@ -1,0 +1,12 @@
+package io.kringle.http.server;
+
+import java.util.concurrent.CompletionStage;
+
+/** The right of a request to continue, which the server checks for as long as the request lasts. */
+public interface Permit {
+  /** Returns whether the request may continue; fails if that cannot be determined. */
+  CompletionStage<Boolean> isValid();
+
+  /** Called once, when the response has been sent or the connection has closed. */
+  void release();
+}

@@ -1,0 +1,64 @@
+package io.kringle.http.server;
+
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * Holds the {@link Permit} of one request, and checks it periodically. Runs on the connection's
+ * thread. Times are {@link System#nanoTime}.
+ */
+final class PermitWatch {
+  /** With the timeout of a token's lookup and the TTL of its cache, this totals less than 10 s. */
+  static final Duration INTERVAL = Duration.ofSeconds(2);
+
+  /** What a check has found. */
+  enum Status {
+    VALID,
+    INVALID,
+    UNKNOWN
+  }
+
+  private Optional<Permit> permit = Optional.empty();
+  private Optional<CompletableFuture<Status>> check = Optional.empty();
+  private long checkedAt;
+  private boolean isClosed;
+
+  void begin(Permit granted, long now) {
+    if (isClosed) {
+      granted.release();
+    } else {
+      permit = Optional.of(granted);
+      checkedAt = now;
+    }
+  }
+
+  /** Starts a check if one is due. Returns the result of each check once, and otherwise valid. */
+  Status poll(long now) {
+    if (permit.isPresent() && check.isEmpty() && now - checkedAt >= INTERVAL.toNanos()) {
+      checkedAt = now;
+      check = Optional.of(check(permit.get()));
+    }
+    Optional<Status> result = check.filter(CompletableFuture::isDone).map(CompletableFuture::join);
+    if (result.isPresent()) {
+      check = Optional.empty();
+    }
+    return result.orElse(Status.VALID);
+  }
+
+  private static CompletableFuture<Status> check(Permit permit) {
+    return permit
+        .isValid()
+        .thenApply(isValid -> isValid ? Status.VALID : Status.INVALID)
+        .exceptionally(failure -> Status.UNKNOWN)
+        .toCompletableFuture();
+  }
+
+  /** Releases the permit, also one that is granted later. Idempotent. */
+  void close() {
+    isClosed = true;
+    permit.ifPresent(Permit::release);
+    permit = Optional.empty();
+    check = Optional.empty();
+  }
+}
