@@ -40,7 +40,10 @@ public final class FrontendContext {
     return http;
   }
 
-  /** Returns the record that {@link Frontend#settings} declared; throws for any other type. */
+  /**
+   * Returns the record that {@link Frontend#settings} declared, or the {@link GatewaySettings},
+   * which a node has even if it serves no HTTP. Throws for any other type.
+   */
   public <T extends Record> T settings(Class<T> type) {
     return settings.stream()
         .filter(type::isInstance)

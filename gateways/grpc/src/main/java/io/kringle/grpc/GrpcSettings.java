@@ -34,8 +34,8 @@ public record GrpcSettings(
       Optional<String> tokenFile) {
     /** Validates the settings. */
     public TlsFiles {
-      boolean needsCertificates = key.or(() -> trusted).or(() -> tokenFile).isPresent();
-      String rule = "must be set if any other tls setting is";
+      boolean needsCertificates = key.or(() -> trusted).isPresent();
+      String rule = "must be set if key or trusted is";
       require(certificates.isPresent() || !needsCertificates, "certificates", rule, "empty");
       require(key.isPresent() || certificates.isEmpty(), "key", rule, "empty");
     }

@@ -168,6 +168,27 @@ final class GrpcGatewayTest {
     await().untilAsserted(() -> assertThat(heard).containsExactly("secret"));
   }
 
+  @Test
+  void aNodeThatRequiresTokensRequiresThemOnLoopbackWithoutTls() throws IOException {
+    Kringle node = start(peer(address).set("http-gateway.access", "tokens"));
+    NodeBlockingStub stub = NodeGrpc.newBlockingStub(channel(InsecureChannelCredentials.create()));
+    Path file = Files.writeString(directory.resolve("token"), token(node, Role.PUBLISH));
+
+    assertThatThrownBy(() -> stub.flood(request("x"))).hasMessageStartingWith("UNAUTHENTICATED");
+    assertThatThrownBy(() -> stub.connect(ConnectRequest.getDefaultInstance()))
+        .hasMessageStartingWith("UNAUTHENTICATED");
+
+    List<String> heard = messagesOf(node);
+    Kringle other =
+        start(
+            peer("127.0.0.1:0")
+                .set("grpc.tls.token-file", file.toString())
+                .set("grpc.seeds", List.of(address)));
+    awaitNeighbour(other);
+    FloodMesh.of(other).flood(Flood.of("admitted", TTL)).await();
+    await().untilAsserted(() -> assertThat(heard).containsExactly("admitted"));
+  }
+
   private static KringleBuilder secured(String listen, TestCertificate files) {
     return peer(listen)
         .set("grpc.tls.certificates", files.certificate().toString())

@@ -16,9 +16,11 @@ import io.kringle.grpc.GrpcSettings;
 import io.kringle.grpc.mesh.Mesh;
 import io.kringle.grpc.mesh.MeshAddress;
 import io.kringle.grpc.mesh.MeshCounter;
+import io.kringle.http.AuthFailureLog;
 import io.kringle.ring.Endpoint;
 import io.kringle.spi.Frontend;
 import io.kringle.spi.FrontendContext;
+import io.kringle.spi.GatewaySettings;
 import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
@@ -73,9 +75,7 @@ final class GrpcGateway implements Frontend.Server {
     file = new NeighbourFile(context.data(), security::mayDial);
     service =
         new MeshService(
-            security,
-            settings.isSecured() ? Optional.of(Authenticator.of(context)) : Optional.empty(),
-            loop);
+            security, authenticator(context, settings), AuthFailureLog.of(context), loop);
     String host =
         listen.isWildcard() && settings.advertise().isEmpty() ? ownHost(context) : listen.host();
     health.setStatus(NodeGrpc.SERVICE_NAME, ServingStatus.SERVING);
@@ -104,6 +104,14 @@ final class GrpcGateway implements Frontend.Server {
     mesh = new Mesh(MeshAddress.of(self), settings, world);
     reader = new TopicReader(context.node().topics(), mesh, loop);
     LOG.info("serving gRPC on {}, as the peer {}", endpoint, self);
+  }
+
+  private static Optional<Authenticator> authenticator(
+      FrontendContext context, GrpcSettings settings) {
+    Optional<String> access = context.settings(GatewaySettings.class).access();
+    return settings.isSecured() || access.equals(Optional.of("tokens"))
+        ? Optional.of(Authenticator.of(context))
+        : Optional.empty();
   }
 
   private static String ownHost(FrontendContext context) throws IOException {

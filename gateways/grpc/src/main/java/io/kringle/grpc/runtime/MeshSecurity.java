@@ -139,7 +139,7 @@ final class MeshSecurity {
     return tls.build();
   }
 
-  /** Returns the headers of calls to neighbours. The settings permit a token only with TLS. */
+  /** Returns the headers of calls to neighbours. */
   Metadata callHeaders() throws IOException {
     Metadata headers = new Metadata();
     if (settings.tls().tokenFile().isPresent()) {

@@ -19,6 +19,7 @@ import io.kringle.grpc.Flood;
 import io.kringle.grpc.FloodMesh;
 import io.kringle.grpc.mesh.Mesh;
 import io.kringle.grpc.mesh.MeshCounter;
+import io.kringle.http.AuthFailureLog;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.Objects;
@@ -45,6 +46,7 @@ final class MeshService extends NodeGrpc.NodeImplBase implements ServerIntercept
 
   private final MeshSecurity security;
   private final Optional<Authenticator> authenticator;
+  private final AuthFailureLog failures;
   private final Executor loop;
 
   /** Runs name lookups, which block. */
@@ -60,9 +62,14 @@ final class MeshService extends NodeGrpc.NodeImplBase implements ServerIntercept
   /** Present between {@link #open} and {@link #close}; used only on the loop. */
   private Optional<Mesh> running = Optional.empty();
 
-  MeshService(MeshSecurity security, Optional<Authenticator> authenticator, Executor loop) {
+  MeshService(
+      MeshSecurity security,
+      Optional<Authenticator> authenticator,
+      AuthFailureLog failures,
+      Executor loop) {
     this.security = security;
     this.authenticator = authenticator;
+    this.failures = failures;
     this.loop = loop;
   }
 
@@ -149,9 +156,20 @@ final class MeshService extends NodeGrpc.NodeImplBase implements ServerIntercept
     String header = caller.authorization();
     int length = MeshSecurity.BEARER.length();
     if (header == null || !header.regionMatches(true, 0, MeshSecurity.BEARER, 0, length)) {
+      failures.record("grpc", caller.address(), "", Verdict.MISSING);
       throw error(Status.UNAUTHENTICATED, "send the metadata 'authorization: Bearer TOKEN'");
     }
-    return authenticator.orElseThrow().authenticate(header.substring(length), caller.address());
+    String token = header.substring(length);
+    return authenticator
+        .orElseThrow()
+        .authenticate(token, caller.address())
+        .thenApply(
+            verdict -> {
+              verdict
+                  .failure()
+                  .ifPresent(why -> failures.record("grpc", caller.address(), token, why));
+              return verdict;
+            });
   }
 
   private static void authorize(Verdict verdict) {

@@ -218,9 +218,10 @@ final class ProcessPlatform implements Platform {
 
   @Override
   public Map<String, Frontend.Server> startFrontends(Kringle node) {
+    List<Record> settings = new ArrayList<>(config.frontends());
+    settings.add(config.gateway());
     return Frontends.start(
-        new FrontendContext(
-            node, config.data(), config.http().map(this::httpSettings), config.frontends()));
+        new FrontendContext(node, config.data(), config.http().map(this::httpSettings), settings));
   }
 
   private HttpSettings httpSettings(Endpoint at) {
