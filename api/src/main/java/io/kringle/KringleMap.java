@@ -149,7 +149,9 @@ public interface KringleMap<V> {
 
   /**
    * Atomically updates a value, like {@link KringleStore#update}. With a JSON codec, stored fields
-   * that the type does not declare are preserved.
+   * that the type does not declare are preserved, unless they would change how the new value reads.
+   * The update fails with {@code INVALID} if that value could not be read, or if it changes a
+   * stored field that the type reads but does not write.
    *
    * @param change receives the current value, or empty if there is none. It may be called several
    *     times and may block

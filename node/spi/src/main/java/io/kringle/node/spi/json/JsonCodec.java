@@ -15,8 +15,11 @@ import java.io.IOException;
 import java.lang.reflect.Type;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
+import java.util.LinkedHashSet;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
+import java.util.function.Predicate;
 
 /**
  * Converts values to and from JSON, and preserves fields that the type does not declare.
@@ -31,6 +34,9 @@ import java.util.Optional;
  *   <li>a field that the type no longer writes, such as a removed map entry, is removed;
  *   <li>a changed list is replaced as a whole, including the unknown fields of its elements.
  * </ul>
+ *
+ * <p>All of this holds only as far as the result reads back as the new value. A stored field that
+ * would change the value, such as the old name of a renamed field, is dropped.
  *
  * <p>Immutable, provided that the mapper is not reconfigured.
  *
@@ -123,9 +129,14 @@ public final class JsonCodec<T> {
       try (JsonGenerator generator = unknown.addingTo(mapper.createGenerator(whole))) {
         writer.writeValue(generator, before);
       }
-      JsonNode after = parse(bytes(value));
-      UnknownProperties.copy(parse(Bytes.of(whole.toByteArray())), parse(bytes(before)), after);
-      return bytes(treeWriter, after);
+      Bytes plain = bytes(value);
+      JsonNode after = parse(plain);
+      JsonNode extended = after.deepCopy();
+      UnknownProperties.copy(parse(Bytes.of(whole.toByteArray())), parse(bytes(before)), extended);
+      return tryRead(plain)
+          .map(copy -> JsonMerge.merge(extended, after, after, readsAs(value, copy, plain)))
+          .map(merged -> bytes(treeWriter, merged))
+          .orElse(plain);
     } catch (IOException e) {
       throw malformed(original, e);
     }
@@ -145,12 +156,75 @@ public final class JsonCodec<T> {
    * Merges a value into the JSON from which the previous value was read.
    *
    * @throws MalformedEntityException as for {@link #read}
-   * @throws IllegalArgumentException if Jackson cannot serialize the value
+   * @throws IllegalArgumentException if Jackson cannot serialize the value or read it back, or if
+   *     the value changes a stored field that its class does not write
    */
   public Bytes merge(Bytes original, T value) {
-    JsonNode before = parse(bytes(read(original)));
-    JsonNode after = parse(bytes(value));
-    return bytes(treeWriter, JsonMerge.merge(parse(original), before, after));
+    Bytes before = bytes(read(original));
+    Bytes plain = bytes(value);
+    T copy;
+    try {
+      copy = read(plain);
+    } catch (MalformedEntityException unreadable) {
+      throw new IllegalArgumentException(
+          "the new value could not be read back: " + unreadable.getMessage(), unreadable);
+    }
+    Bytes merged =
+        bytes(
+            treeWriter,
+            JsonMerge.merge(
+                parse(original), parse(before), parse(plain), readsAs(value, copy, plain)));
+    if (!Differences.inAllFields(value, copy).isEmpty()) {
+      requireNoStoredFieldLost(original, before, value, merged);
+    }
+    return merged;
+  }
+
+  /**
+   * Returns a test of whether JSON reads as a value, or at least as its plain JSON does: a class
+   * may choose not to store a field.
+   *
+   * @param copy the value as read from {@code plain}
+   */
+  private Predicate<JsonNode> readsAs(Object value, T copy, Bytes plain) {
+    return json ->
+        tryRead(bytes(treeWriter, json))
+            .filter(
+                read ->
+                    differences(copy, read, plain).isEmpty()
+                        || differences(value, read, plain).isEmpty())
+            .isPresent();
+  }
+
+  /** Omits fields that differ even between two reads of the same JSON, such as a lock. */
+  private Set<String> differences(Object one, Object other, Bytes json) {
+    Set<String> fields = Differences.inAllFields(one, other);
+    if (!fields.isEmpty()) {
+      fields.removeAll(Differences.inAllFields(read(json), read(json)));
+    }
+    return fields;
+  }
+
+  /** A field that is read but not written would end up with neither its old nor its new value. */
+  private void requireNoStoredFieldLost(Bytes original, Bytes before, T value, Bytes merged) {
+    Set<String> lost =
+        tryRead(before)
+            .map(copy -> differences(read(original), copy, original))
+            .orElseGet(LinkedHashSet::new);
+    lost.retainAll(Differences.inAllFields(value, read(merged)));
+    if (!lost.isEmpty()) {
+      throw new IllegalArgumentException(
+          String.join(", ", lost)
+              + " would not read back as set: let the class write every field that it reads");
+    }
+  }
+
+  private Optional<T> tryRead(Bytes json) {
+    try {
+      return Optional.of(read(json));
+    } catch (MalformedEntityException mismatch) {
+      return Optional.empty();
+    }
   }
 
   private JsonNode parse(Bytes json) {

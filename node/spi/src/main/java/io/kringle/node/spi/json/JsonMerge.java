@@ -1,58 +1,154 @@
 package io.kringle.node.spi.json;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.MissingNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import java.util.LinkedHashSet;
-import java.util.Set;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /**
- * Merges an updated value into its stored JSON, so that fields unknown to the Java type are
- * preserved. The merge compares three trees: the stored one, the type's view of it, and the new
- * value. Where the last two are equal, the stored JSON is kept with its unknown fields. Otherwise
- * the new value wins: field by field for objects, and as a whole for anything else.
+ * Carries parts of an earlier JSON document over into a new value, as far as the result still reads
+ * as that value.
+ *
+ * <p>The merge compares three trees: the stored one, the type's view of it, and the new value.
+ * Where the last two are equal and the stored one differs, it proposes an edit of the new value.
+ * Only the type can tell whether an edit is harmless, because a field that it does not write may be
+ * an alias, and a default may depend on other fields. So every result is read back.
  */
 final class JsonMerge {
-  private JsonMerge() {}
+  /** Bounds the search among edits of one name, of which a large map can have thousands. */
+  private static final int MAX_SINGLE_TRIALS = 128;
+
+  private static final String ROOT = "";
+  private static final List<String> ZEROS = List.of("null", "false", "0", "0.0");
+
+  /** Sets a field of the object at a path, or removes the field if the node is missing. */
+  private record Edit(List<String> path, String name, JsonNode node) {}
+
+  private final ObjectNode plain;
+  private final Predicate<JsonNode> readsBack;
+
+  /** By the name of the stored field, because a name tends to be harmless everywhere or nowhere. */
+  private final Map<String, List<Edit>> proposed = new LinkedHashMap<>();
+
+  private final List<Edit> accepted = new ArrayList<>();
+
+  private JsonMerge(JsonNode after, Predicate<JsonNode> readsBack) {
+    this.plain = wrap(after);
+    this.readsBack = readsBack;
+  }
 
   /**
-   * Returns the merged tree, or a missing node if the field should be removed.
+   * Returns {@code after}, or a tree that has passed {@code readsBack}.
    *
-   * @param stored the original, which may be modified
+   * @param stored the original
    * @param before the original after a round trip through the type
    * @param after the serialized new value
    */
-  static JsonNode merge(JsonNode stored, JsonNode before, JsonNode after) {
-    if (after.equals(before)) {
-      return stored;
-    }
-    return stored instanceof ObjectNode original && before.isObject() && after.isObject()
-        ? mergeFields(original, before, after)
-        : after;
+  static JsonNode merge(
+      JsonNode stored, JsonNode before, JsonNode after, Predicate<JsonNode> readsBack) {
+    JsonMerge merge = new JsonMerge(after, readsBack);
+    merge.propose(List.of(), wrap(stored), wrap(before), merge.plain);
+    List<List<Edit>> rejected = new ArrayList<>();
+    merge.accept(List.copyOf(merge.proposed.values()), rejected);
+    rejected.stream()
+        .filter(group -> group.size() > 1)
+        .flatMap(List::stream)
+        .limit(MAX_SINGLE_TRIALS)
+        .forEach(edit -> merge.tryToAccept(List.of(edit)));
+    return merge.edited(merge.accepted);
   }
 
-  private static JsonNode mergeFields(ObjectNode original, JsonNode before, JsonNode after) {
-    for (String name : names(before, after)) {
-      JsonNode merged = merge(field(original, name), field(before, name), field(after, name));
-      if (merged.isMissingNode()) {
-        original.remove(name);
-      } else {
-        original.set(name, merged);
+  private static ObjectNode wrap(JsonNode root) {
+    return JsonNodeFactory.instance.objectNode().set(ROOT, root);
+  }
+
+  private void propose(List<String> path, JsonNode stored, JsonNode before, JsonNode after) {
+    List<Edit> unknown = new ArrayList<>();
+    for (Map.Entry<String, JsonNode> field : stored.properties()) {
+      String name = field.getKey();
+      JsonNode was = before.path(name);
+      JsonNode now = after.path(name);
+      if (field.getValue().isObject() && was.isObject() && now.isObject()) {
+        propose(Stream.concat(path.stream(), Stream.of(name)).toList(), field.getValue(), was, now);
+      } else if (now.equals(was) && !now.equals(field.getValue())) {
+        Edit edit = new Edit(path, name, field.getValue());
+        add(name, edit);
+        if (now.isMissingNode()) {
+          unknown.add(edit);
+        }
       }
     }
-    return original;
+    for (Map.Entry<String, JsonNode> field : after.properties()) {
+      String name = field.getKey();
+      if (!stored.has(name) && field.getValue().equals(before.get(name))) {
+        proposeOmission(new Edit(path, name, stored.path(name)), field.getValue(), unknown);
+      }
+    }
   }
 
-  /** Returns the fields that the type knows. Other fields are left untouched. */
-  private static Set<String> names(JsonNode before, JsonNode after) {
-    Set<String> names = new LinkedHashSet<>();
-    before.fieldNames().forEachRemaining(names::add);
-    after.fieldNames().forEachRemaining(names::add);
-    return names;
+  /**
+   * A field that was not stored stays out if it seems to be stored under an alias, or if it is
+   * zero. Any other default is written, because it may be different tomorrow.
+   */
+  private void proposeOmission(Edit omission, JsonNode value, List<Edit> unknown) {
+    Optional<Edit> alias =
+        unknown.stream()
+            .filter(other -> other.node().equals(value))
+            .findFirst()
+            .or(
+                () ->
+                    unknown.stream()
+                        .filter(other -> value.isContainerNode() && other.node().isContainerNode())
+                        .findFirst());
+    if (alias.isPresent()) {
+      add(alias.get().name(), omission);
+    } else if (ZEROS.contains(value.toString())) {
+      add(omission.name(), omission);
+    }
   }
 
-  private static JsonNode field(JsonNode object, String name) {
-    JsonNode field = object.get(name);
-    return field == null ? MissingNode.getInstance() : field;
+  private void add(String group, Edit edit) {
+    proposed.computeIfAbsent(group, none -> new ArrayList<>()).add(edit);
+  }
+
+  /** Bisects the groups, so that the usual case, in which all are harmless, takes one trial. */
+  private void accept(List<List<Edit>> groups, List<List<Edit>> rejected) {
+    if (groups.isEmpty() || tryToAccept(groups.stream().flatMap(List::stream).toList())) {
+      return;
+    }
+    if (groups.size() == 1) {
+      rejected.addAll(groups);
+    } else {
+      accept(groups.subList(0, groups.size() / 2), rejected);
+      accept(groups.subList(groups.size() / 2, groups.size()), rejected);
+    }
+  }
+
+  private boolean tryToAccept(List<Edit> edits) {
+    return readsBack.test(edited(Stream.concat(accepted.stream(), edits.stream()).toList()))
+        && accepted.addAll(edits);
+  }
+
+  /** Added fields come last, where a stale alias overrides its field and is noticed. */
+  private JsonNode edited(List<Edit> edits) {
+    ObjectNode root = plain.deepCopy();
+    for (Edit edit : edits) {
+      ObjectNode owner = root;
+      for (String name : edit.path()) {
+        owner = (ObjectNode) owner.path(name);
+      }
+      if (edit.node().isMissingNode()) {
+        owner.remove(edit.name());
+      } else {
+        owner.set(edit.name(), edit.node());
+      }
+    }
+    return root.path(ROOT);
   }
 }
