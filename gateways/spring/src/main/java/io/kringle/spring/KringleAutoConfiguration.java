@@ -10,6 +10,7 @@ import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
+import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.core.env.Environment;
 
@@ -24,8 +25,14 @@ import org.springframework.core.env.Environment;
 public final class KringleAutoConfiguration {
 
   @Bean
+  static ApplicationExecutors kringleApplicationExecutors(ConfigurableApplicationContext context) {
+    return new ApplicationExecutors(context);
+  }
+
+  @Bean
   NodeLifecycle kringleLifecycle(
       Environment environment,
+      ApplicationExecutors executors,
       ObjectProvider<MeterRegistry> meters,
       ObjectProvider<ObjectMapper> mapper,
       ObjectProvider<KringleBuilderCustomizer> customizers,
@@ -34,9 +41,9 @@ public final class KringleAutoConfiguration {
     NodeBuilder builder = new NodeBuilder("the application's properties", new Properties());
     new SettingsBinder(environment).bind().forEach(builder::set);
     meters.ifUnique(builder::meterRegistry);
-    mapper.ifUnique(own -> builder.codec(JacksonCodec.of(own)));
+    mapper.ifUnique(own -> builder.codec(JacksonCodec.of(ExactTimesMapper.of(own))));
     customizers.orderedStream().forEach(customizer -> customizer.customize(builder));
-    return new NodeLifecycle(builder, handlers);
+    return new NodeLifecycle(builder, handlers, executors);
   }
 
   @Bean(destroyMethod = "")

@@ -6,6 +6,7 @@ import io.kringle.node.spi.json.DefaultMapper;
 import io.kringle.spring.cache.KringleCacheManager;
 import io.kringle.spring.cache.KringleCacheProperties;
 import java.util.List;
+import java.util.Optional;
 import org.springframework.beans.factory.BeanFactory;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
@@ -42,7 +43,9 @@ public final class KringleCacheAutoConfiguration {
       BeanFactory beans) {
     return new KringleCacheManager(
         node.store(),
-        mapper.getIfUnique(DefaultMapper::create),
+        Optional.ofNullable(mapper.getIfUnique())
+            .map(ExactTimesMapper::of)
+            .orElseGet(DefaultMapper::create),
         properties.alsoAllowing(
             AutoConfigurationPackages.has(beans)
                 ? AutoConfigurationPackages.get(beans)

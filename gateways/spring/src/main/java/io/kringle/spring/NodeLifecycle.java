@@ -17,10 +17,15 @@ final class NodeLifecycle implements SmartLifecycle, DisposableBean {
 
   private final PreparedNode prepared;
   private final ObjectProvider<KringleHandlers> handlers;
+  private final ApplicationExecutors executors;
   private volatile boolean running;
   private volatile boolean stopped;
 
-  NodeLifecycle(NodeBuilder builder, ObjectProvider<KringleHandlers> handlers) {
+  NodeLifecycle(
+      NodeBuilder builder,
+      ObjectProvider<KringleHandlers> handlers,
+      ApplicationExecutors executors) {
+    this.executors = executors;
     this.handlers = handlers;
     prepared =
         PreparedNode.of(
@@ -48,8 +53,14 @@ final class NodeLifecycle implements SmartLifecycle, DisposableBean {
   @Override
   public void stop() {
     stopped = true;
-    prepared.close();
-    running = false;
+    try {
+      if (running) {
+        executors.endIfClosing();
+      }
+    } finally {
+      prepared.close();
+      running = false;
+    }
   }
 
   /** Releases the port and the data directory if the context failed before it started. */

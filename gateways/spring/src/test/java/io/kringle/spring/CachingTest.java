@@ -4,14 +4,20 @@ import static io.kringle.testkit.Await.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.fasterxml.jackson.annotation.JsonProperty;
+import com.fasterxml.jackson.annotation.JsonProperty.Access;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.PropertyNamingStrategies;
+import com.fasterxml.jackson.databind.SerializationFeature;
 import io.kringle.Kringle;
 import io.kringle.testkit.Await;
 import java.time.Instant;
+import java.time.OffsetDateTime;
+import java.time.ZonedDateTime;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
@@ -189,6 +195,46 @@ final class CachingTest {
     keys.forEach(
         key -> assertThat(cache("items").putIfAbsent(key, -1).get()).isEqualTo(keys.indexOf(key)));
     assertThatThrownBy(() -> cache("items").get(new Object())).hasMessageContaining("cache key");
+  }
+
+  record Login(String user, @JsonProperty(access = Access.WRITE_ONLY) String password) {}
+
+  @Test
+  void aKeyIncludesWhatItsJsonHidesButDoesNotRevealIt() {
+    cache("many").put(new Login("ada", "right"), true);
+
+    assertThat(cache("many").get(new Login("ada", "wrong"))).isNull();
+    List<String> keys = new CopyOnWriteArrayList<>();
+    node.store().forEach(".cache/many/", entry -> keys.add(entry.key())).await();
+    assertThat(keys).isNotEmpty().noneMatch(key -> key.contains("right"));
+    assertThat(cache("many").evictIfPresent(new Login("ada", "right"))).isTrue();
+  }
+
+  record Meeting(ZonedDateTime start, OffsetDateTime end) {}
+
+  @Test
+  void timesKeepTheirZoneInCachesAndMaps() {
+    ZonedDateTime start = ZonedDateTime.parse("2026-03-01T08:00:00.000000001+09:00[Asia/Tokyo]");
+    Meeting meeting = new Meeting(start, start.toOffsetDateTime());
+    cache("items").put("meeting", meeting);
+    node.store().map("meetings", Meeting.class).put("first", meeting).await();
+
+    assertThat(cache("items").get("meeting", Meeting.class)).isEqualTo(meeting);
+    assertThat(node.store().map("meetings", Meeting.class).get("first").await()).contains(meeting);
+    assertThat(
+            context
+                .getBean(ObjectMapper.class)
+                .isEnabled(SerializationFeature.WRITE_DATES_WITH_ZONE_ID))
+        .as("the application's own mapper")
+        .isFalse();
+  }
+
+  @Test
+  void aValueThatWouldLoseAFieldIsRefused() {
+    assertThatThrownBy(() -> catalog.plain("login", () -> new Login("ada", "secret")))
+        .hasMessageContaining("Login.password")
+        .hasMessageNotContaining("secret");
+    assertThat(cache("items").get("login")).isNull();
   }
 
   @Test

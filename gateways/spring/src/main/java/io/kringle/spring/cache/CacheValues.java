@@ -5,6 +5,7 @@ import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.kringle.node.spi.json.Differences;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.time.ZoneId;
@@ -49,11 +50,18 @@ final class CacheValues {
     packagePrefixes = allowedPackages.stream().map(name -> name + ".").toList();
   }
 
-  /** Serializes a value, or throws {@link IllegalArgumentException} with the reason. */
+  /**
+   * Serializes a value.
+   *
+   * @throws IllegalArgumentException with the reason, unless the value reads back the same
+   */
   byte[] write(@Nullable Object value) {
     ByteArrayOutputStream bytes = new ByteArrayOutputStream();
-    try (JsonGenerator json = mapper.createGenerator(bytes)) {
-      write(value, json);
+    try {
+      try (JsonGenerator json = mapper.createGenerator(bytes)) {
+        write(value, json);
+      }
+      requireSame(value, read(bytes.toByteArray()));
     } catch (IOException unwritable) {
       throw new IllegalArgumentException(
           "cannot cache the value: " + unwritable.getMessage(), unwritable);
@@ -79,6 +87,17 @@ final class CacheValues {
           json);
     } else {
       writeObject(value, json);
+    }
+  }
+
+  private static void requireSame(@Nullable Object value, @Nullable Object copy)
+      throws IOException {
+    Set<String> changed = Differences.inState(value, copy);
+    if (!changed.isEmpty()) {
+      throw new IOException(
+          String.join(", ", changed)
+              + " would not read back from JSON as it is: cache a record whose fields have exact"
+              + " types and are all written, or declare a field transient if a hit may lack it");
     }
   }
 

@@ -15,16 +15,14 @@ import org.springframework.cache.CacheManager;
  */
 public final class KringleCacheManager implements CacheManager {
   private final KringleStore store;
-  private final ObjectMapper mapper;
   private final KringleCacheProperties properties;
   private final CacheValues values;
   private final Map<String, Cache> caches = new ConcurrentHashMap<>();
 
-  /** Creates a manager whose caches convert keys and values with the given mapper. */
+  /** Creates a manager whose caches convert values with the given mapper. */
   public KringleCacheManager(
       KringleStore store, ObjectMapper mapper, KringleCacheProperties properties) {
     this.store = store;
-    this.mapper = mapper;
     this.properties = properties;
     values = new CacheValues(mapper, properties.allowedPackages());
     properties.caches().keySet().forEach(this::getCache);
@@ -36,7 +34,7 @@ public final class KringleCacheManager implements CacheManager {
         name,
         absent ->
             new StoreCache(
-                name, store, new CacheKeys(name, mapper), values, properties.timeToLiveOf(name)));
+                name, store, new CacheKeys(name), values, properties.timeToLiveOf(name)));
   }
 
   @Override

@@ -4,6 +4,9 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.fasterxml.jackson.annotation.JsonBackReference;
+import com.fasterxml.jackson.annotation.JsonIgnore;
+import com.fasterxml.jackson.annotation.JsonManagedReference;
 import io.kringle.node.spi.json.DefaultMapper;
 import java.io.File;
 import java.io.IOException;
@@ -11,7 +14,9 @@ import java.math.BigDecimal;
 import java.time.DayOfWeek;
 import java.time.Instant;
 import java.time.ZoneId;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -60,6 +65,62 @@ final class CacheValuesTest {
         .hasMessageContainingAll("java.io.File", "kringle.cache.allowed-packages");
     assertThatThrownBy(() -> values.write(new Page<>(List.of(1))))
         .hasMessageContaining("the type of its contents");
+  }
+
+  /** Like an entity, it is equal to any other with the same id. */
+  static final class User {
+    public int id;
+    @JsonIgnore String role;
+    transient String label;
+
+    @Override
+    public boolean equals(Object other) {
+      return other instanceof User user && id == user.id;
+    }
+
+    @Override
+    public int hashCode() {
+      return id;
+    }
+  }
+
+  record Untyped(Object content) {}
+
+  static final class Rows extends ArrayList<String> {
+    private static final long serialVersionUID = 1;
+    public int total;
+  }
+
+  @Test
+  void valuesThatWouldReadBackDifferentlyAreRejected() {
+    User user = new User();
+    user.role = "admin";
+    assertThatThrownBy(() -> values.write(Map.of(1, Set.of(user))))
+        .hasMessageContaining("User.role");
+    assertThatThrownBy(() -> values.write(new Untyped(1L))).hasMessageContaining("Untyped.content");
+    assertThatThrownBy(() -> values.write(new Rows())).hasMessageContaining("would not read back");
+  }
+
+  /** Has no {@code equals}. */
+  static final class Tree {
+    public int size;
+    @JsonManagedReference public Set<Tree> children = new HashSet<>();
+    @JsonBackReference public Tree parent;
+  }
+
+  @Test
+  void cyclesTransientFieldsAndClassesWithoutEqualsAreAccepted() throws IOException {
+    Tree root = new Tree();
+    for (int i = 0; i < 5; i++) {
+      Tree child = new Tree();
+      child.size = i;
+      child.parent = root;
+      root.children.add(child);
+    }
+    assertThat(((Tree) values.read(values.write(root))).children).hasSize(5);
+    User user = new User();
+    user.label = "computed";
+    assertThat(values.read(values.write(user))).isEqualTo(user);
   }
 
   @ParameterizedTest

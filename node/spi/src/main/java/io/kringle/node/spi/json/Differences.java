@@ -143,6 +143,7 @@ public final class Differences {
       return compareInAnyOrder(asKeys(one), asKeys(other), place, found);
     }
     return copy instanceof Collection<?> other
+        && !(value instanceof Set<?> || copy instanceof Set<?>)
         && compareInOrder((Collection<?>) value, other, place, found);
   }
 
