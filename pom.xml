@@ -86,7 +86,7 @@
     <akka.version>2.8.5</akka.version>
     <config.version>1.4.2</config.version>
     <grpc.version>1.85.1</grpc.version>
-    <guava.version>33.6.0-jre</guava.version>
+    <guava.version>33.8.0-jre</guava.version>
     <protobuf.version>4.33.5</protobuf.version>
     <jackson.version>2.22.4</jackson.version>
     <jspecify.version>1.0.0</jspecify.version>
@@ -94,7 +94,7 @@
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
     <logback.version>1.6.6</logback.version>
     <micrometer.version>1.17.2</micrometer.version>
-    <netty.version>4.1.137.Final</netty.version>
+    <netty.version>4.1.141.Final</netty.version>
     <picocli.version>4.7.7</picocli.version>
     <caffeine.version>3.2.2</caffeine.version>
     <rocksdb.version>11.8.1</rocksdb.version>
@@ -635,6 +635,12 @@
                 </requireMavenVersion>
                 <dependencyConvergence/>
                 <banDuplicatePomDependencyVersions/>
+                <bannedDependencies>
+                  <message>Akka above 2.8.5 is still under the BUSL: see docs/dependencies.md.</message>
+                  <excludes>
+                    <exclude>com.typesafe.akka:*:(2.8.5,)</exclude>
+                  </excludes>
+                </bannedDependencies>
               </rules>
             </configuration>
           </execution>
