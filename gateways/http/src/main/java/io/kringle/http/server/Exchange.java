@@ -32,9 +32,6 @@ final class Exchange {
   private static final int NOT_MODIFIED = 304;
   private static final String REVOKED =
       "the token was revoked or has expired during the request, which may have taken effect";
-  private static final String UNVERIFIED =
-      "cannot verify the token any more, because the nodes that store it are unavailable; retry"
-          + " later";
 
   interface Listener {
     /** Called when the response has been sent. */
@@ -227,11 +224,10 @@ final class Exchange {
     if (isInterrupted) {
       // The client has not taken the end of its response.
       channel.close();
-    } else if (permit == PermitWatch.Status.INVALID) {
-      interrupt(handler.reject(401, REVOKED));
-    } else if (permit == PermitWatch.Status.UNKNOWN && (stream.isPresent() || !body.isOver())) {
-      // A complete request may have taken effect, so its client must not be told to repeat it.
-      interrupt(handler.reject(503, UNVERIFIED));
+    } else if (permit == PermitWatch.Status.INVALID
+        // Only a stream reveals more as it goes on. An upload should survive a change of leader.
+        || (permit == PermitWatch.Status.UNKNOWN && stream.isPresent())) {
+      interrupt(handler);
     } else if (isSending) {
       watchProgress(now);
     } else if (response.isEmpty() && body.isLate(now, limits.body())) {
@@ -248,7 +244,7 @@ final class Exchange {
   }
 
   /** Ends an exchange that has lost its permit, and frees whatever it holds. */
-  private void interrupt(Response refusal) {
+  private void interrupt(RequestHandler handler) {
     isInterrupted = true;
     if (isSending) {
       stream.ifPresent(StreamWriter::end);
@@ -256,7 +252,7 @@ final class Exchange {
     }
     isLast = true;
     response.ifPresent(Response::drop);
-    response = Optional.of(refusal);
+    response = Optional.of(handler.reject(401, REVOKED));
     body.abort("the request has lost its permission");
     body.disconnected().complete(null);
     sendIfDue();
