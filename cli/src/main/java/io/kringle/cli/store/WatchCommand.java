@@ -26,8 +26,8 @@ import picocli.CommandLine.Parameters;
       "Print the current value of a key, or of all keys with a prefix, and then each change, until"
           + " interrupted.",
       "Each line has the version, the key (with control characters escaped), and the"
-          + " value or 'deleted'. A line 'reset' means that the watch starts over and prints"
-          + " all current values again."
+          + " value or 'deleted'. A line 'reset' means that the watch starts over, as after a lost"
+          + " connection: forget all earlier lines. All current values follow."
     })
 final class WatchCommand implements Callable<Integer> {
   @Mixin private final ClientOptions node = new ClientOptions();
@@ -41,6 +41,9 @@ final class WatchCommand implements Callable<Integer> {
       description = "Watch all keys with this prefix; '' matches every key.")
   private Optional<String> prefix = Optional.empty();
 
+  /** Whether a new connection follows, which does not report the keys deleted in between. */
+  private boolean isStartingOver;
+
   @Override
   public Integer call() throws InterruptedException {
     if (prefix.isPresent() != key.isEmpty()) {
@@ -51,14 +54,27 @@ final class WatchCommand implements Callable<Integer> {
     return ReconnectingStream.read(
         () -> client.get("/v1/watch").param(parameter, prefix.orElse(key)),
         this::print,
-        () -> true);
+        () -> {
+          isStartingOver = true;
+          return true;
+        });
   }
 
   private void print(EventStreamReader.Event event) {
+    if (isStartingOver) {
+      isStartingOver = false;
+      printMarker("reset");
+    }
     String type = event.type();
     if (type.equals("put") || type.equals("deleted")) {
       printChange(type, event.as(StoreJson.Entry.class));
-    } else if (node.json()) {
+    } else {
+      printMarker(type);
+    }
+  }
+
+  private void printMarker(String type) {
+    if (node.json()) {
       System.out.println(CommandJson.MAPPER.createObjectNode().put("event", type));
     } else if (type.equals("reset")) {
       System.out.println(type);

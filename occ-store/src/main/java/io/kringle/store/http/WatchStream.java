@@ -42,28 +42,30 @@ final class WatchStream {
     StreamSlots.Slot slot = request.context().slots().take(request.caller(), GAUGE);
     WatchStream stream = new WatchStream();
     slot.onShutdown(stream::end);
-    return request
-        .node()
-        .store()
-        .onLoop()
-        .watch(key.or(() -> prefix).orElseThrow(), prefix.isPresent(), stream::changed)
+    String what = key.or(() -> prefix).orElseThrow();
+    RestartingWatch watch =
+        new RestartingWatch(
+            listener -> request.node().store().onLoop().watch(what, prefix.isPresent(), listener),
+            stream::changed,
+            stream::end);
+    return watch
+        .open()
         .whenComplete(
-            (watch, failure) -> {
+            (opened, failure) -> {
               if (failure != null) {
                 slot.release();
-                stream.end();
               }
             })
         .thenApply(
-            watch ->
+            opened ->
                 EventStream.response(
                     request,
                     new byte[0],
                     stream.events,
                     () -> {
                       slot.release();
-                      stream.end();
                       watch.close();
+                      stream.end();
                     }));
   }
 
