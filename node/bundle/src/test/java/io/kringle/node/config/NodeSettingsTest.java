@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.kringle.Kringle;
 import io.kringle.node.process.NodeBuilder;
 import io.kringle.ring.Endpoint;
+import io.kringle.testkit.Await;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -14,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Properties;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -267,6 +269,23 @@ class NodeSettingsTest {
     Path file = write("node.conf", "base = /var\nakka.loglevel = INFO\nkringle.data = ${base}/k\n");
 
     assertThat(read(file).config().data()).contains(Path.of("/var/k"));
+  }
+
+  @Test
+  void aPipeIsReadOnceAndMayIncludeFiles() throws IOException, InterruptedException {
+    Path included = write("included.conf", "kringle.restarts = 7");
+    Path source = write("source.conf", "include \"" + included + "\"\nkringle.replicas = 5");
+    Path pipe = temporary.resolve("pipe");
+    assertThat(new ProcessBuilder("mkfifo", pipe.toString()).start().waitFor()).isZero();
+    Process writer = new ProcessBuilder("cp", source.toString(), pipe.toString()).start();
+    try {
+      NodeSettings settings = Await.join(CompletableFuture.supplyAsync(() -> read(pipe)));
+
+      assertThat(line(settings, "replicas")).endsWith("= 5  # " + pipe + ", line 2");
+      assertThat(settings.config().restarts()).isEqualTo(7);
+    } finally {
+      writer.destroyForcibly().waitFor();
+    }
   }
 
   @Test

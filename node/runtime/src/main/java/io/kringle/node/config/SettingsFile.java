@@ -3,10 +3,13 @@ package io.kringle.node.config;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigException;
 import com.typesafe.config.ConfigFactory;
+import com.typesafe.config.ConfigIncludeContext;
+import com.typesafe.config.ConfigIncluder;
 import com.typesafe.config.ConfigObject;
 import com.typesafe.config.ConfigParseOptions;
 import com.typesafe.config.ConfigValue;
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
@@ -22,6 +25,8 @@ import java.util.TreeMap;
  * are ignored unless they look like misplaced Kringle settings.
  */
 final class SettingsFile {
+  private static final int MAX_BYTES = 16 << 20;
+
   private SettingsFile() {}
 
   /**
@@ -31,14 +36,7 @@ final class SettingsFile {
    * @throws ConfigException if it is not HOCON
    */
   static Config read(Path file, KnownSettings known) {
-    requireReadable(file);
-    Config all =
-        ConfigFactory.parseFile(
-                inFolder(file).toFile(),
-                ConfigParseOptions.defaults()
-                    .setAllowMissing(false)
-                    .setIncluder(new StrictIncluder(file)))
-            .resolve();
+    Config all = parse(file).resolve();
     refuseMisplaced(all, known);
     if (!all.hasPath(KnownSettings.ROOT)) {
       throw new IllegalArgumentException(
@@ -47,17 +45,54 @@ final class SettingsFile {
     return all.getConfig(KnownSettings.ROOT);
   }
 
+  private static Config parse(Path file) {
+    String text = text(file);
+    ConfigParseOptions options = ConfigParseOptions.defaults().setAllowMissing(false);
+    if (Files.isRegularFile(file)) {
+      // Only a parser that opens the file itself finds includes beside it.
+      return ConfigFactory.parseFile(
+          inFolder(file).toFile(), options.setIncluder(new StrictIncluder(file)));
+    }
+    // A pipe can be read only once.
+    return ConfigFactory.parseString(
+        text,
+        options
+            .setOriginDescription(file.toString())
+            .setIncluder(new StrictIncluder(file).withFallback(new WorkingDirectoryIncluder())));
+  }
+
+  /** Resolves the includes of a pipe, which lies in no directory. */
+  private static final class WorkingDirectoryIncluder implements ConfigIncluder {
+    @Override
+    public ConfigIncluder withFallback(ConfigIncluder fallback) {
+      return this;
+    }
+
+    @Override
+    public ConfigObject include(ConfigIncludeContext context, String what) {
+      Path file = inFolder(Path.of(what));
+      return ConfigFactory.parseFileAnySyntax(
+              file.toFile(), ConfigParseOptions.defaults().setIncluder(new StrictIncluder(file)))
+          .root();
+    }
+  }
+
   /** HOCON resolves includes against the directory in the file's path, so the path needs one. */
   private static Path inFolder(Path file) {
     return file.getParent() == null ? Path.of(".").resolve(file) : file;
   }
 
-  private static void requireReadable(Path file) {
+  private static String text(Path file) {
     if (!Files.isReadable(file) || Files.isDirectory(file)) {
       throw new IllegalArgumentException("cannot read the configuration file " + file);
     }
-    try {
-      StandardCharsets.UTF_8.newDecoder().decode(ByteBuffer.wrap(Files.readAllBytes(file)));
+    try (InputStream in = Files.newInputStream(file)) {
+      byte[] bytes = in.readNBytes(MAX_BYTES + 1);
+      if (bytes.length > MAX_BYTES) {
+        throw new IllegalArgumentException(
+            "the configuration file " + file + " is larger than 16 MiB");
+      }
+      return StandardCharsets.UTF_8.newDecoder().decode(ByteBuffer.wrap(bytes)).toString();
     } catch (CharacterCodingException notText) {
       throw new IllegalArgumentException(
           "the configuration file " + file + " is not UTF-8", notText);
