@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.grpc.ChannelCredentials;
+import io.grpc.ConnectivityState;
 import io.grpc.Grpc;
 import io.grpc.InsecureChannelCredentials;
 import io.grpc.ManagedChannel;
@@ -105,6 +106,21 @@ final class GrpcGatewayTest {
     assertThat(HealthGrpc.newBlockingStub(channel).check(check).getStatus())
         .isEqualTo(ServingStatus.SERVING);
     await().untilAsserted(() -> assertThat(heard).containsExactly("one", "two"));
+  }
+
+  @Test
+  void aPeerThatNeverClosesItsConnectionsLosesOnlyTheLongestIdle() {
+    start(peer(address).set("grpc.max-neighbours", 1));
+    List<ManagedChannel> channels = new ArrayList<>();
+
+    for (int i = 0; i < 270; i++) {
+      ManagedChannel channel = channel(InsecureChannelCredentials.create());
+      channels.add(channel);
+      assertThat(NodeGrpc.newBlockingStub(channel).flood(request("same")).getStatus()).isTrue();
+    }
+
+    await().until(() -> channels.get(0).getState(false) == ConnectivityState.IDLE);
+    assertThat(channels.get(269).getState(false)).isEqualTo(ConnectivityState.READY);
   }
 
   @Test

@@ -14,7 +14,15 @@ import java.util.function.Consumer;
  */
 final class MeshNeighbour {
   private static final int MAX_MISSES = 3;
-  private static final int MAX_IN_FLIGHT = 16;
+  private static final int MAX_IN_FLIGHT = 512;
+
+  /**
+   * The unanswered floods that may be sent within {@link #PATIENCE}. A peer that responds at once
+   * sets the pace; a peer that responds after seconds still gets 160 floods a second.
+   */
+  private static final int WINDOW = 16;
+
+  private static final Duration PATIENCE = Duration.ofMillis(100);
   private static final int MAX_ATTEMPTS = 20;
   private static final Duration BUSY_PAUSE = Duration.ofMillis(250);
   private static final Duration MAX_BACK_OFF = Duration.ofMinutes(1);
@@ -33,6 +41,9 @@ final class MeshNeighbour {
 
   /** The size of the queued floods and of those in flight; at most {@code max-queue}. */
   private long bytes;
+
+  /** When the unanswered floods of the last {@link #PATIENCE} were sent, oldest first. */
+  private final Queue<Long> window = new ArrayDeque<>();
 
   private int inFlight;
   private int misses;
@@ -85,16 +96,20 @@ final class MeshNeighbour {
     return bytes;
   }
 
-  /** Records that the neighbour is alive and knows this node. */
+  /** Records that the neighbour is alive. Its own calls do not postpone the health checks. */
   void heard() {
     if (!isConnected) {
       world.report("neighbour " + address.name() + " is connected");
       backOff = newBackOff();
+      scheduleProbe();
     }
     isConnected = true;
     misses = 0;
     lastHeardNanos = world.nanos();
-    nextProbeNanos = lastHeardNanos + settings.healthInterval().toNanos();
+  }
+
+  private void scheduleProbe() {
+    nextProbeNanos = world.nanos() + settings.healthInterval().toNanos();
   }
 
   void remove() {
@@ -106,11 +121,8 @@ final class MeshNeighbour {
   void tick() {
     if (!isProbing && world.nanos() - nextProbeNanos >= 0) {
       isProbing = true;
-      if (isConnected) {
-        world.checkHealth(address, this::probed);
-      } else {
-        world.connect(address, this::probed);
-      }
+      // A peer forgets this node when it restarts or a call fails, so each check introduces it.
+      world.connect(address, this::probed);
     }
     flush();
   }
@@ -120,8 +132,10 @@ final class MeshNeighbour {
     if (isRemoved) {
       return;
     }
-    if (reply == Reply.OK) {
+    // A refusal, as by a rate limit, still shows that a connected neighbour is alive.
+    if (reply == Reply.OK || (isConnected && reply != Reply.UNREACHABLE)) {
       heard();
+      scheduleProbe();
       return;
     }
     isConnected = false;
@@ -155,22 +169,27 @@ final class MeshNeighbour {
   }
 
   private void flush() {
+    long now = world.nanos();
+    window.removeIf(sentAt -> now - sentAt >= PATIENCE.toNanos());
     while (isConnected
+        && window.size() < WINDOW
         && inFlight < MAX_IN_FLIGHT
-        && world.nanos() - pausedUntilNanos >= 0
+        && now - pausedUntilNanos >= 0
         && !queue.isEmpty()) {
       Outgoing next = queue.remove();
       if (next.item().flood().hasExpired(world.now())) {
         finish(next, MeshCounter.DROPPED);
       } else {
         inFlight++;
-        world.send(address, next.item().flood(), reply -> sent(next, reply));
+        window.add(now);
+        world.send(address, next.item().flood(), reply -> sent(next, now, reply));
       }
     }
   }
 
-  private void sent(Outgoing outgoing, Reply reply) {
+  private void sent(Outgoing outgoing, long sentAt, Reply reply) {
     inFlight--;
+    window.remove(sentAt);
     if (reply == Reply.BUSY) {
       pausedUntilNanos = world.nanos() + BUSY_PAUSE.toNanos();
     } else if (reply == Reply.UNREACHABLE) {

@@ -1,6 +1,7 @@
 package io.kringle.grpc.mesh;
 
 import io.kringle.grpc.Flood;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
@@ -10,6 +11,12 @@ import java.util.random.RandomGenerator;
  * exactly once, after the method has returned, on the thread that runs the mesh.
  */
 public interface MeshWorld {
+  /**
+   * Some peers respond to a flood only after about 3 s for each of their own neighbours. A failed
+   * health check ends the calls to a dead peer much earlier.
+   */
+  Duration FLOOD_TIMEOUT = Duration.ofMinutes(2);
+
   /** The result of a call to a peer. */
   enum Reply {
     OK,
@@ -31,13 +38,13 @@ public interface MeshWorld {
 
   RandomGenerator random();
 
+  /** Introduces this node to a peer. Floods in flight do not delay the call. */
   void connect(MeshAddress peer, Consumer<Reply> done);
 
-  void checkHealth(MeshAddress peer, Consumer<Reply> done);
-
+  /** Sends a flood; the timeout is {@link #FLOOD_TIMEOUT}. */
   void send(MeshAddress peer, Flood flood, Consumer<Reply> done);
 
-  /** Closes the connection to a peer, if there is one. The next call opens a new one. */
+  /** Closes the connections to a peer, and fails their calls. The next call opens a new one. */
   void disconnect(MeshAddress peer);
 
   /** Reads the state of the topic, and runs one of the two callbacks. */

@@ -7,6 +7,10 @@ import io.grpc.Server;
 import io.grpc.ServerInterceptors;
 import io.grpc.health.v1.HealthCheckResponse.ServingStatus;
 import io.grpc.netty.shaded.io.grpc.netty.NettyServerBuilder;
+import io.grpc.netty.shaded.io.netty.channel.EventLoopGroup;
+import io.grpc.netty.shaded.io.netty.channel.MultiThreadIoEventLoopGroup;
+import io.grpc.netty.shaded.io.netty.channel.nio.NioIoHandler;
+import io.grpc.netty.shaded.io.netty.util.concurrent.DefaultThreadFactory;
 import io.grpc.protobuf.services.HealthStatusManager;
 import io.grpc.protobuf.services.ProtoReflectionService;
 import io.grpc.protobuf.services.ProtoReflectionServiceV1;
@@ -41,6 +45,7 @@ import peer2peer.node.NodeGrpc;
 final class GrpcGateway implements Frontend.Server {
   private static final Logger LOG = LoggerFactory.getLogger(GrpcGateway.class);
   private static final Duration STOP_TIMEOUT = Duration.ofSeconds(2);
+  private static final int SOCKET_THREADS = 2;
   private static final int MAX_CALLS_PER_CONNECTION = 64;
   private static final int MAX_REQUEST_BYTES = Flood.MAX_MESSAGE_BYTES + (4 << 10);
 
@@ -48,6 +53,7 @@ final class GrpcGateway implements Frontend.Server {
   private final HealthStatusManager health = new HealthStatusManager();
   private final CompletableFuture<Void> stopped = new CompletableFuture<>();
   private final MeshService service;
+  private final EventLoopGroup sockets;
   private final Server server;
   private final Endpoint endpoint;
   private final GrpcWorld world;
@@ -79,7 +85,8 @@ final class GrpcGateway implements Frontend.Server {
     String host =
         listen.isWildcard() && settings.advertise().isEmpty() ? ownHost(context) : listen.host();
     health.setStatus(NodeGrpc.SERVICE_NAME, ServingStatus.SERVING);
-    server =
+    ConnectionCap cap = new ConnectionCap(settings.maxNeighbours());
+    NettyServerBuilder builder =
         NettyServerBuilder.forAddress(
                 new InetSocketAddress(InetAddress.getByName(listen.host()), listen.port()),
                 security.serverCredentials())
@@ -88,15 +95,26 @@ final class GrpcGateway implements Frontend.Server {
             .addService(health.getHealthService())
             .addService(ProtoReflectionServiceV1.newInstance())
             .addService(ProtoReflectionService.newInstance())
-            .addTransportFilter(new ConnectionCap(settings.maxNeighbours()))
+            .channelFactory(cap::newServerChannel)
+            .addStreamTracerFactory(cap)
             .maxInboundMessageSize(MAX_REQUEST_BYTES)
             .maxConcurrentCallsPerConnection(MAX_CALLS_PER_CONNECTION)
             .maxRstFramesPerWindow(1000, 10)
             .handshakeTimeout(10, SECONDS)
             .maxConnectionIdle(60, SECONDS)
-            .keepAliveTime(60, SECONDS)
-            .build()
-            .start();
+            .keepAliveTime(60, SECONDS);
+    sockets =
+        new MultiThreadIoEventLoopGroup(
+            SOCKET_THREADS,
+            new DefaultThreadFactory("kringle-mesh-io", true),
+            NioIoHandler.newFactory());
+    server = builder.bossEventLoopGroup(sockets).workerEventLoopGroup(sockets).build();
+    try {
+      server.start();
+    } catch (IOException cannotBind) {
+      closeSockets();
+      throw cannotBind;
+    }
     endpoint = new Endpoint(listen.host(), server.getPort());
     Endpoint self =
         settings.advertise().map(Endpoint::parse).orElse(new Endpoint(host, server.getPort()));
@@ -186,7 +204,12 @@ final class GrpcGateway implements Frontend.Server {
     } catch (InterruptedException interrupted) {
       Thread.currentThread().interrupt();
     }
+    closeSockets();
     loop.close();
     stopped.complete(null);
+  }
+
+  private void closeSockets() {
+    var unused = sockets.shutdownGracefully(0, STOP_TIMEOUT.toMillis(), MILLISECONDS);
   }
 }

@@ -8,9 +8,6 @@ import io.grpc.ClientInterceptor;
 import io.grpc.ManagedChannel;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
-import io.grpc.health.v1.HealthCheckRequest;
-import io.grpc.health.v1.HealthCheckResponse.ServingStatus;
-import io.grpc.health.v1.HealthGrpc;
 import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
 import io.grpc.stub.ClientCalls;
 import io.grpc.stub.MetadataUtils;
@@ -26,9 +23,12 @@ import java.net.SocketException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Map;
 import java.util.Random;
+import java.util.Set;
 import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
@@ -54,6 +54,12 @@ final class GrpcWorld implements MeshWorld {
 
   /** The channels to the neighbours, and to the addresses that the scan is dialling. */
   private final Map<MeshAddress, ManagedChannel> channels = new HashMap<>();
+
+  /** Separate channels, because slow floods may take all the calls that a connection allows. */
+  private final Map<MeshAddress, ManagedChannel> floodChannels = new HashMap<>();
+
+  /** The keys of {@code channels} whose failure to connect has been logged. */
+  private final Set<MeshAddress> warned = new HashSet<>();
 
   private ConnectRequest introduction = ConnectRequest.getDefaultInstance();
 
@@ -88,7 +94,8 @@ final class GrpcWorld implements MeshWorld {
   @Override
   public void connect(MeshAddress peer, Consumer<Reply> done) {
     call(
-        peer,
+        channels.computeIfAbsent(peer, this::open),
+        timeout,
         NodeGrpc.getConnectMethod(),
         introduction,
         response -> true,
@@ -96,7 +103,9 @@ final class GrpcWorld implements MeshWorld {
           // Addresses at which nothing listens are normal; other failures need the operator.
           if (status.getCode() != Status.Code.OK
               && !(status.getCause() instanceof SocketException)
-              && status.getCode() != Status.Code.DEADLINE_EXCEEDED) {
+              && status.getCode() != Status.Code.DEADLINE_EXCEEDED
+              && channels.containsKey(peer)
+              && warned.add(peer)) {
             Throwable cause = status.getCause();
             LOG.warn(
                 "cannot connect to the peer {}: {}: {}",
@@ -105,23 +114,8 @@ final class GrpcWorld implements MeshWorld {
                 String.valueOf(cause == null ? status.getDescription() : cause.getMessage())
                     .replaceAll("\\p{Cntrl}", " "));
           }
-          done.accept(reply);
-        });
-  }
-
-  @Override
-  public void checkHealth(MeshAddress peer, Consumer<Reply> done) {
-    call(
-        peer,
-        HealthGrpc.getCheckMethod(),
-        HealthCheckRequest.getDefaultInstance(),
-        response -> response.getStatus() == ServingStatus.SERVING,
-        (reply, status) -> {
-          // A peer without the health service has still shown that it is alive.
-          boolean hasNoService =
-              status.getCode() == Status.Code.UNIMPLEMENTED
-                  || status.getCode() == Status.Code.NOT_FOUND;
-          done.accept(hasNoService ? Reply.OK : reply);
+          // A peer that will not dial this node's address may still take its floods.
+          done.accept(status.getCode() == Status.Code.PERMISSION_DENIED ? Reply.REJECTED : reply);
         });
   }
 
@@ -134,7 +128,8 @@ final class GrpcWorld implements MeshWorld {
             .setMessage(flood.message());
     flood.ttl().ifPresent(request::setTtl);
     call(
-        peer,
+        floodChannels.computeIfAbsent(peer, this::open),
+        FLOOD_TIMEOUT,
         NodeGrpc.getFloodMethod(),
         request.build(),
         response -> response.getStatus(),
@@ -142,15 +137,15 @@ final class GrpcWorld implements MeshWorld {
   }
 
   private <Q, R> void call(
-      MeshAddress peer,
+      ManagedChannel channel,
+      Duration limit,
       MethodDescriptor<Q, R> method,
       Q request,
       Predicate<R> isPositive,
       BiConsumer<Reply, Status> done) {
-    ManagedChannel channel = channels.computeIfAbsent(peer, this::open);
     Futures.addCallback(
         ClientCalls.futureUnaryCall(
-            channel.newCall(method, CallOptions.DEFAULT.withDeadlineAfter(timeout)), request),
+            channel.newCall(method, CallOptions.DEFAULT.withDeadlineAfter(limit)), request),
         new FutureCallback<R>() {
           @Override
           public void onSuccess(@Nullable R response) {
@@ -182,6 +177,8 @@ final class GrpcWorld implements MeshWorld {
         .proxyDetector(address -> null)
         .disableServiceConfigLookUp()
         .maxInboundMessageSize(MAX_RESPONSE_BYTES)
+        // A NAT may silently forget a connection that carries no floods.
+        .idleTimeout(1, TimeUnit.MINUTES)
         .directExecutor()
         .intercept(token)
         .build();
@@ -189,7 +186,12 @@ final class GrpcWorld implements MeshWorld {
 
   @Override
   public void disconnect(MeshAddress peer) {
-    ManagedChannel channel = channels.remove(peer);
+    warned.remove(peer);
+    shutDown(channels.remove(peer));
+    shutDown(floodChannels.remove(peer));
+  }
+
+  private static void shutDown(@Nullable ManagedChannel channel) {
     if (channel != null) {
       channel.shutdownNow();
     }
@@ -228,5 +230,7 @@ final class GrpcWorld implements MeshWorld {
   void close() {
     channels.values().forEach(ManagedChannel::shutdownNow);
     channels.clear();
+    floodChannels.values().forEach(ManagedChannel::shutdownNow);
+    floodChannels.clear();
   }
 }

@@ -163,6 +163,48 @@ final class MeshTest {
   }
 
   @Test
+  void aPeerThatRestartsBetweenTwoChecksGetsItsNeighbourBack() {
+    net.start("a:1", "");
+    net.start("b:1", SEED_A);
+    net.run(ofSeconds(1));
+
+    Peer restarted = net.start("a:1", "");
+    net.run(ofSeconds(2));
+
+    assertThat(restarted.mesh.remembered()).containsExactly(address("b:1"));
+  }
+
+  @Test
+  void aPeerThatRespondsAfterHalfAMinuteGetsEachFloodOnceAndBeforeItExpires() {
+    Peer slow = net.start("a:1", "");
+    slow.floodDelay = ofSeconds(30);
+    Peer b = net.start("b:1", SEED_A);
+    net.run(ofSeconds(1));
+
+    for (int i = 0; i < 400; i++) {
+      b.mesh.received(new Flood("b:1", "" + i, "text", Optional.of(1010L)));
+    }
+    net.run(ofSeconds(40));
+
+    assertThat(slow.arrivals).hasSize(400).doesNotHaveDuplicates();
+    assertThat(b.count(MeshCounter.FORWARDED)).isEqualTo(400);
+  }
+
+  @Test
+  void aNeighbourThatRefusesTheChecksStillGetsFloods() {
+    Peer a = net.start("a:1", "");
+    Peer b = net.start("b:1", SEED_A);
+    net.run(ofSeconds(1));
+    a.refusesConnect = true;
+    net.run(ofSeconds(20));
+
+    b.mesh.received(flood(1));
+    net.run(ofSeconds(1));
+
+    assertThat(a.arrivals).hasSize(1);
+  }
+
+  @Test
   void aFullTableTakesANewNeighbourOnlyInPlaceOfADroppedOne() {
     Peer a = net.start("a:1", new Topic(), "max-neighbours = 1", address("gone:1"));
 
@@ -220,7 +262,10 @@ final class MeshTest {
     assertThat(scanner.dialled).hasSizeBetween(15, 21);
     net.run(ofSeconds(70));
 
-    assertThat(scanner.dialled).hasSize(1 + 2 * 62).doesNotContain(scanner.name);
+    assertThat(scanner.dialled)
+        .filteredOn(target -> !target.equals("127.0.0.60:1"))
+        .hasSize(2 * 62)
+        .doesNotContain(scanner.name);
     assertThat(scanner.mesh.remembered()).containsExactly(address("127.0.0.60:1"));
   }
 

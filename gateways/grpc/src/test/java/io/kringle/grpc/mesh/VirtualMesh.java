@@ -93,7 +93,9 @@ final class VirtualMesh {
     final Mesh mesh;
     final List<Flood> arrivals = new ArrayList<>();
     final List<String> dialled = new ArrayList<>();
+    Duration floodDelay = Duration.ZERO;
     boolean isSilent;
+    boolean refusesConnect;
     boolean isReading = true;
     private int read;
 
@@ -148,19 +150,19 @@ final class VirtualMesh {
     @Override
     public void connect(MeshAddress to, Consumer<Reply> done) {
       dialled.add(to.key());
-      call(to, done, peer -> peer.mesh.connected(address(name)) ? Reply.OK : Reply.BUSY);
-    }
-
-    @Override
-    public void checkHealth(MeshAddress to, Consumer<Reply> done) {
-      call(to, done, peer -> Reply.OK);
+      call(
+          to,
+          done,
+          peer ->
+              !peer.refusesConnect && peer.mesh.connected(address(name)) ? Reply.OK : Reply.BUSY);
     }
 
     @Override
     public void send(MeshAddress to, Flood flood, Consumer<Reply> done) {
+      Duration delay = peers.containsKey(to.key()) ? peers.get(to.key()).floodDelay : Duration.ZERO;
       call(
           to,
-          done,
+          reply -> after(delay, () -> done.accept(reply)),
           peer -> {
             peer.arrivals.add(flood);
             return peer.mesh.admit(name) && peer.mesh.received(flood) != MeshCounter.REFUSED
