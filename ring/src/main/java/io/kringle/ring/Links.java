@@ -46,6 +46,14 @@ public interface Links {
   }
 
   /**
+   * Returns whether a node's messages wait behind a large one that has partly arrived, or for a
+   * replaced connection to drain. On a slow link, the node then seems silent for a long time.
+   */
+  default boolean isHeldUp(Id peer) {
+    return false;
+  }
+
+  /**
    * Offers addresses of a node that advertises none. They are dialled whenever a message needs a
    * connection to it. A wrong address is harmless, because the handshake verifies the id.
    */

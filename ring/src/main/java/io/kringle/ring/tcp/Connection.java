@@ -175,11 +175,8 @@ final class Connection extends ByteToMessageDecoder {
     return remote != null;
   }
 
-  /**
-   * Returns the time of the last message in either direction, in nanoseconds. Pings do not count.
-   */
-  long lastUse() {
-    return activity.lastUse();
+  ConnectionActivity activity() {
+    return activity;
   }
 
   /**
@@ -360,13 +357,13 @@ final class Connection extends ByteToMessageDecoder {
   @Override
   public void channelReadComplete(ChannelHandlerContext ctx) throws Exception {
     path.read();
-    activity.readComplete(actualReadableBytes() > 0);
+    activity.readComplete(actualReadableBytes(), System.nanoTime());
     super.channelReadComplete(ctx);
   }
 
   /** Writes all of {@code queue}; {@code done} runs when the bytes are written or lost. */
   void write(FrameQueue queue, Runnable done) {
-    activity.writing();
+    activity.writing(queue.bytes(), System.nanoTime());
     queue.writeTo(
         channel(),
         () -> {
@@ -467,10 +464,11 @@ final class Connection extends ByteToMessageDecoder {
       handshake.refuse("no handshake within " + timeouts.handshake().toMillis() + " ms");
       fail(end.reason());
     } else if (phase == Phase.RETIRING
+        && !activity.mayBeDraining(retiredAt, now)
         && ConnectionActivity.isOver(
             retiredAt, path.isWatched() ? timeouts.stalled() : timeouts.handshake(), now)) {
       fail("the connection did not close gracefully in time");
-    } else if (phase == Phase.OPEN) {
+    } else if (isOpen() || (isRetiring() && activity.mayBeDraining(retiredAt, now))) {
       tickOpen(timeouts, now);
     }
   }

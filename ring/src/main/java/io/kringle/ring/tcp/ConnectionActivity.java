@@ -8,14 +8,33 @@ import java.util.Optional;
  * Tracks the last reads and writes of a connection, in nanoseconds, and derives timeouts from them.
  */
 final class ConnectionActivity {
+  /**
+   * The bytes of a frame that must arrive within each frame timeout. They bound the time for which
+   * a peer can hold a buffer. Fewer than a TLS record, which arrives only as a whole.
+   */
+  private static final int MIN_PROGRESS_BYTES = 8 * 1024;
+
+  /** The time that the slowest usable link needs for a byte. */
+  private static final long NANOS_PER_BYTE = Duration.ofMillis(1).toNanos();
+
+  /** The longest time for which a graceful close waits for a slow link. */
+  private static final Duration MAX_DRAIN = Duration.ofMinutes(10);
+
   private final WriteStallDetector writes;
   private long lastRead;
   private long lastWrite;
 
-  /** The last message in either direction. Pings do not count. */
+  /** The last message, or progress of one, in either direction. Pings do not count. */
   private long lastUse;
 
-  private long frameBegun;
+  /** When the partly read frame began or last made progress, and its size at that time. */
+  private long progressAt;
+
+  private int progressBytes;
+
+  /** Until when a slow link may still carry messages. The socket hides what it has yet to send. */
+  private long drainedAt;
+
   private boolean midFrame;
   private boolean messageRead;
 
@@ -24,7 +43,8 @@ final class ConnectionActivity {
     lastRead = now;
     lastWrite = now;
     lastUse = now;
-    frameBegun = now;
+    progressAt = now;
+    drainedAt = now;
   }
 
   long lastUse() {
@@ -37,25 +57,43 @@ final class ConnectionActivity {
 
   void frameRead(boolean isMessage) {
     midFrame = false;
+    progressBytes = 0;
     messageRead |= isMessage;
   }
 
-  /** Records the end of a read; {@code isPartial} if it ended within a frame. */
-  void readComplete(boolean isPartial) {
-    lastRead = System.nanoTime();
-    if (isPartial && !midFrame) {
-      frameBegun = lastRead;
+  /** Whether a large frame has partly arrived. */
+  boolean isReceiving() {
+    return progressBytes > 0;
+  }
+
+  /** Records the end of a read, which has left {@code partialBytes} of an incomplete frame. */
+  void readComplete(int partialBytes, long now) {
+    lastRead = now;
+    boolean hasProgressed = partialBytes - progressBytes >= MIN_PROGRESS_BYTES;
+    if (hasProgressed) {
+      progressBytes = partialBytes;
+      drainedAt = now + Math.max(drainedAt - now, 2 * MIN_PROGRESS_BYTES * NANOS_PER_BYTE);
     }
-    midFrame = isPartial;
-    if (messageRead) {
+    if (hasProgressed || !midFrame) {
+      progressAt = now;
+    }
+    midFrame = partialBytes > 0;
+    if (messageRead || hasProgressed) {
       lastUse = lastRead;
       messageRead = false;
     }
   }
 
-  void writing() {
-    lastWrite = System.nanoTime();
-    lastUse = lastWrite;
+  void writing(long bytes, long now) {
+    lastWrite = now;
+    lastUse = now;
+    long backlog = Math.max(drainedAt - now, 0) + bytes * NANOS_PER_BYTE;
+    drainedAt = now + Math.min(backlog, MAX_DRAIN.toNanos());
+  }
+
+  /** Whether a graceful close that began at {@code retiredAt} may be waiting for a slow link. */
+  boolean mayBeDraining(long retiredAt, long now) {
+    return drainedAt - now > 0 && !isOver(retiredAt, MAX_DRAIN, now);
   }
 
   void pinging() {
@@ -68,7 +106,7 @@ final class ConnectionActivity {
 
   /** Returns why the peer counts as unreachable, if it does. */
   Optional<String> failure(Channel channel, TcpConfig.Timeouts timeouts, long now) {
-    if (midFrame && isOver(frameBegun, timeouts.frame(), now)) {
+    if (midFrame && isOver(progressAt, timeouts.frame(), now)) {
       return Optional.of("timed out waiting for the rest of a partly received message");
     } else if (isOver(writes.stuckSince(channel, now), timeouts.stalled(), now)) {
       return Optional.of("write timed out: the peer has stopped reading");

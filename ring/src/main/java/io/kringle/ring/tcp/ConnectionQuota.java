@@ -180,8 +180,8 @@ final class ConnectionQuota {
       if (connection.isOpen()
           && which.test(connection)
           && closing.isIdle(connection)
-          && connection.lastUse() - before < 0) {
-        before = connection.lastUse();
+          && connection.activity().lastUse() - before < 0) {
+        before = connection.activity().lastUse();
         idlest = connection;
       }
     }

@@ -48,6 +48,11 @@ final class OpenLinks implements Links {
     return links.current().stream().map(OpenLinks::describe).toList();
   }
 
+  @Override
+  public boolean isHeldUp(Id peer) {
+    return links.link(peer).filter(PeerLink::isHeldUp).isPresent();
+  }
+
   /** A node without an address dials from its listening port, so the socket shows that port. */
   private static Link describe(Connection open) {
     Endpoint advertised = open.peer().endpoint();

@@ -60,6 +60,11 @@ final class PeerLink {
     return queuedBytes() == 0;
   }
 
+  /** Whether messages wait behind a large frame, or for a retired connection to drain. */
+  boolean isHeldUp() {
+    return !retired.isEmpty() || (current != null && current.activity().isReceiving());
+  }
+
   /** Adds a frame; returns whether the caller must schedule a flush. */
   boolean add(byte[] message, int length, boolean isSecure) {
     (isSecure ? secure : queue).add(message, length);

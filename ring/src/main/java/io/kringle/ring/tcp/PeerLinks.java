@@ -95,9 +95,13 @@ final class PeerLinks implements ConnectionListener {
     paths = finder;
   }
 
+  Optional<PeerLink> link(Id peer) {
+    return Optional.ofNullable(links.get(peer));
+  }
+
   /** Returns the open connection that carries the messages for a peer. */
   Optional<Connection> current(Id peer) {
-    return Optional.ofNullable(links.get(peer)).map(PeerLink::current).filter(Connection::isOpen);
+    return link(peer).map(PeerLink::current).filter(Connection::isOpen);
   }
 
   List<Connection> current() {
@@ -334,10 +338,9 @@ final class PeerLinks implements ConnectionListener {
   /** {@inheritDoc} Sends the queued frames while the peer still reads, then this side's GoAway. */
   @Override
   public void goAwayReceived(Connection connection) {
-    PeerLink link = links.get(connection.peer().id());
-    if (link != null && link.current() == connection) {
-      link.writeTo(connection);
-    }
+    link(connection.peer().id())
+        .filter(link -> link.current() == connection)
+        .ifPresent(link -> link.writeTo(connection));
     retire(connection);
   }
 
@@ -442,7 +445,7 @@ final class PeerLinks implements ConnectionListener {
         && current.isOpen()
         && (current.handshake().isOutdated()
             || (link.isIdle()
-                && now - current.lastUse() > idle
+                && now - current.activity().lastUse() > idle
                 && !isKept(link.peer())
                 && !isClosedByPeer));
   }
@@ -452,7 +455,7 @@ final class PeerLinks implements ConnectionListener {
     long now = System.nanoTime();
     List.copyOf(connections).forEach(connection -> connection.watchPath(timeout, now));
     for (Connection open : current()) {
-      if (open.path().beginProbe(open.lastUse(), now)) {
+      if (open.path().beginProbe(open.activity().lastUse(), now)) {
         sendOwn(open.peer(), new LivenessProbe());
       }
     }

@@ -73,10 +73,11 @@ public record TcpConfig(Endpoint listen, Limits limits, Timeouts timeouts) {
    * Timeouts of a transport. They are polled, so each may fire late by a quarter of the shortest.
    *
    * @param connect for establishing a TCP connection
-   * @param handshake for the handshake, and for a graceful close
+   * @param handshake for the handshake, and for a graceful close unless a slow link may still carry
+   *     messages
    * @param duplicateCheck for a node to respond when another claims its identity; shorter than
    *     {@code handshake}
-   * @param frame from the first byte of a frame to its last
+   * @param frame for each further 8 KiB of a frame that has begun to arrive
    * @param ping the idle time before an empty frame is sent
    * @param stalled how long a peer may read nothing before it counts as unreachable
    * @param silence how long a peer may send nothing before it counts as unreachable; longer than

@@ -2,6 +2,9 @@ package io.kringle.ring.tcp;
 
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelOutboundBuffer;
+import io.netty.channel.epoll.EpollSocketChannel;
+import io.netty.channel.nio.AbstractNioChannel;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -38,7 +41,23 @@ final class WriteStallDetector {
     seenBatches = batches;
     seenMessage = message;
     seenProgress = progress;
-    since = isStuck ? since : now;
+    since = isStuck ? lastProgressOfSocket(channel, now) : now;
+    return since;
+  }
+
+  /**
+   * A full socket becomes writable only when a third of its buffer is free, which on a slow link
+   * can take longer than the timeout. So this asks the socket, or else tries a write, whose
+   * progress the next call sees.
+   */
+  private long lastProgressOfSocket(Channel channel, long now) {
+    if (channel instanceof EpollSocketChannel socket && socket.isActive()) {
+      long quiet = TimeUnit.MILLISECONDS.toNanos(socket.tcpInfo().lastDataSent());
+      return now - Math.min(quiet, now - since);
+    }
+    if (channel.unsafe() instanceof AbstractNioChannel.NioUnsafe socket) {
+      socket.forceFlush();
+    }
     return since;
   }
 }

@@ -67,7 +67,8 @@ public sealed interface ChannelMessage extends Links.SecureMessage {
       implements ChannelMessage {}
 
   /**
-   * Responds to a {@link Poll}, and repeats its {@code poll} and {@code sent}.
+   * Responds to a {@link Poll}, and repeats its {@code poll} and {@code sent}. Both are 0 if the
+   * receiver only shows that it is alive, while a large message holds up the polls.
    *
    * @param full whether the receiver has no memory for further payloads
    */

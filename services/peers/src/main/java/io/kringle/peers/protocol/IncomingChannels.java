@@ -29,6 +29,7 @@ import org.jspecify.annotations.Nullable;
 final class IncomingChannels {
   static final int MAX_PER_PEER = 64;
   private static final int PEER_SHARE = 4;
+  private static final int CHECKS_PER_TIMEOUT = 8;
 
   /** The memory charged for a payload in addition to its bytes. */
   private static final int OVERHEAD = 128;
@@ -264,9 +265,18 @@ final class IncomingChannels {
     }
 
     void expire() {
-      long left = config.channelTimeout().toNanos() - (world.now() - lastHeard);
+      long timeout = config.channelTimeout().toNanos();
+      long interval = timeout / CHECKS_PER_TIMEOUT;
+      if (world.now() - lastHeard >= interval && world.links().isHeldUp(peer)) {
+        // The sender's polls wait behind a large message, so it needs a sign of life too.
+        lastHeard = world.now();
+        network.send(
+            peer,
+            new ChannelMessage.Progress(number, 0, 0, handled + unhandled(), handled, isFull(1)));
+      }
+      long left = timeout - (world.now() - lastHeard);
       if (left > 0) {
-        timer = world.after(Duration.ofNanos(left), this::expire);
+        timer = world.after(Duration.ofNanos(Math.min(left, interval)), this::expire);
       } else {
         close();
       }

@@ -180,6 +180,9 @@ public final class OutgoingChannel {
   }
 
   private void tick() {
+    if (opening == null && world.links().isHeldUp(peer)) {
+      lastHeard = world.now();
+    }
     long silence = world.now() - lastHeard;
     Duration next = TICK;
     if (opening != null) {

@@ -116,6 +116,23 @@ class ChannelSimulationTest {
   }
 
   @Test
+  void aRequestAndAResponseThatEachTakeLongerThanTheChannelTimeoutAreSentOnce() {
+    network.largeMillis = 150_000;
+    network.start(
+        "b",
+        sender ->
+            (request, payload, done) -> network.schedule(5, () -> done.accept(Outcome.OK, LARGE)));
+    OutgoingChannel channel = connect(network.start("a", echo));
+
+    channel.request(LARGE, Duration.ofHours(1), result -> outcomes.put(0, describe(result)));
+    network.run(310_000);
+
+    assertThat(outcomes.values()).containsExactly("OK");
+    assertThat(network.sent).filteredOn(ChannelMessage.Data.class::isInstance).hasSize(1);
+    assertThat(network.sent).filteredOn(ChannelMessage.Handled.class::isInstance).hasSize(1);
+  }
+
+  @Test
   void anOfflineNodeFailsConnectAndASilentOneFailsTheChannel() {
     ModelNetwork.Node a = network.start("a", echo);
     assertThat(describe(tryConnect(a))).isEqualTo("UNAVAILABLE");

@@ -1,7 +1,9 @@
 package io.kringle.peers.protocol;
 
+import io.kringle.KringlePeers;
 import io.kringle.ring.Endpoint;
 import io.kringle.ring.Id;
+import io.kringle.ring.Links;
 import io.kringle.ring.Message;
 import io.kringle.ring.Peer;
 import io.kringle.ring.Result;
@@ -28,6 +30,9 @@ final class ModelNetwork {
   final List<Message> sent = new ArrayList<>();
   double faults;
   boolean partitioned;
+
+  /** The time that a link needs for a message of the maximum size; later messages wait. */
+  long largeMillis;
 
   private final Map<Id, Node> nodes = new HashMap<>();
   private final PriorityQueue<Task> tasks =
@@ -70,9 +75,16 @@ final class ModelNetwork {
     now = end;
   }
 
+  private static boolean isLarge(Message message) {
+    int max = KringlePeers.MAX_MESSAGE_BYTES;
+    return (message instanceof ChannelMessage.Data data && data.payload().size() == max)
+        || (message instanceof ChannelMessage.Handled handled && handled.payload().size() == max);
+  }
+
   final class Node implements World {
     final Peer self;
     final PeersLayer layer;
+    private long sendingUntil;
 
     Node(Peer self) {
       this.self = self;
@@ -131,13 +143,27 @@ final class ModelNetwork {
               receiver.layer.received(self, message);
             }
           };
+      if (isLarge(message)) {
+        sendingUntil = Math.max(sendingUntil, now) + largeMillis * 1_000_000;
+      }
       if (random.nextDouble() >= faults) {
-        schedule(5, deliver);
+        long start = Math.max(sendingUntil, now);
+        tasks.add(new Task(start + 5_000_000, orders++, deliver));
       }
       if (random.nextDouble() < faults) {
         schedule(random.nextInt(3_000), deliver);
       }
       return true;
+    }
+
+    @Override
+    public Links links() {
+      return new Links() {
+        @Override
+        public boolean isHeldUp(Id peer) {
+          return nodes.containsKey(peer) && nodes.get(peer).sendingUntil > now;
+        }
+      };
     }
 
     @Override
