@@ -57,7 +57,7 @@ final class MeshSecurityTest {
           127.0.0.1:1 | scan = "172.32.0.0/24:1" | not a loopback or private
           127.0.0.1:1 | scan = "127.0.0.0/24"    | CIDR:PORT
           127.0.0.1:1 | scan = "127.0.0/24:1"    | IPv4 range
-          127.0.0.1:1 | tls.token-file = t       | kringle.grpc.tls.certificates
+          127.0.0.1:1 | tls.trusted = t          | kringle.grpc.tls.certificates
           """)
   void unsafeSettingsAreRefused(String listen, String settings, String reason) {
     assertThatThrownBy(
