@@ -178,9 +178,8 @@ public interface KringleBuilder {
   KringleBuilder environment(Map<String, String> variables);
 
   /**
-   * Sets the executor on which stages complete and handlers run. By default, stages complete on the
-   * node's event loop and handlers run on the node's own threads. Calls to one subscriber stay in
-   * order with any executor.
+   * Sets the executor on which stages complete. By default, they complete on the node's event loop.
+   * Handlers always run on the node's own threads.
    *
    * @param executor must outlive the node. A task that the executor rejects runs on one of the
    *     node's threads

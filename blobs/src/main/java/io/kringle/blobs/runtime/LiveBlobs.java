@@ -76,7 +76,7 @@ final class LiveBlobs implements KringleBlobs, BlobTracker, FeatureRuntime {
 
   /** Sets the engine. Called at most once, before the node's first step. */
   void use(BlobEngine engine) {
-    parts = Optional.of(new Parts(engine, context.handlerPools().get()));
+    parts = Optional.of(new Parts(engine, context.handlers()));
   }
 
   @Override

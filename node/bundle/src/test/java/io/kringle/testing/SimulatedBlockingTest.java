@@ -189,10 +189,10 @@ final class SimulatedBlockingTest {
   }
 
   @Test
-  void aServiceUsesHalfOfThePoolAndThreadsAreReusedAndEnded() {
+  void aServiceKeepsToItsLimitAndThreadsAreReusedAndEnded() {
     Set<Thread> threads = new HashSet<>();
     try (SimulatedRing<Kringle> small =
-        SimulatedRing.builder().nodes(1).set("handlers.threads", 6).start()) {
+        SimulatedRing.builder().nodes(1).set("handlers.threads", 3).start()) {
       Kringle only = small.node(0);
       echo(only)
           .handle(

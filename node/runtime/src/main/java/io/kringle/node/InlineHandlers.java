@@ -26,8 +26,14 @@ public final class InlineHandlers implements Handlers {
   }
 
   @Override
-  public Executor concurrent(String handler) {
+  public Executor concurrent(String handler, int limit) {
     return inOrder(handler);
+  }
+
+  /** Each call returns before the next one starts, so no limit is needed. */
+  @Override
+  public int defaultConcurrency() {
+    return Integer.MAX_VALUE;
   }
 
   @Override

@@ -98,7 +98,7 @@ public final class LiveNode implements Kringle {
         new NodeContext(
             this,
             calls,
-            platform::handlers,
+            platform.handlers(),
             admission,
             platform.loopClock(),
             meters.registry(),

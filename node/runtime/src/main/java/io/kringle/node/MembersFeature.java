@@ -53,7 +53,7 @@ public final class MembersFeature implements Feature {
 
   @Override
   public FeatureRuntime runtime(NodeContext context) {
-    Handlers handlers = context.handlerPools().get();
+    Handlers handlers = context.handlers();
     LiveMembers members = new LiveMembers(context, handlers);
     return new Api(
         members,

@@ -29,10 +29,7 @@ public interface Platform extends Waiter {
   /** Returns the executor that completes stages. */
   Executor callbacks();
 
-  /**
-   * Creates a pool for one kind of application handler. Separate pools keep blocking handlers from
-   * starving handlers of another kind.
-   */
+  /** Returns the threads on which application code runs. */
   Handlers handlers();
 
   /**

@@ -46,6 +46,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.IntStream;
@@ -54,7 +55,8 @@ import java.util.stream.IntStream;
  * Implements {@link KringleStore} by passing each call to the store layer.
  *
  * @param values selects a stack's store, or a cache in front of it
- * @param handlers runs update functions and the consumers of {@link #forEach}
+ * @param handlers runs watch listeners and the consumers of {@link #forEach}
+ * @param updates runs update functions
  * @param token the fencing token of every write; 0: none
  */
 record LiveStore(
@@ -62,16 +64,23 @@ record LiveStore(
     StoreWatches watches,
     Function<ProtocolStack, KeyValues> values,
     Handlers handlers,
-    Handlers watchers,
+    Executor updates,
     PayloadTypes types,
     long token)
     implements KringleStore.Cached {
+  static final String UPDATES = "an update function";
   private static final int PAGE = 500;
 
   @Override
   public KringleStore onLoop() {
     return new LiveStore(
-        calls, watches, values, handlers.onLoop(), watchers.onLoop(), types, token);
+        calls,
+        watches,
+        values,
+        handlers.onLoop(),
+        handlers.onLoop().concurrent(UPDATES),
+        types,
+        token);
   }
 
   @Override
@@ -79,7 +88,7 @@ record LiveStore(
     if (newToken < 1) {
       throw new IllegalArgumentException("a fencing token must be positive, was " + newToken);
     }
-    return new LiveStore(calls, watches, values, handlers, watchers, types, newToken);
+    return new LiveStore(calls, watches, values, handlers, updates, types, newToken);
   }
 
   @Override
@@ -268,8 +277,7 @@ record LiveStore(
   private KeyValues.AsyncResolver elsewhere(
       ProtocolStack stack, KeyValues.Resolver resolver, FailureDetails details) {
     return (current, done) ->
-        handlers.run(
-            "a change of '" + current.key() + "'",
+        updates.execute(
             () -> {
               Result<Update<Bytes>> made = resolve(resolver, current, details);
               calls.enter(stack, () -> done.accept(made));
@@ -377,7 +385,7 @@ record LiveStore(
     Arguments.key(what);
     Objects.requireNonNull(listener, "the listener is null");
     return watches.open(
-        isPrefix ? WatchTarget.prefix(what) : WatchTarget.key(what), listener, watchers);
+        isPrefix ? WatchTarget.prefix(what) : WatchTarget.key(what), listener, handlers);
   }
 
   // Justification for the broad catch: one failure must not cost the listener the rest of a batch.
@@ -391,18 +399,18 @@ record LiveStore(
             try {
               listener.accept(change);
             } catch (Throwable thrown) {
-              watchers.failed(LiveWatch.name(what), thrown);
+              handlers.failed(LiveWatch.name(what), thrown);
             }
           }
           return CompletableFuture.completedFuture(null);
         },
-        watchers);
+        handlers);
   }
 
   @Override
   public LiveStore nearCache(NearCacheOptions options) {
     return new LiveStore(
-        calls, watches, new NearCacheProvider(options), handlers, watchers, types, token);
+        calls, watches, new NearCacheProvider(options), handlers, updates, types, token);
   }
 
   @Override

@@ -3,7 +3,6 @@ package io.kringle.store.runtime;
 import io.kringle.KringleStore;
 import io.kringle.node.spi.Feature;
 import io.kringle.node.spi.FeatureRuntime;
-import io.kringle.node.spi.Handlers;
 import io.kringle.node.spi.Layer;
 import io.kringle.node.spi.LayerContext;
 import io.kringle.node.spi.NodeContext;
@@ -12,7 +11,6 @@ import io.kringle.store.Store;
 import io.kringle.store.StoreConfig;
 import java.util.List;
 import java.util.Map;
-import java.util.function.Supplier;
 
 /** Installs the key-value store in a node. */
 public final class StoreFeature implements Feature {
@@ -35,14 +33,13 @@ public final class StoreFeature implements Feature {
   @Override
   public FeatureRuntime runtime(NodeContext context) {
     StoreWatches watches = new StoreWatches(context.calls());
-    Supplier<Handlers> pools = context.handlerPools();
     return new Api(
         new LiveStore(
             context.calls(),
             watches,
             StoreLayer::store,
-            pools.get(),
-            pools.get(),
+            context.handlers(),
+            context.handlers().concurrent(LiveStore.UPDATES),
             context.payloadTypes(),
             0),
         watches);

@@ -50,8 +50,8 @@ public final class TopicsFeature implements Feature {
   @Override
   public FeatureRuntime runtime(NodeContext context) {
     return new Api(
-        new LiveTopics(context.calls(), context.handlerPools().get(), context.payloadTypes()),
-        new LiveBroadcasts(context.calls(), context.handlerPools().get(), context.isClient()));
+        new LiveTopics(context.calls(), context.handlers(), context.payloadTypes()),
+        new LiveBroadcasts(context.calls(), context.handlers(), context.isClient()));
   }
 
   private record Api(LiveTopics topics, LiveBroadcasts broadcasts) implements FeatureRuntime {

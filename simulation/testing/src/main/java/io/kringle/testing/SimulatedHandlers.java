@@ -16,11 +16,11 @@ import java.util.concurrent.Executor;
 import java.util.function.BooleanSupplier;
 
 /**
- * Simulates the thread pools on which one node runs the application's handlers. They limit
- * concurrency, keep order and stop like the pools of a real node. An exception that escapes from a
- * handler propagates to the test.
+ * Simulates the threads on which one node runs the application's handlers. They limit concurrency,
+ * keep order and stop like those of a real node. An exception that escapes from a handler
+ * propagates to the test.
  */
-final class SimulatedHandlers {
+final class SimulatedHandlers implements Handlers {
   /** The grace period for interrupted handlers, as on a real node. */
   private static final Duration AFTER_INTERRUPT = Duration.ofSeconds(1);
 
@@ -48,19 +48,46 @@ final class SimulatedHandlers {
     onLoop = new InlineHandlers((name, call) -> lockstep.start(node, name, true, call), failures);
   }
 
-  Handlers newPool() {
-    return new Pool();
-  }
-
   /** Returns the executor of clock tasks, which continue while the node stops. */
   Executor clockTasks() {
-    Lane lane = new Lane(1, () -> true);
-    return task -> lane.add(done -> start("a task scheduled on KringleClock", task, done));
+    return through(new Lane(1, () -> true), "a task scheduled on KringleClock");
   }
 
-  /** Runs a call outside any pool. */
-  void run(String name, Runnable call) {
+  @Override
+  public void run(String name, Runnable call) {
     start(name, call, () -> {});
+  }
+
+  @Override
+  public Executor inOrder(String handler) {
+    return through(new Lane(1, () -> !stopping), handler);
+  }
+
+  @Override
+  public Executor concurrent(String handler, int limit) {
+    return through(new Lane(limit, () -> !interrupted), handler);
+  }
+
+  /** Returns the limit of JDK 17, so that a run is the same on every JDK. */
+  @Override
+  public int defaultConcurrency() {
+    return config.handlers().threads();
+  }
+
+  private Executor through(Lane lane, String handler) {
+    return call -> lane.add(done -> start(handler, call, done));
+  }
+
+  @Override
+  public void failed(String handler, Throwable thrown) {
+    if (isAlive()) {
+      failures.report(handler, thrown);
+    }
+  }
+
+  @Override
+  public Handlers onLoop() {
+    return onLoop;
   }
 
   // Justification for the broad catch: a stopping node causes the exception, so it is no bug.
@@ -159,54 +186,6 @@ final class SimulatedHandlers {
                   startNext();
                 });
       }
-    }
-  }
-
-  /** The handlers of one kind. The limit is that of JDK 17, so a run is the same on every JDK. */
-  private final class Pool implements Handlers {
-    private final int max = config.handlers().threads();
-    private final Lane threads = new Lane(max, () -> !interrupted);
-
-    @Override
-    public void run(String handler, Runnable call) {
-      threads.add(done -> start(handler, call, done));
-    }
-
-    @Override
-    public Executor inOrder(String handler) {
-      return through(new Lane(1, () -> !stopping), handler);
-    }
-
-    @Override
-    public Executor concurrent(String handler) {
-      return through(new Lane(Math.max(2, max / 2), () -> true), handler);
-    }
-
-    private Executor through(Lane lane, String handler) {
-      return call ->
-          lane.add(
-              leaveLane ->
-                  threads.add(
-                      leavePool ->
-                          start(
-                              handler,
-                              call,
-                              () -> {
-                                leavePool.run();
-                                leaveLane.run();
-                              })));
-    }
-
-    @Override
-    public void failed(String handler, Throwable thrown) {
-      if (isAlive()) {
-        failures.report(handler, thrown);
-      }
-    }
-
-    @Override
-    public Handlers onLoop() {
-      return onLoop;
     }
   }
 

@@ -49,7 +49,7 @@ final class SimulatedPlatform implements Platform {
 
   @Override
   public Handlers handlers() {
-    return handlers.newPool();
+    return handlers;
   }
 
   @Override

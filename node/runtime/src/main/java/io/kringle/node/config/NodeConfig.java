@@ -184,7 +184,7 @@ public record NodeConfig(
     return parse("store.engine: %2$s", storage.engine().orElse(fallback), StorageProvider::named);
   }
 
-  /** The maximum concurrency of each kind of handler, without and with virtual threads. */
+  /** The maximum concurrency of a handler that states none, without and with virtual threads. */
   public record HandlerLimits(int threads, int virtualThreads) {
     public HandlerLimits {
       SettingRules.requirePositive("threads", threads);

@@ -14,9 +14,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs handlers on a bounded number of threads, and queues further calls. The ordered calls of one
- * handler share one queue entry. One service uses at most half of the threads, so a blocking
- * service cannot starve the others. {@link WorkerPool} manages the threads.
+ * Runs the handlers of a node. Each registration has a {@link Lane}, which limits its concurrency,
+ * and {@link WorkerPool} provides a thread for every call that a lane admits.
  */
 final class HandlerPool implements Handlers {
   private static final Logger LOG = LoggerFactory.getLogger(HandlerPool.class);
@@ -27,29 +26,30 @@ final class HandlerPool implements Handlers {
   /** The time that interrupted handlers get to finish. */
   private static final Duration AFTER_INTERRUPT = Duration.ofSeconds(1);
 
-  private final int max;
+  private final int defaultConcurrency;
   private final WorkerPool workers;
   private final Handlers onLoop;
   private final CompletableFuture<Void> quiet = new CompletableFuture<>();
   private volatile boolean stopping;
+  private volatile boolean interrupted;
 
   /**
    * Creates a pool.
    *
-   * @param max the maximum concurrency; positive
+   * @param defaultConcurrency the limit of a handler that states none; positive
    * @param threads provides a thread for each worker
    * @param alarm schedules checks of waiting calls
    * @param onLoop the handlers on the event loop, whose failure log the pool shares
    */
-  HandlerPool(int max, Executor threads, WorkerPool.Alarm alarm, Handlers onLoop) {
-    this.max = max;
-    this.workers = new WorkerPool(max, threads, alarm, System::nanoTime, this::allLeft);
+  HandlerPool(int defaultConcurrency, Executor threads, WorkerPool.Alarm alarm, Handlers onLoop) {
+    this.defaultConcurrency = defaultConcurrency;
+    this.workers = new WorkerPool(threads, alarm, System::nanoTime, this::allLeft);
     this.onLoop = onLoop;
   }
 
   @Override
   public void run(String handler, Runnable call) {
-    workers.add(() -> guarded(handler, call));
+    workers.addWithWorker(() -> guarded(handler, call));
   }
 
   @Override
@@ -57,16 +57,14 @@ final class HandlerPool implements Handlers {
     return new Lane(handler, 1, true);
   }
 
-  /**
-   * Like {@link #inOrder}, but the calls continue while the pool stops, until it is interrupted.
-   */
-  Executor inOrderUntilInterrupted(String handler) {
-    return new Lane(handler, 1, false);
+  @Override
+  public Executor concurrent(String handler, int limit) {
+    return new Lane(handler, limit, false);
   }
 
   @Override
-  public Executor concurrent(String handler) {
-    return new Lane(handler, Math.max(2, max / 2), false);
+  public int defaultConcurrency() {
+    return defaultConcurrency;
   }
 
   @Override
@@ -94,16 +92,18 @@ final class HandlerPool implements Handlers {
     } catch (Throwable failure) {
       failed(handler, failure);
     }
+    // An interrupt that was meant for one call must not reach the next.
+    Thread.interrupted();
   }
 
   /**
    * Stops starting the calls of {@link #inOrder}, and waits for all others. After the timeout it
-   * starts no calls at all, interrupts the running ones, and waits one more second. The stage
-   * always completes.
+   * starts only those of {@link #run}, interrupts the running ones, and waits one more second. The
+   * stage always completes.
    */
   CompletionStage<Void> quiesce(Duration timeout) {
     stopping = true;
-    if (workers.count() == 0) {
+    if (workers.isIdle()) {
       quiet.complete(null);
     }
     return quiet
@@ -126,8 +126,9 @@ final class HandlerPool implements Handlers {
             });
   }
 
-  /** Interrupts the running calls, and starts no more. */
+  /** Interrupts the running calls, and starts no more, except those of {@link #run}. */
   void interrupt() {
+    interrupted = true;
     workers.interrupt();
   }
 
@@ -166,7 +167,7 @@ final class HandlerPool implements Handlers {
       if (count.getAndIncrement() >= width) {
         return;
       }
-      if (width == 1) {
+      if (endsAtStop) {
         workers.addAfterTurn(this::turn);
       } else {
         workers.add(this::turn);
@@ -187,7 +188,7 @@ final class HandlerPool implements Handlers {
 
     /** Ordered calls can resume later, so a stopping pool does not wait for them. */
     private boolean goesOn() {
-      return !(endsAtStop && stopping);
+      return !interrupted && !(endsAtStop && stopping);
     }
   }
 }

@@ -40,14 +40,11 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
-import java.util.function.Supplier;
-import java.util.stream.Stream;
 
 /** Gives a node its event loop, sockets and files when it runs outside a simulation. */
 final class ProcessPlatform implements Platform {
@@ -58,8 +55,7 @@ final class ProcessPlatform implements Platform {
   private final NodeRuntime runtime = new NodeRuntime();
   private final HandlerFailureLog failures = new HandlerFailureLog(System::nanoTime);
   private final Executor callbacks;
-  private final Supplier<HandlerPool> newPool;
-  private final List<HandlerPool> pools = new CopyOnWriteArrayList<>();
+  private final HandlerPool pool;
   private final KringleClock clock;
   private final ProcessNodeFactory instances;
   private final LifecycleLog lifecycle;
@@ -68,24 +64,19 @@ final class ProcessPlatform implements Platform {
   private final JvmGcMetrics collections = new JvmGcMetrics();
 
   /**
-   * Creates a platform. Without an {@code application} executor, stages complete on the event loop
-   * and handlers run on the node's threads.
+   * Creates a platform. Without an {@code application} executor, stages complete on the event loop.
    */
   ProcessPlatform(NodeConfig config, Optional<Executor> application) {
     this.config = config;
     lifecycle = new LifecycleLog(config);
-    Optional<Executor> given = application.map(HandlerThreads::of);
-    callbacks = given.orElse(runtime.watch()::callback);
+    callbacks = application.map(HandlerThreads::of).orElse(runtime.watch()::callback);
     int max =
         HandlerThreads.areVirtual()
             ? config.handlers().virtualThreads()
             : config.handlers().threads();
-    Executor threads = given.orElseGet(HandlerThreads::start);
-    newPool =
-        () ->
-            new HandlerPool(
-                max, threads, new LoopAlarm(), new InlineHandlers(this::runOnLoop, failures));
-    clock = new LoopClock(addPool().inOrderUntilInterrupted("a task scheduled on KringleClock"));
+    Handlers onLoop = new InlineHandlers(this::runOnLoop, failures);
+    pool = new HandlerPool(max, HandlerThreads.start(), new LoopAlarm(), onLoop);
+    clock = new LoopClock(pool.concurrent("a task scheduled on KringleClock", 1));
     instances = new ProcessNodeFactory(config, runtime);
   }
 
@@ -130,26 +121,17 @@ final class ProcessPlatform implements Platform {
 
   @Override
   public Handlers handlers() {
-    return addPool();
-  }
-
-  private HandlerPool addPool() {
-    HandlerPool pool = newPool.get();
-    pools.add(pool);
     return pool;
   }
 
   @Override
   public CompletionStage<Void> quiesce(CompletionStage<Void> work) {
     Duration timeout = config.stopTimeout().dividedBy(2);
-    Stream<CompletableFuture<Void>> quiet =
-        pools.stream().map(pool -> pool.quiesce(timeout).toCompletableFuture());
     CompletableFuture<Void> idle =
         work.toCompletableFuture()
             .copy()
             .completeOnTimeout(null, timeout.toNanos(), TimeUnit.NANOSECONDS);
-    return CompletableFuture.allOf(
-        Stream.concat(quiet, Stream.of(idle)).toArray(CompletableFuture<?>[]::new));
+    return CompletableFuture.allOf(pool.quiesce(timeout).toCompletableFuture(), idle);
   }
 
   @Override
@@ -166,9 +148,7 @@ final class ProcessPlatform implements Platform {
 
   @Override
   public void measure(MetricsSnapshot metrics) {
-    metrics
-        .gauge("handlers.running", pools.stream().mapToInt(HandlerPool::running).sum())
-        .gauge("handlers.waiting", pools.stream().mapToInt(HandlerPool::waiting).sum());
+    metrics.gauge("handlers.running", pool.running()).gauge("handlers.waiting", pool.waiting());
     runtime.watch().measure(metrics);
   }
 
@@ -254,7 +234,7 @@ final class ProcessPlatform implements Platform {
 
   @Override
   public CompletionStage<Void> release() {
-    pools.forEach(HandlerPool::interrupt);
+    pool.interrupt();
     collections.close();
     return runtime.stop().thenCompose(stopped -> instances.close());
   }

@@ -10,6 +10,8 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Runs tasks from one queue on an elastic set of threads. Most tasks take less time than waking a
@@ -17,14 +19,22 @@ import org.jspecify.annotations.Nullable;
  * task gets a new worker immediately if the others have been busy for {@value
  * #BUSY_THRESHOLD_NANOS} ns, and within about {@link #TIMEOUT} in any case.
  *
- * <p>Invariants: there are at most {@code max} workers. While tasks wait, there is a worker and the
- * alarm is set.
+ * <p>The pool has no limit of its own: callers limit the tasks that they add. If the system refuses
+ * a thread, tasks wait for the existing workers, and the pool tries again later.
+ *
+ * <p>Invariant: while tasks wait, a worker is starting or the alarm is set.
  */
 final class WorkerPool {
+  private static final Logger LOG = LoggerFactory.getLogger(WorkerPool.class);
+
   private static final long BUSY_THRESHOLD_NANOS = 100_000;
   private static final Duration TIMEOUT = Duration.ofMillis(1);
 
-  private final int max;
+  /** Limits the time that the event loop spends on starting threads. */
+  private static final int MAX_STARTS_PER_ALARM = 32;
+
+  private static final Duration START_RETRY = Duration.ofMillis(100);
+
   private final Executor threads;
   private final Alarm alarm;
   private final LongSupplier nanos;
@@ -45,8 +55,10 @@ final class WorkerPool {
 
   private volatile long emptied;
 
-  /** Whether tasks that have not begun are dropped. */
-  private volatile boolean over;
+  /** Whether the system has refused a thread, and the pool has not caught up since. */
+  private volatile boolean isShortOfThreads;
+
+  private volatile long refused;
 
   /** Schedules a delayed task. */
   interface Alarm {
@@ -61,12 +73,10 @@ final class WorkerPool {
   /**
    * Creates a pool.
    *
-   * @param max the maximum concurrency; positive
    * @param threads provides a thread for each worker
    * @param whenAllLeft runs when no worker is left and no task waits
    */
-  WorkerPool(int max, Executor threads, Alarm alarm, LongSupplier nanos, Runnable whenAllLeft) {
-    this.max = max;
+  WorkerPool(Executor threads, Alarm alarm, LongSupplier nanos, Runnable whenAllLeft) {
     this.threads = threads;
     this.alarm = alarm;
     this.nanos = nanos;
@@ -84,6 +94,13 @@ final class WorkerPool {
    */
   void addAfterTurn(Runnable task) {
     add(task, alarm::afterTurn);
+  }
+
+  /** Adds a task and starts a worker, so that the task depends on no alarm. */
+  void addWithWorker(Runnable task) {
+    waiting.add(task);
+    waitingCount.incrementAndGet();
+    addWorker();
   }
 
   private void add(Runnable task, Executor starter) {
@@ -115,7 +132,8 @@ final class WorkerPool {
     if (!coming.get()) {
       if (now - taken >= BUSY_THRESHOLD_NANOS) {
         // All workers are blocked: keep doubling their number while that lasts.
-        for (int more = Math.min(tasks, Math.max(1, count.get())); more > 0; more--) {
+        int wanted = Math.min(MAX_STARTS_PER_ALARM, Math.max(1, count.get()));
+        for (int more = Math.min(tasks, wanted); more > 0; more--) {
           addWorker();
         }
       } else if (now - emptied >= TIMEOUT.toNanos()) {
@@ -129,28 +147,36 @@ final class WorkerPool {
     addWorker(Runnable::run);
   }
 
-  /** Starts one more worker, up to the maximum. */
   private void addWorker(Executor starter) {
-    int now = count.get();
-    while (now < max && !count.compareAndSet(now, now + 1)) {
-      now = count.get();
+    if (isShortOfThreads && nanos.getAsLong() - refused < START_RETRY.toNanos()) {
+      watch();
+      return;
     }
-    if (now < max) {
-      coming.set(true);
-      starter.execute(this::start);
-    }
+    count.incrementAndGet();
+    coming.set(true);
+    starter.execute(this::start);
   }
 
   /** A worker that gets no thread does not count, or all tasks would wait for it. */
   private void start() {
-    boolean isStarted = false;
     try {
       threads.execute(this::work);
-      isStarted = true;
-    } finally {
-      if (!isStarted) {
-        coming.set(false);
-        count.decrementAndGet();
+    } catch (OutOfMemoryError noThread) {
+      coming.set(false);
+      int others = count.decrementAndGet();
+      refused = nanos.getAsLong();
+      if (!isShortOfThreads) {
+        isShortOfThreads = true;
+        LOG.warn(
+            "handlers must wait, because the system refuses more than {} threads for them ({});"
+                + " lower their concurrency, or raise the thread limit of the process",
+            others,
+            noThread.getMessage());
+      }
+      if (!waiting.isEmpty()) {
+        watch();
+      } else if (others == 0) {
+        whenAllLeft.run();
       }
     }
   }
@@ -160,11 +186,7 @@ final class WorkerPool {
     running.add(here);
     coming.set(false);
     for (Runnable next = take(); next != null; next = take()) {
-      if (!over) {
-        next.run();
-      }
-      // An interrupt that was meant for one task must not reach the next.
-      Thread.interrupted();
+      next.run();
     }
     running.remove(here);
     boolean isLast = count.decrementAndGet() == 0;
@@ -179,6 +201,9 @@ final class WorkerPool {
     Runnable next = waiting.poll();
     if (next == null) {
       emptied = nanos.getAsLong();
+      if (isShortOfThreads && emptied - refused >= START_RETRY.toNanos()) {
+        isShortOfThreads = false;
+      }
     } else {
       waitingCount.decrementAndGet();
       taken = nanos.getAsLong();
@@ -186,10 +211,14 @@ final class WorkerPool {
     return next;
   }
 
-  /** Interrupts the running tasks, and starts no more. */
+  /** Interrupts the running tasks. */
   void interrupt() {
-    over = true;
     running.forEach(Thread::interrupt);
+  }
+
+  /** Returns whether no task runs or waits. Thread-safe. */
+  boolean isIdle() {
+    return waiting.isEmpty() && count.get() == 0;
   }
 
   /** Returns the number of workers. Thread-safe. */

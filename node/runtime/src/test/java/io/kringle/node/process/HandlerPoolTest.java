@@ -53,9 +53,9 @@ final class HandlerPoolTest {
     CountDownLatch all = new CountDownLatch(20);
     AtomicInteger running = new AtomicInteger();
     AtomicInteger max = new AtomicInteger();
+    Executor lane = pool.concurrent("a handler");
     for (int i = 0; i < 20; i++) {
-      pool.run(
-          "a call",
+      lane.execute(
           () -> {
             max.accumulateAndGet(running.incrementAndGet(), Math::max);
             begun.countDown();
@@ -210,8 +210,8 @@ final class HandlerPoolTest {
     HandlerPool pool = pool(1);
     CountDownLatch begun = new CountDownLatch(1);
     AtomicInteger later = new AtomicInteger();
-    pool.run(
-        "a call",
+    Executor lane = pool.concurrent("a handler");
+    lane.execute(
         () -> {
           begun.countDown();
           try {
@@ -220,11 +220,35 @@ final class HandlerPoolTest {
             Thread.currentThread().interrupt();
           }
         });
-    IntStream.range(0, 10).forEach(i -> pool.run("the next", later::incrementAndGet));
+    IntStream.range(0, 10).forEach(i -> lane.execute(later::incrementAndGet));
     await(begun);
     join(pool.quiesce(Duration.ofMillis(10)));
     Await.await().until(() -> pool.running() == 0);
     assertThat(later).hasValue(0);
+
+    CountDownLatch single = new CountDownLatch(1);
+    pool.run("a last callback", single::countDown);
+    await(single);
+  }
+
+  @Test
+  void everyRegistrationGetsThreadsUpToItsOwnLimit() {
+    HandlerPool pool = pool(2);
+    CountDownLatch begun = new CountDownLatch(5 * 30);
+    CountDownLatch end = new CountDownLatch(1);
+    for (int registration = 0; registration < 5; registration++) {
+      Executor lane = pool.concurrent("a handler", 30);
+      for (int i = 0; i < 30; i++) {
+        lane.execute(
+            () -> {
+              begun.countDown();
+              await(end);
+            });
+      }
+    }
+
+    await(begun);
+    end.countDown();
   }
 
   @Test

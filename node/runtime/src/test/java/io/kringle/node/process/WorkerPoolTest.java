@@ -1,7 +1,6 @@
 package io.kringle.node.process;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -26,7 +25,7 @@ final class WorkerPoolTest {
 
   private long now = 1_000_000_000;
   private final WorkerPool workers =
-      new WorkerPool(8, coming::add, (delay, task) -> alarms.add(task), () -> now, () -> {});
+      new WorkerPool(coming::add, (delay, task) -> alarms.add(task), () -> now, () -> {});
 
   private void pass(Duration time) {
     now += time.toNanos();
@@ -73,7 +72,7 @@ final class WorkerPoolTest {
             afterTurn.add(task);
           }
         };
-    WorkerPool pool = new WorkerPool(8, Runnable::run, loop, () -> now, () -> {});
+    WorkerPool pool = new WorkerPool(Runnable::run, loop, () -> now, () -> {});
     for (int i = 0; i < 100; i++) {
       pool.addAfterTurn(done::incrementAndGet);
     }
@@ -91,27 +90,31 @@ final class WorkerPoolTest {
     }
     assertThat(coming).hasSize(1);
     coming.remove().run();
-    assertThat(sentFor).startsWith(1, 2, 4).as("and no more than eight").contains(0);
+    assertThat(sentFor).startsWith(1, 2, 4);
     assertThat(done).hasValue(20);
   }
 
   @Test
-  void aThreadThatCannotBeStartedHoldsUpNoLaterTask() {
+  void aTaskForWhichTheSystemRefusesAThreadRunsLater() {
     AtomicInteger starts = new AtomicInteger();
     WorkerPool one =
         new WorkerPool(
-            1,
             worker -> {
               if (starts.getAndIncrement() == 0) {
-                throw new IllegalStateException("no more threads");
+                throw new OutOfMemoryError("no more threads");
               }
               coming.add(worker);
             },
             (delay, task) -> alarms.add(task),
             () -> now,
             () -> {});
-    assertThatThrownBy(() -> one.add(done::incrementAndGet)).hasMessage("no more threads");
     one.add(done::incrementAndGet);
+    one.add(done::incrementAndGet);
+    pass(LONG);
+    assertThat(starts).as("the pool backs off").hasValue(1);
+    assertThat(one.isIdle()).isFalse();
+
+    pass(Duration.ofSeconds(1));
     coming.remove().run();
     assertThat(done).hasValue(2);
   }

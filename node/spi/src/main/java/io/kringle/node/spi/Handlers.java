@@ -8,24 +8,39 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
- * Runs the application's handlers: services, subscribers, group members, watchers, broadcast
- * listeners and update functions. Thread-safe. Exceptions are logged.
+ * Runs the application's code. Thread-safe. Exceptions are logged.
  *
- * <p>The queue is unbounded, so callers must limit what they submit. The parameter {@code handler}
- * names the handler in log lines.
+ * <p>Each registration, such as a service, a worker or a subscriber, has its own executor with its
+ * own concurrency limit. A call within that limit gets a thread at once, so no registration can
+ * starve another, and the node has at most as many handler threads as the limits add up to. A call
+ * counts against its limit until it returns, even if it ignores an interrupt.
+ *
+ * <p>Calls beyond a limit wait in an unbounded queue, so callers must limit what they submit. The
+ * parameter {@code handler} names the handler in log lines.
  */
 public interface Handlers {
-
-  /** Runs a call, possibly concurrently with others. */
+  /**
+   * Runs a single call at once, also during and after a stop of the node. It is meant for callbacks
+   * whose number is limited by the objects that the application holds, such as leases.
+   */
   void run(String handler, Runnable call);
 
-  /** Returns an executor that runs the calls of one handler sequentially. */
+  /** Returns an executor that runs the calls of one handler sequentially, until the node stops. */
   Executor inOrder(String handler);
 
   /**
-   * Returns an executor that runs the calls of one handler concurrently, but never on all threads.
+   * Returns an executor that runs up to {@code limit} calls of one handler at a time, until a
+   * stopping node interrupts its handlers.
    */
-  Executor concurrent(String handler);
+  Executor concurrent(String handler, int limit);
+
+  /** Returns an executor with the {@linkplain #defaultConcurrency default limit}. */
+  default Executor concurrent(String handler) {
+    return concurrent(handler, defaultConcurrency());
+  }
+
+  /** Returns the limit for a handler whose registration states none. */
+  int defaultConcurrency();
 
   /** Logs a handler's exception, at a limited rate. */
   void failed(String handler, Throwable thrown);

@@ -8,14 +8,13 @@ import io.kringle.ring.tcp.SideConnections;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.nio.file.Path;
 import java.util.Optional;
-import java.util.function.Supplier;
 
 /**
  * Gives the Java API of a feature, such as the store, access to the node's shared facilities.
  *
  * @param node the node itself; must not be called before it has started
  * @param calls passes calls from any thread to the layers
- * @param handlerPools creates a separate thread pool for one kind of application handler
+ * @param handlers runs the application's code
  * @param admission reserves processors, memory and other resources for handlers
  * @param loopClock runs its tasks on the event loop, where no handler can delay them
  * @param payloadTypes serializes the application's objects
@@ -30,7 +29,7 @@ import java.util.function.Supplier;
 public record NodeContext(
     Kringle node,
     CallQueue calls,
-    Supplier<Handlers> handlerPools,
+    Handlers handlers,
     AdmissionController admission,
     KringleClock loopClock,
     MeterRegistry meters,

@@ -68,7 +68,7 @@ public final class CallsFeature implements Feature {
         new LiveServices(
             context.calls(),
             dispatcher,
-            context.handlerPools().get(),
+            context.handlers(),
             outgoing,
             new InFlightRequests(),
             context.payloadTypes()),

@@ -62,7 +62,7 @@ final class LiveLeases implements KringleLeases, FeatureRuntime {
   LiveLeases(NodeContext context) {
     this.context = context;
     calls = context.calls();
-    handlers = context.handlerPools().get();
+    handlers = context.handlers();
     singletons = new LiveSingletons(context, this);
   }
 

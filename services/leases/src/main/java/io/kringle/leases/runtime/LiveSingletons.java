@@ -51,7 +51,7 @@ final class LiveSingletons implements KringleSingletons {
   LiveSingletons(NodeContext context, LiveLeases leases) {
     this.context = context;
     this.leases = leases;
-    handlers = context.handlerPools().get();
+    handlers = context.handlers();
   }
 
   @Override

@@ -58,11 +58,10 @@ final class LivePeers implements KringlePeers, FeatureRuntime {
   LivePeers(NodeContext context) {
     this.context = context;
     calls = context.calls();
-    handlers = context.handlerPools().get();
+    handlers = context.handlers();
     file = context.dataDirectory().map(PeerFile::new);
     // A pool of its own, so that blocked handlers do not delay the file.
-    store =
-        file.map(each -> new PeerStore(each, context.handlerPools().get().inOrder("peer file")));
+    store = file.map(each -> new PeerStore(each, context.handlers().inOrder("peer file")));
   }
 
   @Override

@@ -74,7 +74,7 @@ final class LiveWorker implements Registration {
     this.resources = resources;
     this.handler = handler;
     String name = "queue '" + queue + "'";
-    this.threads = handlers.concurrent(name);
+    this.threads = handlers.concurrent(name, concurrency);
     this.logFailure = thrown -> handlers.failed("a task of " + name, thrown);
     this.over = over;
   }

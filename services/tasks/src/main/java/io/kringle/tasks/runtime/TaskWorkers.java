@@ -11,8 +11,8 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * Runs the application's task handlers on one thread pool, and tracks their workers across the
- * restarts of a node. Thread-safe.
+ * Runs the application's task handlers and tracks their workers across the restarts of a node.
+ * Thread-safe.
  */
 public final class TaskWorkers {
   private final NodeContext context;
@@ -25,7 +25,7 @@ public final class TaskWorkers {
 
   public TaskWorkers(NodeContext context) {
     this.context = context;
-    this.handlers = context.handlerPools().get();
+    this.handlers = context.handlers();
   }
 
   /** Starts a worker, with a lower concurrency if the node's capacity fits fewer tasks. */
