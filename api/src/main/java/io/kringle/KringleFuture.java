@@ -30,6 +30,12 @@ import java.util.function.Function;
  * java.util.concurrent.CompletionException}. {@link #await} never wraps it. If your own callback
  * throws an unchecked exception, {@code await} of the derived future throws that exception.
  *
+ * <p><b>Results that must be closed</b>, such as a lease, a subscription or a node, are not left
+ * behind. If a wait for such a result is interrupted or times out, or the future is cancelled, the
+ * operation is withdrawn, a late result is closed, and further waits fail with {@code CLOSED}. This
+ * also holds for the stages derived from the future, but not for those of other classes, such as
+ * {@code CompletableFuture.allOf}. A function that has received the result must close it.
+ *
  * @param <T> the type of the result
  */
 public interface KringleFuture<T> extends CompletionStage<T> {
@@ -40,7 +46,8 @@ public interface KringleFuture<T> extends CompletionStage<T> {
    *
    * @throws KringleException if the operation failed. The exception is not wrapped, and has the
    *     stack trace of this call. If the thread is interrupted, the kind is {@code
-   *     OUTCOME_UNKNOWN}, the interrupt status remains set, and the operation continues
+   *     OUTCOME_UNKNOWN}, the interrupt status remains set, and the operation continues unless its
+   *     result must be closed
    * @throws IllegalStateException if called on a node's event loop, even if the future is complete
    */
   T await();
@@ -49,8 +56,8 @@ public interface KringleFuture<T> extends CompletionStage<T> {
    * Blocks like {@link #await()}, but at most for the given time.
    *
    * @param timeout zero or negative to return only a result that is already available
-   * @throws KringleException of the kind {@code TIMEOUT} if the timeout expires. The operation
-   *     continues, and the future can be awaited again
+   * @throws KringleException of the kind {@code TIMEOUT} if the timeout expires. Unless its result
+   *     must be closed, the operation continues, and the future can be awaited again
    */
   T await(Duration timeout);
 

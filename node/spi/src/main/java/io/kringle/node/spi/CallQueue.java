@@ -170,6 +170,17 @@ public final class CallQueue {
     return this.<T>newFuture().follow(source);
   }
 
+  /** Like {@link #expose}, for a result that must be closed; see {@link NodeFuture#own}. */
+  public <T> KringleFuture<T> own(CompletionStage<T> source, Consumer<? super T> release) {
+    return own(source, release, () -> {});
+  }
+
+  /** Like {@link #own(CompletionStage, Consumer)}, for an operation that can end early. */
+  public <T> KringleFuture<T> own(
+      CompletionStage<T> source, Consumer<? super T> release, Runnable withdraw) {
+    return this.<T>newFuture().own(source, release, withdraw);
+  }
+
   /**
    * Runs a method of the Java API that validates its arguments on the caller's thread. An {@link
    * IllegalArgumentException} becomes a future that fails with {@code INVALID}, as {@link

@@ -4,24 +4,34 @@ import io.kringle.DurationText;
 import io.kringle.KringleException;
 import io.kringle.KringleFuture;
 import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BiConsumer;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The future that asynchronous API methods return. It refuses to block a thread that its completion
  * may depend on, and so do all stages derived from it. Reading a completed stage with {@code join}
  * or {@code get} does not block, and is allowed on every thread.
+ *
+ * <p>If the result must be closed, create the future with {@link #own}.
  */
 public final class NodeFuture<T> extends CompletableFuture<T> implements KringleFuture<T> {
   private final Waiter waiter;
+
+  /** Null unless this stage may depend on a result that must be closed. */
+  private volatile @Nullable Ownership ownership;
 
   /** Creates an incomplete future. */
   public NodeFuture(Waiter waiter) {
@@ -30,15 +40,105 @@ public final class NodeFuture<T> extends CompletableFuture<T> implements Kringle
 
   /** Completes this future with the outcome of {@code source}, and returns it. */
   public NodeFuture<T> follow(CompletionStage<T> source) {
-    source.whenComplete(
+    ownership = ownershipOf(source);
+    observe(source, this::settle);
+    return this;
+  }
+
+  /**
+   * Like {@link #follow}, for a result that must be closed. The caller leaves if its wait for this
+   * future or a derived stage is interrupted or times out, or if it cancels or completes one of
+   * them. Neither action may block.
+   *
+   * @param release closes a result that arrives after the caller has left
+   * @param withdraw ends the operation early, if the caller leaves before the result arrives
+   */
+  public NodeFuture<T> own(
+      CompletionStage<T> source, Consumer<? super T> release, Runnable withdraw) {
+    Ownership.Resource<T> resource = new Ownership.Resource<>(this, release);
+    AtomicBoolean hasArrived = new AtomicBoolean();
+    observe(
+        this,
         (value, failure) -> {
-          if (failure == null) {
-            complete(value);
-          } else {
-            completeExceptionally(failure);
+          if (!hasArrived.get()) {
+            withdraw.run();
           }
         });
+    ownership = resource;
+    observe(
+        source,
+        (value, failure) -> {
+          hasArrived.set(true);
+          resource.arrived(value);
+          settle(value, failure);
+        });
     return this;
+  }
+
+  private void settle(T value, @Nullable Throwable failure) {
+    if (failure != null) {
+      super.completeExceptionally(failure);
+    } else if (!super.complete(value)) {
+      leave().forEach(resource -> resource.discard(value));
+    }
+  }
+
+  private static <T> void observe(CompletionStage<T> stage, BiConsumer<T, Throwable> observer) {
+    var unused =
+        stage instanceof NodeFuture<T> own ? own.observed(observer) : stage.whenComplete(observer);
+  }
+
+  private CompletionStage<T> observed(BiConsumer<T, Throwable> observer) {
+    return super.whenComplete(observer);
+  }
+
+  private static @Nullable Ownership ownershipOf(CompletionStage<?> stage) {
+    return stage instanceof NodeFuture<?> future ? future.ownership : null;
+  }
+
+  private List<Ownership.Resource<?>> leave() {
+    Ownership owned = ownership;
+    return owned == null ? List.of() : owned.leave();
+  }
+
+  /** Withdraws the operations that this stage waits for, if the caller has just completed it. */
+  private boolean withdrawIf(boolean hasLeft) {
+    if (hasLeft) {
+      leave().forEach(Ownership.Resource::withdraw);
+    }
+    return hasLeft;
+  }
+
+  /** Ends a wait without a result. Returns false if the caller must take the result after all. */
+  private boolean abandon() {
+    List<Ownership.Resource<?>> resources = leave();
+    boolean isWithdrawn = false;
+    for (Ownership.Resource<?> resource : resources) {
+      isWithdrawn |= resource.withdraw();
+    }
+    if (!resources.isEmpty()) {
+      if (!isWithdrawn && isDone()) {
+        return false;
+      }
+      // A resource may be on its way through the stages before this one.
+      observe(this, (value, failure) -> resources.forEach(resource -> resource.discard(value)));
+    }
+    return true;
+  }
+
+  @Override
+  public boolean complete(T value) {
+    return withdrawIf(super.complete(value));
+  }
+
+  @Override
+  public boolean completeExceptionally(Throwable failure) {
+    return withdrawIf(super.completeExceptionally(failure));
+  }
+
+  @Override
+  public boolean cancel(boolean mayInterruptIfRunning) {
+    return withdrawIf(super.cancel(mayInterruptIfRunning));
   }
 
   @Override
@@ -65,16 +165,20 @@ public final class NodeFuture<T> extends CompletableFuture<T> implements Kringle
     } catch (TimeoutException expired) {
       throw new KringleException(
           KringleException.Kind.TIMEOUT,
-          "no result within " + DurationText.of(timeout) + "; the operation continues",
+          "no result within " + DurationText.of(timeout) + fate(),
           expired);
     }
   }
 
-  private static KringleException interrupted(InterruptedException interrupt) {
+  private String fate() {
+    return ownership instanceof Ownership.Resource<?> ? "" : "; the operation continues";
+  }
+
+  private KringleException interrupted(InterruptedException interrupt) {
     Thread.currentThread().interrupt();
     return new KringleException(
         KringleException.Kind.OUTCOME_UNKNOWN,
-        "interrupted while waiting for a result; the operation continues",
+        "interrupted while waiting for a result" + fate(),
         interrupt);
   }
 
@@ -92,7 +196,9 @@ public final class NodeFuture<T> extends CompletableFuture<T> implements Kringle
 
   @Override
   public <U> NodeFuture<U> newIncompleteFuture() {
-    return new NodeFuture<>(waiter);
+    NodeFuture<U> derived = new NodeFuture<>(waiter);
+    derived.ownership = ownership;
+    return derived;
   }
 
   /** The JDK's minimal stage would lose the check in its {@code toCompletableFuture}. */
@@ -121,14 +227,36 @@ public final class NodeFuture<T> extends CompletableFuture<T> implements Kringle
 
   @Override
   public T get() throws InterruptedException, ExecutionException {
-    beforeWaiting(Waiter.FOREVER);
-    return super.get();
+    try {
+      beforeWaiting(Waiter.FOREVER);
+      return super.get();
+    } catch (InterruptedException interrupt) {
+      return resultDespite(interrupt);
+    }
   }
 
   @Override
   public T get(long timeout, TimeUnit unit)
       throws InterruptedException, ExecutionException, TimeoutException {
-    return super.get(beforeWaiting(unit.toNanos(timeout)), TimeUnit.NANOSECONDS);
+    try {
+      return super.get(beforeWaiting(unit.toNanos(timeout)), TimeUnit.NANOSECONDS);
+    } catch (InterruptedException interrupt) {
+      return resultDespite(interrupt);
+    } catch (TimeoutException expired) {
+      if (abandon()) {
+        throw expired;
+      }
+      return super.get();
+    }
+  }
+
+  private T resultDespite(InterruptedException interrupt)
+      throws InterruptedException, ExecutionException {
+    if (abandon()) {
+      throw interrupt;
+    }
+    Thread.currentThread().interrupt();
+    return super.get();
   }
 
   /** Returns the real time in nanoseconds for which the thread may block. */
@@ -140,52 +268,101 @@ public final class NodeFuture<T> extends CompletableFuture<T> implements Kringle
     return waiter.waitInVirtualTime(this, timeoutNanos);
   }
 
-  // The casts hold because the JDK creates each derived stage with newIncompleteFuture.
+  /**
+   * Returns a derived stage to the caller. The JDK skips the function of a cancelled stage and
+   * drops its result, so a stage that may receive a resource is hidden behind another one.
+   */
+  private <U> NodeFuture<U> derived(CompletableFuture<U> stage) {
+    // The cast holds because the JDK creates each derived stage with newIncompleteFuture.
+    NodeFuture<U> derived = (NodeFuture<U>) stage;
+    return ownership instanceof Ownership.Resource<?>
+        ? new NodeFuture<U>(waiter).follow(derived)
+        : derived;
+  }
+
+  /** Derives a stage that also waits for the stage that a function returns. */
+  private <A, U> NodeFuture<U> composed(
+      Function<? super A, ? extends CompletionStage<U>> function,
+      Function<Function<A, CompletionStage<U>>, CompletableFuture<U>> compose) {
+    Objects.requireNonNull(function, "the function is null");
+    Ownership.Composed both = new Ownership.Composed(ownership);
+    CompletableFuture<U> stage =
+        compose.apply(
+            argument -> {
+              CompletionStage<U> next = function.apply(argument);
+              both.continueWith(ownershipOf(next));
+              return next;
+            });
+    ((NodeFuture<U>) stage).ownership = both;
+    return derived(stage);
+  }
+
+  @Override
+  public NodeFuture<T> copy() {
+    return derived(super.copy());
+  }
 
   @Override
   public <U> NodeFuture<U> thenApply(Function<? super T, ? extends U> function) {
-    return (NodeFuture<U>) super.<U>thenApply(function);
+    return derived(super.<U>thenApply(function));
   }
 
   @Override
   public <U> NodeFuture<U> thenCompose(Function<? super T, ? extends CompletionStage<U>> function) {
-    return (NodeFuture<U>) super.<U>thenCompose(function);
+    return this.<T, U>composed(function, super::thenCompose);
   }
 
   @Override
   public NodeFuture<Void> thenAccept(Consumer<? super T> action) {
-    return (NodeFuture<Void>) super.thenAccept(action);
+    return derived(super.thenAccept(action));
   }
 
   @Override
   public NodeFuture<Void> thenRun(Runnable action) {
-    return (NodeFuture<Void>) super.thenRun(action);
+    return derived(super.thenRun(action));
   }
 
   @Override
   public <U, V> NodeFuture<V> thenCombine(
       CompletionStage<? extends U> other, BiFunction<? super T, ? super U, ? extends V> function) {
-    return (NodeFuture<V>) super.<U, V>thenCombine(other, function);
+    return derived(super.<U, V>thenCombine(other, function));
   }
 
   @Override
   public <U> NodeFuture<U> handle(BiFunction<? super T, Throwable, ? extends U> function) {
-    return (NodeFuture<U>) super.<U>handle(function);
+    return derived(super.<U>handle(function));
   }
 
   @Override
   public NodeFuture<T> whenComplete(BiConsumer<? super T, ? super Throwable> action) {
-    return (NodeFuture<T>) super.whenComplete(action);
+    return derived(super.whenComplete(action));
   }
 
   @Override
   public NodeFuture<T> exceptionally(Function<Throwable, ? extends T> function) {
-    return (NodeFuture<T>) super.exceptionally(function);
+    return derived(super.exceptionally(function));
   }
 
   @Override
   public NodeFuture<T> exceptionallyCompose(
       Function<Throwable, ? extends CompletionStage<T>> function) {
-    return (NodeFuture<T>) super.exceptionallyCompose(function);
+    return this.<Throwable, T>composed(function, super::exceptionallyCompose);
+  }
+
+  @Override
+  public <U> NodeFuture<U> thenApplyAsync(
+      Function<? super T, ? extends U> function, Executor executor) {
+    return derived(super.<U>thenApplyAsync(function, executor));
+  }
+
+  @Override
+  public NodeFuture<Void> thenAcceptAsync(Consumer<? super T> action, Executor executor) {
+    return derived(super.thenAcceptAsync(action, executor));
+  }
+
+  @Override
+  public <U> NodeFuture<U> thenComposeAsync(
+      Function<? super T, ? extends CompletionStage<U>> function, Executor executor) {
+    return this.<T, U>composed(function, linked -> super.thenComposeAsync(linked, executor));
   }
 }
