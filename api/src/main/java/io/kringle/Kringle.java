@@ -179,6 +179,17 @@ public interface Kringle extends AutoCloseable {
   KringleFuture<GapRecovery> recoverGap(IdRange gap, RecoveryConsent consent);
 
   /**
+   * Deletes a collection, such as a partition of a queue, that its leader has suspended after a
+   * fault. Its data is lost. A deletion that has begun continues even if this call fails.
+   *
+   * @param id the 40 hexadecimal digits from a {@linkplain Health#problems problem} or an error
+   * @return completes when the collection is deleted; fails with {@code NOT_FOUND} unless it was
+   *     suspended within the last five minutes, and with {@code INVALID} if the id is malformed or
+   *     this node is a client. The call may be repeated
+   */
+  KringleFuture<Void> deleteCollection(String id);
+
+  /**
    * Returns the health of this node, as served at {@code /healthz}. The stage never fails, even if
    * the node is closed, overloaded or unresponsive.
    */

@@ -20,6 +20,9 @@ import java.util.function.Consumer;
  * {@link Handler}. A handler's in-memory state is valid for one {@link LeaderTerm}; a later term
  * starts from the items.
  *
+ * <p>An exception in a handler <em>suspends</em> the one collection: its leader rejects its
+ * requests for a while, and the handler sees the end of the term. The items stay as they are.
+ *
  * <p>Call it within a step of the node. Each callback runs exactly once, in a later step.
  */
 public interface ItemCollections {
@@ -56,7 +59,10 @@ public interface ItemCollections {
    */
   long time(Id collection);
 
-  /** Returns the current term if this node leads the collection and has applied all commits. */
+  /**
+   * Returns the current term if this node leads the collection and has applied all commits, and the
+   * collection is not suspended.
+   */
   Optional<LeaderTerm> term(Id collection);
 
   /** Returns a committed item of a collection that this node leads. */
@@ -82,6 +88,16 @@ public interface ItemCollections {
    *     or during a leadership transfer
    */
   Optional<Failure> change(Id collection, Change change, Consumer<Boolean> done);
+
+  /**
+   * Runs code of a collection's handler, and suspends the collection if that code throws. The calls
+   * of {@link Handler#onRequest} and {@link Handler#onItemsFound} are guarded already. {@link
+   * io.kringle.replication.collection.LedCollections} guards all other uses of a handler's state.
+   */
+  void guard(Id collection, Runnable action);
+
+  /** Returns the suspended collections of a kind that this node leads. Their items can be read. */
+  List<Id> suspended(Kind kind);
 
   /**
    * Registers the handler for the item collections of one kind that this node leads. The handler
@@ -132,6 +148,15 @@ public interface ItemCollections {
 
   /** Handles the requests for the item collections of one kind that this node leads. */
   interface Handler {
+    /** Returns the types of the requests that this handler answers. All others are rejected. */
+    List<Class<? extends Message>> requestTypes();
+
+    /**
+     * Names a collection that has just been suspended, as its users know it: {@code queue 'mail'}.
+     * Any of its items may be unreadable.
+     */
+    String describe(Id collection);
+
     /**
      * Handles a request. If the term ends before the reply, the sender retries at the next leader.
      *
@@ -155,11 +180,22 @@ public interface ItemCollections {
     /**
      * Returns the value with which an item of a backup is restored; empty to leave the item out.
      * Override it for items that refer to the nodes of the original ring. Times need no change, as
-     * the collection's {@link ItemCollections#time} continues. The item comes from a file, so the
-     * method must not throw whatever the item contains.
+     * the collection's {@link ItemCollections#time} continues. If the method throws, the item is
+     * restored as it is.
      */
     default Optional<Bytes> restoredValue(Item item) {
       return Optional.of(item.value());
+    }
+
+    /**
+     * Returns the few items that remain when an operator deletes a suspended collection, such as a
+     * counter that must never repeat a number. Any of the present items may be unreadable. If the
+     * deletion is interrupted, the next leader calls this method again.
+     *
+     * @param recoveries see {@link LeaderTerm#recoveries}
+     */
+    default List<Item> remainder(Id collection, int recoveries) {
+      return List.of();
     }
   }
 

@@ -50,6 +50,16 @@ public interface World {
    */
   default void report(Event event) {}
 
+  /**
+   * Reports an exception whose effects the caller has contained, so that the node goes on. A real
+   * node logs it. A test fails, because the exception reveals a defect.
+   *
+   * @param where the code that threw, as a noun phrase
+   */
+  default void contain(String where, RuntimeException fault) {
+    throw fault;
+  }
+
   /** Returns the node's connections. */
   default Links links() {
     return Links.NONE;

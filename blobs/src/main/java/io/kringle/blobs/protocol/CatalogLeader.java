@@ -79,7 +79,7 @@ final class CatalogLeader implements LedCollections.Led {
     } else if (request instanceof BlobMessage.Delete delete) {
       respond.accept(delete(delete));
     } else {
-      respond.accept(new BlobMessage.Rejected(Failure.Kind.INVALID, "not a request about blobs"));
+      throw new IllegalArgumentException("not among the request types: " + request.getClass());
     }
   }
 

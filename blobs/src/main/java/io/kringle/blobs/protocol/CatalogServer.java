@@ -22,6 +22,15 @@ import java.util.function.Consumer;
 
 /** Runs the blob catalog while this node leads its arc. */
 final class CatalogServer implements ItemCollections.Handler {
+  private static final List<Class<? extends Message>> REQUEST_TYPES =
+      List.of(
+          BlobMessage.Put.class,
+          BlobMessage.Report.class,
+          BlobMessage.Lookup.class,
+          BlobMessage.ListBlobs.class,
+          BlobMessage.MoveName.class,
+          BlobMessage.Delete.class);
+
   /** Outlasts a query of all nodes, which may reach the next leader before this one. */
   private static final Duration HAND_OVER = Duration.ofSeconds(2);
 
@@ -41,8 +50,8 @@ final class CatalogServer implements ItemCollections.Handler {
     leaders =
         new LedCollections<>(
             context,
-            (id, term) ->
-                new CatalogLeader(node, new CatalogTable(context), term, nodes, promptSelf)
+            (scope, id, term) ->
+                new CatalogLeader(node.in(scope), new CatalogTable(scope), term, nodes, promptSelf)
                     .start());
   }
 
@@ -52,35 +61,41 @@ final class CatalogServer implements ItemCollections.Handler {
   }
 
   /** Loading a corrupt item ends the term, and the incomplete table must then not be used. */
-  private Optional<CatalogLeader> leader() {
-    Id id = CatalogTable.COLLECTION;
-    return node.collections()
-        .term(id)
-        .map(term -> leaders.of(id, term))
-        .filter(leader -> node.collections().term(id).equals(Optional.of(leader.term())));
+  private boolean load() {
+    leaders.load(CatalogTable.COLLECTION);
+    return node.collections().term(CatalogTable.COLLECTION).isPresent();
+  }
+
+  @Override
+  public List<Class<? extends Message>> requestTypes() {
+    return REQUEST_TYPES;
+  }
+
+  @Override
+  public String describe(Id collection) {
+    return "the blob catalog";
   }
 
   @Override
   public void onRequest(Id collection, Message request, Consumer<Message> answer) {
-    leader()
-        .filter(leader -> collection.equals(leader.collection()))
-        .ifPresentOrElse(
-            leader -> leader.onRequest(request, answer),
-            () ->
-                answer.accept(
-                    new BlobMessage.Rejected(
-                        Failure.Kind.UNAVAILABLE, "the blob catalog has no leader at the moment")));
+    if (collection.equals(CatalogTable.COLLECTION) && load()) {
+      leaders.with(collection, leader -> leader.onRequest(request, answer));
+    } else {
+      answer.accept(
+          new BlobMessage.Rejected(
+              Failure.Kind.UNAVAILABLE, "the blob catalog has no leader at the moment"));
+    }
   }
 
   @Override
   public void onLeadershipChanged() {
-    boolean hadBlobs = leaders.all().stream().anyMatch(each -> !each.table().entries().isEmpty());
+    boolean hadBlobs = leaders.map(each -> each.table().entries().isEmpty()).contains(false);
     leaders.changed();
     if (hadBlobs && leaders.all().isEmpty()) {
       resignedAt = OptionalLong.of(node.world().now());
     }
     if (isEnabled) {
-      node.world().after(Duration.ZERO, this::leader);
+      node.world().after(Duration.ZERO, this::load);
     }
   }
 
@@ -107,7 +122,8 @@ final class CatalogServer implements ItemCollections.Handler {
       }
       return value instanceof CatalogItem.Tombstone ? Optional.empty() : Optional.of(item.value());
     } catch (MalformedMessageException unreadable) {
-      return Optional.empty();
+      // To drop it would lose a blob silently. It suspends the catalog instead.
+      return Optional.of(item.value());
     }
   }
 
@@ -115,9 +131,12 @@ final class CatalogServer implements ItemCollections.Handler {
     if (!isEnabled) {
       return;
     }
-    Optional<CatalogLeader> leader = leader();
-    if (leader.isPresent()) {
-      census(leader.get()).report(report);
+    Id catalog = CatalogTable.COLLECTION;
+    if (load() && leaders.with(catalog, leader -> census(leader).report(report))) {
+      return;
+    }
+    if (node.collections().suspended(ItemCollections.Kind.of(catalog)).contains(catalog)) {
+      report.risk("blobs are not accounted for, because their catalog is suspended");
     } else if (isChangingLeader()) {
       report.risk("blobs are not yet accounted for, because the leader of their catalog changes");
     }
@@ -137,10 +156,10 @@ final class CatalogServer implements ItemCollections.Handler {
   }
 
   void metrics(MetricsSnapshot metrics) {
-    Optional<CatalogLeader> leader = leaders.all().stream().findFirst();
-    Optional<Census> census = leader.map(this::census);
+    Optional<Census> census = leaders.map(this::census).stream().findFirst();
+    int entries = leaders.map(each -> each.table().entries().size()).stream().findFirst().orElse(0);
     metrics
-        .gauge("blobs.catalog.entries", leader.map(each -> each.table().entries().size()).orElse(0))
+        .gauge("blobs.catalog.entries", entries)
         .gauge("blobs.under.replicated", census.map(Census::underReplicated).orElse(0))
         .gauge("blobs.unavailable", census.map(Census::unavailable).orElse(0));
   }

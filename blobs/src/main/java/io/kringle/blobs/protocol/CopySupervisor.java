@@ -126,16 +126,20 @@ final class CopySupervisor {
               key,
               new BlobMessage.FindCandidates(),
               AskOptions.DEFAULT,
-              response -> {
-                // Without a response, this node's neighbours serve as well.
-                Candidates nearby =
-                    TrackerService.peers(response)
-                        .map(named -> new Candidates(named.peers(), named.zones()))
-                        .orElseGet(() -> Candidates.around(key, node.ring()));
-                candidates.put(id, Optional.of(nearby));
-                node.world().after(CANDIDATES_LIFETIME, () -> candidates.remove(id));
-                review(id);
-              });
+              response ->
+                  node.collections()
+                      .guard(
+                          CatalogTable.COLLECTION,
+                          () -> {
+                            // Without a response, this node's neighbours serve as well.
+                            Candidates nearby =
+                                TrackerService.peers(response)
+                                    .map(named -> new Candidates(named.peers(), named.zones()))
+                                    .orElseGet(() -> Candidates.around(key, node.ring()));
+                            candidates.put(id, Optional.of(nearby));
+                            node.world().after(CANDIDATES_LIFETIME, () -> candidates.remove(id));
+                            review(id);
+                          }));
     }
     return candidates.getOrDefault(id, Optional.empty());
   }

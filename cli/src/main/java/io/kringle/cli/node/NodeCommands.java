@@ -13,7 +13,8 @@ public final class NodeCommands {
           StatusCommand.class,
           RingCommand.class,
           LocateCommand.class,
-          ArcCommand.class);
+          ArcCommand.class,
+          CollectionCommand.class);
 
   private NodeCommands() {}
 }

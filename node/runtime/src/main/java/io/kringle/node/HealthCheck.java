@@ -5,6 +5,7 @@ import io.kringle.node.spi.HealthReport;
 import io.kringle.node.spi.Layer;
 import io.kringle.replication.ArcHealth;
 import io.kringle.replication.StorageSpace;
+import io.kringle.replication.Suspension;
 import io.kringle.replication.UnavailableArc;
 import io.kringle.replication.protocol.Replication;
 import io.kringle.ring.Arc;
@@ -16,6 +17,7 @@ import io.kringle.ring.membership.Ring;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
 /**
@@ -25,7 +27,7 @@ import java.util.stream.Collectors;
  * Used in steps of the node.
  */
 public final class HealthCheck implements RingListener {
-  /** The maximum number of peers that one message names. */
+  /** The maximum number of peers that one message names, and of named collections. */
   private static final int NAMED = 8;
 
   private final Membership ring;
@@ -72,7 +74,25 @@ public final class HealthCheck implements RingListener {
       checkMember(member, report);
     }
     layers.forEach(layer -> layer.health(report));
+    checkCollections(report);
     return report.toHealth(obstacles.isEmpty());
+  }
+
+  /**
+   * Runs after the layers, whose checks may suspend a collection. A suspension is no reason to be
+   * unready: every other leader would fail in the same way.
+   */
+  private void checkCollections(HealthReport report) {
+    for (Suspension.State state : Suspension.State.values()) {
+      Consumer<String> finding =
+          state == Suspension.State.SUSPENDED ? report::problem : report::warning;
+      List<Suspension> all =
+          replication.suspended().list().stream().filter(each -> each.state() == state).toList();
+      all.stream().limit(NAMED).map(Suspension::message).forEach(finding);
+      if (all.size() > NAMED) {
+        finding.accept(all.size() - NAMED + " more collections have failed; see the log");
+      }
+    }
   }
 
   private List<String> obstaclesToReadiness(List<Layer> layers) {

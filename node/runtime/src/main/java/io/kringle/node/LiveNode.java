@@ -300,6 +300,13 @@ public final class LiveNode implements Kringle {
   }
 
   @Override
+  public KringleFuture<Void> deleteCollection(String id) {
+    Objects.requireNonNull(id, "the id is null");
+    KringleFuture<Boolean> deleted = calls.ask((stack, done) -> stack.suspended().delete(id, done));
+    return calls.expose(deleted.thenRun(() -> {}));
+  }
+
+  @Override
   public KringleFuture<Health> health() {
     return calls
         .expose(platform.health(calls.probe(ProtocolStack::health)))

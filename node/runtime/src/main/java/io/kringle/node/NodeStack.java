@@ -16,6 +16,7 @@ import io.kringle.replication.Backups;
 import io.kringle.replication.ItemCollections;
 import io.kringle.replication.Records;
 import io.kringle.replication.Recovery;
+import io.kringle.replication.SuspendedCollections;
 import io.kringle.replication.UnavailableArc;
 import io.kringle.replication.messages.ReplicationMessage;
 import io.kringle.replication.protocol.Replication;
@@ -286,7 +287,16 @@ public final class NodeStack implements ProtocolStack {
     } else if (message instanceof NatMessage signal) {
       nat.received(from, signal);
     } else {
-      layers.forEach(layer -> layer.received(from, message));
+      layers.forEach(layer -> deliver(layer, from, message));
+    }
+  }
+
+  /** A restart would not help against a message that its sender can repeat. */
+  private void deliver(Layer layer, Peer from, Message message) {
+    try {
+      layer.received(from, message);
+    } catch (RuntimeException fault) {
+      world.contain("the handler of " + message.getClass().getSimpleName(), fault);
     }
   }
 
@@ -357,6 +367,11 @@ public final class NodeStack implements ProtocolStack {
   @Override
   public Records records() {
     return replication.records();
+  }
+
+  @Override
+  public SuspendedCollections suspended() {
+    return replication.suspended();
   }
 
   @Override
@@ -452,6 +467,7 @@ public final class NodeStack implements ProtocolStack {
     StackMetrics.add(replication.stats(), metrics);
     metrics.counter("clients.refused.messages", gate.refused());
     StackMetrics.add(health(), metrics);
+    StackMetrics.add(replication.suspended(), metrics);
     ArcMetrics.add(replication, metrics);
     layers.forEach(layer -> layer.metrics(metrics));
     metricsSources.forEach(source -> source.accept(metrics));

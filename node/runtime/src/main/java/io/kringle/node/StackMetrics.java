@@ -5,6 +5,8 @@ import io.kringle.node.spi.MetricsSnapshot;
 import io.kringle.replication.ReplicationStats;
 import io.kringle.replication.SpaceLevel;
 import io.kringle.replication.StorageSpace;
+import io.kringle.replication.SuspendedCollections;
+import io.kringle.replication.Suspension;
 import io.kringle.ring.membership.Membership;
 import io.kringle.ring.nat.NatStats;
 import io.kringle.ring.placement.Zones;
@@ -28,6 +30,14 @@ final class StackMetrics {
         .gauge("ring.zones", (double) Zones.countNear(ring))
         .gauge("ring.probing", ring.probing())
         .gauge("ring.failed", ring.failed());
+  }
+
+  static void add(SuspendedCollections collections, MetricsSnapshot metrics) {
+    long suspended =
+        collections.list().stream().filter(it -> it.state() == Suspension.State.SUSPENDED).count();
+    metrics
+        .gauge("collections.suspended", (double) suspended)
+        .counter("collections.suspensions", collections.total());
   }
 
   static void add(RouterStats stats, MetricsSnapshot metrics) {

@@ -1,5 +1,6 @@
 package io.kringle.replication.collection;
 
+import io.kringle.Names;
 import io.kringle.replication.ItemCollections;
 import io.kringle.ring.Bytes;
 import io.kringle.ring.Codec;
@@ -7,6 +8,7 @@ import io.kringle.ring.Failure;
 import io.kringle.ring.Id;
 import io.kringle.ring.MalformedMessageException;
 import io.kringle.ring.Message;
+import io.kringle.ring.UnknownMessage;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -15,6 +17,7 @@ import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Reads an item collection at its leader, including the changes that are proposed but not yet
@@ -115,14 +118,21 @@ public final class CollectionView {
     }
   }
 
-  /** Returns the item of a key, if it has this type. */
+  /**
+   * Returns the item of a key.
+   *
+   * @throws IllegalStateException if the item is unreadable or has another type. To take it for
+   *     absent could overwrite it
+   */
   public <T extends Message> Optional<T> find(Class<T> type, String key) {
     Proposed proposed = inFlight.get(key);
     Optional<Message> item =
         proposed != null
             ? proposed.item()
-            : node.collections().item(collection, key).flatMap(this::read);
-    return item.filter(type::isInstance).map(type::cast);
+            : node.collections()
+                .item(collection, key)
+                .map(value -> decode(node.codec(), key, value));
+    return item.map(found -> cast(type, key, found));
   }
 
   /** Returns the item as it will be after this batch. */
@@ -133,13 +143,44 @@ public final class CollectionView {
         : drafted.item().filter(type::isInstance).map(type::cast);
   }
 
-  /** Returns empty for an item of a newer release, which is left alone. */
-  private Optional<Message> read(Bytes item) {
+  /**
+   * Decodes an item that a scan has found; empty if its type is from a newer release.
+   *
+   * @throws IllegalStateException if the item is unreadable or has another known type
+   */
+  public static <T extends Message> Optional<T> read(
+      Codec codec, Class<T> type, ItemCollections.Item item) {
+    return Optional.of(decode(codec, item.key(), item.value()))
+        .filter(found -> !(found instanceof UnknownMessage))
+        .map(found -> cast(type, item.key(), found));
+  }
+
+  /** Decodes an item of a suspended collection; empty if it is unreadable or has another type. */
+  public static <T extends Message> Optional<T> salvage(Codec codec, Class<T> type, Bytes value) {
     try {
-      return Optional.of(node.codec().decode(item.array()));
-    } catch (MalformedMessageException unknown) {
+      return Optional.of(codec.decode(value.array())).filter(type::isInstance).map(type::cast);
+    } catch (MalformedMessageException unreadable) {
       return Optional.empty();
     }
+  }
+
+  private static Message decode(Codec codec, String key, Bytes value) {
+    try {
+      return codec.decode(value.array());
+    } catch (MalformedMessageException malformed) {
+      throw new IllegalStateException(unreadable(key, malformed.getMessage()), malformed);
+    }
+  }
+
+  private static <T> T cast(Class<T> type, String key, Message item) {
+    if (!type.isInstance(item)) {
+      throw new IllegalStateException(unreadable(key, "it is no " + type.getSimpleName()));
+    }
+    return type.cast(item);
+  }
+
+  private static String unreadable(String key, @Nullable String reason) {
+    return "the stored item " + Names.abbreviate(key) + " cannot be read: " + reason;
   }
 
   /** Returns at most {@code max} items of a type and prefix, in key order, from {@code from} on. */
@@ -159,7 +200,7 @@ public final class CollectionView {
       page.forEach(item -> here.put(item.key(), Optional.empty()));
       for (ItemCollections.Item item : page) {
         if (item.key().startsWith(prefix) && !inFlight.containsKey(item.key())) {
-          here.put(item.key(), read(item.value()));
+          here.put(item.key(), read(node.codec(), type, item).map(Message.class::cast));
         }
       }
       inFlight

@@ -3,17 +3,20 @@ package io.kringle.replication.collection;
 import io.kringle.replication.ItemCollections;
 import io.kringle.ring.Arc;
 import io.kringle.ring.Id;
-import java.util.Collection;
-import java.util.Collections;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.function.BiFunction;
+import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 
 /**
  * Caches in-memory state for the replicated collections that this node leads, one object per
- * collection and Raft term.
+ * collection and Raft term. Every use of a state is {@linkplain ItemCollections#guard guarded}: an
+ * exception suspends its collection, and drops the state.
  *
  * @param <T> the state of one collection
  */
@@ -22,8 +25,8 @@ public final class LedCollections<T extends LedCollections.Led> {
   private static final int EVICTION_THRESHOLD = 4_096;
 
   private final CollectionContext node;
-  private final BiFunction<Id, ItemCollections.LeaderTerm, T> beginning;
-  private final Map<Id, T> all = new LinkedHashMap<>();
+  private final Loader<T> loader;
+  private final Map<Id, Loaded<T>> all = new LinkedHashMap<>();
   private int threshold = EVICTION_THRESHOLD;
 
   /** The state of one collection in one term. */
@@ -43,25 +46,80 @@ public final class LedCollections<T extends LedCollections.Led> {
     void end();
   }
 
-  /** Creates an empty cache; {@code beginning} builds the state of a collection for a term. */
-  public LedCollections(
-      CollectionContext node, BiFunction<Id, ItemCollections.LeaderTerm, T> beginning) {
-    this.node = node;
-    this.beginning = beginning;
+  /** Builds the state of a collection for a term. */
+  public interface Loader<T> {
+    /**
+     * Builds the state from the items.
+     *
+     * @param scope the state's access to the node, which guards its timers and callbacks. The state
+     *     passes any other callback through {@link ItemCollections#guard} of this scope
+     */
+    T load(CollectionContext scope, Id collection, ItemCollections.LeaderTerm term);
   }
 
-  /** Returns the state of a collection in the current term, and builds it if necessary. */
-  public T of(Id collection, ItemCollections.LeaderTerm term) {
-    T known = all.get(collection);
-    if (known != null && known.term().equals(term)) {
-      return known;
+  private record Loaded<T>(T state, CollectionScope scope) {}
+
+  /** Creates an empty cache. */
+  public LedCollections(CollectionContext node, Loader<T> loader) {
+    this.node = node;
+    this.loader = loader;
+  }
+
+  /**
+   * Runs an action on the state of a collection, which is built if necessary.
+   *
+   * @return false if this node does not lead the collection, or the collection is or gets suspended
+   */
+  public boolean with(Id collection, Consumer<T> action) {
+    Optional<ItemCollections.LeaderTerm> term = node.collections().term(collection);
+    return term.isPresent()
+        && attempt(
+                collection,
+                () -> {
+                  action.accept(of(collection, term.get()));
+                  return true;
+                })
+            .isPresent();
+  }
+
+  /** Builds the state of a collection, if this node leads it and has not done so yet. */
+  public void load(Id collection) {
+    with(collection, state -> {});
+  }
+
+  /** Applies a function to each loaded state. The result omits those for which it throws. */
+  public <R> List<R> map(Function<T, R> function) {
+    List<R> results = new ArrayList<>();
+    for (T state : all()) {
+      attempt(state.collection(), () -> function.apply(state)).ifPresent(results::add);
+    }
+    return results;
+  }
+
+  private <R> Optional<R> attempt(Id collection, Supplier<R> action) {
+    List<R> result = new ArrayList<>(1);
+    node.collections().guard(collection, () -> result.add(action.get()));
+    return result.isEmpty() ? Optional.empty() : Optional.of(result.get(0));
+  }
+
+  private T of(Id collection, ItemCollections.LeaderTerm term) {
+    Loaded<T> known = all.get(collection);
+    if (known != null && known.state().term().equals(term)) {
+      return known.state();
     }
     if (all.size() >= threshold) {
       remove(T::isIdle);
       threshold = Math.max(EVICTION_THRESHOLD, 2 * all.size());
     }
-    T begun = beginning.apply(collection, term);
-    Optional.ofNullable(all.put(collection, begun)).ifPresent(Led::end);
+    CollectionScope scope = new CollectionScope(node, collection);
+    T begun;
+    try {
+      begun = loader.load(scope.context(), collection, term);
+    } catch (RuntimeException fault) {
+      scope.fail();
+      throw fault;
+    }
+    Optional.ofNullable(all.put(collection, new Loaded<>(begun, scope))).ifPresent(this::end);
     return begun;
   }
 
@@ -72,31 +130,38 @@ public final class LedCollections<T extends LedCollections.Led> {
 
   /** Drops the state of an item collection; the next request rebuilds it from the items. */
   public void evict(T led) {
-    if (all.remove(led.collection(), led)) {
-      led.end();
+    Loaded<T> known = all.get(led.collection());
+    if (known != null && known.state().equals(led)) {
+      all.remove(led.collection());
+      end(known);
     }
   }
 
   private void remove(Predicate<T> over) {
-    all.values()
-        .removeIf(
-            led -> {
-              boolean isOver = over.test(led);
-              if (isOver) {
-                led.end();
-              }
-              return isOver;
-            });
+    for (T state : all()) {
+      if (attempt(state.collection(), () -> over.test(state)).orElse(true)) {
+        evict(state);
+      }
+    }
+  }
+
+  private void end(Loaded<T> loaded) {
+    Id collection = loaded.state().collection();
+    node.collections().guard(collection, loaded.state()::end);
+    if (node.collections().suspended(ItemCollections.Kind.of(collection)).contains(collection)) {
+      loaded.scope().fail();
+    }
   }
 
   /** Whether an item collection in the range is waiting for its arc's clock. */
   public boolean hasDeadline(Arc range) {
-    return all.values().stream()
-        .anyMatch(led -> range.contains(led.collection()) && led.hasDeadline());
+    return all().stream()
+        .filter(led -> range.contains(led.collection()))
+        .anyMatch(led -> attempt(led.collection(), led::hasDeadline).orElse(true));
   }
 
-  /** Returns a live view of all states. */
-  public Collection<T> all() {
-    return Collections.unmodifiableCollection(all.values());
+  /** Returns the loaded states without a guard, for checks of invariants. */
+  public List<T> all() {
+    return all.values().stream().map(Loaded::state).toList();
   }
 }

@@ -3,15 +3,22 @@ package io.kringle.replication.internal;
 import io.kringle.replication.ItemCollections;
 import io.kringle.ring.Arc;
 import io.kringle.ring.Id;
+import io.kringle.ring.World;
 import java.util.Comparator;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.Function;
 
 /** Holds this node's request handlers for replicated collections, at most one per kind. */
 public final class CollectionHandlers {
+  private final World world;
   private final Map<ItemCollections.Kind, ItemCollections.Handler> byKind =
       new TreeMap<>(Comparator.comparingInt(ItemCollections.Kind::number));
+
+  CollectionHandlers(World world) {
+    this.world = world;
+  }
 
   /** Registers the handler of a kind, as {@link ItemCollections#register} specifies. */
   public void register(ItemCollections.Kind kind, ItemCollections.Handler handler) {
@@ -25,12 +32,41 @@ public final class CollectionHandlers {
     return Optional.ofNullable(byKind.get(ItemCollections.Kind.of(collection)));
   }
 
+  /** Asks the handler of a collection; returns {@code fallback} if there is none, or it throws. */
+  public <T> T ask(Id collection, Function<ItemCollections.Handler, T> question, T fallback) {
+    return of(collection).map(handler -> ask(handler, question, fallback)).orElse(fallback);
+  }
+
+  private <T> T ask(
+      ItemCollections.Handler handler, Function<ItemCollections.Handler, T> question, T fallback) {
+    try {
+      return question.apply(handler);
+    } catch (RuntimeException fault) {
+      world.contain("the handler of a collection", fault);
+      return fallback;
+    }
+  }
+
   /** Whether an item collection in the range is waiting for its arc's clock. */
   public boolean hasDeadline(Arc range) {
-    return byKind.values().stream().anyMatch(handler -> handler.hasDeadline(range));
+    return byKind.values().stream()
+        .anyMatch(handler -> ask(handler, each -> each.hasDeadline(range), true));
+  }
+
+  /** Tells the handler of a collection that the collection was suspended or resumed. */
+  public void leadershipChanged(Id collection) {
+    of(collection).ifPresent(this::leadershipChanged);
   }
 
   void leadershipChanged() {
-    byKind.values().forEach(ItemCollections.Handler::onLeadershipChanged);
+    byKind.values().forEach(this::leadershipChanged);
+  }
+
+  private void leadershipChanged(ItemCollections.Handler handler) {
+    try {
+      handler.onLeadershipChanged();
+    } catch (RuntimeException fault) {
+      world.contain("the handler of a collection", fault);
+    }
   }
 }

@@ -47,7 +47,7 @@ public final class ReplicationContext {
 
   private final LedgerListeners ledgerListeners = new LedgerListeners();
 
-  public final CollectionHandlers collectionHandlers = new CollectionHandlers();
+  public final CollectionHandlers collectionHandlers;
 
   public final ReplicationCounters counters = new ReplicationCounters();
   public final RemovedReplicas removedReplicas;
@@ -119,6 +119,7 @@ public final class ReplicationContext {
     this.config = config;
     this.storage = storage;
     this.replicas = replicas;
+    this.collectionHandlers = new CollectionHandlers(world);
     this.journal = new Journal(world, storage);
     this.removedReplicas = new RemovedReplicas(codec);
     this.setAside =

@@ -8,4 +8,5 @@ public final class ReplicationCounters {
   public long sent;
   public long damaged;
   public long recovered;
+  public long suspensions;
 }

@@ -1,6 +1,7 @@
 package io.kringle.replication.messages;
 
 import io.kringle.ring.Bytes;
+import io.kringle.ring.Failure;
 import io.kringle.ring.Id;
 import io.kringle.routing.SentOnce;
 
@@ -20,4 +21,15 @@ public sealed interface CollectionMessage extends ClientMessage {
 
   /** Carries the handler's encoded reply. */
   record CollectionReply(Bytes answer) implements CollectionMessage, Reply {}
+
+  /** Asks the leader to delete a suspended collection. */
+  record DeleteCollection(Id collection) implements CollectionMessage, Mutation, SentOnce {
+    @Override
+    public DeleteCollection bornAt(long applied) {
+      return this;
+    }
+  }
+
+  /** Fails a request for good, because its type is unknown or its collection is suspended. */
+  record CollectionRejected(Failure.Kind kind, String reason) implements CollectionMessage, Reply {}
 }

@@ -138,6 +138,8 @@ public final class ReplicationWireNumbers {
         .addCarried(308, ItemCollections.Item.class)
         .addCarried(309, CollectionMessage.CollectionRequest.class)
         .addCarried(310, CollectionMessage.CollectionReply.class)
+        .addCarried(166, CollectionMessage.CollectionRejected.class)
+        .addCarried(168, CollectionMessage.DeleteCollection.class)
         .addCarried(311, Entry.Tick.class)
         .add(312, Edit.Increment.class)
         .add(313, Edit.ExpiryOnly.class)

@@ -11,6 +11,7 @@ import io.kringle.replication.Records;
 import io.kringle.replication.Recovery;
 import io.kringle.replication.ReplicationConfig;
 import io.kringle.replication.ReplicationStats;
+import io.kringle.replication.SuspendedCollections;
 import io.kringle.replication.UnavailableArc;
 import io.kringle.replication.internal.ReplicationContext;
 import io.kringle.replication.internal.consensus.Leadership;
@@ -104,7 +105,7 @@ public final class Replication {
   private final DiskGossip diskGossip;
   private final Records records;
   private final Ledgers ledgers;
-  private final ItemCollections collections;
+  private final RingCollections collections;
   private final Backups backups;
   private boolean hasStarted;
 
@@ -388,6 +389,10 @@ public final class Replication {
   }
 
   public ItemCollections collections() {
+    return collections;
+  }
+
+  public SuspendedCollections suspended() {
     return collections;
   }
 

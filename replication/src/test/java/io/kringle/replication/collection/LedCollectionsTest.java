@@ -4,8 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kringle.replication.ItemCollections;
 import io.kringle.ring.Id;
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.Proxy;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 /** Whatever names clients make up, memory is bounded, and what is in use stays. */
@@ -13,8 +16,31 @@ final class LedCollectionsTest {
   private static final ItemCollections.LeaderTerm TERM = new ItemCollections.LeaderTerm(1, 1, 0);
 
   private final List<Id> ended = new ArrayList<>();
+  private ItemCollections.LeaderTerm current = TERM;
   private final LedCollections<Known> collections =
-      new LedCollections<>(new CollectionContext(null, null, null, null), Known::new);
+      new LedCollections<>(
+          new CollectionContext(null, null, null, leader()),
+          (scope, id, term) -> new Known(id, term));
+
+  private ItemCollections leader() {
+    InvocationHandler calls =
+        (self, method, arguments) -> {
+          if (method.getName().equals("guard")) {
+            ((Runnable) arguments[1]).run();
+          }
+          return method.getName().equals("term") ? Optional.of(current) : List.of();
+        };
+    return (ItemCollections)
+        Proxy.newProxyInstance(
+            getClass().getClassLoader(), new Class<?>[] {ItemCollections.class}, calls);
+  }
+
+  private Known of(Id collection, ItemCollections.LeaderTerm term) {
+    current = term;
+    List<Known> state = new ArrayList<>();
+    collections.with(collection, state::add);
+    return state.get(0);
+  }
 
   private final class Known implements LedCollections.Led {
     private final Id collection;
@@ -53,20 +79,19 @@ final class LedCollectionsTest {
 
   @Test
   void thoseWithNothingToDoMakeRoom() {
-    Known busy = collections.of(Id.ZERO, TERM);
+    Known busy = of(Id.ZERO, TERM);
     for (int i = 0; i < 20_000; i++) {
-      collections.of(Id.ofKey("made up " + i), TERM);
+      of(Id.ofKey("made up " + i), TERM);
       assertThat(collections.all().size()).isLessThanOrEqualTo(4_096);
     }
-    assertThat(collections.of(Id.ZERO, TERM)).isSameAs(busy);
+    assertThat(of(Id.ZERO, TERM)).isSameAs(busy);
     assertThat(ended).doesNotContain(Id.ZERO).doesNotHaveDuplicates();
   }
 
   @Test
   void anotherTermBeginsAnew() {
-    Known before = collections.of(Id.ZERO, TERM);
-    assertThat(collections.of(Id.ZERO, new ItemCollections.LeaderTerm(1, 2, 0)))
-        .isNotSameAs(before);
+    Known before = of(Id.ZERO, TERM);
+    assertThat(of(Id.ZERO, new ItemCollections.LeaderTerm(1, 2, 0))).isNotSameAs(before);
     assertThat(ended).containsExactly(Id.ZERO);
   }
 }

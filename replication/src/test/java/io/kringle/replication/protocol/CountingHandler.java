@@ -109,6 +109,16 @@ final class CountingHandler implements ItemCollections.Handler {
   }
 
   @Override
+  public List<Class<? extends Message>> requestTypes() {
+    return List.of(LedgerMessage.ReadLedger.class);
+  }
+
+  @Override
+  public String describe(Id collection) {
+    return "the counter";
+  }
+
+  @Override
   public void onRequest(Id collection, Message request, Consumer<Message> answer) {
     ItemCollections.LeaderTerm now = collections.term(collection).orElseThrow();
     Counter counter = counters.get(collection);

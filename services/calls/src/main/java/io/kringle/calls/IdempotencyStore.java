@@ -8,6 +8,7 @@ import io.kringle.ring.Id;
 import io.kringle.ring.Message;
 import io.kringle.ring.Result;
 import java.time.Duration;
+import java.util.List;
 import java.util.function.Consumer;
 
 /**
@@ -23,15 +24,16 @@ public final class IdempotencyStore implements ItemCollections.Handler {
   /** The maximum size of a stored response. For a larger one, only its completion is stored. */
   public static final int MAX_REPLY_BYTES = 256 * 1024;
 
+  private static final List<Class<? extends Message>> REQUEST_TYPES =
+      List.of(IdempotencyMessage.Begin.class, IdempotencyMessage.Complete.class);
+
   private final CollectionContext node;
   private final LedCollections<ResponseCollection> led;
 
   /** Creates the store. The caller registers it as the handler of {@link #KIND}. */
   public IdempotencyStore(CollectionContext node) {
     this.node = node;
-    this.led =
-        new LedCollections<>(
-            node, (collection, term) -> new ResponseCollection(node, collection, term));
+    this.led = new LedCollections<>(node, ResponseCollection::new);
   }
 
   /**
@@ -55,12 +57,18 @@ public final class IdempotencyStore implements ItemCollections.Handler {
   }
 
   @Override
-  public void onRequest(Id collection, Message message, Consumer<Message> answer) {
-    if (message instanceof IdempotencyMessage request) {
-      node.collections()
-          .term(collection)
-          .ifPresent(term -> led.of(collection, term).onRequest(request, answer));
-    }
+  public List<Class<? extends Message>> requestTypes() {
+    return REQUEST_TYPES;
+  }
+
+  @Override
+  public String describe(Id collection) {
+    return "the idempotency record of a service key";
+  }
+
+  @Override
+  public void onRequest(Id collection, Message request, Consumer<Message> answer) {
+    led.with(collection, responses -> responses.onRequest((IdempotencyMessage) request, answer));
   }
 
   @Override
@@ -70,7 +78,7 @@ public final class IdempotencyStore implements ItemCollections.Handler {
 
   @Override
   public void onItemsFound(Id collection) {
-    node.collections().term(collection).ifPresent(term -> led.of(collection, term).removeExpired());
+    led.with(collection, ResponseCollection::removeExpired);
   }
 
   @Override

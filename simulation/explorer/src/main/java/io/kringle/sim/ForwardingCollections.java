@@ -62,10 +62,40 @@ public class ForwardingCollections implements ItemCollections {
   }
 
   @Override
+  public void guard(Id collection, Runnable action) {
+    collections.guard(collection, action);
+  }
+
+  @Override
+  public List<Id> suspended(Kind kind) {
+    return collections.suspended(kind);
+  }
+
+  @Override
   public void register(Kind kind, Handler handler) {
     collections.register(
         kind,
         new Handler() {
+          @Override
+          public List<Class<? extends Message>> requestTypes() {
+            return handler.requestTypes();
+          }
+
+          @Override
+          public String describe(Id collection) {
+            return handler.describe(collection);
+          }
+
+          @Override
+          public List<Item> remainder(Id collection, int recoveries) {
+            return handler.remainder(collection, recoveries);
+          }
+
+          @Override
+          public Optional<Bytes> restoredValue(Item item) {
+            return handler.restoredValue(item);
+          }
+
           @Override
           public void onRequest(Id collection, Message request, Consumer<Message> answer) {
             pass(handler, collection, request, answer);

@@ -65,4 +65,9 @@ public class ForwardingWorld implements World {
   public Links links() {
     return world.links();
   }
+
+  @Override
+  public void contain(String where, RuntimeException fault) {
+    world.contain(where, fault);
+  }
 }

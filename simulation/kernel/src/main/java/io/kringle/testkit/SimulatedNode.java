@@ -142,6 +142,11 @@ public final class SimulatedNode {
     }
 
     @Override
+    public void contain(String where, RuntimeException fault) {
+      simulation.contain(fault);
+    }
+
+    @Override
     public void contact(Endpoint to, Message message) {
       sent++;
       simulation.transmit(SimulatedNode.this, to, message);

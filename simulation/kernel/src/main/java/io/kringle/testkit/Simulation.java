@@ -16,6 +16,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
@@ -46,6 +47,7 @@ public final class Simulation {
   private final Map<Id, Integer> places = new LinkedHashMap<>();
   private final Set<Endpoint> gone = new LinkedHashSet<>();
   private final SimulatedNode outside;
+  private Optional<Consumer<RuntimeException>> contained = Optional.empty();
   private Watcher watcher = (at, from, to, message) -> {};
   private long messages;
   private long now;
@@ -226,6 +228,26 @@ public final class Simulation {
     node.halt();
     listening.remove(node.peer().endpoint(), node);
     return node;
+  }
+
+  /**
+   * Passes each exception that a node {@linkplain World#contain contains} to a listener. Without a
+   * listener, the simulation throws the exception after the current step.
+   */
+  public void onContained(Consumer<RuntimeException> listener) {
+    contained = Optional.of(listener);
+  }
+
+  /** Throws in a step of its own, where no protocol can catch the exception again. */
+  void contain(RuntimeException fault) {
+    contained.ifPresentOrElse(
+        listener -> listener.accept(fault),
+        () ->
+            at(
+                Duration.ZERO,
+                () -> {
+                  throw fault;
+                }));
   }
 
   /** Advances virtual time. */

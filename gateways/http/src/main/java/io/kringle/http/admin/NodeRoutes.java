@@ -7,6 +7,7 @@ import static io.kringle.http.route.ProblemException.badRequest;
 import static io.kringle.http.route.ProblemException.conflicting;
 import static io.kringle.http.route.ProblemException.validated;
 import static io.kringle.http.route.Responses.json;
+import static io.kringle.http.route.Responses.noContent;
 import static io.kringle.http.route.Responses.ok;
 import static io.kringle.http.route.Responses.problem;
 import static io.kringle.http.route.RouteBuilder.delete;
@@ -89,6 +90,14 @@ public final class NodeRoutes implements RouteProvider {
             .accepts(RingJson.GapRequest.class)
             .returns(RingJson.RecoveredGap.class)
             .to(NodeRoutes::recoverGap),
+        delete(
+                "deleteCollection",
+                "/v1/collections/{id}",
+                ADMIN,
+                "deletes a [suspended collection](operations.md#suspended-collection)")
+            .longRunning()
+            .statuses(204, 404)
+            .to((request, id) -> noContent(request.node().deleteCollection(id))),
         get("getMetrics", "/metrics", MONITOR, "returns metrics for Prometheus")
             .returns(Body.TEXT, 200)
             .to(NodeRoutes::metrics),

@@ -16,10 +16,14 @@ import io.netty.util.concurrent.ScheduledFuture;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import java.util.random.RandomGenerator;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Gives a production node its clock, network and timers, which fire as actor messages. */
 final class ActorWorld implements World {
+  private static final int LOGGED_FRAMES = 8;
+
   private final ActorRef<Step> self;
   private final EventExecutor loop;
   private final RandomGenerator random;
@@ -94,6 +98,17 @@ final class ActorWorld implements World {
   @Override
   public void report(Event event) {
     events.add(event);
+  }
+
+  @Override
+  public void contain(String where, RuntimeException fault) {
+    String frames =
+        Stream.of(fault.getStackTrace())
+            .limit(LOGGED_FRAMES)
+            .map(frame -> frame.getFileName() + ":" + frame.getLineNumber())
+            .collect(Collectors.joining(","));
+    report(
+        Event.of("fault-contained").with("in", where).with("stack", frames).with("reason", fault));
   }
 
   /** Flushes the pending events to the log. */

@@ -3,6 +3,7 @@ package io.kringle.node.spi;
 import io.kringle.replication.ItemCollections;
 import io.kringle.replication.Ledgers;
 import io.kringle.replication.Records;
+import io.kringle.replication.collection.CollectionContext;
 import io.kringle.ring.Codec;
 import io.kringle.ring.RingView;
 import io.kringle.ring.World;
@@ -19,4 +20,18 @@ public record LayerContext(
     Ledgers ledgers,
     ItemCollections collections,
     FeatureSettings settings,
-    NodeLookup nodes) {}
+    NodeLookup nodes) {
+  /** Returns a copy that uses the world and the collections of a collection's scope. */
+  public LayerContext in(CollectionContext scope) {
+    return new LayerContext(
+        scope.world(),
+        codec,
+        ring,
+        routing,
+        records,
+        ledgers,
+        scope.collections(),
+        settings,
+        nodes);
+  }
+}

@@ -6,6 +6,7 @@ import io.kringle.RecoveryConsent;
 import io.kringle.replication.Backups;
 import io.kringle.replication.Records;
 import io.kringle.replication.Recovery;
+import io.kringle.replication.SuspendedCollections;
 import io.kringle.ring.Arc;
 import io.kringle.ring.Endpoint;
 import io.kringle.ring.Id;
@@ -113,6 +114,8 @@ public interface ProtocolStack extends Inbound {
   Records records();
 
   Backups backups();
+
+  SuspendedCollections suspended();
 
   /** Recovers an arc that has permanently lost its majority: see {@link Recovery}. */
   void recover(long arc, RecoveryConsent consent, Consumer<Result<Recovery>> done);

@@ -12,11 +12,11 @@ import io.kringle.pubsub.messages.IndexMessage.UpdateIndex;
 import io.kringle.replication.ItemCollections;
 import io.kringle.replication.ItemCollections.Change;
 import io.kringle.replication.ItemCollections.Item;
+import io.kringle.replication.collection.CollectionView;
 import io.kringle.ring.Arc;
 import io.kringle.ring.Bytes;
 import io.kringle.ring.Codec;
 import io.kringle.ring.Id;
-import io.kringle.ring.MalformedMessageException;
 import io.kringle.ring.Message;
 import java.util.ArrayList;
 import java.util.List;
@@ -30,10 +30,25 @@ import java.util.stream.Stream;
  */
 record IndexLeader(ItemCollections collections, Codec codec, ToIntFunction<GroupName> members)
     implements ItemCollections.Handler {
+  private static final List<Class<? extends Message>> REQUEST_TYPES =
+      List.of(UpdateIndex.class, ReadIndex.class, CountMembers.class);
+
   /** More than a page of entries with the longest names. */
   private static final int READ_BYTES = 512 << 10;
 
   private static final int FIRST_READ_BYTES = 2 << 10;
+
+  @Override
+  public List<Class<? extends Message>> requestTypes() {
+    return REQUEST_TYPES;
+  }
+
+  @Override
+  public String describe(Id collection) {
+    return collection.equals(TopicIndex.TOPICS)
+        ? "the list of topics"
+        : "the list of topic consumers";
+  }
 
   @Override
   public void onRequest(Id collection, Message request, Consumer<Message> answer) {
@@ -69,7 +84,7 @@ record IndexLeader(ItemCollections collections, Codec codec, ToIntFunction<Group
   private IndexPage page(Id collection, ReadIndex read) {
     List<Item> found = new ArrayList<>();
     String after = read.after();
-    if (after.isEmpty()) {
+    if (after.isEmpty() && !read.prefix().isEmpty()) {
       after = read.prefix();
       collections
           .item(collection, after)
@@ -94,13 +109,7 @@ record IndexLeader(ItemCollections collections, Codec codec, ToIntFunction<Group
 
   /** Skips an entry that a later release has written in a form that is unknown here. */
   private Stream<IndexEntry> decode(Item item) {
-    try {
-      return codec.decode(item.value().array()) instanceof IndexEntry entry
-          ? Stream.of(entry)
-          : Stream.empty();
-    } catch (MalformedMessageException unknown) {
-      return Stream.empty();
-    }
+    return CollectionView.read(codec, IndexEntry.class, item).stream();
   }
 
   @Override

@@ -3,11 +3,14 @@ package io.kringle.replication.internal.leading;
 import io.kringle.replication.ArcStorage;
 import io.kringle.replication.ItemCollections;
 import io.kringle.replication.SpaceLevel;
+import io.kringle.replication.Suspension;
+import io.kringle.replication.internal.consensus.Leadership;
 import io.kringle.replication.internal.consensus.Replica;
 import io.kringle.replication.internal.machine.WriteBuffer;
 import io.kringle.replication.messages.BackupRows;
 import io.kringle.replication.messages.ClientMessage;
 import io.kringle.replication.messages.CollectionMessage;
+import io.kringle.replication.messages.CollectionMessage.CollectionRejected;
 import io.kringle.replication.messages.Entry;
 import io.kringle.replication.messages.OpId;
 import io.kringle.replication.messages.RecordChecksum;
@@ -23,7 +26,6 @@ import io.kringle.ring.Id;
 import io.kringle.ring.MalformedMessageException;
 import io.kringle.ring.Message;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -32,62 +34,142 @@ import java.util.stream.LongStream;
 
 /** Serves reads, requests and changes of replicated collections at the Raft leader. */
 final class CollectionService {
-  /** The maximum number of unanswered requests; more are rejected. */
-  private static final int MAX_OPEN = 65_536;
-
   private static final int MAX_CACHED_CLOCKS = 4_096;
 
   private final Replica replica;
   private final Proposals proposals;
-
-  /** The unanswered requests, by number. */
-  private final Map<Long, Consumer<ClientMessage.Reply>> open = new LinkedHashMap<>();
+  private final RequestSlots slots;
+  private final Suspensions suspensions;
+  private final CollectionEraser eraser;
 
   /** The offsets of the collections' clocks from the arc's clock; 0 unless they were restored. */
   private final Map<Id, Long> offsets = new BoundedMap<>(MAX_CACHED_CLOCKS);
 
-  private long requests;
-
-  CollectionService(Replica replica, Proposals proposals) {
+  CollectionService(Replica replica, Leadership leadership, Proposals proposals) {
     this.replica = replica;
     this.proposals = proposals;
+    this.slots = new RequestSlots(replica.node.world);
+    this.suspensions = new Suspensions(replica, this, slots);
+    this.eraser = new CollectionEraser(replica, leadership, this);
   }
 
   /**
    * Passes a request to its handler. A request that this node cannot decode, or has not answered
    * when the term ends, is left to another leader.
    */
-  void handle(CollectionMessage.CollectionRequest ask, Consumer<ClientMessage.Reply> done) {
-    if (open.size() >= MAX_OPEN) {
-      done.accept(new ClientMessage.Busy());
-      return;
-    }
-    Optional<ItemCollections.Handler> handler =
-        replica.node.collectionHandlers.of(ask.collection());
-    if (handler.isEmpty()) {
+  void handle(
+      Id sender, CollectionMessage.CollectionRequest ask, Consumer<ClientMessage.Reply> done) {
+    Id collection = ask.collection();
+    Optional<ItemCollections.Handler> handler = replica.node.collectionHandlers.of(collection);
+    Optional<Message> request = decode(ask.request());
+    if (handler.isEmpty() || request.isEmpty()) {
       done.accept(ClientMessage.NotLeader.UNKNOWN);
       return;
     }
-    Codec codec = replica.node.codec;
-    Message request;
+    Optional<CollectionRejected> rejection = rejection(handler.get(), collection, request.get());
+    if (rejection.isPresent()) {
+      done.accept(rejection.get());
+      return;
+    }
+    slots
+        .admit(sender, collection, ask.request().size(), done)
+        .ifPresentOrElse(
+            open -> pass(handler.get(), collection, request.get(), open),
+            () -> done.accept(new ClientMessage.Busy()));
+  }
+
+  private Optional<Message> decode(Bytes request) {
     try {
-      request = codec.decode(ask.request().array());
+      return Optional.of(replica.node.codec.decode(request.array()));
     } catch (MalformedMessageException unreadable) {
-      done.accept(ClientMessage.NotLeader.UNKNOWN);
-      return;
+      return Optional.empty();
     }
-    long number = requests++;
-    open.put(number, done);
-    handler
-        .get()
-        .onRequest(
-            ask.collection(),
-            request,
-            answer -> {
-              if (open.remove(number) != null) {
-                done.accept(new CollectionMessage.CollectionReply(Bytes.of(codec.encode(answer))));
-              }
-            });
+  }
+
+  private Optional<CollectionRejected> rejection(
+      ItemCollections.Handler handler, Id collection, Message request) {
+    if (!handler.requestTypes().contains(request.getClass())) {
+      String reason = "collection %s accepts no request of the type %s";
+      return Optional.of(
+          new CollectionRejected(
+              Failure.Kind.INVALID,
+              reason.formatted(collection, request.getClass().getSimpleName())));
+    }
+    return eraser.isDeleting(collection)
+        ? Optional.of(
+            new CollectionRejected(
+                Failure.Kind.UNAVAILABLE,
+                "collection " + collection + " is being deleted; retry later"))
+        : suspensions.rejection(collection);
+  }
+
+  private void pass(
+      ItemCollections.Handler handler, Id collection, Message request, RequestSlots.Request open) {
+    Codec codec = replica.node.codec;
+    Consumer<Message> answer =
+        reply -> open.answer(new CollectionMessage.CollectionReply(Bytes.of(codec.encode(reply))));
+    guard(collection, () -> handler.onRequest(collection, request, answer));
+  }
+
+  /** Tells the handler that a collection has items, unless the collection is closed. */
+  void onItemsFound(Id collection) {
+    if (!isClosed(collection)) {
+      replica
+          .node
+          .collectionHandlers
+          .of(collection)
+          .ifPresent(handler -> guard(collection, () -> handler.onItemsFound(collection)));
+    }
+  }
+
+  private void guard(Id collection, Runnable action) {
+    try {
+      action.run();
+    } catch (RuntimeException fault) {
+      replica.node.world.contain("the handler of collection " + collection, fault);
+      suspend(collection, fault);
+    }
+  }
+
+  /** A handler may fail after it has read a corrupt item, which has ended the term. */
+  void suspend(Id collection, RuntimeException fault) {
+    if (replica.isLeader()) {
+      suspensions.suspend(collection, fault);
+    }
+  }
+
+  /** Whether a collection is suspended or being deleted, so that its handler must not use it. */
+  boolean isClosed(Id collection) {
+    return suspensions.isSuspended(collection) || eraser.isDeleting(collection);
+  }
+
+  List<Suspension> suspensions() {
+    return suspensions.all();
+  }
+
+  /** Deletes a collection that has failed. The sender retries until the deletion is complete. */
+  void delete(Id collection, Consumer<ClientMessage.Reply> done) {
+    if (eraser.isDeleting(collection)) {
+      done.accept(new ClientMessage.Dropped());
+    } else if (suspensions.hasFailed(collection)) {
+      eraser.begin(collection);
+      slots.answerAll(collection::equals, new ClientMessage.Dropped());
+      replica.node.collectionHandlers.leadershipChanged(collection);
+      done.accept(new ClientMessage.Dropped());
+    } else if (eraser.wasDeleted(collection)) {
+      done.accept(new CollectionMessage.CollectionReply(Bytes.EMPTY));
+    } else {
+      String reason =
+          "collection %s is not suspended, and only a suspended collection can be deleted this way;"
+              + " 'kringle status' lists them";
+      done.accept(new CollectionRejected(Failure.Kind.NOT_FOUND, reason.formatted(collection)));
+    }
+  }
+
+  void onDeleted(Id collection) {
+    suspensions.forget(collection);
+    replica.node.collectionHandlers.leadershipChanged(collection);
+    onItemsFound(collection);
   }
 
   /** Returns the time of a collection, which continues across a backup and restore. */
@@ -113,7 +195,7 @@ final class CollectionService {
     }
   }
 
-  private boolean hasPendingChange(Id collection) {
+  boolean hasPendingChange(Id collection) {
     return LongStream.rangeClosed(replica.applied() + 1, replica.log.last())
         .mapToObj(replica.log::entry)
         .anyMatch(
@@ -122,17 +204,23 @@ final class CollectionService {
                     && change.collection().equals(collection));
   }
 
-  /** Drops the unanswered requests and the cached clocks. */
+  /** Drops the unanswered requests, the suspensions and the cached clocks. */
   void end() {
     offsets.clear();
-    List<Consumer<ClientMessage.Reply>> unanswered = List.copyOf(open.values());
-    open.clear();
-    unanswered.forEach(done -> done.accept(new ClientMessage.Dropped()));
+    suspensions.end();
+    eraser.end();
+    slots.answerAll(any -> true, new ClientMessage.Dropped());
   }
 
   /** Proposes a change, as {@link ItemCollections#change} specifies. */
   Optional<Failure> change(
       OpId op, Id collection, ItemCollections.Change change, Consumer<Boolean> done) {
+    if (isClosed(collection)) {
+      return refused(Failure.Kind.UNAVAILABLE, "collection " + collection + " is suspended");
+    }
+    if (change.puts().stream().anyMatch(item -> isReserved(item.key()))) {
+      return refused(Failure.Kind.INVALID, "the key of an item is reserved");
+    }
     if (change.bytes() > ItemCollections.MAX_CHANGE_BYTES) {
       return refused(
           Failure.Kind.TOO_LARGE,
@@ -166,6 +254,10 @@ final class CollectionService {
     }
     proposals.propose(op, entry, reply -> done.accept(reply instanceof RecordMessage.WriteReply));
     return Optional.empty();
+  }
+
+  private static boolean isReserved(String key) {
+    return key.equals(BackupRows.CLOCK_KEY) || key.equals(CollectionEraser.MARKER);
   }
 
   private static Optional<Failure> refused(Failure.Kind kind, String reason) {

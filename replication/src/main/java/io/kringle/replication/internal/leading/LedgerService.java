@@ -68,7 +68,7 @@ final class LedgerService {
       Consumer<ClientMessage.Reply> callback = reply -> replies.take(position, reply);
       if (operations.containsKey(op)) {
         operations.merge(op, callback, Consumer::andThen);
-      } else if (!proposals.takeOver(op, callback)
+      } else if (!proposals.takeOver(op, Entry.AddItems.class, add.ledger(), callback)
           && isNew(op, add.ledger(), found.get(), add.born(), callback)) {
         operations.put(op, callback);
         payloads.add(add.payloads().get(i));
@@ -133,7 +133,7 @@ final class LedgerService {
             done.accept(reply);
           };
     }
-    if (!proposals.takeOver(retain.op(), callback)) {
+    if (!proposals.takeOver(retain.op(), Entry.KeepItems.class, id, callback)) {
       proposals.propose(
           retain.op(),
           new Entry.KeepItems(replica.term(), id, Optional.of(retain.retention()), first),

@@ -35,16 +35,22 @@ final class Proposals {
   private final Replica replica;
   private final Quorum members;
   private final Deque<Proposal> inOrder = new ArrayDeque<>();
-  private final Map<OpId, Proposal> byOperation = new HashMap<>();
+  private final Map<Operation, Proposal> byOperation = new HashMap<>();
   private long bytes;
+
+  /**
+   * Identifies an operation. Its sender chooses the id, so the id alone could match a request of
+   * another type or for another target, whose reply would not fit.
+   */
+  private record Operation(OpId id, Class<? extends Entry> type, Optional<Id> target) {}
 
   private static final class Proposal {
     final long index;
     final int bytes;
-    final OpId op;
+    final Operation op;
     Consumer<ClientMessage.Reply> done;
 
-    Proposal(long index, int bytes, OpId op, Consumer<ClientMessage.Reply> done) {
+    Proposal(long index, int bytes, Operation op, Consumer<ClientMessage.Reply> done) {
       this.index = index;
       this.bytes = bytes;
       this.op = op;
@@ -66,7 +72,7 @@ final class Proposals {
    * possible, as no write is admitted before this term's first entry is applied.
    */
   void write(Id id, RecordMessage.WriteRequest request, Consumer<ClientMessage.Reply> done) {
-    if (takeOver(request.op(), done)) {
+    if (takeOver(request.op(), Entry.Put.class, id, done)) {
       return;
     }
     if (isTooLarge(FieldRanges.bytes(request.write()))) {
@@ -103,8 +109,10 @@ final class Proposals {
   }
 
   /** If the operation is pending, redirects its reply to this retry, and returns true. */
-  boolean takeOver(OpId op, Consumer<ClientMessage.Reply> done) {
-    Optional<Proposal> twin = Optional.ofNullable(byOperation.get(op));
+  boolean takeOver(
+      OpId op, Class<? extends Entry> type, Id target, Consumer<ClientMessage.Reply> done) {
+    Optional<Proposal> twin =
+        Optional.ofNullable(byOperation.get(new Operation(op, type, Optional.of(target))));
     twin.ifPresent(
         each -> {
           each.done.accept(new ClientMessage.Dropped());
@@ -128,7 +136,12 @@ final class Proposals {
     Bytes encoded = Bytes.of(replica.node.codec.encode(entry));
     replica.append(entry, encoded);
     int share = encoded.size() / operations.size();
-    operations.forEach((op, done) -> await(new Proposal(replica.log.last(), share, op, done)));
+    Optional<Id> target = entry.targetId();
+    operations.forEach(
+        (id, done) -> {
+          Operation op = new Operation(id, entry.getClass(), target);
+          await(new Proposal(replica.log.last(), share, op, done));
+        });
     return true;
   }
 

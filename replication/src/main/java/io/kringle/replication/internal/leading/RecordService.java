@@ -2,6 +2,7 @@ package io.kringle.replication.internal.leading;
 
 import io.kringle.Names;
 import io.kringle.replication.ItemCollections;
+import io.kringle.replication.Suspension;
 import io.kringle.replication.internal.consensus.LeaderLease;
 import io.kringle.replication.internal.consensus.Leadership;
 import io.kringle.replication.internal.consensus.LogApplier;
@@ -51,7 +52,7 @@ public final class RecordService {
     this.reads = leadership.reads();
     this.proposals = new Proposals(replica, leadership.members());
     this.ledgerService = new LedgerService(replica, proposals);
-    this.collectionService = new CollectionService(replica, proposals);
+    this.collectionService = new CollectionService(replica, leadership, proposals);
     this.reader = new RecordReader(replica, leadership, reads);
     this.expiry = new ExpiryQueue(replica, leadership);
     this.sweep = new RecordSweeper(replica, leadership, expiry, ledgerService, collectionService);
@@ -76,6 +77,7 @@ public final class RecordService {
     return sweep.isInFirstPass()
         || expiry.hasDeadline()
         || ledgerService.hasDeadline()
+        || !collectionService.suspensions().isEmpty()
         || replica.node.collectionHandlers.hasDeadline(replica.range());
   }
 
@@ -124,11 +126,30 @@ public final class RecordService {
    * Passes a request to a collection's handler. The reply is sent only after leadership is
    * confirmed, as a newer leader may have changed the collection.
    */
-  public void handle(CollectionMessage.CollectionRequest ask, Consumer<ClientMessage.Reply> done) {
+  public void handle(
+      Id sender, CollectionMessage.CollectionRequest ask, Consumer<ClientMessage.Reply> done) {
     admit(
         ask.collection(),
-        () -> collectionService.handle(ask, reply -> confirmReply(reply, done)),
+        () -> collectionService.handle(sender, ask, reply -> confirmReply(reply, done)),
         done);
+  }
+
+  public void delete(
+      CollectionMessage.DeleteCollection request, Consumer<ClientMessage.Reply> done) {
+    admit(request.collection(), () -> collectionService.delete(request.collection(), done), done);
+  }
+
+  public void suspend(Id collection, RuntimeException fault) {
+    collectionService.suspend(collection, fault);
+  }
+
+  /** Whether a collection is suspended or being deleted. */
+  public boolean isClosed(Id collection) {
+    return collectionService.isClosed(collection);
+  }
+
+  public List<Suspension> suspensions() {
+    return collectionService.suspensions();
   }
 
   private void confirmReply(ClientMessage.Reply reply, Consumer<ClientMessage.Reply> done) {

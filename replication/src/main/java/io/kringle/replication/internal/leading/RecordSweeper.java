@@ -166,11 +166,7 @@ final class RecordSweeper {
         }
       }
     }
-    collections.forEach(
-        collection ->
-            node.collectionHandlers
-                .of(collection)
-                .ifPresent(each -> each.onItemsFound(collection)));
+    collections.forEach(collectionService::onItemsFound);
     if (!gone.isEmpty()) {
       Set<String> pendingKeys = pendingKeys();
       gone.removeIf(tombstone -> pendingKeys.contains(tombstone.key()));

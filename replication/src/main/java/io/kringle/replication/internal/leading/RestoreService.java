@@ -214,9 +214,7 @@ public final class RestoreService {
     return replica
         .node
         .collectionHandlers
-        .of(row.id())
-        .map(handler -> handler.restoredValue(original))
-        .orElse(Optional.of(item.value()))
+        .ask(row.id(), handler -> handler.restoredValue(original), Optional.of(item.value()))
         .map(value -> new Stored.CollectionItem(0, value));
   }
 

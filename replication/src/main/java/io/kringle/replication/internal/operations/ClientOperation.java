@@ -2,6 +2,7 @@ package io.kringle.replication.internal.operations;
 
 import io.kringle.replication.internal.ReplicationContext;
 import io.kringle.replication.messages.ClientMessage;
+import io.kringle.replication.messages.CollectionMessage;
 import io.kringle.replication.messages.LedgerMessage;
 import io.kringle.replication.messages.RecordMessage;
 import io.kringle.ring.Deadline;
@@ -194,6 +195,11 @@ final class ClientOperation extends Deadline {
       refused(Failure.of(Failure.Kind.UNAVAILABLE, outOfSpace.message()));
     } else if (reply instanceof ClientMessage.Restoring) {
       refused(RESTORING);
+    } else if (reply instanceof CollectionMessage.CollectionRejected rejected) {
+      boolean isInDoubt = maybeAppended && rejected.kind() == Failure.Kind.UNAVAILABLE;
+      finish(
+          Result.failed(
+              isInDoubt ? Failure.Kind.OUTCOME_UNKNOWN : rejected.kind(), rejected.reason()));
     } else if (reply instanceof ClientMessage.NoMajority) {
       backOff();
     } else {

@@ -2,6 +2,7 @@ package io.kringle.replication.internal.operations;
 
 import io.kringle.replication.ItemCollections;
 import io.kringle.replication.Ledgers;
+import io.kringle.replication.Suspension;
 import io.kringle.replication.Versioned;
 import io.kringle.replication.internal.ReplicationContext;
 import io.kringle.replication.internal.group.ArcHealthCheck;
@@ -38,9 +39,7 @@ public final class OperationServer {
   private final ReplicationContext node;
   private final RaftGroups groups;
   private final BackupSnapshots snapshots;
-  private final Map<
-          Class<? extends ClientMessage>, BiConsumer<ClientMessage, Consumer<ClientMessage.Reply>>>
-      handlers = new LinkedHashMap<>();
+  private final Map<Class<? extends ClientMessage>, Handler> handlers = new LinkedHashMap<>();
 
   /** The leaders of arcs that this node owns and has no replica of yet. */
   private final LeaderCache remoteLeaders = new LeaderCache();
@@ -62,10 +61,14 @@ public final class OperationServer {
         LedgerMessage.DescribeLedger.class,
         LedgerMessage.DescribeLedger::ledger,
         RecordService::describeLedger);
-    onLeader(
+    handlers.put(
         CollectionMessage.CollectionRequest.class,
-        CollectionMessage.CollectionRequest::collection,
-        RecordService::handle);
+        (sender, request, reply) ->
+            handle(sender, (CollectionMessage.CollectionRequest) request, reply));
+    onLeader(
+        CollectionMessage.DeleteCollection.class,
+        CollectionMessage.DeleteCollection::collection,
+        RecordService::delete);
     onLeader(
         BackupMessage.TakeStep.class,
         BackupMessage.TakeStep::at,
@@ -94,12 +97,14 @@ public final class OperationServer {
     handlers.forEach(
         (type, handler) ->
             node.routing.onDeliver(
-                type, (delivery, request, to) -> handler.accept(request, to::reply)));
+                type,
+                (delivery, request, to) ->
+                    handler.serve(delivery.origin().id(), request, to::reply)));
   }
 
   private <M extends ClientMessage> void on(
       Class<M> type, BiConsumer<M, Consumer<ClientMessage.Reply>> handler) {
-    handlers.put(type, (request, reply) -> handler.accept(type.cast(request), reply));
+    handlers.put(type, (sender, request, reply) -> handler.accept(type.cast(request), reply));
   }
 
   /** Registers a request that only the leader of its id serves. */
@@ -110,6 +115,10 @@ public final class OperationServer {
         (request, reply) ->
             leading(id.apply(request), reply)
                 .ifPresent(here -> handler.serve(here, request, reply)));
+  }
+
+  private interface Handler {
+    void serve(Id sender, ClientMessage request, Consumer<ClientMessage.Reply> reply);
   }
 
   private interface LeaderHandler<M> {
@@ -123,7 +132,8 @@ public final class OperationServer {
   Optional<ItemCollections.LeaderTerm> term(Id id) {
     return groups
         .at(id)
-        .filter(group -> group.service().filter(RecordService::isSettled).isPresent())
+        .filter(
+            group -> group.service().filter(it -> it.isSettled() && !it.isClosed(id)).isPresent())
         .map(
             group ->
                 new ItemCollections.LeaderTerm(
@@ -164,7 +174,21 @@ public final class OperationServer {
   }
 
   void serve(ClientMessage request, Consumer<ClientMessage.Reply> reply) {
-    Objects.requireNonNull(handlers.get(request.getClass())).accept(request, reply);
+    Objects.requireNonNull(handlers.get(request.getClass()))
+        .serve(node.self().id(), request, reply);
+  }
+
+  private void handle(
+      Id sender, CollectionMessage.CollectionRequest request, Consumer<ClientMessage.Reply> reply) {
+    leading(request.collection(), reply).ifPresent(here -> here.handle(sender, request, reply));
+  }
+
+  /** Returns the collections that have failed on this node. */
+  List<Suspension> suspensions() {
+    return groups.all().stream()
+        .flatMap(group -> group.service().stream())
+        .flatMap(service -> service.suspensions().stream())
+        .toList();
   }
 
   void write(RecordMessage.WriteRequest request, Consumer<ClientMessage.Reply> reply) {
@@ -263,6 +287,9 @@ public final class OperationServer {
 
   private void addAll(LedgerMessage.AddAll all, Consumer<ClientMessage.Reply> reply) {
     ClientMessage.Reply[] replies = new ClientMessage.Reply[all.adds().size()];
+    if (replies.length == 0) {
+      reply.accept(LedgerMessage.AddAllReply.of());
+    }
     int[] open = {replies.length};
     for (int i = 0; i < replies.length; i++) {
       int position = i;

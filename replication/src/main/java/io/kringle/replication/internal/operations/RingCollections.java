@@ -1,6 +1,8 @@
 package io.kringle.replication.internal.operations;
 
 import io.kringle.replication.ItemCollections;
+import io.kringle.replication.SuspendedCollections;
+import io.kringle.replication.Suspension;
 import io.kringle.replication.internal.ReplicationContext;
 import io.kringle.replication.internal.leading.RecordService;
 import io.kringle.replication.messages.ClientMessage;
@@ -19,7 +21,9 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /** Gives callers on this node access to replicated collections, wherever they are stored. */
-public final class RingCollections implements ItemCollections {
+public final class RingCollections implements ItemCollections, SuspendedCollections {
+  private static final Duration DELETE_TIMEOUT = Duration.ofSeconds(50);
+
   private final ReplicationContext node;
   private final OperationClient client;
   private final OperationServer server;
@@ -115,6 +119,55 @@ public final class RingCollections implements ItemCollections {
             Failure.of(
                 Failure.Kind.UNAVAILABLE,
                 "this node is not the leader of the key range that stores the collection"));
+  }
+
+  @Override
+  public void guard(Id collection, Runnable action) {
+    try {
+      action.run();
+    } catch (RuntimeException fault) {
+      node.world.contain("the handler of collection " + collection, fault);
+      server.settled(collection).ifPresent(here -> here.suspend(collection, fault));
+    }
+  }
+
+  @Override
+  public List<Id> suspended(Kind kind) {
+    return server.suspensions().stream()
+        .filter(each -> each.state() == Suspension.State.SUSPENDED)
+        .map(Suspension::collection)
+        .filter(collection -> Kind.of(collection).equals(kind))
+        .toList();
+  }
+
+  @Override
+  public List<Suspension> list() {
+    return server.suspensions();
+  }
+
+  @Override
+  public long total() {
+    return node.counters.suspensions;
+  }
+
+  @Override
+  public void delete(String id, Consumer<Result<Boolean>> done) {
+    if (node.self().isClient() || !id.matches("[0-9a-f]{40}")) {
+      String reason =
+          node.self().isClient()
+              ? "this node is a client; delete the collection through a member"
+              : "the id of a collection must have 40 lower-case hexadecimal digits";
+      client.later(done, Result.failed(Failure.Kind.INVALID, reason));
+      return;
+    }
+    Id collection = Id.ofHex(id);
+    client.call(
+        collection,
+        new CollectionMessage.DeleteCollection(collection),
+        DELETE_TIMEOUT,
+        CollectionMessage.CollectionReply.class,
+        reply -> true,
+        done);
   }
 
   @Override

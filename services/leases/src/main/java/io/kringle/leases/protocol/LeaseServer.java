@@ -2,11 +2,13 @@ package io.kringle.leases.protocol;
 
 import io.kringle.leases.messages.LeaseItem;
 import io.kringle.leases.messages.LeaseItem.Silence;
+import io.kringle.leases.messages.LeaseItem.TokenCounter;
 import io.kringle.leases.messages.LeaseMessage;
 import io.kringle.leases.messages.LeaseMessage.ShardRenewal;
 import io.kringle.leases.messages.LeaseMessage.ShardTickets;
 import io.kringle.replication.ItemCollections;
 import io.kringle.replication.collection.CollectionContext;
+import io.kringle.replication.collection.CollectionView;
 import io.kringle.replication.collection.LedCollections;
 import io.kringle.ring.Arc;
 import io.kringle.ring.Bytes;
@@ -24,6 +26,18 @@ import java.util.function.Consumer;
 
 /** Serves the requests for the leases that this node grants, as the leader of their shards. */
 final class LeaseServer implements ItemCollections.Handler, ShardLeader.Observer {
+
+  private static final List<Class<? extends Message>> REQUEST_TYPES =
+      List.of(
+          LeaseMessage.Acquire.class,
+          LeaseMessage.Renew.class,
+          LeaseMessage.Withdraw.class,
+          LeaseMessage.ByToken.class,
+          LeaseMessage.ChangePool.class,
+          LeaseMessage.ListNames.class,
+          LeaseMessage.ListResources.class,
+          LeaseMessage.ListSingletons.class,
+          LeaseMessage.ListSlots.class);
 
   /** Longer than the election that follows a merge. */
   private static final Duration SILENCES_KEPT = Duration.ofSeconds(10);
@@ -45,14 +59,39 @@ final class LeaseServer implements ItemCollections.Handler, ShardLeader.Observer
     leaders =
         new LedCollections<>(
             node,
-            (id, term) ->
+            (scope, id, term) ->
                 new ShardLeader(
-                    node,
+                    scope,
                     id,
                     term,
                     recoveryDelay,
                     knownSilences.getOrDefault(id, Collections.emptyMap()),
                     this));
+  }
+
+  @Override
+  public List<Class<? extends Message>> requestTypes() {
+    return REQUEST_TYPES;
+  }
+
+  @Override
+  public String describe(Id collection) {
+    return "shard " + LeaseShards.IDS.indexOf(collection) + " of the lease table";
+  }
+
+  /**
+   * Starts a new epoch of tokens, as after a recovery: fencing tokens must keep growing, and the
+   * holders of the deleted leases need time to notice their loss.
+   */
+  @Override
+  public List<ItemCollections.Item> remainder(Id collection, int recoveries) {
+    TokenCounter counter =
+        node.collections()
+            .item(collection, TokenCounter.INITIAL.key())
+            .flatMap(value -> CollectionView.salvage(node.codec(), TokenCounter.class, value))
+            .orElseGet(() -> TokenCounter.INITIAL.nextEpoch(recoveries))
+            .nextEpoch(recoveries);
+    return List.of(new ItemCollections.Item(counter.key(), Bytes.of(node.codec().encode(counter))));
   }
 
   @Override
@@ -66,7 +105,7 @@ final class LeaseServer implements ItemCollections.Handler, ShardLeader.Observer
     } else if (request instanceof LeaseMessage.Renew renew) {
       renew(term.get(), renew, answer);
     } else {
-      leaders.of(collection, term.get()).onRequest(request, answer);
+      leaders.with(collection, leader -> leader.onRequest(request, answer));
     }
   }
 
@@ -88,14 +127,14 @@ final class LeaseServer implements ItemCollections.Handler, ShardLeader.Observer
         };
     answerIfComplete.run();
     for (ShardTickets tickets : here) {
-      leaders
-          .of(idOf(tickets), term)
-          .renew(
-              tickets,
-              result -> {
-                results.add(result);
-                answerIfComplete.run();
-              });
+      Consumer<Optional<ShardRenewal>> done =
+          result -> {
+            results.add(result);
+            answerIfComplete.run();
+          };
+      if (!leaders.with(idOf(tickets), leader -> leader.renew(tickets, done))) {
+        done.accept(Optional.empty());
+      }
     }
   }
 
@@ -121,7 +160,7 @@ final class LeaseServer implements ItemCollections.Handler, ShardLeader.Observer
           .term(shard)
           .filter(
               term -> term.recoveries() > 0 || node.collections().item(shard, counter).isPresent())
-          .ifPresent(term -> leaders.of(shard, term));
+          .ifPresent(term -> leaders.load(shard));
     }
   }
 
@@ -168,7 +207,7 @@ final class LeaseServer implements ItemCollections.Handler, ShardLeader.Observer
   }
 
   List<String> warnings() {
-    return leaders.all().stream().flatMap(each -> each.warning().stream()).limit(1).toList();
+    return leaders.map(ShardLeader::warning).stream().flatMap(Optional::stream).limit(1).toList();
   }
 
   void checkInvariants() {

@@ -121,8 +121,7 @@ final class ShardLeader implements LedCollections.Led {
     } else if (request instanceof LeaseMessage.ListSlots query) {
       return new LeaseListings(table, expiry.arcTime()).slots(query.singleton());
     }
-    return new Denied(
-        Failure.Kind.INVALID, "the lease service does not handle this type of request");
+    throw new IllegalArgumentException("not among the request types: " + request.getClass());
   }
 
   private LeaseMessage acquire(Acquire request) {

@@ -39,6 +39,17 @@ import java.util.function.Function;
  * current action, and nothing is enqueued or answered before it is committed.
  */
 final class SagaLeader implements LedCollections.Led {
+  static final List<Class<? extends Message>> REQUEST_TYPES =
+      List.of(
+          SagaMessage.StartSaga.class,
+          SagaMessage.FindSaga.class,
+          SagaMessage.ListSagas.class,
+          SagaMessage.SupplyPlan.class,
+          SagaMessage.BeginAction.class,
+          SagaMessage.ActionSucceeded.class,
+          SagaMessage.ActionFailed.class,
+          SagaMessage.ResolveSaga.class);
+
   private static final Duration EXPIRY_INTERVAL = Duration.ofSeconds(1);
 
   final SagaTable table;
@@ -118,7 +129,7 @@ final class SagaLeader implements LedCollections.Led {
               .toList());
     }
     return new SagaRejected(
-        Failure.Kind.INVALID, "the saga service does not handle this type of request");
+        Failure.Kind.INVALID, "the request was sent to the collection of other sagas");
   }
 
   private Message start(SagaMessage.StartSaga start) {
@@ -219,7 +230,7 @@ final class SagaLeader implements LedCollections.Led {
 
   private void supervise(SagaRecord saga, Duration delay) {
     TaskSupervisor supervisor =
-        new TaskSupervisor(node, tasks, saga, reason -> store(saga.failed(reason)));
+        new TaskSupervisor(node, collection, tasks, saga, reason -> store(saga.failed(reason)));
     supervisors.put(saga.id(), supervisor);
     table.items.whenDecided(() -> supervisor.start(delay));
   }

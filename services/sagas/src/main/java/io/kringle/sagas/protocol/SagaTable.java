@@ -1,10 +1,12 @@
 package io.kringle.sagas.protocol;
 
 import io.kringle.SagaState;
+import io.kringle.replication.collection.CollectionContext;
 import io.kringle.replication.collection.CollectionView;
 import io.kringle.replication.collection.CollectionView.WriteBatch;
 import io.kringle.ring.Bytes;
 import io.kringle.ring.Failure;
+import io.kringle.ring.Id;
 import io.kringle.sagas.SagasConfig;
 import io.kringle.sagas.messages.SagaMessage;
 import io.kringle.sagas.messages.SagaMessage.SagaPayload;
@@ -35,6 +37,8 @@ final class SagaTable {
   /** Bounds one change, as each saga may have a key for every step. */
   private static final int MAX_REMOVALS = 256;
 
+  private static final int SALVAGED_BYTES = 64 * 1024;
+
   final CollectionView items;
   private final SagasConfig config;
   private final NavigableMap<String, SagaState> states = new TreeMap<>();
@@ -61,6 +65,16 @@ final class SagaTable {
             .toList();
     all.forEach(this::index);
     return all.stream().filter(saga -> saga.state().isActive()).toList();
+  }
+
+  /** Returns the name of the sagas in a suspended collection, if one of the first is readable. */
+  static Optional<String> salvageName(CollectionContext node, Id collection) {
+    return node.collections().items(collection, RECORD, SALVAGED_BYTES).stream()
+        .flatMap(
+            item -> CollectionView.salvage(node.codec(), SagaRecord.class, item.value()).stream())
+        .map(SagaRecord::name)
+        .filter(name -> SagaClient.collection(name).equals(collection))
+        .findFirst();
   }
 
   /** Ids are in hexadecimal, so that keys have the same order in UTF-8 and in UTF-16. */

@@ -19,12 +19,15 @@ import io.kringle.sagas.messages.SagaQueues;
 import io.kringle.tasks.TaskPerformer;
 import io.kringle.tasks.TasksConfig;
 import io.kringle.tasks.protocol.Tasks;
-import java.util.Collections;
 import java.util.Comparator;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -36,6 +39,11 @@ import java.util.stream.Stream;
 public final class Sagas implements Layer {
   /** The kind under which a node lists the saga names that it leads. */
   public static final String RESOURCE = "sagas";
+
+  /**
+   * The kind under which a node lists a suspended collection of sagas that has no readable name.
+   */
+  public static final String UNREADABLE = "unreadable-sagas";
 
   /** The kind of the collections that hold the tasks of sagas. The number is persisted. */
   private static final ItemCollections.Kind QUEUES = new ItemCollections.Kind(11);
@@ -58,14 +66,15 @@ public final class Sagas implements Layer {
         Tasks.isolated(
             node,
             QUEUES,
+            "sagas",
             new TasksConfig(
                 queues.workerLease(), queues.retention(), RETAINED_TASKS, queues.backoff()));
     this.client = new SagaClient(node, tasks);
     this.leaders =
         new LedCollections<>(
             node,
-            (collection, term) ->
-                new SagaLeader(node, tasks, config, collection, term, this::count).resume());
+            (scope, collection, term) ->
+                new SagaLeader(scope, tasks, config, collection, term, this::count).resume());
     node.collections().register(SagaClient.KIND, new Leader());
   }
 
@@ -76,10 +85,20 @@ public final class Sagas implements Layer {
   /** Handles the requests for the saga names that this node leads. */
   private final class Leader implements ItemCollections.Handler {
     @Override
+    public List<Class<? extends Message>> requestTypes() {
+      return SagaLeader.REQUEST_TYPES;
+    }
+
+    @Override
+    public String describe(Id collection) {
+      return SagaTable.salvageName(node, collection)
+          .map(name -> "saga '" + name + "'")
+          .orElse("a collection of sagas");
+    }
+
+    @Override
     public void onRequest(Id collection, Message request, Consumer<Message> reply) {
-      node.collections()
-          .term(collection)
-          .ifPresent(term -> leaders.of(collection, term).onRequest(request, reply));
+      leaders.with(collection, leader -> leader.onRequest(request, reply));
     }
 
     @Override
@@ -90,7 +109,7 @@ public final class Sagas implements Layer {
     /** A new leader resumes the sagas without waiting for a request. */
     @Override
     public void onItemsFound(Id collection) {
-      node.collections().term(collection).ifPresent(term -> leaders.of(collection, term));
+      leaders.load(collection);
     }
 
     @Override
@@ -128,8 +147,7 @@ public final class Sagas implements Layer {
   }
 
   private Stream<SagaTable> tables() {
-    return leaders.all().stream()
-        .map(leader -> leader.table)
+    return leaders.map(leader -> leader.table).stream()
         .filter(table -> !table.isEmpty())
         .sorted(Comparator.comparing(SagaTable::name));
   }
@@ -160,8 +178,16 @@ public final class Sagas implements Layer {
 
   @Override
   public Map<String, List<String>> resources() {
-    return Collections.singletonMap(
-        RESOURCE, tables().map(SagaTable::name).limit(MAX_LISTED_NAMES).toList());
+    Set<String> names =
+        tables().map(SagaTable::name).collect(Collectors.toCollection(TreeSet::new));
+    Map<String, List<String>> resources = new TreeMap<>();
+    for (Id collection : node.collections().suspended(SagaClient.KIND)) {
+      SagaTable.salvageName(node, collection)
+          .ifPresentOrElse(
+              names::add, () -> resources.put(UNREADABLE, List.of(collection.toString())));
+    }
+    resources.put(RESOURCE, names.stream().limit(MAX_LISTED_NAMES).toList());
+    return resources;
   }
 
   @Override

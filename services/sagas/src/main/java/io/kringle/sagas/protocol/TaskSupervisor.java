@@ -31,6 +31,7 @@ final class TaskSupervisor {
   private static final int INTERVALS_PER_WAIT = 4;
 
   private final CollectionContext node;
+  private final Id collection;
   private final Tasks tasks;
   private final SagaRecord saga;
   private final Consumer<String> failed;
@@ -40,8 +41,14 @@ final class TaskSupervisor {
   private boolean isStopped;
 
   /** Creates a supervisor; {@code failed} receives the reason, repeatedly until {@link #stop}. */
-  TaskSupervisor(CollectionContext node, Tasks tasks, SagaRecord saga, Consumer<String> failed) {
+  TaskSupervisor(
+      CollectionContext node,
+      Id collection,
+      Tasks tasks,
+      SagaRecord saga,
+      Consumer<String> failed) {
     this.node = node;
+    this.collection = collection;
     this.tasks = tasks;
     this.saga = saga;
     this.failed = failed;
@@ -85,12 +92,14 @@ final class TaskSupervisor {
     tasks.find(
         saga.queue(),
         task,
-        result -> {
-          if (!isStopped && result instanceof Result.Ok<Optional<TaskStatus>> found) {
-            inspect(found.value());
-          }
-          checkLater();
-        });
+        node.guarded(
+            collection,
+            result -> {
+              if (!isStopped && result instanceof Result.Ok<Optional<TaskStatus>> found) {
+                inspect(found.value());
+              }
+              checkLater();
+            }));
   }
 
   private void enqueue() {
@@ -100,14 +109,16 @@ final class TaskSupervisor {
         saga.queue(),
         Bytes.of(node.codec().encode(ticket)),
         saga.options().unique(key),
-        result -> {
-          if (result instanceof Result.Ok<EnqueuedTask> enqueued) {
-            task = enqueued.value().id();
-            checkLater();
-          } else {
-            checkAfter(MIN_INTERVAL);
-          }
-        });
+        node.guarded(
+            collection,
+            result -> {
+              if (result instanceof Result.Ok<EnqueuedTask> enqueued) {
+                task = enqueued.value().id();
+                checkLater();
+              } else {
+                checkAfter(MIN_INTERVAL);
+              }
+            }));
   }
 
   private void inspect(Optional<TaskStatus> status) {

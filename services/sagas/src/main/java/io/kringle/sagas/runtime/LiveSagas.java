@@ -1,8 +1,10 @@
 package io.kringle.sagas.runtime;
 
+import io.kringle.KringleException;
 import io.kringle.KringleFuture;
 import io.kringle.KringleSaga;
 import io.kringle.KringleSagas;
+import io.kringle.MemberList;
 import io.kringle.SagaDefinition;
 import io.kringle.node.spi.FeatureRuntime;
 import io.kringle.node.spi.NodeContext;
@@ -55,11 +57,19 @@ final class LiveSagas implements KringleSagas, FeatureRuntime {
 
   @Override
   public KringleFuture<List<String>> names() {
-    return context
-        .node()
-        .members()
-        .list(LIST_TIMEOUT)
-        .thenApply(ring -> ring.resources(Sagas.RESOURCE));
+    return context.node().members().list(LIST_TIMEOUT).thenApply(LiveSagas::names);
+  }
+
+  private static List<String> names(MemberList ring) {
+    List<String> unreadable = ring.resources(Sagas.UNREADABLE);
+    if (!unreadable.isEmpty()) {
+      throw new KringleException(
+          KringleException.Kind.UNAVAILABLE,
+          "the sagas cannot be listed, because their collection "
+              + unreadable.get(0)
+              + " is suspended and its name is unreadable; see 'kringle status'");
+    }
+    return ring.resources(Sagas.RESOURCE);
   }
 
   @Override

@@ -19,8 +19,10 @@ import java.util.function.Consumer;
  *
  * <p>Their tasks continue work that was already accepted, so they are not rejected as new data when
  * space is low. The feature that owns the queues must bound their number.
+ *
+ * @param owner names that feature in messages
  */
-record IsolatedCollections(ItemCollections all, ItemCollections.Kind kind)
+record IsolatedCollections(ItemCollections all, ItemCollections.Kind kind, String owner)
     implements ItemCollections {
   @Override
   public void request(
@@ -63,10 +65,35 @@ record IsolatedCollections(ItemCollections all, ItemCollections.Kind kind)
   }
 
   @Override
+  public void guard(Id collection, Runnable action) {
+    all.guard(kind.collection(collection), action);
+  }
+
+  @Override
+  public List<Id> suspended(Kind visible) {
+    return all.suspended(kind).stream().map(visible::collection).toList();
+  }
+
+  @Override
   public void register(Kind visible, Handler handler) {
     all.register(
         kind,
         new Handler() {
+          @Override
+          public List<Class<? extends Message>> requestTypes() {
+            return handler.requestTypes();
+          }
+
+          @Override
+          public String describe(Id collection) {
+            return handler.describe(visible.collection(collection)) + " of " + owner;
+          }
+
+          @Override
+          public List<Item> remainder(Id collection, int recoveries) {
+            return handler.remainder(visible.collection(collection), recoveries);
+          }
+
           @Override
           public void onRequest(Id collection, Message request, Consumer<Message> answer) {
             handler.onRequest(visible.collection(collection), request, answer);

@@ -48,10 +48,19 @@ final class QueueStats {
         reason(partitions, waiting, oldest, nodes));
   }
 
-  static TasksStats stats(Collection<PartitionLeader> partitions, AttemptCounts attempts) {
+  /** The counts of a partition that this node leads. */
+  record Partition(String queue, TaskCounts counts) {
+    /** Converts the counts once, so that an invalid value fails only its own partition. */
+    static Partition of(PartitionLeader leader) {
+      TaskCounts counts = leader.counts();
+      return new Partition(sum(leader.queue(), List.of(counts)).name(), counts);
+    }
+  }
+
+  static TasksStats stats(Collection<Partition> partitions, AttemptCounts attempts) {
     Map<String, List<TaskCounts>> queues = new TreeMap<>();
     Set<String> warnings = new TreeSet<>();
-    for (PartitionLeader leader : partitions) {
+    for (Partition leader : partitions) {
       TaskCounts counts = leader.counts();
       if (!leader.queue().isEmpty()) {
         queues.computeIfAbsent(leader.queue(), none -> new ArrayList<>()).add(counts);

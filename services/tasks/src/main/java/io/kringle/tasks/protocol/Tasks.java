@@ -34,6 +34,7 @@ import io.kringle.tasks.internal.origin.Producer;
 import io.kringle.tasks.internal.partition.PartitionClocks;
 import io.kringle.tasks.internal.partition.PartitionLeader;
 import io.kringle.tasks.internal.partition.RestoredItems;
+import io.kringle.tasks.internal.partition.SuspendedPartition;
 import io.kringle.tasks.internal.worker.AttemptCounts;
 import io.kringle.tasks.internal.worker.QueueWorker;
 import io.kringle.tasks.messages.TaskItem;
@@ -87,22 +88,24 @@ public final class Tasks {
     this.leaders =
         new LedCollections<>(
             node,
-            (collection, term) ->
-                new PartitionLeader(node, config, collection, term, clocks, this::evict));
+            (scope, collection, term) ->
+                new PartitionLeader(scope, config, collection, term, clocks, this::evict));
     collections.register(Partitions.KIND, new Leader());
   }
 
   /**
    * Creates a second set of queues for another feature. They are stored in collections of their own
    * kind, so they share no names with the application's queues.
+   *
+   * @param owner names the feature in messages
    */
   public static Tasks isolated(
-      CollectionContext node, ItemCollections.Kind kind, TasksConfig config) {
+      CollectionContext node, ItemCollections.Kind kind, String owner, TasksConfig config) {
     return new Tasks(
         node.world(),
         node.codec(),
         node.ring(),
-        new IsolatedCollections(node.collections(), kind),
+        new IsolatedCollections(node.collections(), kind, owner),
         config);
   }
 
@@ -113,11 +116,23 @@ public final class Tasks {
   /** Handles the requests to the partitions that this node leads. */
   private final class Leader implements ItemCollections.Handler {
     @Override
+    public List<Class<? extends Message>> requestTypes() {
+      return PartitionLeader.REQUEST_TYPES;
+    }
+
+    @Override
+    public String describe(Id collection) {
+      return new SuspendedPartition(node, collection).describe();
+    }
+
+    @Override
+    public List<ItemCollections.Item> remainder(Id collection, int recoveries) {
+      return new SuspendedPartition(node, collection).remainder();
+    }
+
+    @Override
     public void onRequest(Id collection, Message request, Consumer<Message> reply) {
-      Optional<ItemCollections.LeaderTerm> term = node.collections().term(collection);
-      if (term.isPresent() && request instanceof TaskMessage ofTasks) {
-        leaders.of(collection, term.get()).onRequest(ofTasks, reply);
-      }
+      leaders.with(collection, leader -> leader.onRequest((TaskMessage) request, reply));
     }
 
     @Override
@@ -140,7 +155,7 @@ public final class Tasks {
 
     @Override
     public void onItemsFound(Id collection) {
-      node.collections().term(collection).ifPresent(term -> leaders.of(collection, term).cleanUp());
+      leaders.with(collection, PartitionLeader::cleanUp);
     }
   }
 
@@ -386,16 +401,24 @@ public final class Tasks {
 
   /** Returns the statistics of the partitions that this node leads. */
   public TasksStats stats() {
-    return QueueStats.stats(leaders.all(), attempts);
+    return QueueStats.stats(leaders.map(QueueStats.Partition::of), attempts);
   }
 
   /** Returns the names of up to 200 queues of which this node leads a partition. */
   public List<String> led() {
-    return leaders.all().stream()
-        .map(PartitionLeader::queue)
+    return leaders.map(PartitionLeader::queue).stream()
         .filter(queue -> !queue.isEmpty())
         .distinct()
         .sorted()
+        .limit(MAX_LISTED_QUEUES)
+        .toList();
+  }
+
+  /** Returns the queues that have a suspended partition here; its id if the name is unreadable. */
+  public List<String> suspended() {
+    return node.collections().suspended(Partitions.KIND).stream()
+        .map(id -> new SuspendedPartition(node, id).queue().orElse(id.toString()))
+        .distinct()
         .limit(MAX_LISTED_QUEUES)
         .toList();
   }

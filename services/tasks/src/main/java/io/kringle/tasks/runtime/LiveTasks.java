@@ -4,6 +4,7 @@ import io.kringle.Kringle;
 import io.kringle.KringleFuture;
 import io.kringle.KringleQueue;
 import io.kringle.KringleTasks;
+import io.kringle.QueueLimits;
 import io.kringle.QueueStatus;
 import io.kringle.Registration;
 import io.kringle.ResourceRequest;
@@ -18,6 +19,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
@@ -62,11 +66,23 @@ final class LiveTasks implements KringleTasks, FeatureRuntime {
         .thenCompose(
             ring -> {
               CompletionStage<List<QueueStatus>> all = CompletableFuture.completedFuture(List.of());
-              for (String queue : ring.resources(TasksLayer.QUEUES)) {
-                all = all.thenCombine(status(queue), LiveTasks::with);
+              List<String> suspended = ring.resources(TasksLayer.SUSPENDED_QUEUES);
+              Set<String> queues = new TreeSet<>(ring.resources(TasksLayer.QUEUES));
+              queues.addAll(suspended);
+              for (String queue : queues) {
+                all =
+                    suspended.contains(queue)
+                        ? all.thenApply(some -> with(some, suspendedStatus(queue)))
+                        : all.thenCombine(status(queue), LiveTasks::with);
               }
               return all;
             });
+  }
+
+  private static QueueStatus suspendedStatus(String queue) {
+    String reason = "the queue is suspended, so its counts are unknown; see 'kringle status'";
+    return new QueueStatus(
+        queue, 1, 0, 0, 0, 0, Duration.ZERO, false, QueueLimits.NONE, Optional.empty(), reason);
   }
 
   private static List<QueueStatus> with(List<QueueStatus> some, QueueStatus another) {

@@ -8,10 +8,12 @@ import io.kringle.tasks.TasksStats;
 import io.kringle.tasks.protocol.Tasks;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 
 /** Holds a node's task queue protocol; each start of the node creates a new instance. */
 public record TasksLayer(Tasks tasks) implements Layer {
   static final String QUEUES = "queues";
+  static final String SUSPENDED_QUEUES = "suspended-queues";
 
   public static Tasks tasks(ProtocolStack stack) {
     return stack.layer(TasksLayer.class).tasks;
@@ -37,7 +39,12 @@ public record TasksLayer(Tasks tasks) implements Layer {
 
   @Override
   public Map<String, List<String>> resources() {
-    return Map.of(QUEUES, tasks.led());
+    Map<String, List<String>> names = new TreeMap<>();
+    names.put(QUEUES, tasks.led());
+    if (!tasks.suspended().isEmpty()) {
+      names.put(SUSPENDED_QUEUES, tasks.suspended());
+    }
+    return names;
   }
 
   @Override

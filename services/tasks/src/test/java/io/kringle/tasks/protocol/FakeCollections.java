@@ -339,6 +339,16 @@ final class FakeCollections implements ItemCollections {
   }
 
   @Override
+  public void guard(Id collection, Runnable action) {
+    action.run();
+  }
+
+  @Override
+  public List<Id> suspended(Kind kind) {
+    return List.of();
+  }
+
+  @Override
   public void register(Kind kind, Handler handler) {
     handlers.put(kind, handler);
   }

@@ -36,6 +36,7 @@ final class DeletionJob implements BulkJobs.Batches {
   /** The number of other partitions that have not confirmed their deletion. */
   private int remaining;
 
+  private String lastFailure = "";
   private boolean hasAsked;
   private boolean isCancelled;
 
@@ -62,7 +63,8 @@ final class DeletionJob implements BulkJobs.Batches {
     }
     if (remaining > 0) {
       return Optional.of(
-          Failure.of(Failure.Kind.UNAVAILABLE, "a partition of the queue does not respond"));
+          Failure.of(
+              Failure.Kind.UNAVAILABLE, "a partition of the queue does not respond" + lastFailure));
     }
     CollectionView.WriteBatch draft = partition.items.draft();
     BulkJobs.record(draft, job.advanced(1, true));
@@ -127,6 +129,7 @@ final class DeletionJob implements BulkJobs.Batches {
         return;
       }
     }
+    lastFailure = result.fold(any -> lastFailure, failure -> ": " + failure.message());
     if (!isCancelled) {
       partition.node.world().after(POLL_DELAY, () -> ask(number));
     }

@@ -14,6 +14,7 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
@@ -24,6 +25,30 @@ import java.util.function.Function;
  * its timers. The next leader rebuilds all in-memory state from the stored items.
  */
 public final class PartitionLeader implements LedCollections.Led {
+  /** The types that {@link #onRequest} accepts. */
+  public static final List<Class<? extends Message>> REQUEST_TYPES =
+      List.of(
+          TaskMessage.Enqueue.class,
+          TaskMessage.PollRequest.class,
+          TaskMessage.ReportResults.class,
+          TaskMessage.CancelOrRetry.class,
+          TaskMessage.SetPaused.class,
+          TaskMessage.SetLimits.class,
+          TaskMessage.SetRetries.class,
+          TaskMessage.CreateQueue.class,
+          TaskMessage.RemoveDead.class,
+          TaskMessage.PutSchedule.class,
+          TaskMessage.UpdateSchedule.class,
+          TaskMessage.StartJob.class,
+          TaskMessage.DeletePartition.class,
+          TaskMessage.GetJob.class,
+          TaskMessage.FindSchedule.class,
+          TaskMessage.ListSchedules.class,
+          TaskMessage.FindTask.class,
+          TaskMessage.ListTasks.class,
+          TaskMessage.GetLayout.class,
+          TaskMessage.CountTasks.class);
+
   private static final Duration TICK_INTERVAL = Duration.ofMillis(100);
 
   private static final Duration IDLE_TICK_INTERVAL = Duration.ofSeconds(1);
@@ -155,8 +180,8 @@ public final class PartitionLeader implements LedCollections.Led {
       reply.accept(partition.busy());
     } else if (request instanceof TaskMessage.ReportResults && partition.isDeleting()) {
       partition.reply(new TaskMessage.ResultsAck(), reply);
-    } else if (handlers.containsKey(request.getClass())) {
-      handlers.get(request.getClass()).accept(request, reply);
+    } else {
+      Objects.requireNonNull(handlers.get(request.getClass())).accept(request, reply);
     }
     scheduleTick();
   }

@@ -1,0 +1,19 @@
+package io.kringle.replication;
+
+import io.kringle.ring.Id;
+
+/**
+ * A collection whose handler has failed at this node, its leader.
+ *
+ * @param state whether the collection serves requests
+ * @param message names the collection, the cause and the remedy, in one line
+ */
+public record Suspension(Id collection, State state, String message) {
+  /** The stages of a suspension. */
+  public enum State {
+    /** The collection rejects all requests. */
+    SUSPENDED,
+    /** The collection serves requests again, but has failed recently. */
+    RESUMED
+  }
+}
