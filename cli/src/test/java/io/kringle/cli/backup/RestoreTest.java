@@ -6,7 +6,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.kringle.CallOptions;
 import io.kringle.GroupOptions;
+import io.kringle.Health;
 import io.kringle.Kringle;
+import io.kringle.KringleFuture;
 import io.kringle.KringleQueue;
 import io.kringle.KringleStore;
 import io.kringle.Lease;
@@ -31,6 +33,7 @@ import io.kringle.spi.BackupService;
 import io.kringle.spi.RestorePlan;
 import io.kringle.tasks.messages.TaskItem;
 import io.kringle.testing.SimulatedRing;
+import io.kringle.testkit.Simulation;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -41,6 +44,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
@@ -249,11 +253,15 @@ final class RestoreTest {
   }
 
   @Test
-  void itemsThatNoFeatureCanDecodeAreIgnored() throws IOException {
+  void unreadableItemsSuspendTheirCollectionsUntilTheyAreDeleted() throws IOException {
     SimulatedRing<Kringle> original = ring(1);
     useFeatures(original.node(0));
     original.run(Duration.ofSeconds(5));
-    SimulatedRing<Kringle> restored = ring(1);
+    Simulation simulation = new Simulation(2, message -> codec.decode(codec.encode(message)));
+    simulation.onContained(fault -> assertThat(fault).hasMessageContaining("cannot be read"));
+    SimulatedRing<Kringle> restored =
+        SimulatedRing.builder().nodes(3).set("leases.recovery-delay", "5s").startIn(simulation);
+    rings.add(restored);
     Stored garbage = new Stored.CollectionItem(0, Bytes.of(new byte[] {-1, -1, -1}));
     byte[] file = forged(backup(original), row -> new Row(row.key(), garbage));
     assertThat(SimulatedEndpoint.verify(file).summary().items()).isGreaterThan(4);
@@ -261,7 +269,35 @@ final class RestoreTest {
     new SimulatedEndpoint(restored).restore(file);
 
     restored.run(MINUTE);
-    useFeatures(restored.node(0));
+    Kringle node = restored.node(0);
+    for (Supplier<KringleFuture<?>> call :
+        List.<Supplier<KringleFuture<?>>>of(
+            () -> node.tasks().queue("jobs", String.class).enqueue("task"),
+            () -> node.sagas().saga("trip", String.class).start("id", "Rome"),
+            () -> node.sagas().names(),
+            () -> node.leases().acquire("lease", HOUR, SECOND),
+            () -> node.leases().list("", "", 10),
+            () -> node.topics().list("", ""))) {
+      assertThatThrownBy(() -> call.get().await()).hasMessageContaining("is suspended");
+    }
+    assertThat(node.tasks().queues().await())
+        .singleElement()
+        .satisfies(queue -> assertThat(queue.toString()).contains("is suspended"));
+    node.tasks().queue("other", String.class).enqueue("task").await();
+    List<String> problems = new ArrayList<>();
+    for (int i = 0; i < restored.size(); i++) {
+      Health health = restored.node(i).health().await();
+      assertThat(health.isReady()).isTrue();
+      problems.addAll(health.problems());
+    }
+    assertThat(problems).hasSize(5).allMatch(line -> line.contains("kringle collection delete"));
+
+    for (String problem : problems) {
+      node.deleteCollection(problem.substring(problem.length() - 41, problem.length() - 1)).await();
+    }
+
+    assertThat(node.members().list().await().health().problems()).isEmpty();
+    useFeatures(node);
     List<String> done = new CopyOnWriteArrayList<>();
     restored.node(0).tasks().queue("jobs", String.class).work(done::add);
     restored.run(MINUTE);

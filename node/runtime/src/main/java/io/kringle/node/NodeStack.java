@@ -292,6 +292,8 @@ public final class NodeStack implements ProtocolStack {
   }
 
   /** A restart would not help against a message that its sender can repeat. */
+  // Justification for the broad catch: a defect in one feature must not stop the node.
+  @SuppressWarnings("IllegalCatch")
   private void deliver(Layer layer, Peer from, Message message) {
     try {
       layer.received(from, message);

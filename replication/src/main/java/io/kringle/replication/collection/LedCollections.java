@@ -102,6 +102,8 @@ public final class LedCollections<T extends LedCollections.Led> {
     return result.isEmpty() ? Optional.empty() : Optional.of(result.get(0));
   }
 
+  // Justification for the broad catch: the exception is rethrown.
+  @SuppressWarnings("IllegalCatch")
   private T of(Id collection, ItemCollections.LeaderTerm term) {
     Loaded<T> known = all.get(collection);
     if (known != null && known.state().term().equals(term)) {

@@ -37,6 +37,8 @@ public final class CollectionHandlers {
     return of(collection).map(handler -> ask(handler, question, fallback)).orElse(fallback);
   }
 
+  // Justification for the broad catch: a defect in one feature must not stop the node.
+  @SuppressWarnings("IllegalCatch")
   private <T> T ask(
       ItemCollections.Handler handler, Function<ItemCollections.Handler, T> question, T fallback) {
     try {
@@ -62,6 +64,8 @@ public final class CollectionHandlers {
     byKind.values().forEach(this::leadershipChanged);
   }
 
+  // Justification for the broad catch: a defect in one feature must not stop the node.
+  @SuppressWarnings("IllegalCatch")
   private void leadershipChanged(ItemCollections.Handler handler) {
     try {
       handler.onLeadershipChanged();

@@ -128,7 +128,7 @@ public final class Cluster {
     FakeRing ring;
     Replication replication;
     FakeRouting routing;
-    private World world;
+    World world;
     private final Map<Long, Long> checked = new HashMap<>();
 
     Node(int number) {

@@ -122,6 +122,8 @@ final class CollectionService {
     }
   }
 
+  // Justification for the broad catch: a defect in one feature must not stop the node.
+  @SuppressWarnings("IllegalCatch")
   private void guard(Id collection, Runnable action) {
     try {
       action.run();

@@ -121,6 +121,8 @@ public final class RingCollections implements ItemCollections, SuspendedCollecti
                 "this node is not the leader of the key range that stores the collection"));
   }
 
+  // Justification for the broad catch: a defect in one feature must not stop the node.
+  @SuppressWarnings("IllegalCatch")
   @Override
   public void guard(Id collection, Runnable action) {
     try {
