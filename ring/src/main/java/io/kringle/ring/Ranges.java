@@ -67,4 +67,11 @@ public final class Ranges {
     within("the size of " + name, values.size(), 0, max);
     return List.copyOf(values);
   }
+
+  /** Checks that a text has at most {@code max} characters. */
+  public static void length(String name, String text, int max) {
+    if (text.length() > max) {
+      atMost("the length of " + name, max, text.length());
+    }
+  }
 }

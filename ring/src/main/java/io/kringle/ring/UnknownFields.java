@@ -14,7 +14,23 @@ public record UnknownFields(List<Bytes> values) {
   /** The value for a record that this release created. */
   public static final UnknownFields NONE = new UnknownFields(List.of());
 
+  private static final int MAX_CLIENT_BYTES = 256;
+
   public UnknownFields {
     values = List.copyOf(values);
+  }
+
+  /**
+   * Checks the unknown fields of a record that a client can supply. Without a limit, they would
+   * carry data past the limits of all known fields.
+   *
+   * @throws IllegalArgumentException if their encoding has more than 256 bytes
+   */
+  public void checkSize() {
+    long bytes = values.size();
+    for (Bytes value : values) {
+      bytes += value.size();
+    }
+    Ranges.atMost("the size of the unknown fields", MAX_CLIENT_BYTES, bytes);
   }
 }

@@ -185,7 +185,9 @@ class ClientGateTest {
     assertRefused(
         hop(CLIENT, encoded(inCollection(inCollection(redirect)))),
         "the message is nested too deeply");
-    assertRefused(hop(CLIENT, Bytes.of(new byte[0])), "the message inside Hop is malformed");
+    assertRefused(
+        hop(CLIENT, Bytes.of(new byte[] {0})),
+        "the message inside Hop is malformed: message type is out of range: 0");
   }
 
   @Test

@@ -47,8 +47,7 @@ final class ClientGate {
   /** Returns whether the layers may see a message. If not, its sender is told why. */
   boolean admits(Peer from, Message message) {
     if (message instanceof Refusal refusal && refusal.request() == NO_REQUEST) {
-      String text = refusal.text();
-      String reason = text.substring(0, Math.min(text.length(), MAX_LOGGED_CHARACTERS));
+      String reason = brief(refusal.text());
       world.report(Event.of("message-refused-by-peer").with(from).with("reason", reason));
     }
     if (!from.isClient()) {
@@ -82,7 +81,11 @@ final class ClientGate {
     try {
       return objection(client, codec.decode(body.get().array()), depth + 1);
     } catch (MalformedMessageException malformed) {
-      return violation("the message inside " + type.getSimpleName() + " is malformed");
+      return violation(
+          "the message inside "
+              + type.getSimpleName()
+              + " is malformed: "
+              + brief(String.valueOf(malformed.getMessage())));
     }
   }
 
@@ -96,6 +99,10 @@ final class ClientGate {
       return Optional.of(request.request());
     }
     return Optional.empty();
+  }
+
+  private static String brief(String text) {
+    return text.substring(0, Math.min(text.length(), MAX_LOGGED_CHARACTERS));
   }
 
   private static Optional<Failure> violation(String reason) {

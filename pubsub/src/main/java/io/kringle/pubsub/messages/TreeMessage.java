@@ -94,6 +94,7 @@ public sealed interface TreeMessage extends Message {
    */
   record Refresh(String topic, int below, @Added boolean readsBundles) implements TreeMessage {
     public Refresh {
+      Names.check(topic);
       checkSubscribers("below", below);
     }
   }
@@ -102,7 +103,11 @@ public sealed interface TreeMessage extends Message {
   record NotParent(String topic) implements TreeMessage {}
 
   /** Tells a parent that the sender is not, or no longer, its child. */
-  record Leave(String topic) implements TreeMessage {}
+  record Leave(String topic) implements TreeMessage {
+    public Leave {
+      Names.check(topic);
+    }
+  }
 
   /** Consecutive published messages on their way down the tree, numbered from {@code first}. */
   record MessageBatch(String topic, long first, List<Bytes> payloads) implements TreeMessage {
@@ -164,6 +169,8 @@ public sealed interface TreeMessage extends Message {
    */
   record TakenOver(String topic, String name, long term) implements TreeMessage {
     public TakenOver {
+      Names.check(name);
+      Names.check(topic);
       Ranges.number("term", term);
     }
   }
@@ -195,6 +202,7 @@ public sealed interface TreeMessage extends Message {
       List<Branch> children)
       implements TreeMessage {
     public ProbeResponse {
+      Names.check(topic);
       checkSubscribers("subscribers", subscribers);
       Ranges.count("inFlight", inFlight);
       Ranges.millis("rootMillis", rootMillis);
@@ -235,11 +243,16 @@ public sealed interface TreeMessage extends Message {
    *
    * @param offer the request; a {@link ProbeRequest} if empty
    */
-  record AskClient(String topic, Id client, Optional<Offer> offer) implements TreeMessage {}
+  record AskClient(String topic, Id client, Optional<Offer> offer) implements TreeMessage {
+    public AskClient {
+      Names.check(topic);
+    }
+  }
 
   /** The reply of the accepting subscriber, and the number that declined before it. */
   record Accepted(String topic, Bytes reply, int refused) implements TreeMessage {
     public Accepted {
+      Names.check(topic);
       checkSubscribers("refused", refused);
     }
   }
@@ -247,6 +260,7 @@ public sealed interface TreeMessage extends Message {
   /** Reports that all subscribers of the node declined. */
   record Declined(String topic, int count) implements TreeMessage {
     public Declined {
+      Names.check(topic);
       checkSubscribers("count", count);
     }
   }

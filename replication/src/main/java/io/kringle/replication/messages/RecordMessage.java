@@ -46,6 +46,7 @@ public sealed interface RecordMessage extends ClientMessage {
   /** Reads keys on any arcs that the receiver leads. */
   record ReadAll(List<String> keys) implements RecordMessage, SentOnce {
     public ReadAll {
+      keys.forEach(key -> FieldRanges.require(FieldRanges.validateKey(key)));
       Ranges.atMost("the number of keys", Records.MAX_BATCH, keys.size());
       keys = List.copyOf(keys);
     }

@@ -45,7 +45,7 @@ public interface TaskPerformer {
 
   /** The outcome of an attempt. */
   sealed interface Outcome {
-    /** The attempt succeeded. */
+    /** The attempt succeeded, with a result of at most {@code KringleQueue.MAX_RESULT_BYTES}. */
     record Done(Optional<Bytes> result) implements Outcome {}
 
     /**

@@ -19,6 +19,7 @@ public record PlannedStep(
     // The name is part of item keys and queue names. Only definitions restrict its characters.
     Ranges.within("the length of a saga step's name", name.length(), 1, SagaLimits.MAX_STEP_LENGTH);
     Names.check(name);
+    unknown.checkSize();
   }
 
   /** Creates a step whose tasks have the attempts, timeouts and retry policies of these options. */
@@ -36,6 +37,7 @@ public record PlannedStep(
       Optional<TaskItem.Retries> retries,
       @Added UnknownFields unknown) {
     public Attempts {
+      unknown.checkSize();
       Ranges.within("the number of attempts", max, 1, TaskOptions.MAX_ATTEMPTS);
       Ranges.within("a timeout", timeoutMillis, 1, TaskOptions.MAX_DURATION.toMillis());
     }

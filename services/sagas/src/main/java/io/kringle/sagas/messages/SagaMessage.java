@@ -21,6 +21,7 @@ public sealed interface SagaMessage extends Message {
    */
   record Ticket(String name, String id, long token, long sequence) implements SagaMessage {
     public Ticket {
+      Ranges.number("sequence", sequence);
       SagaLimits.checkName("name", name);
       SagaLimits.checkName("id", id);
     }
@@ -82,6 +83,7 @@ public sealed interface SagaMessage extends Message {
   /** Requests a page of sagas without their payloads. */
   record ListSagas(List<SagaState> states, String after, int limit) implements SagaMessage {
     public ListSagas {
+      Ranges.length("the cursor", after, KringleSagas.MAX_NAME_BYTES);
       states = Ranges.atMost("the number of states", SagaState.values().length, states);
       Ranges.within("the page size", limit, 1, KringleSaga.MAX_PAGE_SIZE);
     }

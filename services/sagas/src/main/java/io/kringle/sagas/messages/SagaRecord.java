@@ -36,6 +36,10 @@ public record SagaRecord(
     implements Message {
 
   public SagaRecord {
+    SagaLimits.checkName("name", name);
+    SagaLimits.checkName("id", id);
+    Ranges.number("startedAt", startedAt);
+    Ranges.number("changedAt", changedAt);
     plan = SagaLimits.checkPlan(plan);
     Ranges.within("the number of step states", progress.steps().size(), plan.size(), plan.size());
   }
@@ -54,6 +58,7 @@ public record SagaRecord(
       String error,
       @Added UnknownFields unknown) {
     public Progress {
+      Ranges.number("sequence", sequence);
       steps = List.copyOf(steps);
       failure = SagaLimits.truncate(failure);
       error = SagaLimits.truncate(error);

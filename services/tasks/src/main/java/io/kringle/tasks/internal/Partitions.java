@@ -3,6 +3,7 @@ package io.kringle.tasks.internal;
 import io.kringle.KringleQueue;
 import io.kringle.replication.ItemCollections;
 import io.kringle.ring.Id;
+import java.util.OptionalInt;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
@@ -25,10 +26,14 @@ public final class Partitions {
 
   /** Returns the number of the partition of a queue that has this collection. */
   public static int ofCollection(String queue, Id collection) {
+    return find(queue, collection).orElse(0);
+  }
+
+  /** Returns the number of a partition; empty if the collection is not one of this queue. */
+  public static OptionalInt find(String queue, Id collection) {
     return IntStream.range(0, KringleQueue.MAX_PARTITIONS)
         .filter(partition -> collection(queue, partition).equals(collection))
-        .findFirst()
-        .orElse(0);
+        .findFirst();
   }
 
   /** Returns the partition of a lane or a unique key, so that one leader sees all of its tasks. */

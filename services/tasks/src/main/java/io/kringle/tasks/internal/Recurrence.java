@@ -3,6 +3,7 @@ package io.kringle.tasks.internal;
 import io.kringle.DurationText;
 import io.kringle.ring.Failure;
 import io.kringle.ring.Result;
+import io.kringle.tasks.messages.TaskFields;
 import java.time.DateTimeException;
 import java.time.Duration;
 import java.time.Instant;
@@ -18,6 +19,10 @@ public sealed interface Recurrence permits Recurrence.Every, Recurrence.Once, Cr
 
   /** Parses the format of {@link io.kringle.Schedule#times}, or fails with {@code INVALID}. */
   static Result<Recurrence> parse(String text) {
+    if (text.length() > TaskFields.MAX_TIMES_LENGTH) {
+      return invalid(
+          "the times of a schedule have more than " + TaskFields.MAX_TIMES_LENGTH + " characters");
+    }
     String trimmed = text.strip();
     if (trimmed.startsWith(Every.WORD)) {
       return every(trimmed.substring(Every.WORD.length()));

@@ -1,6 +1,7 @@
 package io.kringle.tasks.messages;
 
 import io.kringle.KringleQueue;
+import io.kringle.Names;
 import io.kringle.QueueLimits;
 import io.kringle.RetryPolicy;
 import io.kringle.TaskState;
@@ -8,6 +9,7 @@ import io.kringle.ring.Added;
 import io.kringle.ring.Bytes;
 import io.kringle.ring.Id;
 import io.kringle.ring.Message;
+import io.kringle.ring.Ranges;
 import io.kringle.ring.UnknownFields;
 import io.kringle.tasks.BulkAction;
 import java.time.Duration;
@@ -36,6 +38,13 @@ public sealed interface TaskItem extends Message {
       String lastFailure,
       @Added UnknownFields unknown)
       implements TaskItem {
+    public OpenTask {
+      TaskFields.id(id);
+      TaskFields.attempts("attempt", attempt, 0);
+      Ranges.number("expires", expires);
+      TaskFields.reason(lastFailure);
+    }
+
     public static OpenTask fresh(String position, TaskMessage.NewTask task, long expires) {
       return new OpenTask(position, task, 0, expires, "", UnknownFields.NONE);
     }
@@ -59,7 +68,13 @@ public sealed interface TaskItem extends Message {
    * @param startedAt the time at which the {@link StartLog} counts it; -1 if it is not counted
    */
   record Claim(String position, long token, int attempt, Id node, long session, long startedAt)
-      implements TaskItem {}
+      implements TaskItem {
+    public Claim {
+      TaskFields.id(position);
+      TaskFields.attempts("attempt", attempt, 1);
+      Ranges.within("startedAt", startedAt, -1, Ranges.MAX_NUMBER);
+    }
+  }
 
   /**
    * The outcome of a task.
@@ -76,15 +91,31 @@ public sealed interface TaskItem extends Message {
       Optional<String> unique,
       String reason,
       boolean hasOutput)
-      implements TaskItem {}
+      implements TaskItem {
+    public TaskOutcome {
+      Ranges.number("at", at);
+      TaskFields.attempts("attempt", attempt, 0);
+      TaskFields.attempts("attempts", attempts, 1);
+      unique.ifPresent(TaskFields::id);
+      TaskFields.reason(reason);
+    }
+  }
 
   /** A task's result. It is separate because a new leader loads all {@link TaskOutcome}s. */
-  record Output(Bytes result) implements TaskItem {}
+  record Output(Bytes result) implements TaskItem {
+    public Output {
+      TaskFields.result(result);
+    }
+  }
 
   /**
    * Records when a task died. The task itself is separate, because a new leader loads all markers.
    */
-  record DeadMarker(long at, long token) implements TaskItem {}
+  record DeadMarker(long at, long token) implements TaskItem {
+    public DeadMarker {
+      Ranges.number("at", at);
+    }
+  }
 
   /**
    * The state of a partition as a whole.
@@ -121,6 +152,16 @@ public sealed interface TaskItem extends Message {
             0,
             Optional.empty(),
             UnknownFields.NONE);
+
+    public Metadata {
+      if (!queue.isEmpty()) {
+        Names.check(queue);
+      }
+      Ranges.number("open", open);
+      Ranges.number("sequence", sequence);
+      Ranges.number("time", time);
+      Ranges.number("ahead", ahead);
+    }
 
     public Metadata named(String name) {
       return new Metadata(
@@ -190,6 +231,7 @@ public sealed interface TaskItem extends Message {
     public static final Layout DEFAULT = new Layout(0, 1);
 
     public Layout {
+      Ranges.number("generation", generation);
       checkPartitions(partitions);
     }
 
@@ -214,6 +256,7 @@ public sealed interface TaskItem extends Message {
       @Added UnknownFields unknown)
       implements TaskItem {
     public Retries {
+      unknown.checkSize();
       var unused = policy(initialMillis, factor, maxMillis, jitter);
     }
 
@@ -240,6 +283,14 @@ public sealed interface TaskItem extends Message {
       implements TaskItem {
     private static final int ANY = Integer.MAX_VALUE;
 
+    public Limits {
+      var unused = limits(maxRunning, maxStarts, periodMillis);
+      if (maxStarts == ANY) {
+        Ranges.within("the period without a rate limit", periodMillis, 0, 0);
+      }
+      unknown.checkSize();
+    }
+
     public static Optional<Limits> of(QueueLimits limits) {
       return limits.equals(QueueLimits.NONE)
           ? Optional.empty()
@@ -252,6 +303,10 @@ public sealed interface TaskItem extends Message {
     }
 
     public QueueLimits toApi() {
+      return limits(maxRunning, maxStarts, periodMillis);
+    }
+
+    private static QueueLimits limits(int maxRunning, int maxStarts, long periodMillis) {
       QueueLimits running =
           maxRunning == ANY ? QueueLimits.NONE : QueueLimits.NONE.withMaxRunning(maxRunning);
       return maxStarts == ANY
@@ -280,6 +335,12 @@ public sealed interface TaskItem extends Message {
     /** The state before the first job. */
     public static final Job NONE = new Job(0, 0, BulkAction.PURGE, 0, 0, true, UnknownFields.NONE);
 
+    public Job {
+      Ranges.number("number", number);
+      Ranges.number("cutoff", cutoff);
+      Ranges.number("count", count);
+    }
+
     /** Returns the job that follows this one. */
     public Job next(long newId, BulkAction newAction, long newCutoff) {
       return new Job(number + 1, newId, newAction, newCutoff, 0, false, unknown);
@@ -305,7 +366,13 @@ public sealed interface TaskItem extends Message {
   }
 
   /** Attempts that started between two times of the partition's clock, both inclusive. */
-  record Starts(long first, long last, int count) {}
+  record Starts(long first, long last, int count) {
+    public Starts {
+      Ranges.number("first", first);
+      Ranges.number("last", last);
+      Ranges.within("count", count, 0, QueueLimits.MAX_LIMIT);
+    }
+  }
 
   /**
    * A stored schedule.
@@ -331,6 +398,16 @@ public sealed interface TaskItem extends Message {
       @Added int caughtUp,
       @Added UnknownFields unknown)
       implements TaskItem {
+    public ScheduleState {
+      TaskFields.schedule(name, times, missed);
+      Ranges.number("next", next);
+      Ranges.number("last", last);
+      Ranges.number("added", added);
+      Ranges.number("skipped", skipped);
+      TaskFields.id(lastTask);
+      Ranges.count("caughtUp", caughtUp);
+    }
+
     /** Returns a copy after some occurrences were enqueued or skipped. */
     public ScheduleState advanced(
         long nextTime, long lastTime, String task, int more, long notAdded, int nowCaughtUp) {
@@ -358,10 +435,18 @@ public sealed interface TaskItem extends Message {
   }
 
   /** Refers to the current position of a moved task, or to the task that holds a unique key. */
-  record Pointer(String to) implements TaskItem {}
+  record Pointer(String to) implements TaskItem {
+    public Pointer {
+      TaskFields.id(to);
+    }
+  }
 
   /** A lane, with the id of its head and the number for its next follower. */
   record Lane(String first, long next, @Added UnknownFields unknown) implements TaskItem {
+    public Lane {
+      TaskFields.id(first);
+      Ranges.number("next", next);
+    }
 
     public static Lane of(String task) {
       return new Lane(task, 1, UnknownFields.NONE);
@@ -381,7 +466,9 @@ public sealed interface TaskItem extends Message {
       long number, List<TaskMessage.Accepted> accepted, long at, @Added UnknownFields unknown)
       implements TaskItem {
     public Session {
-      accepted = List.copyOf(accepted);
+      Ranges.number("number", number);
+      Ranges.number("at", at);
+      accepted = Ranges.atMost("accepted", TaskMessage.MAX_TASKS, accepted);
     }
   }
 }

@@ -1,5 +1,6 @@
 package io.kringle.tasks.messages;
 
+import io.kringle.Names;
 import io.kringle.TaskFilter;
 import io.kringle.TaskOptions;
 import io.kringle.TaskState;
@@ -8,6 +9,7 @@ import io.kringle.ring.Bytes;
 import io.kringle.ring.Failure;
 import io.kringle.ring.Id;
 import io.kringle.ring.Message;
+import io.kringle.ring.Ranges;
 import io.kringle.ring.UnknownFields;
 import io.kringle.tasks.BulkAction;
 import java.util.List;
@@ -24,6 +26,15 @@ public sealed interface TaskMessage extends Message {
   /** The reason for waiting of a task that no worker requests. */
   String NO_WORKERS = "the queue has no workers";
 
+  /** The reason for rejecting a schedule whose task is not {@link NewTask#isRepeatable}. */
+  String NOT_REPEATABLE =
+      "the tasks of a schedule cannot have a delay, a start time, a unique key or a lane";
+
+  /** A request that names the queue whose partition it is sent to. */
+  interface OfQueue {
+    String queue();
+  }
+
   /**
    * Enqueues tasks.
    *
@@ -32,10 +43,13 @@ public sealed interface TaskMessage extends Message {
    * @param number the number of this request in the session; the previous one has had its response
    */
   record Enqueue(String queue, long generation, long session, long number, List<NewTask> tasks)
-      implements TaskMessage {
+      implements TaskMessage, OfQueue {
     public Enqueue {
-      requireAtMost(MAX_TASKS, tasks.size());
-      tasks = List.copyOf(tasks);
+      Names.check(queue);
+      Ranges.number("generation", generation);
+      Ranges.number("number", number);
+      tasks.forEach(task -> TaskFields.requestedStart(task.at()));
+      tasks = Ranges.atMost("tasks", MAX_TASKS, tasks);
     }
   }
 
@@ -46,8 +60,9 @@ public sealed interface TaskMessage extends Message {
    * Asks the first partition to create the queue. Answered by {@link CurrentLayout}, which is that
    * of the existing queue if there is one.
    */
-  record CreateQueue(String queue, int partitions) implements TaskMessage {
+  record CreateQueue(String queue, int partitions) implements TaskMessage, OfQueue {
     public CreateQueue {
+      Names.check(queue);
       TaskItem.Layout.checkPartitions(partitions);
     }
   }
@@ -76,9 +91,10 @@ public sealed interface TaskMessage extends Message {
    */
   record PollRequest(
       String queue, Id node, long session, int slots, boolean waits, List<Long> holding)
-      implements TaskMessage {
+      implements TaskMessage, OfQueue {
     public PollRequest {
-      requireAtMost(MAX_TASKS, slots);
+      Names.check(queue);
+      Ranges.within("slots", slots, 0, MAX_TASKS);
       holding = List.copyOf(holding);
     }
   }
@@ -101,10 +117,10 @@ public sealed interface TaskMessage extends Message {
   }
 
   /** Reports the results of attempts. */
-  record ReportResults(String queue, List<AttemptResult> attempts) implements TaskMessage {
+  record ReportResults(String queue, List<AttemptResult> attempts) implements TaskMessage, OfQueue {
     public ReportResults {
-      requireAtMost(MAX_TASKS, attempts.size());
-      attempts = List.copyOf(attempts);
+      Names.check(queue);
+      attempts = Ranges.atMost("attempts", MAX_TASKS, attempts);
     }
   }
 
@@ -112,19 +128,31 @@ public sealed interface TaskMessage extends Message {
   record ResultsAck() implements TaskMessage {}
 
   /** Requests the state of one task. */
-  record FindTask(String id) implements TaskMessage {}
+  record FindTask(String id) implements TaskMessage {
+    public FindTask {
+      TaskFields.id(id);
+    }
+  }
 
   /** The state of a task; empty if the partition does not know it. */
   record FindTaskResponse(Optional<TaskInfo> task) implements TaskMessage {}
 
   /** Cancels a task, or retries a dead one. Answered by {@link Ack}. */
-  record CancelOrRetry(String id, boolean retries) implements TaskMessage {}
+  record CancelOrRetry(String id, boolean retries) implements TaskMessage {
+    public CancelOrRetry {
+      TaskFields.id(id);
+    }
+  }
 
   /** Confirms a change; {@code isApplied} is false if its target did not exist. */
   record Ack(boolean isApplied) implements TaskMessage {}
 
   /** Removes a dead task. Answered by {@link Ack}. */
-  record RemoveDead(String id) implements TaskMessage {}
+  record RemoveDead(String id) implements TaskMessage {
+    public RemoveDead {
+      TaskFields.id(id);
+    }
+  }
 
   /** Requests the {@link JobStatus} of a partition. */
   record GetJob() implements TaskMessage {}
@@ -135,7 +163,11 @@ public sealed interface TaskMessage extends Message {
    * @param after the number of the latest job; the request is ignored if there is a later one
    * @param id by which the caller recognizes its job
    */
-  record StartJob(long after, long id, BulkAction action) implements TaskMessage {}
+  record StartJob(long after, long id, BulkAction action) implements TaskMessage {
+    public StartJob {
+      Ranges.number("after", after);
+    }
+  }
 
   /**
    * The latest bulk job of a partition.
@@ -151,7 +183,12 @@ public sealed interface TaskMessage extends Message {
    *
    * @param generation of the layout after the deletion
    */
-  record DeletePartition(String queue, long generation) implements TaskMessage {}
+  record DeletePartition(String queue, long generation) implements TaskMessage, OfQueue {
+    public DeletePartition {
+      Names.check(queue);
+      Ranges.number("generation", generation);
+    }
+  }
 
   /** Requests the {@link TaskCounts} of a partition. */
   record CountTasks() implements TaskMessage {}
@@ -185,7 +222,8 @@ public sealed interface TaskMessage extends Message {
   /** Requests a {@link TaskPage} of the tasks after an id, or from the start if it is empty. */
   record ListTasks(TaskFilter kind, String after, int max) implements TaskMessage {
     public ListTasks {
-      requireAtMost(MAX_TASKS, max);
+      TaskFields.id(after);
+      Ranges.within("max", max, 0, MAX_TASKS);
     }
   }
 
@@ -197,24 +235,50 @@ public sealed interface TaskMessage extends Message {
   }
 
   /** Pauses or resumes a partition. Answered by {@link Ack}. */
-  record SetPaused(String queue, boolean isPaused) implements TaskMessage {}
+  record SetPaused(String queue, boolean isPaused) implements TaskMessage, OfQueue {
+    public SetPaused {
+      Names.check(queue);
+    }
+  }
 
   /** Sets or removes the limits of a partition. Answered by {@link Ack}. */
-  record SetLimits(String queue, Optional<TaskItem.Limits> limits) implements TaskMessage {}
+  record SetLimits(String queue, Optional<TaskItem.Limits> limits) implements TaskMessage, OfQueue {
+    public SetLimits {
+      Names.check(queue);
+    }
+  }
 
   /** Sets or removes the retry policy of a partition. Answered by {@link Ack}. */
-  record SetRetries(String queue, Optional<TaskItem.Retries> retries) implements TaskMessage {}
+  record SetRetries(String queue, Optional<TaskItem.Retries> retries)
+      implements TaskMessage, OfQueue {
+    public SetRetries {
+      Names.check(queue);
+    }
+  }
 
   /** Creates or replaces a schedule. Answered by {@link SchedulePage}. */
   record PutSchedule(
       String queue, String name, String times, int missed, boolean overlaps, NewTask task)
-      implements TaskMessage {}
+      implements TaskMessage, OfQueue {
+    public PutSchedule {
+      Names.check(queue);
+      TaskFields.schedule(name, times, missed);
+    }
+  }
 
   /** Requests the schedule with this name. */
-  record FindSchedule(String name) implements TaskMessage {}
+  record FindSchedule(String name) implements TaskMessage {
+    public FindSchedule {
+      Names.check(name);
+    }
+  }
 
   /** Requests a page of the schedules whose names follow this one; an empty page is the last. */
-  record ListSchedules(String after) implements TaskMessage {}
+  record ListSchedules(String after) implements TaskMessage {
+    public ListSchedules {
+      Ranges.length("the cursor", after, Names.MAX_BYTES);
+    }
+  }
 
   /** One page of a list of schedules. */
   record SchedulePage(List<ScheduleInfo> schedules) implements TaskMessage {
@@ -224,7 +288,11 @@ public sealed interface TaskMessage extends Message {
   }
 
   /** Removes, pauses or resumes a schedule. Answered by {@link Ack}. */
-  record UpdateSchedule(String name, boolean ends, boolean isPaused) implements TaskMessage {}
+  record UpdateSchedule(String name, boolean ends, boolean isPaused) implements TaskMessage {
+    public UpdateSchedule {
+      Names.check(name);
+    }
+  }
 
   /** Reports that the request was rejected without any effect. */
   record Rejected(Failure.Kind kind, String reason) implements TaskMessage {
@@ -254,6 +322,25 @@ public sealed interface TaskMessage extends Message {
       @Added String lane,
       @Added Optional<TaskItem.Retries> retries,
       @Added UnknownFields unknown) {
+    public NewTask {
+      TaskFields.body(body);
+      unique.ifPresent(key -> TaskFields.key("a unique key", key));
+      TaskFields.key("a tenant", tenant);
+      TaskFields.priority(priority);
+      TaskFields.attempts("attempts", attempts, 1);
+      TaskFields.millis("delay", delay, 0);
+      Ranges.number("at", at);
+      TaskFields.millis("expireAfter", expireAfter, 0);
+      TaskFields.millis("timeout", timeout, 1);
+      TaskFields.key("a lane", lane);
+      unknown.checkSize();
+    }
+
+    /** Returns whether a schedule can repeat this task. */
+    public boolean isRepeatable() {
+      return delay == 0 && at == 0 && unique.isEmpty() && lane.isEmpty();
+    }
+
     /** Returns a copy with this start time and no delay. */
     public NewTask at(long time) {
       return new NewTask(
@@ -273,7 +360,11 @@ public sealed interface TaskMessage extends Message {
   }
 
   /** An enqueued task; {@code isNew} is false if its unique key was taken. */
-  record Accepted(String id, boolean isNew) {}
+  record Accepted(String id, boolean isNew) {
+    public Accepted {
+      TaskFields.id(id);
+    }
+  }
 
   /** An attempt assigned to a worker. */
   record Assignment(
@@ -282,7 +373,7 @@ public sealed interface TaskMessage extends Message {
   /**
    * The result of an attempt.
    *
-   * @param reason the failure, truncated to {@value #MAX_REASON_LENGTH} characters; empty if none
+   * @param reason the failure, truncated to 1 024 characters; empty if none
    * @param isReturned whether the attempt never started
    * @param micros the run time
    * @param isFinal whether the failure rules out further attempts
@@ -297,10 +388,13 @@ public sealed interface TaskMessage extends Message {
       long micros,
       @Added boolean isFinal,
       @Added Optional<Long> retryMillis) {
-    private static final int MAX_REASON_LENGTH = 1_024;
-
     public AttemptResult {
-      reason = reason.map(text -> text.substring(0, Math.min(MAX_REASON_LENGTH, text.length())));
+      result.ifPresent(TaskFields::result);
+      Ranges.number("micros", micros);
+      TaskFields.id(id);
+      reason =
+          reason.map(
+              text -> text.substring(0, Math.min(TaskFields.MAX_REASON_LENGTH, text.length())));
       retryMillis =
           retryMillis.map(
               millis -> Math.max(0, Math.min(TaskOptions.MAX_DURATION.toMillis(), millis)));
@@ -344,10 +438,4 @@ public sealed interface TaskMessage extends Message {
       long added,
       long skipped,
       @Added String reason) {}
-
-  private static void requireAtMost(int max, int count) {
-    if (count < 0 || count > max) {
-      throw new IllegalArgumentException("count must be between 0 and " + max + ", was " + count);
-    }
-  }
 }

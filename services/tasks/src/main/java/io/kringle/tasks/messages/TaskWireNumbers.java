@@ -81,7 +81,6 @@ public final class TaskWireNumbers {
             TaskMessage.RemoveDead.class,
             TaskMessage.GetJob.class,
             TaskMessage.StartJob.class,
-            TaskMessage.DeletePartition.class,
             TaskMessage.SetRetries.class)
         .allowFromClientsIf(
             TaskMessage.PollRequest.class, (client, poll) -> poll.node().equals(client.id()));

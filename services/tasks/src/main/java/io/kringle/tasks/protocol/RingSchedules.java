@@ -60,8 +60,7 @@ public final class RingSchedules {
     }
     boolean hasTime = options.at().isPresent() || !options.delay().equals(Duration.ZERO);
     if (hasTime || options.unique().isPresent() || options.lane().isPresent()) {
-      return invalid(
-          "the tasks of a schedule cannot have a delay, a start time, a unique key or a lane");
+      return invalid(TaskMessage.NOT_REPEATABLE);
     }
     return checked(queue, name)
         .then(good -> Recurrence.parse(schedule.times()))
@@ -154,19 +153,19 @@ public final class RingSchedules {
 
   /** Pauses or resumes a schedule; false if it does not exist. */
   public void pause(String queue, String name, boolean pauses, Consumer<Result<Boolean>> done) {
-    update(queue, new TaskMessage.UpdateSchedule(name, false, pauses), done);
+    update(queue, name, false, pauses, done);
   }
 
   /** Removes a schedule; false if it does not exist. */
   public void remove(String queue, String name, Consumer<Result<Boolean>> done) {
-    update(queue, new TaskMessage.UpdateSchedule(name, true, false), done);
+    update(queue, name, true, false, done);
   }
 
   private void update(
-      String queue, TaskMessage.UpdateSchedule request, Consumer<Result<Boolean>> done) {
+      String queue, String name, boolean ends, boolean pauses, Consumer<Result<Boolean>> done) {
     send(
         queue,
-        checked(queue, request.name()).map(valid -> request),
+        checked(queue, name).map(valid -> new TaskMessage.UpdateSchedule(name, ends, pauses)),
         TaskMessage.Ack.class,
         TaskMessage.Ack::isApplied,
         done);

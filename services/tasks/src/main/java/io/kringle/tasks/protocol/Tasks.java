@@ -46,6 +46,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Supplier;
 
 /**
  * Implements task queues on one node: its producers, its workers, and the partitions that it leads.
@@ -371,7 +372,7 @@ public final class Tasks {
 
   /** Pauses or resumes a queue; true once all partitions have committed the change. */
   public void pause(String queue, boolean pauses, Consumer<Result<Boolean>> done) {
-    updateAll(queue, new TaskMessage.SetPaused(queue, pauses), done);
+    updateAll(queue, () -> new TaskMessage.SetPaused(queue, pauses), done);
   }
 
   /**
@@ -379,19 +380,21 @@ public final class Tasks {
    * tasks continue.
    */
   public void limit(String queue, QueueLimits limits, Consumer<Result<Boolean>> done) {
-    updateAll(queue, new TaskMessage.SetLimits(queue, TaskItem.Limits.of(limits)), done);
+    updateAll(queue, () -> new TaskMessage.SetLimits(queue, TaskItem.Limits.of(limits)), done);
   }
 
   /** Sets or removes the retry policy; true once all partitions have committed the change. */
   public void retryPolicy(
       String queue, Optional<RetryPolicy> policy, Consumer<Result<Boolean>> done) {
-    updateAll(queue, new TaskMessage.SetRetries(queue, policy.map(TaskItem.Retries::of)), done);
+    updateAll(
+        queue, () -> new TaskMessage.SetRetries(queue, policy.map(TaskItem.Retries::of)), done);
   }
 
-  private void updateAll(String queue, TaskMessage request, Consumer<Result<Boolean>> done) {
+  private void updateAll(
+      String queue, Supplier<TaskMessage> request, Consumer<Result<Boolean>> done) {
     if (checkName(queue, done)) {
       requests.requestAll(
-          queue, request, Ack.class, result -> done.accept(result.map(acks -> true)));
+          queue, request.get(), Ack.class, result -> done.accept(result.map(acks -> true)));
     }
   }
 

@@ -70,7 +70,7 @@ final class Cluster {
     IdempotencyStore replies;
     World world;
     boolean isUp;
-    private FakeCollections mine;
+    FakeCollections mine;
 
     Node(int number) {
       peer = new Peer(Id.ofKey("node " + number), new Endpoint("10.0.0.1", 1 + number), number);

@@ -63,7 +63,7 @@ final class LargeTasksTest {
     work(1, run -> Optional.empty());
     fixture.awaitRuns(COUNT);
     fixture.node(1).kill();
-    work(2, QueueFixture::succeed);
+    work(2, run -> Optional.of(new Outcome.Done(Optional.of(RESULT))));
     fixture.awaitRuns(2 * COUNT);
   }
 

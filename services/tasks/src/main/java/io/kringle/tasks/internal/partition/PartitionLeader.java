@@ -3,11 +3,13 @@ package io.kringle.tasks.internal.partition;
 import io.kringle.replication.ItemCollections;
 import io.kringle.replication.collection.CollectionContext;
 import io.kringle.replication.collection.LedCollections;
+import io.kringle.ring.Failure;
 import io.kringle.ring.Id;
 import io.kringle.ring.Message;
 import io.kringle.ring.Timer;
 import io.kringle.tasks.BulkAction;
 import io.kringle.tasks.TasksConfig;
+import io.kringle.tasks.internal.Partitions;
 import io.kringle.tasks.messages.TaskItem;
 import io.kringle.tasks.messages.TaskMessage;
 import java.time.Duration;
@@ -176,7 +178,11 @@ public final class PartitionLeader implements LedCollections.Led {
 
   /** Responds to a request, now or later. */
   public void onRequest(TaskMessage request, Consumer<Message> reply) {
-    if (conflictsWithJob(request)) {
+    if (request instanceof TaskMessage.OfQueue named && !belongsTo(named.queue())) {
+      reply.accept(
+          new TaskMessage.Rejected(
+              Failure.Kind.INVALID, "the request was sent to a partition of another queue"));
+    } else if (conflictsWithJob(request)) {
       reply.accept(partition.busy());
     } else if (request instanceof TaskMessage.ReportResults && partition.isDeleting()) {
       partition.reply(new TaskMessage.ResultsAck(), reply);
@@ -184,6 +190,10 @@ public final class PartitionLeader implements LedCollections.Led {
       Objects.requireNonNull(handlers.get(request.getClass())).accept(request, reply);
     }
     scheduleTick();
+  }
+
+  private boolean belongsTo(String queue) {
+    return queue.equals(queue()) || Partitions.find(queue, collection()).isPresent();
   }
 
   /** A deletion excludes other changes. A purge would take a retried task for an old one. */

@@ -233,6 +233,10 @@ final class Scheduler {
 
   /** Creates or replaces a schedule. Unchanged times keep their position, so retries are safe. */
   void put(TaskMessage.PutSchedule request, Consumer<Message> reply) {
+    if (!request.task().isRepeatable()) {
+      reply.accept(new Rejected(Failure.Kind.INVALID, TaskMessage.NOT_REPEATABLE));
+      return;
+    }
     partition.named(request.queue());
     if (!(Recurrence.parse(request.times()) instanceof Result.Ok<Recurrence> read)) {
       reply.accept(

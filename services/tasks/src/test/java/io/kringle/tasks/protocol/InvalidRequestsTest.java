@@ -1,0 +1,102 @@
+package io.kringle.tasks.protocol;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
+
+import io.kringle.KringleQueue;
+import io.kringle.QueueLimits;
+import io.kringle.QueueStatus;
+import io.kringle.TaskOptions;
+import io.kringle.ring.Bytes;
+import io.kringle.ring.Failure;
+import io.kringle.ring.Message;
+import io.kringle.ring.Result;
+import io.kringle.ring.UnknownFields;
+import io.kringle.tasks.internal.Partitions;
+import io.kringle.tasks.internal.origin.Producer;
+import io.kringle.tasks.messages.TaskItem;
+import io.kringle.tasks.messages.TaskMessage;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class InvalidRequestsTest {
+  private final Cluster cluster = new Cluster(1, 1);
+  private final Cluster.Node node = cluster.nodes.get(0);
+
+  @ParameterizedTest
+  @CsvSource({
+    "1, 1, 0",
+    "1, 1, -1",
+    "1, 1, 9223372036854775807",
+    "0, 1, 1000",
+    "1, -1, 1000",
+    "1, 2147483647, 5"
+  })
+  void limitsThatTheApiRefusesCannotBeDecoded(int running, int starts, long period) {
+    assertThatIllegalArgumentException()
+        .isThrownBy(() -> new TaskItem.Limits(running, starts, period, UnknownFields.NONE));
+  }
+
+  @Test
+  void neitherTheBodyNorUnknownFieldsMakeATaskLarge() {
+    Bytes large = Bytes.of(new byte[KringleQueue.MAX_TASK_BYTES + 1]);
+    assertThatIllegalArgumentException()
+        .isThrownBy(() -> Producer.task(large, TaskOptions.DEFAULT));
+    assertThatIllegalArgumentException()
+        .isThrownBy(() -> new TaskItem.Retries(1, 1, 1, 0, new UnknownFields(List.of(large))));
+  }
+
+  @Test
+  void aPartitionRejectsTheNameOfAnotherQueue() {
+    assertRejected(
+        new TaskMessage.SetLimits("other", TaskItem.Limits.of(QueueLimits.NONE.withMaxRunning(1))));
+    QueueStatus status =
+        cluster.await(node.<QueueStatus>call(done -> node.tasks.status(Cluster.QUEUE, done)));
+    assertThat(status.limits()).isEqualTo(QueueLimits.NONE);
+  }
+
+  @Test
+  void aScheduleRejectsATaskWithALane() {
+    TaskMessage.NewTask task = Producer.task(Bytes.EMPTY, TaskOptions.DEFAULT.lane("lane"));
+    assertRejected(new TaskMessage.PutSchedule(Cluster.QUEUE, "name", "every 1s", 1, false, task));
+  }
+
+  @Test
+  void theApiReportsAnInvalidNameInsteadOfThrowingInTheNode() {
+    List<Consumer<Consumer<Result<Boolean>>>> calls =
+        List.of(
+            done -> node.tasks.pause("", true, done),
+            done -> node.tasks.limit("", QueueLimits.NONE, done),
+            done -> node.tasks.retryPolicy("", Optional.empty(), done),
+            done -> node.tasks.schedules().pause(Cluster.QUEUE, "", true, done),
+            done -> node.tasks.schedules().remove(Cluster.QUEUE, "", done));
+    for (Consumer<Consumer<Result<Boolean>>> call : calls) {
+      Cluster.Answer<Boolean> answer = node.call(call);
+      cluster.run(answer::isThere, QueueFixture.LONG);
+      assertThat(answer.result())
+          .isInstanceOfSatisfying(
+              Result.Failed.class,
+              failed -> assertThat(failed.failure().kind()).isEqualTo(Failure.Kind.INVALID));
+    }
+  }
+
+  private void assertRejected(TaskMessage request) {
+    Message reply =
+        cluster.await(
+            node.<Message>call(
+                done ->
+                    node.mine.request(
+                        Partitions.collection(Cluster.QUEUE, 0),
+                        request,
+                        QueueFixture.LONG,
+                        done)));
+    assertThat(reply)
+        .isInstanceOfSatisfying(
+            TaskMessage.Rejected.class,
+            rejected -> assertThat(rejected.kind()).isEqualTo(Failure.Kind.INVALID));
+  }
+}
