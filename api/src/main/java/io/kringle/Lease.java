@@ -38,7 +38,8 @@ public interface Lease extends AutoCloseable {
    * Runs an action once, on a handler thread, when the lease is lost: it could not be renewed in
    * time, was revoked, or the node stops. The action starts at once if the lease is already lost,
    * and never if the holder released a valid lease. Unless this process is paused, the action is
-   * started before another holder can be granted the lease.
+   * started before another holder can be granted the lease. A stopping node waits two seconds for
+   * the action; if it has not returned by then, the lease is not released, but expires.
    */
   default void onLost(Runnable action) {
     onExpiring(Duration.ZERO, action);
@@ -49,6 +50,10 @@ public interface Lease extends AutoCloseable {
    * #remaining remains}. The holder then has that long to stop its work before the lease can pass
    * on. A later renewal may still succeed, so close the lease after stopping.
    *
+   * <p>A positive notice also starts when the node begins to stop. The lease then passes on when
+   * the holder closes it, or when the notice has passed and the action has returned. If the node
+   * cannot wait that long, the lease expires.
+   *
    * @param notice zero to a third of the time to live
    * @throws IllegalArgumentException if {@code notice} is out of range
    */
@@ -56,7 +61,8 @@ public interface Lease extends AutoCloseable {
 
   /**
    * Makes the lease invalid immediately, and passes it to the next waiter. If the ring cannot be
-   * reached, the future fails and the lease expires after its time to live.
+   * reached, the future fails with {@code OUTCOME_UNKNOWN}, and the node keeps trying for as long
+   * as it runs.
    *
    * @return fails with {@code NOT_HELD} if the lease was already released or had been lost
    */

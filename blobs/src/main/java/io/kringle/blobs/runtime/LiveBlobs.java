@@ -33,6 +33,7 @@ import io.kringle.ring.Ranges;
 import io.kringle.ring.Result;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -186,23 +187,33 @@ final class LiveBlobs implements KringleBlobs, BlobTracker, FeatureRuntime {
 
   @Override
   public KringleFuture<InputStream> read(String blob, long offset, long length) {
-    return run(
-        engine -> {
-          Ranges.notNegative("the offset", offset);
-          Ranges.notNegative("the length", length);
-          return locate(engine, blob)
-              .thenCompose(
-                  found -> {
-                    long left = found.manifest.length() - offset;
-                    if (left < 0) {
-                      throw new KringleException(
-                          KringleException.Kind.INVALID,
-                          "the offset %d is beyond the blob's length of %d bytes"
-                              .formatted(offset, found.manifest.length()));
-                    }
-                    return engine.read(found.manifest, offset, Math.min(length, left));
-                  });
-        });
+    KringleFuture<InputStream> opening =
+        run(
+            engine -> {
+              Ranges.notNegative("the offset", offset);
+              Ranges.notNegative("the length", length);
+              return locate(engine, blob)
+                  .thenCompose(
+                      found -> {
+                        long left = found.manifest.length() - offset;
+                        if (left < 0) {
+                          throw new KringleException(
+                              KringleException.Kind.INVALID,
+                              "the offset %d is beyond the blob's length of %d bytes"
+                                  .formatted(offset, found.manifest.length()));
+                        }
+                        return engine.read(found.manifest, offset, Math.min(length, left));
+                      });
+            });
+    return calls.own(opening, LiveBlobs::discard);
+  }
+
+  private static void discard(InputStream unwanted) {
+    try {
+      unwanted.close();
+    } catch (IOException failure) {
+      throw new UncheckedIOException(failure);
+    }
   }
 
   @Override

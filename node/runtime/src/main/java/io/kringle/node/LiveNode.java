@@ -46,6 +46,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -413,15 +414,20 @@ public final class LiveNode implements Kringle {
   }
 
   private CompletionStage<Void> quiesce() {
-    return platform.quiesce(
-        CompletableFuture.allOf(
-            features.stream()
-                .map(feature -> feature.drain().toCompletableFuture())
-                .toArray(CompletableFuture<?>[]::new)));
+    return platform.quiesce(ofAllFeatures(FeatureRuntime::drain));
   }
 
   private CompletionStage<Void> closeFeatures() {
-    return CompletableFuture.runAsync(() -> features.forEach(FeatureRuntime::close), Runnable::run);
+    return ofAllFeatures(FeatureRuntime::reclaim)
+        .thenRun(() -> features.forEach(FeatureRuntime::close));
+  }
+
+  private CompletionStage<Void> ofAllFeatures(
+      Function<FeatureRuntime, CompletionStage<Void>> step) {
+    return CompletableFuture.allOf(
+        features.stream()
+            .map(feature -> step.apply(feature).toCompletableFuture())
+            .toArray(CompletableFuture<?>[]::new));
   }
 
   private CompletionStage<Void> stopFrontends() {

@@ -13,6 +13,7 @@ import io.kringle.replication.WatchTarget;
 import io.kringle.ring.Arc;
 import io.kringle.ring.Bytes;
 import io.kringle.ring.Id;
+import io.kringle.ring.Result;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -150,10 +151,10 @@ final class LiveWatch implements StoreWatch {
     return ending == null
         ? calls.expose(CompletableFuture.completedFuture(null))
         : calls
-            .<Boolean>read(
-                stack -> {
+            .<Boolean>cleanUp(
+                (stack, done) -> {
                   ending.close();
-                  return true;
+                  done.accept(Result.ok(true));
                 })
             .thenApply(ended -> null);
   }

@@ -26,13 +26,15 @@ final class StoreWatches {
       Function<List<StoreChange>, CompletionStage<?>> listener,
       Handlers handlers) {
     LiveWatch watch = new LiveWatch(calls, handlers, what, listener, open::remove);
-    return watch
-        .open()
-        .thenApply(
-            opened -> {
-              open.add(watch);
-              return watch;
-            });
+    KringleFuture<StoreWatch> opening =
+        watch
+            .open()
+            .thenApply(
+                opened -> {
+                  open.add(watch);
+                  return watch;
+                });
+    return calls.own(opening, StoreWatch::close, watch::close);
   }
 
   void reopen() {

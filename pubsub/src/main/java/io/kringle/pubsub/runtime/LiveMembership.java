@@ -121,7 +121,7 @@ final class LiveMembership implements GroupMembership {
     return ending == null
         ? calls.expose(CompletableFuture.completedFuture(null))
         : calls
-            .<Boolean>ask((stack, done) -> ending.leave(() -> done.accept(Result.ok(true))))
+            .<Boolean>cleanUp((stack, done) -> ending.leave(() -> done.accept(Result.ok(true))))
             .thenApply(left -> null);
   }
 

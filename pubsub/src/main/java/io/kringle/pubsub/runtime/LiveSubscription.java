@@ -159,7 +159,7 @@ final class LiveSubscription implements TopicSubscription {
     return ending == null
         ? calls.expose(CompletableFuture.completedFuture(null))
         : calls
-            .<Boolean>ask((stack, done) -> ending.cancel(() -> done.accept(Result.ok(true))))
+            .<Boolean>cleanUp((stack, done) -> ending.cancel(() -> done.accept(Result.ok(true))))
             .thenApply(ended -> null);
   }
 

@@ -70,13 +70,15 @@ record LiveTopics(
     Objects.requireNonNull(options, "the options are null");
     LiveSubscription subscription =
         new LiveSubscription(calls, handlers, topic, handler, options, subscriptions::remove);
-    return subscription
-        .open()
-        .thenApply(
-            opened -> {
-              subscriptions.add(subscription);
-              return subscription;
-            });
+    KringleFuture<TopicSubscription> opening =
+        subscription
+            .open()
+            .thenApply(
+                opened -> {
+                  subscriptions.add(subscription);
+                  return subscription;
+                });
+    return calls.own(opening, TopicSubscription::close);
   }
 
   @Override
@@ -88,13 +90,15 @@ record LiveTopics(
     Objects.requireNonNull(options, "the options are null");
     LiveMembership membership =
         new LiveMembership(calls, handlers, topic, group, handler, options, memberships::remove);
-    return membership
-        .open()
-        .thenApply(
-            opened -> {
-              memberships.add(membership);
-              return opened;
-            });
+    KringleFuture<GroupMembership> opening =
+        membership
+            .open()
+            .thenApply(
+                opened -> {
+                  memberships.add(membership);
+                  return opened;
+                });
+    return calls.own(opening, GroupMembership::close, membership::close);
   }
 
   @Override

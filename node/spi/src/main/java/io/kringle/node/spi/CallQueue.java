@@ -260,6 +260,14 @@ public final class CallQueue {
         ApiFailures::of);
   }
 
+  /**
+   * Like {@link #ask}, for an operation that frees a resource. The limit does not apply, since
+   * nobody would try again; the caller must make at most a few such calls for each resource.
+   */
+  public <T> KringleFuture<T> cleanUp(BiConsumer<ProtocolStack, Consumer<Result<T>>> request) {
+    return ask(request, Integer.MAX_VALUE, ApiFailures::of);
+  }
+
   /** Runs one batch of queued calls. The rest go into a later step, so other steps get a turn. */
   private void enter(ProtocolStack stack) {
     expected.set(null);

@@ -29,6 +29,14 @@ public interface FeatureRuntime {
     return CompletableFuture.completedFuture(null);
   }
 
-  /** Releases the remaining state. Called after {@link #drain}, while the node is in the ring. */
+  /**
+   * Takes back what the application still holds. Called after {@link #drain}, while the node is in
+   * the ring. Must complete within a few seconds, whatever the application's callbacks do.
+   */
+  default CompletionStage<Void> reclaim() {
+    return CompletableFuture.completedFuture(null);
+  }
+
+  /** Releases the remaining state. Called after {@link #reclaim}, while the node is in the ring. */
   default void close() {}
 }

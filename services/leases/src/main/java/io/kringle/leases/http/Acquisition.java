@@ -17,12 +17,12 @@ import io.kringle.http.route.StreamSlots;
 import io.kringle.http.server.Response;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.function.Supplier;
 
-/** Serves an HTTP request for a lease, and withdraws it if the client disconnects while waiting. */
+/** Serves an HTTP request for a lease, and withdraws it if the client disconnects first. */
 final class Acquisition {
   static final List<Parameter> PARAMETERS =
       List.of(duration("ttl").required(), duration("wait"), text("holder"));
@@ -43,25 +43,26 @@ final class Acquisition {
     Duration wait =
         request.query().duration("wait", Duration.ZERO, LeaseJson.MAX_WAIT).orElse(Duration.ZERO);
     String holder = request.query().text("holder").orElse(request.from().getHostAddress());
-    CompletionStage<DetachedLease> lease =
+    Optional<StreamSlots.Slot> slot =
         wait.isZero()
-            ? source.acquire(holder, ttl, wait)
-            : whileConnected(request, () -> source.acquire(holder, ttl, wait));
-    return lease.handle((granted, failure) -> failure == null ? created(granted) : denied(failure));
+            ? Optional.empty()
+            : Optional.of(request.context().slots().takeForWaiting(request.caller()));
+    CompletableFuture<DetachedLease> pending =
+        source.acquire(holder, ttl, wait).toCompletableFuture();
+    slot.ifPresent(taken -> taken.onShutdown(() -> pending.cancel(false)));
+    return whileConnected(request, pending)
+        .whenComplete((lease, failure) -> slot.ifPresent(StreamSlots.Slot::release))
+        .handle((granted, failure) -> failure == null ? created(granted) : denied(failure));
   }
 
   private static CompletionStage<DetachedLease> whileConnected(
-      Request request, Supplier<KringleFuture<DetachedLease>> acquire) {
-    StreamSlots.Slot slot = request.context().slots().takeForWaiting(request.caller());
-    CompletableFuture<DetachedLease> pending = acquire.get().toCompletableFuture();
+      Request request, CompletableFuture<DetachedLease> pending) {
     CompletableFuture<Void> disconnected = request.body().disconnected().toCompletableFuture();
-    slot.onShutdown(() -> pending.cancel(false));
     var unused = disconnected.thenRun(() -> pending.cancel(false));
     // Disconnects are reported on the connection's thread, so none can come between the check below
     // and the response.
     return request
         .after(pending)
-        .whenComplete((lease, failure) -> slot.release())
         .thenApply(
             lease -> {
               if (disconnected.isDone()) {

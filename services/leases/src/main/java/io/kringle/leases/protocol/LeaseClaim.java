@@ -26,7 +26,7 @@ public final class LeaseClaim {
      */
     void extended(long validUntil);
 
-    /** Reports that the lease has expired, was revoked, or is released because the node stops. */
+    /** Reports that the lease has expired, was revoked, or ends because the node stops. */
     void lost();
   }
 

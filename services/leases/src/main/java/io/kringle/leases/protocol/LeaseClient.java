@@ -4,6 +4,7 @@ import io.kringle.leases.messages.LeaseMessage;
 import io.kringle.leases.protocol.LeaseClaim.State;
 import io.kringle.node.spi.MetricsSnapshot;
 import io.kringle.replication.collection.CollectionContext;
+import io.kringle.ring.BoundedMap;
 import io.kringle.ring.Failure;
 import io.kringle.ring.Invariant;
 import io.kringle.ring.Result;
@@ -28,6 +29,8 @@ public final class LeaseClient {
   /** The timeout for releasing leases when the node stops. Unreleased leases expire. */
   private static final Duration STOP_TIMEOUT = Duration.ofSeconds(2);
 
+  private static final int MAX_UNWANTED = 4_096;
+
   private static final Failure STOPPING = Failure.of(Failure.Kind.CLOSED, "the node is stopping");
   private static final Failure NO_RESPONSE =
       Failure.of(
@@ -42,13 +45,17 @@ public final class LeaseClient {
   /** The claims that wait or are held, by request id. */
   private final Map<Long, LeaseClaim> claims = new LinkedHashMap<>();
 
+  /**
+   * The shards of the latest requests that nobody wants any more, by request id. An unknown id
+   * proves nothing: it may be that of a detached lease, or of a holder that is still stopping.
+   */
+  private final Map<Long, Integer> unwanted = new BoundedMap<>(MAX_UNWANTED);
+
   /** Random, and drawn at first use; zero before. Request ids count up from it. */
   private long session;
 
   private long requests;
   private boolean isDraining;
-  private int withdrawals;
-  private Optional<Runnable> whenStopped = Optional.empty();
   private long acquired;
   private long lost;
 
@@ -138,7 +145,7 @@ public final class LeaseClient {
         result -> {
           if (claim.state != State.WAITING) {
             // This request may have overtaken its withdrawal.
-            withdraw(claim.shard, List.of(claim.id), ignored -> {});
+            withdraw(claim.shard, List.of(claim.id));
           } else if (result instanceof Result.Failed<LeaseMessage> failed) {
             onFailure(claim, request, failed.failure());
           } else if (result instanceof Result.Ok<LeaseMessage> ok
@@ -187,6 +194,8 @@ public final class LeaseClient {
       if (claim.isGranted()) {
         deliverOrRenew(claim);
       }
+    } else if (unwanted.containsKey(grant.id())) {
+      withdraw(unwanted.get(grant.id()), List.of(grant.id()));
     }
   }
 
@@ -212,15 +221,16 @@ public final class LeaseClient {
 
   private void requeue(LeaseClaim claim) {
     claims.remove(claim.id);
-    withdraw(claim.shard, List.of(claim.id), ignored -> {});
+    withdraw(claim.shard, List.of(claim.id));
     enqueue(claim);
   }
 
   private void giveUp(LeaseClaim claim, Result<Optional<LeaseClaim>> result) {
     end(claim);
+    unwanted.put(claim.id, claim.shard);
     // A request that could not wait and found nothing free has left no ticket.
     if (!result.isOk() || !claim.request.maxWait().isZero()) {
-      withdraw(claim.shard, List.of(claim.id), ignored -> {});
+      withdraw(claim.shard, List.of(claim.id));
     }
     claim.done.accept(result);
   }
@@ -239,24 +249,32 @@ public final class LeaseClient {
   public void release(LeaseClaim claim, Consumer<Result<LeaseMessage>> done) {
     boolean wasWaiting = claim.state == State.WAITING;
     end(claim);
-    withdraw(claim.shard, List.of(claim.id), done);
+    unwanted.put(claim.id, claim.shard);
+    shards.deliver(claim.shard, new LeaseMessage.Withdraw(List.of(claim.id)), done);
     if (wasWaiting) {
       claim.done.accept(Result.ok(Optional.empty()));
     }
   }
 
-  private void withdraw(int shard, List<Long> ids, Consumer<Result<LeaseMessage>> done) {
-    withdrawals++;
-    shards.request(
-        shard,
-        new LeaseMessage.Withdraw(ids),
-        LeaseShards.TIMEOUT,
-        result -> {
-          done.accept(result);
-          if (--withdrawals == 0) {
-            stopped();
-          }
-        });
+  private void withdraw(int shard, List<Long> ids) {
+    ids.forEach(id -> unwanted.put(id, shard));
+    shards.deliver(shard, new LeaseMessage.Withdraw(ids));
+  }
+
+  /** Withdraws the waits and repeats the withdrawals of an earlier instance of this node. */
+  public void cleanUpAfter(LeaseClient earlier) {
+    earlier
+        .shards
+        .deliveries()
+        .forEachPending(
+            (collection, request) -> {
+              // A release by token is not repeated, because this instance may be in another ring.
+              if (request instanceof LeaseMessage.Withdraw withdrawal) {
+                withdraw(LeaseShards.IDS.indexOf(collection), withdrawal.ids());
+              }
+            });
+    withdrawAll(
+        earlier.claims.values().stream().filter(each -> each.state == State.WAITING).toList());
   }
 
   /** Continues to renew a lease that an earlier instance of this node held. */
@@ -282,38 +300,34 @@ public final class LeaseClient {
     }
   }
 
-  /** Takes all leases from their holders, and releases them. */
-  public void releaseAll() {
-    drain();
+  /** Releases leases whose holders have stopped using them. */
+  public void releaseAll(List<LeaseClaim> held) {
+    held.forEach(this::end);
+    withdrawAll(held);
+  }
+
+  private void withdrawAll(List<LeaseClaim> ended) {
     Map<Integer, List<Long>> byShard = new TreeMap<>();
-    for (LeaseClaim claim : List.copyOf(claims.values())) {
-      end(claim);
-      claim.holder.ifPresent(LeaseClaim.Holder::lost);
+    for (LeaseClaim claim : ended) {
       byShard.computeIfAbsent(claim.shard, none -> new ArrayList<>()).add(claim.id);
     }
     int max = LeaseMessage.Withdraw.MAX_IDS;
     byShard.forEach(
         (shard, ids) -> {
           for (int from = 0; from < ids.size(); from += max) {
-            withdraw(shard, ids.subList(from, Math.min(ids.size(), from + max)), ignored -> {});
+            withdraw(shard, ids.subList(from, Math.min(ids.size(), from + max)));
           }
         });
   }
 
+  /** Leaves the leases that are still held to expire, since their holders may be at work. */
   void stop(Runnable done) {
-    releaseAll();
-    if (withdrawals == 0) {
-      done.run();
-    } else {
-      whenStopped = Optional.of(done);
-      world.after(STOP_TIMEOUT, this::stopped);
+    drain();
+    for (LeaseClaim claim : List.copyOf(claims.values())) {
+      end(claim);
+      claim.holder.ifPresent(LeaseClaim.Holder::lost);
     }
-  }
-
-  private void stopped() {
-    Optional<Runnable> done = whenStopped;
-    whenStopped = Optional.empty();
-    done.ifPresent(Runnable::run);
+    shards.deliveries().whenIdle(STOP_TIMEOUT, done);
   }
 
   private final class RenewalOutcomes implements ClaimRenewer.Outcomes {

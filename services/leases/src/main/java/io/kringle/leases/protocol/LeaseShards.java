@@ -4,11 +4,15 @@ import io.kringle.leases.messages.LeaseFields;
 import io.kringle.leases.messages.LeaseMessage;
 import io.kringle.replication.ItemCollections;
 import io.kringle.replication.collection.CollectionContext;
+import io.kringle.replication.collection.Deliveries;
 import io.kringle.ring.Failure;
 import io.kringle.ring.Id;
 import io.kringle.ring.Message;
 import io.kringle.ring.Result;
+import io.kringle.ring.Timer;
 import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Deque;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
@@ -35,10 +39,17 @@ final class LeaseShards {
   /** A retry with less time could turn a definite failure into an unknown outcome. */
   private static final Duration MIN_ATTEMPT = Duration.ofSeconds(1);
 
+  private static final Failure UNCONFIRMED =
+      Failure.of(
+          Failure.Kind.OUTCOME_UNKNOWN,
+          "the release of the lease is not confirmed yet; this node keeps trying");
+
   private final CollectionContext node;
+  private final Deliveries<LeaseMessage> deliveries;
 
   LeaseShards(CollectionContext node) {
     this.node = node;
+    deliveries = new Deliveries<>(node, LeaseShards::unwrap);
   }
 
   static int of(String name) {
@@ -62,6 +73,31 @@ final class LeaseShards {
                 done.accept(result.then(LeaseShards::unwrap));
               }
             });
+  }
+
+  /** Sends a request until it is confirmed. */
+  void deliver(int shard, LeaseMessage request) {
+    deliveries.deliver(IDS.get(shard), request, confirmed -> {});
+  }
+
+  /** Sends a release until it is confirmed, but reports to a caller within the timeout. */
+  void deliver(int shard, LeaseMessage release, Consumer<Result<LeaseMessage>> done) {
+    Deque<Consumer<Result<LeaseMessage>>> caller = new ArrayDeque<>(List.of(done));
+    Timer timer =
+        node.world().after(TIMEOUT, () -> caller.remove().accept(Result.failed(UNCONFIRMED)));
+    deliveries.deliver(
+        IDS.get(shard),
+        release,
+        result -> {
+          if (!caller.isEmpty()) {
+            timer.cancel();
+            caller.remove().accept(result);
+          }
+        });
+  }
+
+  Deliveries<LeaseMessage> deliveries() {
+    return deliveries;
   }
 
   private static boolean isUnavailable(Result<Message> result) {

@@ -64,7 +64,11 @@ public final class LeasesLayer implements Layer {
 
   /** Releases a detached lease. */
   public void release(String name, long token, Consumer<Result<LeaseMessage.Applied>> done) {
-    change(name, new ByToken(client.nextId(), ByToken.Action.RELEASE, name, token), done);
+    shards.deliver(
+        LeaseShards.of(name),
+        new ByToken(client.nextId(), ByToken.Action.RELEASE, name, token),
+        result ->
+            done.accept(result.then(reply -> LeaseShards.as(LeaseMessage.Applied.class, reply))));
   }
 
   public void revoke(String name, long token, Consumer<Result<LeaseMessage.Applied>> done) {

@@ -52,12 +52,16 @@ final class ShardLeader implements LedCollections.Led {
   private static final int REMEMBERED_REQUESTS = 1_024;
   private static final long MIN_SWEEP_PAUSE_NANOS = Duration.ofMillis(20).toNanos();
 
+  /** The time for which a new leader expects copies of requests that were sent before its term. */
+  private static final long LATE_COPY_NANOS = Duration.ofMinutes(1).toNanos();
+
   private final CollectionContext node;
   private final Id collection;
   private final ItemCollections.LeaderTerm term;
   private final Observer observer;
   private final LeaseTable table;
   private final LeaseExpiry expiry;
+  private final long termStart;
   private final long recoveryEnd;
 
   /** Recently finished requests, whose late copies must have no effect. */
@@ -92,7 +96,8 @@ final class ShardLeader implements LedCollections.Led {
     this.observer = observer;
     table = new LeaseTable(new CollectionView(node, collection), term.recoveries());
     expiry = new LeaseExpiry(node, collection, term.term(), table, knownSilences);
-    recoveryEnd = node.world().now() + recoveryDelay.toNanos();
+    termStart = node.world().now();
+    recoveryEnd = termStart + recoveryDelay.toNanos();
     sweepWithin(0);
   }
 
@@ -155,6 +160,10 @@ final class ShardLeader implements LedCollections.Led {
         new Ticket(table.counter().last(), request, Optional.empty(), 0, false, UnknownFields.NONE);
     if (isFree && !table.counter().isRecovering()) {
       ticket = ticket.granted(line.freeFor(request).orElseThrow(), expiry.arcTime());
+      if (node.world().now() - termStart < LATE_COPY_NANOS) {
+        // An earlier leader may have confirmed the withdrawal. Then only a notice is still heard.
+        granted.add(ticket);
+      }
     }
     table.put(ticket);
     if (!ticket.isHeld()) {

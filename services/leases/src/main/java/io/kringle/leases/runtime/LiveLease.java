@@ -18,6 +18,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
@@ -46,6 +47,17 @@ final class LiveLease implements Lease, LeaseClaim.Holder {
   private volatile Phase phase = Phase.HELD;
 
   private final List<Watch> watches = new ArrayList<>();
+
+  /** Whether the node stops, so that every notice is due. Guarded by this object's lock. */
+  private boolean isStopping;
+
+  /** The end of the latest notice that was given, on the loop's clock. Guarded likewise. */
+  private long noticeEnd;
+
+  /** Completes when the holder's work in progress has ended. Guarded likewise. */
+  private CompletableFuture<Void> work = CompletableFuture.completedFuture(null);
+
+  private final CompletableFuture<Void> released = new CompletableFuture<>();
 
   private enum Phase {
     HELD,
@@ -81,6 +93,7 @@ final class LiveLease implements Lease, LeaseClaim.Holder {
     request = claim.request();
     grant = claim.grant();
     ring = stack.ringId();
+    noticeEnd = context.loopClock().nanos();
     validity = new Validity(stack.layer(LeasesLayer.class).clock(), claim.validUntil());
   }
 
@@ -147,15 +160,10 @@ final class LiveLease implements Lease, LeaseClaim.Holder {
 
   @Override
   public void lost() {
-    end(Phase.LOST, handlers);
+    end(Phase.LOST);
   }
 
-  /** Loses the lease, and runs the holder's actions on the given executor. */
-  void lose(Executor executor) {
-    end(Phase.LOST, executor);
-  }
-
-  private void end(Phase outcome, Executor executor) {
+  private void end(Phase outcome) {
     List<Watch> pending;
     synchronized (this) {
       if (phase != Phase.HELD) {
@@ -164,14 +172,61 @@ final class LiveLease implements Lease, LeaseClaim.Holder {
       phase = outcome;
       pending = List.copyOf(watches);
       watches.clear();
+      if (outcome == Phase.LOST) {
+        pending.forEach(Watch::begin);
+      }
     }
     onEnd.accept(this);
     for (Watch watch : pending) {
       watch.timer.close();
       if (outcome == Phase.LOST) {
-        executor.execute(watch.action);
+        handlers.execute(watch);
       }
     }
+  }
+
+  /** Starts the actions that have asked for a notice, now and from now on. */
+  void giveNotice() {
+    List<Watch> pending;
+    synchronized (this) {
+      isStopping = true;
+      pending = List.copyOf(watches);
+    }
+    pending.forEach(Watch::check);
+  }
+
+  /** Completes when the notices given so far have passed, or the holder releases the lease. */
+  CompletableFuture<Void> noticePassed() {
+    Duration left = noticeLeft();
+    if (left.isZero()) {
+      return CompletableFuture.completedFuture(null);
+    }
+    CompletableFuture<Void> passed = released.copy();
+    Registration timer = context.loopClock().after(left, () -> passed.complete(null));
+    return passed.thenRun(timer::close);
+  }
+
+  private synchronized Duration noticeLeft() {
+    return Duration.ofNanos(Math.max(0, noticeEnd - context.loopClock().nanos()));
+  }
+
+  /** Completes when the actions started so far have returned, or the holder releases the lease. */
+  synchronized CompletableFuture<?> actionsReturned() {
+    return CompletableFuture.anyOf(work, released);
+  }
+
+  /** Keeps a stopping node from releasing the lease until the given work has ended. */
+  synchronized void keepUntil(CompletableFuture<Void> ended) {
+    work = CompletableFuture.allOf(work, ended);
+  }
+
+  /** Returns whether the node may release a lease that it has taken from its holder. */
+  synchronized boolean mayPassOn() {
+    return work.isDone() && noticeLeft().isZero();
+  }
+
+  LeaseClaim claim() {
+    return claim;
   }
 
   @Override
@@ -188,20 +243,23 @@ final class LiveLease implements Lease, LeaseClaim.Holder {
       seen = phase;
       if (seen == Phase.HELD) {
         watches.add(watch);
+      } else if (seen == Phase.LOST) {
+        watch.begin();
       }
     }
     if (seen == Phase.HELD) {
       watch.check();
     } else if (seen == Phase.LOST) {
-      handlers.execute(action);
+      handlers.execute(watch);
     }
   }
 
   /** An action that waits for the remaining time to fall to {@code notice}. */
-  private final class Watch {
+  private final class Watch implements Runnable {
 
     private final Duration notice;
     private final Runnable action;
+    private final CompletableFuture<Void> returned = new CompletableFuture<>();
     private volatile Registration timer = () -> {};
 
     Watch(Duration notice, Runnable action) {
@@ -213,14 +271,43 @@ final class LiveLease implements Lease, LeaseClaim.Holder {
       Duration delay = remaining().minus(notice);
       boolean isDue;
       synchronized (LiveLease.this) {
-        boolean isEarly = delay.compareTo(Duration.ZERO) > 0;
-        if (isEarly && phase == Phase.HELD) {
+        timer.close();
+        boolean isEarly = delay.compareTo(Duration.ZERO) > 0 && (!isStopping || notice.isZero());
+        if (isEarly && watches.contains(this)) {
           timer = context.loopClock().after(delay, this::check);
         }
         isDue = !isEarly && watches.remove(this);
+        if (isDue) {
+          begin();
+        }
       }
       if (isDue) {
-        handlers.execute(action);
+        handlers.execute(this);
+      }
+    }
+
+    /** Records, under the lease's lock, that the action is about to run. */
+    void begin() {
+      keepUntil(returned);
+      startNotice();
+    }
+
+    private void startNotice() {
+      synchronized (LiveLease.this) {
+        if (notice.compareTo(noticeLeft()) > 0) {
+          noticeEnd = context.loopClock().nanos() + notice.toNanos();
+        }
+      }
+    }
+
+    @Override
+    public void run() {
+      // The wait for a thread is not part of the notice.
+      startNotice();
+      try {
+        action.run();
+      } finally {
+        returned.complete(null);
       }
     }
   }
@@ -231,13 +318,14 @@ final class LiveLease implements Lease, LeaseClaim.Holder {
       return context.calls().failed(notHeld("was already released"));
     }
     boolean wasValid = isValid();
-    end(Phase.RELEASED, handlers);
-    KringleFuture<LeaseMessage> released =
+    end(Phase.RELEASED);
+    KringleFuture<LeaseMessage> confirmed =
         context
             .calls()
-            .ask((stack, done) -> stack.layer(LeasesLayer.class).client().release(claim, done));
+            .cleanUp((stack, done) -> stack.layer(LeasesLayer.class).client().release(claim, done));
+    released.complete(null);
     return wasValid
-        ? released.thenRun(() -> {})
+        ? confirmed.thenRun(() -> {})
         : context.calls().failed(notHeld("was lost before it was released"));
   }
 

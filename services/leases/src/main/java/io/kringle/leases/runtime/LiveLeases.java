@@ -2,7 +2,6 @@ package io.kringle.leases.runtime;
 
 import io.kringle.DetachedLease;
 import io.kringle.DurationText;
-import io.kringle.KringleException;
 import io.kringle.KringleFuture;
 import io.kringle.KringleLeases;
 import io.kringle.KringlePool;
@@ -16,7 +15,6 @@ import io.kringle.leases.messages.LeaseMessage.Listed;
 import io.kringle.leases.protocol.LeaseClaim;
 import io.kringle.leases.protocol.LeaseRequest;
 import io.kringle.leases.protocol.LeasesLayer;
-import io.kringle.node.spi.ApiFailures;
 import io.kringle.node.spi.CallQueue;
 import io.kringle.node.spi.FeatureRuntime;
 import io.kringle.node.spi.Handlers;
@@ -25,18 +23,13 @@ import io.kringle.node.spi.NodeContext;
 import io.kringle.node.spi.ProtocolStack;
 import io.kringle.ring.Failure;
 import io.kringle.ring.Result;
-import io.kringle.ring.RingListener;
 import java.time.Duration;
-import java.util.Collections;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BiConsumer;
 import java.util.function.BiFunction;
@@ -48,21 +41,15 @@ final class LiveLeases implements KringleLeases, FeatureRuntime {
 
   private static final String HANDLER = "a callback for the loss of a lease";
 
-  private final NodeContext context;
   private final CallQueue calls;
   private final Handlers handlers;
   private final LiveSingletons singletons;
-
-  /** In the order of their grants, which keeps simulations reproducible. */
-  private final Set<LiveLease> held = Collections.synchronizedSet(new LinkedHashSet<>());
-
-  /** The leases of the previous instance of the node. Event loop only. */
-  private List<LiveLease> orphans = List.of();
+  private final HeldLeases held;
 
   LiveLeases(NodeContext context) {
-    this.context = context;
     calls = context.calls();
     handlers = context.handlers();
+    held = new HeldLeases(context, handlers);
     singletons = new LiveSingletons(context, this);
   }
 
@@ -122,7 +109,7 @@ final class LiveLeases implements KringleLeases, FeatureRuntime {
         });
   }
 
-  /** Acquires a lease. If the caller cancels the future, the claim is given up in any state. */
+  /** Acquires a lease. If the caller leaves, the claim is given up in any state. */
   private <L, T> KringleFuture<T> claim(
       LeaseRequest request,
       BiFunction<ProtocolStack, LeaseClaim, L> toLease,
@@ -147,26 +134,17 @@ final class LiveLeases implements KringleLeases, FeatureRuntime {
                           });
               undo.set(current -> layer(current).client().release(claim, ignored -> {}));
             });
-    var unused =
-        future.whenComplete(
-            (lease, failure) -> {
-              if (failure != null && !(failure instanceof KringleException)) {
-                inStep(stack -> Objects.requireNonNull(undo.get()).accept(stack));
-              }
-            });
-    return future;
+    Runnable giveUp =
+        () -> inStep(stack -> Objects.requireNonNull(undo.getAndSet(again -> {})).accept(stack));
+    return calls.own(future, unwanted -> giveUp.run(), giveUp);
   }
 
   private Lease hold(ProtocolStack stack, LeaseClaim claim) {
-    return hold(stack, claim, action -> handlers.run(HANDLER, action));
+    return held.hold(stack, claim, action -> handlers.run(HANDLER, action));
   }
 
-  /** Creates the lease of a claim in the step of its grant; {@code actions} runs its callbacks. */
-  Lease hold(ProtocolStack stack, LeaseClaim claim, Executor actions) {
-    LiveLease lease = new LiveLease(context, actions, stack, claim, held::remove);
-    claim.heldBy(lease);
-    held.add(lease);
-    return lease;
+  HeldLeases held() {
+    return held;
   }
 
   private static <L> Result<L> orTimeout(LeaseRequest request, Optional<L> lease) {
@@ -330,31 +308,17 @@ final class LiveLeases implements KringleLeases, FeatureRuntime {
 
   @Override
   public void attach(ProtocolStack stack) {
-    orphans = snapshot();
-    stack
-        .ring()
-        .listen(
-            new RingListener() {
-              /** Runs before a ring that this node has founded can grant anything. */
-              @Override
-              public void joined() {
-                orphans.forEach(lease -> lease.loseUnlessIn(stack.ringId()));
-              }
-            });
+    held.attach(stack);
   }
 
   @Override
   public void failed() {
-    snapshot().forEach(LiveLease::lost);
+    held.loseAll();
   }
 
   @Override
   public void restarted() {
-    inStep(
-        stack -> {
-          orphans.forEach(lease -> lease.resume(stack));
-          orphans = List.of();
-        });
+    inStep(held::resume);
     singletons.restarted();
   }
 
@@ -363,42 +327,25 @@ final class LiveLeases implements KringleLeases, FeatureRuntime {
     singletons.metrics(metrics);
   }
 
-  /** Ends the waits, which could otherwise keep handlers from finishing, and the singletons. */
+  /** Ends the waits, which could keep handlers from finishing, and tells the holders to stop. */
   @Override
   public CompletionStage<Void> drain() {
     inStep(stack -> layer(stack).client().drain());
-    return singletons.drain();
+    return CompletableFuture.allOf(singletons.drain(), held.giveNotice());
   }
 
-  /** Runs the holders' actions on this thread, so that they finish before the leases pass on. */
   @Override
-  public void close() {
-    snapshot().forEach(lease -> lease.lose(this::runNow));
-    inStep(stack -> layer(stack).client().releaseAll());
-  }
-
-  private void runNow(Runnable action) {
-    var unused =
-        CompletableFuture.runAsync(action, Runnable::run)
-            .whenComplete(
-                (none, thrown) -> {
-                  if (thrown != null) {
-                    handlers.failed(HANDLER, ApiFailures.cause(thrown));
-                  }
-                });
-  }
-
-  private List<LiveLease> snapshot() {
-    return List.of(held.toArray(new LiveLease[0]));
+  public CompletionStage<Void> reclaim() {
+    return held.end();
   }
 
   /** Runs housekeeping on the event loop, even if the application has reached the call limit. */
   private void inStep(Consumer<ProtocolStack> task) {
     var unused =
-        calls.probe(
-            stack -> {
+        calls.cleanUp(
+            (stack, done) -> {
               task.accept(stack);
-              return true;
+              done.accept(Result.ok(true));
             });
   }
 

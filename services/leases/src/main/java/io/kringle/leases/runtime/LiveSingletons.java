@@ -3,7 +3,6 @@ package io.kringle.leases.runtime;
 import io.kringle.KringleException;
 import io.kringle.KringleFuture;
 import io.kringle.KringleSingletons;
-import io.kringle.Lease;
 import io.kringle.Names;
 import io.kringle.Registration;
 import io.kringle.SingletonFactory;
@@ -190,8 +189,9 @@ final class LiveSingletons implements KringleSingletons {
     @Override
     public void start(LeaseClaim claim) {
       // Stopping never blocks, so it need not queue behind the actions of the application's leases.
-      Lease lease = leases.hold(connection.orElseThrow().stack(), claim, Runnable::run);
+      LiveLease lease = leases.held().hold(connection.orElseThrow().stack(), claim, Runnable::run);
       SingletonInstance instance = new SingletonInstance(lease, handlers, this, description);
+      lease.keepUntil(instance.closed());
       instances.add(instance);
       starts.incrementAndGet();
       lease.onExpiring(

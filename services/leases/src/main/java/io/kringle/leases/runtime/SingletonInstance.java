@@ -81,6 +81,10 @@ final class SingletonInstance implements SingletonSlot {
     }
   }
 
+  CompletableFuture<Void> closed() {
+    return closed;
+  }
+
   boolean isStopping() {
     return isStopping.get();
   }

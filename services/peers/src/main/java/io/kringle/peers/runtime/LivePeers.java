@@ -120,17 +120,19 @@ final class LivePeers implements KringlePeers, FeatureRuntime {
 
   @Override
   public KringleFuture<PeerChannel> connect(String id) {
-    return withPeer(
-        id,
-        (stack, peer, done) ->
-            layer(stack)
-                .connect(
-                    peer,
-                    opened ->
-                        done.accept(
-                            opened.map(
-                                channel ->
-                                    new LiveChannel(calls, stack, channel, peer.toString())))));
+    KringleFuture<PeerChannel> opening =
+        withPeer(
+            id,
+            (stack, peer, done) ->
+                layer(stack)
+                    .connect(
+                        peer,
+                        opened ->
+                            done.accept(
+                                opened.map(
+                                    channel ->
+                                        new LiveChannel(calls, stack, channel, peer.toString())))));
+    return calls.own(opening, PeerChannel::close);
   }
 
   @Override
