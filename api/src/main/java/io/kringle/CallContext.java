@@ -10,6 +10,6 @@ import java.time.Duration;
  * @param id the unique id of the request, which stays the same when the request is resent
  * @param caller the id of the calling node
  * @param timeLeft the part of the caller's timeout that remained when the handler started, not
- *     counting the time in transit; zero if the caller has timed out
+ *     counting the usual time in transit
  */
 public record CallContext(String key, String id, String caller, Duration timeLeft) {}

@@ -9,8 +9,8 @@ import java.util.Optional;
  * @param timeout the maximum time to wait for the response; from 1 ms to {@link #MAX_TIMEOUT}
  * @param idempotencyKey identifies the request, so that a {@linkplain KringleService#deduplicated
  *     deduplicated} service handles it once, no matter how often it is called; 1 to 256 characters
- * @param priority from 0 (highest) to 3. A node that is short of {@linkplain KringleService#needs
- *     capacity} rejects requests of lower priority first
+ * @param priority from 0 (highest) to 3. An overloaded node rejects requests of lower priority
+ *     first
  */
 public record CallOptions(Duration timeout, Optional<String> idempotencyKey, int priority) {
   /** The maximum {@link #timeout}. */

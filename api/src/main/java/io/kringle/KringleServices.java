@@ -22,10 +22,14 @@ import java.time.Duration;
  *   <li>{@code REFUSED}: the handler threw another exception, or its stage failed. The message
  *       names the exception's class and root cause. If the handler ran in this JVM, {@code
  *       getCause()} returns the exception.
- *   <li>{@code OVERLOADED}: the owner or this node has too many requests in flight.
+ *   <li>{@code OVERLOADED}: the request could not have finished in time, or the owner or this node
+ *       has too many requests in flight.
  *   <li>{@code UNAVAILABLE}: the owner is stopping, and no other node can take over.
  *   <li>{@code CLOSED}: this node is closed.
  * </ul>
+ *
+ * <p>No handler starts after the timeout of a call has passed. Cancelling the future of a call
+ * withdraws its request, unless the handler has started.
  *
  * <p><b>Delivery guarantee.</b> A request is handled once unless the owner crashes, even if the
  * request is resent or another node becomes the owner in the meantime. If the owner crashes before

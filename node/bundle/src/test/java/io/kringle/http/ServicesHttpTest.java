@@ -39,7 +39,7 @@ final class ServicesHttpTest {
 
   @BeforeAll
   static void start() {
-    node = Kringle.builder().http("127.0.0.1:0").set("handlers.requests", 2).startAndWait();
+    node = Kringle.builder().http("127.0.0.1:0").set("handlers.requests", 4).startAndWait();
   }
 
   @AfterAll

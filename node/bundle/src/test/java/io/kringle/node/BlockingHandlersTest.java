@@ -340,7 +340,7 @@ final class BlockingHandlersTest {
 
   @Test
   void requestsBeyondTheBoundAreRefusedByName() {
-    Kringle node = start(Kringle.builder().set("handlers.requests", 2));
+    Kringle node = start(Kringle.builder().set("handlers.requests", 4));
     node.services()
         .service("slow")
         .handle(

@@ -160,8 +160,9 @@ final class TypedServiceTest {
     assertThat(first.timeLeft()).isPositive().isLessThanOrEqualTo(HOW.timeout());
 
     join(caller.services().askId(owner.id(), "resize", "\"c\"".getBytes(UTF_8), HOW.timeout()));
-    assertThat(calls.remove())
-        .isEqualTo(new CallContext(owner.id(), "", caller.id(), Duration.ZERO));
+    CallContext byId = calls.remove();
+    assertThat(byId).isEqualTo(new CallContext(owner.id(), "", caller.id(), byId.timeLeft()));
+    assertThat(byId.timeLeft()).isPositive().isLessThanOrEqualTo(HOW.timeout());
   }
 
   @Test

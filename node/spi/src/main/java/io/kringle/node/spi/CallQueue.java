@@ -298,6 +298,11 @@ public final class CallQueue {
     }
   }
 
+  /** Returns the maximum number of calls in flight. */
+  public int limit() {
+    return limit;
+  }
+
   /** Returns the number of calls in flight. */
   public int waiting() {
     return waiting.get();

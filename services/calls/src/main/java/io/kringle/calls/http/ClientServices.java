@@ -30,7 +30,7 @@ import java.util.function.Supplier;
  * same service. Thread-safe.
  */
 final class ClientServices {
-  /** Bounds calls that have no deadline, or that continue after their caller has given up. */
+  /** Bounds calls that continue after their caller has given up. */
   private static final Duration MAX_TIMEOUT = Duration.ofHours(1);
 
   /** By service name. Guarded by this. */
@@ -129,7 +129,7 @@ final class ClientServices {
   /** A deduplicated call continues after its caller has given up, since the caller may retry. */
   private static CompletionStage<byte[]> submit(
       WorkDispatcher dispatcher, Options options, byte[] body, CallContext call) {
-    Duration timeout = call.timeLeft().isZero() ? MAX_TIMEOUT : call.timeLeft();
+    Duration timeout = call.timeLeft();
     long deadline = System.nanoTime() + timeout.toNanos();
     Supplier<WorkJson.Call> json =
         () -> {

@@ -14,31 +14,46 @@ sealed interface CallMessage extends Message {
    *
    * @param key the routing key; empty for a request by id
    * @param id the request id; empty if there is none
-   * @param withinMillis the caller's timeout; 0 if unspecified
+   * @param withinMillis the time that the caller had left when it sent the request
    * @param once whether the service must deduplicate the request
    * @param priority from 0 (highest) to 3
    * @param addressee the boot id of the node that may admit the request, see {@link BootIds}
+   * @param number distinguishes the calls of one node, for {@link CancelRequest}
+   * @param sentNanos the caller's monotonic clock when it sent the request
+   * @param resetsClock whether the receiver has wrongly reported the request as {@link Expired}
    */
   record ServiceRequest(
       String service,
       Bytes payload,
-      @Added String key,
-      @Added String id,
-      @Added long withinMillis,
-      @Added boolean once,
-      @Added int priority,
-      @Added long addressee)
+      String key,
+      String id,
+      long withinMillis,
+      boolean once,
+      int priority,
+      long addressee,
+      long number,
+      long sentNanos,
+      boolean resetsClock)
       implements CallMessage {
-    ServiceRequest(String service, Bytes payload) {
-      this(service, payload, "", "", 0, false, 1, BootIds.ANY);
+
+    /** Returns a copy for one attempt. */
+    ServiceRequest to(long node, Duration left, long now, boolean reset) {
+      long within = Math.max(1, left.toMillis());
+      return new ServiceRequest(
+          service, payload, key, id, within, once, priority, node, number, now, reset);
     }
 
-    /** Returns a copy for one boot id, with the remaining timeout if the request has one. */
-    ServiceRequest to(long node, Duration left) {
-      long within = withinMillis == 0 ? 0 : left.toMillis();
-      return new ServiceRequest(service, payload, key, id, within, once, priority, node);
+    /** Returns the approximate number of bytes that the request occupies. */
+    long size() {
+      return (long) payload.size() + service.length() + key.length() + id.length();
     }
   }
+
+  /** Withdraws the request with this number, unless its handler has started. */
+  record CancelRequest(long number) implements CallMessage {}
+
+  /** Reports that a request was not handled, because it seemed to arrive after its timeout. */
+  record Expired() implements CallMessage {}
 
   /** The response of a service, or the body of its expected error if there is an error code. */
   record ServiceReply(Bytes payload, @Added String errorCode) implements CallMessage {}

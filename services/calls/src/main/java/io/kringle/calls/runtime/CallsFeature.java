@@ -11,6 +11,7 @@ import io.kringle.node.spi.LayerContext;
 import io.kringle.node.spi.MetricsSnapshot;
 import io.kringle.node.spi.NodeContext;
 import io.kringle.node.spi.ProtocolStack;
+import io.kringle.node.spi.admission.FairShare;
 import io.kringle.replication.collection.CollectionContext;
 import io.kringle.ring.Schema;
 import io.kringle.ring.settings.SettingsReader;
@@ -32,9 +33,12 @@ public final class CallsFeature implements Feature {
         .addCarried(251, CallMessage.ServiceReply.class)
         .addCarried(257, CallMessage.ServiceRefused.class)
         .addCarried(258, CallMessage.Misdirected.class)
-        .addCarried(259, CallMessage.ServiceStopping.class);
+        .addCarried(259, CallMessage.ServiceStopping.class)
+        .addCarried(248, CallMessage.CancelRequest.class)
+        .addCarried(249, CallMessage.Expired.class);
     CallWireNumbers.register(schema);
     schema.allowFromClients(CallMessage.ServiceRequest.class);
+    schema.allowFromClients(CallMessage.CancelRequest.class);
   }
 
   @Override
@@ -55,10 +59,11 @@ public final class CallsFeature implements Feature {
   @Override
   public FeatureRuntime runtime(NodeContext context) {
     KringleClock clock = context.loopClock();
+    CallsConfig limits = context.settings().get(CallsConfig.class);
     ServiceDispatcher dispatcher =
         new ServiceDispatcher(
             context.calls(),
-            context.settings().get(CallsConfig.class),
+            limits,
             context.admission(),
             clock::nanos,
             new HandlerResults(context.meters(), context.payloadTypes()),
@@ -71,6 +76,7 @@ public final class CallsFeature implements Feature {
             context.handlers(),
             outgoing,
             new InFlightRequests(),
+            new FairShare(context.calls().limit(), limits.requestBytes()),
             context.payloadTypes()),
         dispatcher);
   }

@@ -1,5 +1,7 @@
 package io.kringle.calls.runtime;
 
+import io.kringle.calls.runtime.CallMessage.CancelRequest;
+import io.kringle.calls.runtime.CallMessage.Expired;
 import io.kringle.calls.runtime.CallMessage.Misdirected;
 import io.kringle.calls.runtime.CallMessage.ServiceRefused;
 import io.kringle.calls.runtime.CallMessage.ServiceRequest;
@@ -45,6 +47,7 @@ final class ServiceCalls {
   private final OverloadedPeers refusals;
   private final RetryBudget budget;
   private final BootIds bootIds = new BootIds();
+  private long lastNumber;
 
   ServiceCalls(LongSupplier nanos, MeterRegistry registry) {
     this.nanos = nanos;
@@ -52,19 +55,32 @@ final class ServiceCalls {
     budget = new RetryBudget(registry);
   }
 
+  /** Returns the time of the node's clock in nanoseconds. Thread-safe. */
+  long now() {
+    return nanos.getAsLong();
+  }
+
+  /** Returns a number for a new request. */
+  long nextNumber() {
+    return ++lastNumber;
+  }
+
   /**
    * Sends a request to the service on the owner of an id.
    *
+   * @param request has the caller's timeout, and the time of its call as {@code sentNanos}
    * @param retryAfter receives the retry delay before {@code done} receives an overload failure
+   * @return an action that withdraws the request, unless its handler has started
    */
-  void call(
+  Runnable call(
       ProtocolStack stack,
       Id id,
       ServiceRequest request,
-      Duration timeout,
       Consumer<Duration> retryAfter,
       Consumer<Result<Message>> done) {
-    new Call(stack, id, request, timeout, retryAfter, done).begin();
+    Call call = new Call(stack, id, request, retryAfter, done);
+    call.begin();
+    return call::cancel;
   }
 
   /** The state of one request, until a node has handled it. */
@@ -73,7 +89,6 @@ final class ServiceCalls {
     private final Id key;
     private final ServiceRequest request;
     private final Duration timeout;
-    private final long begun = nanos.getAsLong();
     private final Consumer<Duration> retryAfter;
     private final Consumer<Result<Message>> done;
 
@@ -86,6 +101,10 @@ final class ServiceCalls {
     /** The boot id addressed by the current attempt. */
     private long addressee;
 
+    /** The destination of the current attempt, until it is answered. */
+    private Optional<Id> destination = Optional.empty();
+
+    private boolean isCancelled;
     private int misdirected;
 
     /** Nodes that are stopping or could not be reached: no detour leads to them. */
@@ -103,18 +122,22 @@ final class ServiceCalls {
         ProtocolStack stack,
         Id key,
         ServiceRequest request,
-        Duration timeout,
         Consumer<Duration> retryAfter,
         Consumer<Result<Message>> done) {
       this.stack = stack;
       this.key = key;
       this.request = request;
-      this.timeout = timeout;
+      this.timeout = Duration.ofMillis(request.withinMillis());
       this.retryAfter = retryAfter;
       this.done = done;
     }
 
     void begin() {
+      Duration left = left();
+      if (left.isNegative() || left.isZero()) {
+        endTimedOut();
+        return;
+      }
       Optional<Peer> owner = nearOwner();
       refusals.of(owner.map(Peer::id).orElse(key), request).ifPresent(this::plan);
       Optional<Peer> best = ofOwner.flatMap(any -> refusals.best(untried, request));
@@ -122,8 +145,13 @@ final class ServiceCalls {
         giveUp();
       } else {
         budget.earn(request.service());
-        best.ifPresentOrElse(node -> ask(node, timeout), () -> askOwner(owner, timeout));
+        best.ifPresentOrElse(node -> ask(node, left), () -> askOwner(owner, left));
       }
+    }
+
+    void cancel() {
+      isCancelled = true;
+      destination.ifPresent(id -> stack.routing().route(id, new CancelRequest(request.number())));
     }
 
     /** The owner of the key, if it is among the leaves. */
@@ -164,14 +192,35 @@ final class ServiceCalls {
 
     private void askDirectly(Peer node, Duration left, Consumer<Result<Message>> answered) {
       addressee = bootIds.of(node);
-      stack.routing().ask(node, request.to(addressee, left), AskOptions.within(left), answered);
+      send(Optional.of(node), left, false, answered);
     }
 
     private void askOwner(Optional<Peer> owner, Duration left) {
       addressee = owner.map(bootIds::of).orElse(BootIds.UNKNOWN);
-      stack
-          .routing()
-          .ask(key, request.to(addressee, left), AskOptions.within(left), this::ownerAnswered);
+      send(Optional.empty(), left, false, this::ownerAnswered);
+    }
+
+    /** Sends one attempt, to a node or else to the owner of the key. */
+    private void send(
+        Optional<Peer> node, Duration left, boolean resetsClock, Consumer<Result<Message>> then) {
+      ServiceRequest attempt = request.to(addressee, left, now(), resetsClock);
+      destination = Optional.of(node.map(Peer::id).orElse(key));
+      Consumer<Result<Message>> answered =
+          result -> {
+            destination = Optional.empty();
+            if (isCancelled) {
+              done.accept(Result.failed(Failure.Kind.OUTCOME_UNKNOWN, "the call was cancelled"));
+            } else if (!(reply(result) instanceof Expired)) {
+              then.accept(result);
+            } else if (resetsClock || left().toMillis() <= 0) {
+              endTimedOut();
+            } else {
+              send(node, left(), true, then);
+            }
+          };
+      node.ifPresentOrElse(
+          peer -> stack.routing().ask(peer, attempt, AskOptions.within(left), answered),
+          () -> stack.routing().ask(key, attempt, AskOptions.within(left), answered));
     }
 
     private void ownerAnswered(Result<Message> result) {
@@ -339,7 +388,7 @@ final class ServiceCalls {
     }
 
     private Duration left() {
-      return timeout.minusNanos(nanos.getAsLong() - begun);
+      return timeout.minusNanos(now() - request.sentNanos());
     }
 
     private void end(Result<Message> result) {

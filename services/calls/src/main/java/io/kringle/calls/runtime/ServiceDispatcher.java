@@ -9,6 +9,7 @@ import io.kringle.node.spi.CallQueue;
 import io.kringle.node.spi.Handlers;
 import io.kringle.node.spi.ProtocolStack;
 import io.kringle.node.spi.admission.AdmissionController;
+import io.kringle.node.spi.admission.FairShare;
 import io.kringle.ring.Failure;
 import io.kringle.ring.Id;
 import io.kringle.ring.Peer;
@@ -16,7 +17,8 @@ import io.kringle.ring.Result;
 import io.kringle.routing.Delivery;
 import io.kringle.routing.Responder;
 import java.time.Duration;
-import java.util.HashSet;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -24,20 +26,19 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicInteger;
-import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * Dispatches incoming requests to the application's services, and sends the responses.
  *
- * <p>Invariant: the number and total size of unanswered requests are within the configured limits.
- * Further requests are rejected.
+ * <p>Invariant: the number and total size of unanswered requests are within the configured limits,
+ * of which no service can take all. Every request passes the {@link AdmissionController}, and no
+ * handler starts after the caller is known to have given up.
  */
 final class ServiceDispatcher {
   private static final Logger LOG = LoggerFactory.getLogger(ServiceDispatcher.class);
@@ -49,19 +50,20 @@ final class ServiceDispatcher {
 
   private final Map<String, Service> services = new ConcurrentHashMap<>();
   private final CallQueue calls;
-  private final CallsConfig limits;
+  private final FairShare share;
   private final AdmissionController admission;
   private final LongSupplier nanos;
   private final HandlerResults results;
 
-  private final AtomicInteger requests = new AtomicInteger();
+  private final TransitTimes transit = new TransitTimes();
 
-  private final AtomicLong bytes = new AtomicLong();
+  /** The requests that the current instance has not answered. */
+  private final Map<CallId, Answer> unanswered = new HashMap<>();
 
   /**
    * Requests that wait for admission by the current instance. They are released if it ends first.
    */
-  private final Set<Answer> asking = new HashSet<>();
+  private final Set<Answer> asking = new LinkedHashSet<>();
 
   private final InFlightRequests inFlight = new InFlightRequests();
 
@@ -78,7 +80,13 @@ final class ServiceDispatcher {
   }
 
   private record Service(
-      Handler answering, ServiceOptions options, Executor where, Consumer<Throwable> logFailure) {}
+      Handler answering,
+      ServiceOptions options,
+      Executor where,
+      int threads,
+      Consumer<Throwable> logFailure) {}
+
+  private record CallId(Id caller, long number) {}
 
   private record Job(
       ProtocolStack stack,
@@ -86,7 +94,7 @@ final class ServiceDispatcher {
       Id caller,
       Service service,
       CallMessage.ServiceRequest request,
-      Supplier<CallContext> call,
+      long deadline,
       Answer answer) {}
 
   ServiceDispatcher(
@@ -98,7 +106,7 @@ final class ServiceDispatcher {
       boolean isClient) {
     this.isClient = isClient;
     this.calls = calls;
-    this.limits = limits;
+    this.share = new FairShare(limits.requests(), limits.requestBytes());
     this.admission = admission;
     this.nanos = nanos;
     this.results = results;
@@ -116,7 +124,11 @@ final class ServiceDispatcher {
     String name = "service '" + service + "'";
     Service added =
         new Service(
-            answering, options, where.concurrent(name), thrown -> where.failed(name, thrown));
+            answering,
+            options,
+            where.concurrent(name),
+            where.defaultConcurrency(),
+            thrown -> where.failed(name, thrown));
     return services.putIfAbsent(service, added) == null;
   }
 
@@ -140,7 +152,9 @@ final class ServiceDispatcher {
           "this node has become a client, so no calls reach its services {}", services.keySet());
     }
     asking.forEach(Answer::release);
+    asking.forEach(Answer::cancel);
     asking.clear();
+    unanswered.clear();
     inFlight.forget();
     bootId = BootIds.UNKNOWN;
     stack
@@ -148,6 +162,15 @@ final class ServiceDispatcher {
         .onDeliver(
             CallMessage.ServiceRequest.class,
             (delivery, request, responder) -> serve(stack, delivery, request, responder));
+    stack.routing().onDeliver(CallMessage.CancelRequest.class, this::cancel);
+  }
+
+  private void cancel(Delivery delivery, CallMessage.CancelRequest request, Responder responder) {
+    Answer answer = unanswered.get(new CallId(delivery.origin().id(), request.number()));
+    if (answer != null) {
+      answer.cancel();
+    }
+    responder.fail(Failure.of(Failure.Kind.INVALID, "a cancellation has no response"));
   }
 
   private void serve(
@@ -203,16 +226,21 @@ final class ServiceDispatcher {
       Service service,
       CallMessage.ServiceRequest request,
       Responder responder) {
-    if (take(request.payload().size())) {
-      long until = nanos.getAsLong() + TimeUnit.MILLISECONDS.toNanos(request.withinMillis());
-      Answer answer = new Answer(responder, request.payload().size());
-      Supplier<CallContext> call = () -> describe(delivery, request, until);
-      Job job =
-          new Job(stack, delivery.key(), delivery.origin().id(), service, request, call, answer);
+    Id caller = delivery.origin().id();
+    long now = nanos.getAsLong();
+    long within = TimeUnit.MILLISECONDS.toNanos(Math.max(0, request.withinMillis()));
+    long left = within - transit.delay(caller, request, now);
+    if (left <= 0) {
+      responder.reply(new CallMessage.Expired());
+      inFlight.end();
+    } else if (share.tryTake(request.service(), request.size())) {
+      Answer answer = new Answer(responder, () -> share.release(request.service(), request.size()));
+      Job job = new Job(stack, delivery.key(), caller, service, request, now + left, answer);
+      unanswered.put(new CallId(caller, request.number()), answer);
       if (service.options().remembers() && !request.id().isEmpty()) {
         admitOnce(job);
       } else {
-        admit(job, answer::give);
+        admit(job, result -> respond(job, result));
       }
     } else {
       responder.fail(
@@ -221,41 +249,36 @@ final class ServiceDispatcher {
               "node "
                   + stack.ring().self()
                   + " is overloaded: "
-                  + requests.get()
-                  + " requests of "
-                  + bytes.get()
-                  + " bytes are in flight"));
+                  + share.describe(request.service())));
       inFlight.end();
     }
   }
 
-  /**
-   * Counts a request; false if it is over a limit. A single request is never too large. Called in
-   * steps of the node only.
-   */
-  private boolean take(int size) {
-    if (requests.get() >= limits.requests()
-        || (requests.get() > 0 && bytes.get() + size > limits.requestBytes())) {
-      return false;
-    }
-    requests.incrementAndGet();
-    bytes.addAndGet(size);
-    return true;
+  private void respond(Job job, Result<ServiceResponse> result) {
+    asking.remove(job.answer());
+    unanswered.remove(new CallId(job.caller(), job.request().number()), job.answer());
+    job.answer().give(result);
+    inFlight.end();
   }
 
-  private CallContext describe(Delivery delivery, CallMessage.ServiceRequest request, long until) {
+  private Duration timeLeft(Job job) {
+    return Duration.ofNanos(Math.max(0, job.deadline() - nanos.getAsLong()));
+  }
+
+  private CallContext describe(Job job) {
+    CallMessage.ServiceRequest request = job.request();
     return new CallContext(
-        request.key().isEmpty() ? delivery.key().toString() : request.key(),
+        request.key().isEmpty() ? job.key().toString() : request.key(),
         request.id(),
-        delivery.origin().id().toString(),
-        Duration.ofNanos(Math.max(0, until - nanos.getAsLong())));
+        job.caller().toString(),
+        timeLeft(job));
   }
 
   /** Requests admission only if the handler must run, not if a stored response is replayed. */
   private void admitOnce(Job job) {
     CallMessage.ServiceRequest request = job.request();
     ServiceOptions options = job.service().options();
-    long within = Math.min(Math.max(1, request.withinMillis()), MAX_CALL.toMillis());
+    long within = Math.min(Math.max(1, timeLeft(job).toMillis()), MAX_CALL.toMillis());
     asking.add(job.answer());
     CallsLayer.replies(job.stack())
         .once(
@@ -264,27 +287,39 @@ final class ServiceDispatcher {
             new IdempotencyStore.Memory(
                 options.keep(), options.isIdempotent(), Duration.ofMillis(within)),
             given -> admit(job, given),
-            job.answer()::give);
+            result -> respond(job, result));
   }
 
   /** Runs a request once it is admitted. It holds its resources until its handler ends. */
   private void admit(Job job, Consumer<Result<ServiceResponse>> given) {
-    if (job.service().options().needs().isEmpty()) {
-      handle(job, given);
-      return;
-    }
     asking.add(job.answer());
-    admission.enter(
-        new AdmissionController.Request(
-            job.request().service(),
-            job.service().options().needs(),
-            job.request().priority(),
-            job.request().withinMillis(),
-            end -> {
-              job.answer().whenReleased(end);
-              calls.enter(job.stack(), () -> handle(job, given));
-            },
-            refusal -> calls.enter(job.stack(), () -> refuse(job, refusal, given))));
+    Thread loop = Thread.currentThread();
+    AtomicBoolean isEntering = new AtomicBoolean(true);
+    // An immediate decision, the common case, needs no further step.
+    Executor inStep =
+        task -> {
+          if (isEntering.get() && loop.equals(Thread.currentThread())) {
+            task.run();
+          } else {
+            calls.enter(job.stack(), task);
+          }
+        };
+    Runnable withdraw =
+        admission.enter(
+            new AdmissionController.Request(
+                job.request().service(),
+                job.service().options().needs(),
+                job.request().priority(),
+                Math.max(1, timeLeft(job).toMillis()),
+                job.service().threads(),
+                job.request().once(),
+                permit -> {
+                  job.answer().whenReleased(permit::release);
+                  inStep.execute(() -> handle(job, permit, given));
+                },
+                refusal -> inStep.execute(() -> refuse(job, refusal, given))));
+    isEntering.set(false);
+    job.answer().whenCancelled(withdraw);
   }
 
   private static void refuse(
@@ -292,103 +327,48 @@ final class ServiceDispatcher {
     Peer self = job.stack().ring().self();
     List<Peer> others =
         job.service().options().isAnywhere() ? others(job.stack(), job.key()) : List.of();
-    job.answer().refusal =
-        new CallMessage.ServiceRefused(
-            self, refusal.reason(), Math.max(1, refusal.retryAfter().toMillis()), others);
+    if (!job.answer().isCancelled()) {
+      long retryMillis = Math.max(1, refusal.retryAfter().toMillis());
+      job.answer()
+          .refuseWith(new CallMessage.ServiceRefused(self, refusal.reason(), retryMillis, others));
+    }
     given.accept(Result.failed(Failure.Kind.OVERLOADED, refusal.reason()));
   }
 
   /** Runs the handler, and passes its result to {@code given} in a step of the node. */
-  private void handle(Job job, Consumer<Result<ServiceResponse>> given) {
+  private void handle(
+      Job job, AdmissionController.Permit permit, Consumer<Result<ServiceResponse>> given) {
     asking.remove(job.answer());
-    begin(
-        job,
+    Consumer<Result<ServiceResponse>> done =
         result -> {
           job.answer().release();
           calls.enter(job.stack(), () -> given.accept(result));
-        });
+        };
+    job.service().where().execute(() -> run(job, permit, done));
   }
 
-  /** Runs the handler, and calls {@code done} once, on any thread. */
-  private void begin(Job job, Consumer<Result<ServiceResponse>> done) {
+  /** Calls the handler on this thread, and {@code done} once, on any thread. */
+  private void run(
+      Job job, AdmissionController.Permit permit, Consumer<Result<ServiceResponse>> done) {
+    if (job.answer().isCancelled() || timeLeft(job).isZero()) {
+      done.accept(
+          Result.failed(Failure.Kind.OVERLOADED, "the caller gave up before the handler started"));
+      return;
+    }
     Service service = job.service();
     byte[] request = job.request().payload().array();
     HandlerResults.HandledCall call =
         new HandlerResults.HandledCall(job.caller(), job.request(), service.logFailure());
-    service
-        .where()
-        .execute(
-            () ->
-                Handlers.call(
-                    () ->
-                        Handlers.stageOf(() -> service.answering().answer(request, job.call()))
-                            .whenComplete(
-                                (reply, failure) -> done.accept(results.of(call, reply, failure))),
-                    error -> done.accept(results.failed(call, error))));
+    Handlers.call(
+        () -> {
+          Handlers.stageOf(() -> service.answering().answer(request, () -> describe(job)))
+              .whenComplete((reply, failure) -> done.accept(results.of(call, reply, failure)));
+          permit.releaseThread();
+        },
+        error -> done.accept(results.failed(call, error)));
   }
 
   int waiting() {
-    return requests.get();
-  }
-
-  /** The pending response to one request. It counts against the limits until it is released. */
-  private final class Answer {
-    private final Responder responder;
-    private final int size;
-
-    /** Replaces {@code OVERLOADED} if admission rejected the request. Used in steps of the node. */
-    private CallMessage.@Nullable ServiceRefused refusal;
-
-    /** Guarded by this, like the field below. */
-    private boolean isReleased;
-
-    private Runnable released = () -> {};
-
-    Answer(Responder responder, int size) {
-      this.responder = responder;
-      this.size = size;
-    }
-
-    /** Runs an action on release, or now if the request is already released. */
-    void whenReleased(Runnable then) {
-      synchronized (this) {
-        if (!isReleased) {
-          released = then;
-          return;
-        }
-      }
-      then.run();
-    }
-
-    /** Called on any thread. */
-    void release() {
-      Runnable then;
-      synchronized (this) {
-        if (isReleased) {
-          return;
-        }
-        isReleased = true;
-        then = released;
-      }
-      requests.decrementAndGet();
-      bytes.addAndGet(-size);
-      then.run();
-    }
-
-    /** Sends the response. Called once, in a step of the node. */
-    void give(Result<ServiceResponse> result) {
-      asking.remove(this);
-      release();
-      if (result instanceof Result.Ok<ServiceResponse> ok) {
-        responder.reply(new CallMessage.ServiceReply(ok.value().payload(), ok.value().errorCode()));
-      } else if (result instanceof Result.Failed<ServiceResponse> failed) {
-        if (refusal != null && failed.failure().kind() == Failure.Kind.OVERLOADED) {
-          responder.reply(refusal);
-        } else {
-          responder.fail(failed.failure());
-        }
-      }
-      inFlight.end();
-    }
+    return share.requests();
   }
 }

@@ -74,9 +74,11 @@ class AdmissionControllerTest {
             ResourcePool.sums(List.of(needs)),
             priority,
             withinMillis,
+            Integer.MAX_VALUE,
+            false,
             end -> {
               begun.add(number);
-              running.add(end);
+              running.add(end::release);
             },
             refusal -> refusals.put(number, refusal)));
     return Optional.ofNullable(refusals.remove(number));
@@ -272,9 +274,11 @@ class AdmissionControllerTest {
                 needs,
                 random.nextInt(4),
                 0,
+                Integer.MAX_VALUE,
+                false,
                 end -> {
                   counts[1]++;
-                  ends.add(end);
+                  ends.add(end::release);
                 },
                 gone -> counts[0]--));
         counts[0]++;

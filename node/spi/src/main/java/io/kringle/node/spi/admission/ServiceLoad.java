@@ -3,16 +3,17 @@ package io.kringle.node.spi.admission;
 import io.kringle.ResourceRequest;
 import java.time.Duration;
 import java.util.List;
+import java.util.NavigableSet;
 
 /**
  * Counts the running and waiting requests of one service, and estimates the waiting time. Times are
  * in nanoseconds. Not thread-safe.
  */
 final class ServiceLoad {
-  /** The maximum number of waiting requests of one service. */
+  /** The maximum number of waiting requests of a service with needs. */
   private static final int MAX_WAITING = 64;
 
-  /** The queue holds about this much work, or one request if that takes longer. */
+  /** Its queue holds about this much work, or one request if that takes longer. */
   private static final double DEFAULT_WAIT = Duration.ofMillis(20).toNanos();
 
   private static final double MIN_RETRY = Duration.ofMillis(1).toNanos();
@@ -23,13 +24,34 @@ final class ServiceLoad {
   /** The mean duration of a request; a guess until the first has finished. */
   private double mean = FIRST_GUESS;
 
+  /** The mean deviation from {@link #mean}. */
+  private double deviation;
+
+  /** The waiting requests that need no resources, and so compete with no other service. */
+  private final NavigableSet<QueuedRequest> line = QueuedRequest.newLine();
+
+  private final AdaptiveLimit limit = new AdaptiveLimit();
+
+  /** Whether a request has timed out in the queue since the service was last idle. */
+  private boolean isOverloaded;
+
+  private int threads;
   private boolean isMeasured;
   private boolean isQueue;
   private List<ResourceRequest> needs = List.of();
   private int running;
   private int waiting;
 
+  NavigableSet<QueuedRequest> line() {
+    return line;
+  }
+
   void joined(List<ResourceRequest> newNeeds) {
+    if (isIdle()) {
+      isOverloaded = false;
+      // One slow request of the past must not shorten the queue for the next burst.
+      isMeasured &= !newNeeds.isEmpty();
+    }
     needs = newNeeds;
     waiting++;
   }
@@ -43,14 +65,33 @@ final class ServiceLoad {
     waiting--;
   }
 
-  void begun() {
-    running++;
+  void timedOut() {
+    isOverloaded = true;
+  }
+
+  boolean mayBegin(int maxThreads, long now) {
+    return threads < maxThreads && limit.allowsMoreThan(running, now);
+  }
+
+  /** Returns the number of running requests, including the new one. */
+  int begun() {
+    threads++;
+    return ++running;
+  }
+
+  void threadReleased() {
+    threads--;
   }
 
   void ended(long took) {
     running--;
+    deviation = isMeasured ? deviation + (Math.abs(took - mean) - deviation) / WEIGHT : 0;
     mean += (took - mean) / (isMeasured ? WEIGHT : 1);
     isMeasured = true;
+  }
+
+  AdaptiveLimit limit() {
+    return limit;
   }
 
   boolean isIdle() {
@@ -73,8 +114,29 @@ final class ServiceLoad {
     return !isQueue || timeout() <= FIRST_TIMEOUT;
   }
 
-  boolean isLineTooLong() {
-    return waiting > MAX_WAITING || lastWait() > Math.max(DEFAULT_WAIT, mean);
+  /**
+   * Returns whether the last request of the queue should be rejected at once. Without needs, the
+   * estimate counts only once a request has timed out, so that a burst is not taken for overload.
+   *
+   * @param within the time that the newest caller has left; 0 if unknown
+   */
+  boolean isLineTooLong(long within) {
+    return needs.isEmpty()
+        ? isOverloaded && lastWait() > slack(within) / 2
+        : waiting > MAX_WAITING || lastWait() > Math.max(DEFAULT_WAIT, mean);
+  }
+
+  /** Returns the longest wait after which a request can still finish in time, with a margin. */
+  long maxWait(long within) {
+    return (long) (slack(within) * 3 / 4);
+  }
+
+  /** Returns the part of a caller's time that even a slow run of the handler does not need. */
+  private double slack(long within) {
+    if (within == 0) {
+      return Double.POSITIVE_INFINITY;
+    }
+    return isMeasured ? Math.max(0, within - mean - 2 * deviation) : within;
   }
 
   /** Returns the maximum wait behind this service: twice the expected time of a full queue. */
@@ -82,9 +144,14 @@ final class ServiceLoad {
     return isMeasured || running == 0 ? (long) (2 * Math.max(DEFAULT_WAIT, mean)) : FIRST_TIMEOUT;
   }
 
-  /** Returns half the time that the queue needs to drain, so retries arrive before it is empty. */
-  Duration retryAfter() {
-    return Duration.ofNanos((long) Math.max(MIN_RETRY, lastWait() / 2));
+  /** Returns at most half the time that the queue lasts, so retries arrive before it is empty. */
+  Duration retryAfter(long within) {
+    return Duration.ofNanos(
+        (long) Math.max(MIN_RETRY, Math.min(lastWait() / 2, slack(within) / 8)));
+  }
+
+  String describe() {
+    return running + " requests are running, which is the concurrency limit of the service";
   }
 
   private double lastWait() {

@@ -1,0 +1,87 @@
+package io.kringle.calls.runtime;
+
+import io.kringle.calls.ServiceResponse;
+import io.kringle.ring.Failure;
+import io.kringle.ring.Result;
+import io.kringle.routing.Responder;
+import org.jspecify.annotations.Nullable;
+
+/** The pending response to one request. It counts against the limits until it is released. */
+final class Answer {
+  private final Responder responder;
+
+  /** Replaces {@code OVERLOADED} if admission rejected the request. Used in steps of the node. */
+  private CallMessage.@Nullable ServiceRefused refusal;
+
+  /** Takes the request out of its queue. Used in steps of the node. */
+  private Runnable withdraw = () -> {};
+
+  private volatile boolean isCancelled;
+
+  /** The actions to run on release; null afterwards. Guarded by this. */
+  private @Nullable Runnable released;
+
+  Answer(Responder responder, Runnable released) {
+    this.responder = responder;
+    this.released = released;
+  }
+
+  /** Runs an action on release, or now if the request is already released. */
+  void whenReleased(Runnable then) {
+    synchronized (this) {
+      Runnable earlier = released;
+      if (earlier != null) {
+        released =
+            () -> {
+              earlier.run();
+              then.run();
+            };
+        return;
+      }
+    }
+    then.run();
+  }
+
+  /** Called on any thread. */
+  void release() {
+    Runnable then;
+    synchronized (this) {
+      then = released;
+      released = null;
+    }
+    if (then != null) {
+      then.run();
+    }
+  }
+
+  void whenCancelled(Runnable then) {
+    withdraw = then;
+  }
+
+  void cancel() {
+    isCancelled = true;
+    withdraw.run();
+  }
+
+  boolean isCancelled() {
+    return isCancelled;
+  }
+
+  void refuseWith(CallMessage.ServiceRefused message) {
+    refusal = message;
+  }
+
+  /** Sends the response. Called once, in a step of the node. */
+  void give(Result<ServiceResponse> result) {
+    release();
+    if (result instanceof Result.Ok<ServiceResponse> ok) {
+      responder.reply(new CallMessage.ServiceReply(ok.value().payload(), ok.value().errorCode()));
+    } else if (result instanceof Result.Failed<ServiceResponse> failed) {
+      if (refusal != null && failed.failure().kind() == Failure.Kind.OVERLOADED) {
+        responder.reply(refusal);
+      } else {
+        responder.fail(failed.failure());
+      }
+    }
+  }
+}

@@ -1,0 +1,178 @@
+package io.kringle.calls.runtime;
+
+import io.kringle.KringleException;
+import io.kringle.KringleFuture;
+import io.kringle.ServiceException;
+import io.kringle.node.spi.FailureDetails;
+import io.kringle.node.spi.ProtocolStack;
+import io.kringle.node.spi.json.MalformedEntityException;
+import io.kringle.ring.Bytes;
+import io.kringle.ring.Failure;
+import io.kringle.ring.Id;
+import io.kringle.ring.Message;
+import io.kringle.ring.Result;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.function.Function;
+
+/**
+ * Takes one call from the application's thread to {@link ServiceCalls}, and its response back. The
+ * timeout counts from the creation of the call. Cancelling its future withdraws the request.
+ */
+final class OutgoingCall<A> {
+  private final LiveServices services;
+  private final Target target;
+  private final Bytes payload;
+  private final Options options;
+  private final Function<byte[], A> answer;
+  private final long begun;
+  private final FailureDetails details = new FailureDetails();
+
+  /** Guarded by this, like the fields below. */
+  private boolean isCancelled;
+
+  private boolean isAnswered;
+  private Runnable withdraw = () -> {};
+
+  /** The destination of a call, which has no key if it is addressed to an id. */
+  record Target(Id id, Optional<String> key, String service) {}
+
+  /** Like {@link io.kringle.CallOptions}, but with the longer timeouts of a call to an id. */
+  record Options(Duration timeout, Optional<String> idempotencyKey, int priority) {}
+
+  OutgoingCall(
+      LiveServices services,
+      Target target,
+      Bytes payload,
+      Options options,
+      Function<byte[], A> answer) {
+    this.services = services;
+    this.target = target;
+    this.payload = payload;
+    this.options = options;
+    this.answer = answer;
+    begun = services.outgoing().now();
+  }
+
+  KringleFuture<A> start() {
+    if (!services.slots().tryTake(target.service(), payload.size())) {
+      return services
+          .calls()
+          .failed(
+              new KringleException(
+                  KringleException.Kind.OVERLOADED,
+                  "this node has sent too many calls (kringle.max-calls,"
+                      + " kringle.handlers.request-bytes): "
+                      + services.slots().describe(target.service())));
+    }
+    KringleFuture<A> answered = services.calls().ask("ask", details::exception, this::send);
+    if (services.inFlight().tryBegin()) {
+      answered.whenComplete((value, failure) -> services.inFlight().end());
+    }
+    KringleFuture<A> result = services.calls().expose(answered);
+    answered.whenComplete(
+        (value, failure) -> services.slots().release(target.service(), payload.size()));
+    result.whenComplete((value, failure) -> cancel());
+    return result;
+  }
+
+  private void send(ProtocolStack stack, Consumer<Result<A>> done) {
+    if (isCancelled()) {
+      done.accept(Result.failed(Failure.Kind.UNAVAILABLE, "the call was cancelled"));
+      return;
+    }
+    CallMessage.ServiceRequest request = request(stack);
+    Runnable cancel =
+        services
+            .outgoing()
+            .call(
+                stack,
+                target.id(),
+                request,
+                details::setRetryAfter,
+                reply -> done.accept(received(stack.ring().self().id(), request, reply)));
+    synchronized (this) {
+      withdraw = () -> services.calls().enter(stack, cancel);
+    }
+    if (isCancelled()) {
+      cancel.run();
+    }
+  }
+
+  private synchronized boolean isCancelled() {
+    return isCancelled;
+  }
+
+  /** Withdraws the request, unless it has been answered. */
+  private void cancel() {
+    Runnable then;
+    synchronized (this) {
+      isCancelled = true;
+      then = isAnswered ? () -> {} : withdraw;
+    }
+    then.run();
+  }
+
+  private CallMessage.ServiceRequest request(ProtocolStack stack) {
+    String id =
+        target.key().isEmpty()
+            ? ""
+            : options.idempotencyKey().orElseGet(() -> stack.drawId().toString());
+    return new CallMessage.ServiceRequest(
+        target.service(),
+        payload,
+        target.key().orElse(""),
+        id,
+        Math.max(1, options.timeout().toMillis()),
+        options.idempotencyKey().isPresent(),
+        options.priority(),
+        BootIds.ANY,
+        services.outgoing().nextNumber(),
+        begun,
+        false);
+  }
+
+  private Result<A> received(Id self, CallMessage.ServiceRequest request, Result<Message> reply) {
+    synchronized (this) {
+      isAnswered = true;
+    }
+    if (reply instanceof Result.Failed<Message> failed) {
+      LocalCauses.get(new LocalCauses.FailedCall(self, request, failed.failure().message()))
+          .ifPresent(details::setCause);
+    }
+    return reply.then(this::read);
+  }
+
+  private Result<A> read(Message reply) {
+    if (!(reply instanceof CallMessage.ServiceReply given)) {
+      return Result.failed(Failure.Kind.INVALID, "unexpected response from a service: " + reply);
+    }
+    if (!given.errorCode().isEmpty()) {
+      return error(given.errorCode(), given.payload());
+    }
+    try {
+      return Result.ok(answer.apply(given.payload().array()));
+    } catch (MalformedEntityException mismatch) {
+      return Result.failed(
+          Failure.Kind.INVALID, "invalid response from the service: " + mismatch.getMessage());
+    }
+  }
+
+  private Result<A> error(String code, Bytes body) {
+    if (!ServiceException.isCode(code) || body.size() > ServiceException.MAX_BODY_BYTES) {
+      return Result.failed(Failure.Kind.INVALID, "the service reported a malformed error");
+    }
+    details.setException(() -> ServiceException.received(code, body.array(), this::readErrorBody));
+    return Result.failed(Failure.Kind.SERVICE_ERROR, code);
+  }
+
+  private Object readErrorBody(byte[] body, Class<?> type) {
+    try {
+      return services.types().of(type).read(body);
+    } catch (MalformedEntityException mismatch) {
+      throw new KringleException(
+          KringleException.Kind.INVALID, "invalid error body: " + mismatch.getMessage(), mismatch);
+    }
+  }
+}
