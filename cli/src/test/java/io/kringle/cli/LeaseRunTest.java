@@ -11,7 +11,6 @@ import io.kringle.cli.support.Exit;
 import io.kringle.testkit.Await;
 import io.kringle.testkit.JvmNode;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -85,15 +84,6 @@ class LeaseRunTest {
     return Files.readString(file).strip();
   }
 
-  /** Returns the states of the processes that have not exited. */
-  private static List<String> survivors(String pids) throws IOException {
-    Process ps = new ProcessBuilder("ps", "-o", "stat=", "-p", pids).start();
-    return new String(ps.getInputStream().readAllBytes(), StandardCharsets.UTF_8)
-        .lines()
-        .filter(state -> !state.strip().startsWith("Z"))
-        .toList();
-  }
-
   @Test
   void theCommandWaitsForItsTurnAndItsExitCodeIsReturned() throws IOException {
     node.leases().pool("ips").add("one").await();
@@ -115,11 +105,11 @@ class LeaseRunTest {
     Process process =
         run(node, "term --ttl 1h", "trap 'exit 42' TERM; sleep 600 & echo $! > pids; wait");
     String pids = awaitPids();
-    assertThat(survivors(pids)).hasSize(1);
+    assertThat(Survivors.of(pids)).hasSize(1);
     process.destroy();
 
     assertThat(exitOf(process)).isEqualTo(42);
-    assertThat(survivors(pids)).isEmpty();
+    assertThat(Survivors.of(pids)).isEmpty();
     assertThat(status("term")).isEmpty();
   }
 
@@ -132,7 +122,7 @@ class LeaseRunTest {
     node.leases().revoke("revoked", status("revoked").orElseThrow().token()).await();
 
     Await.join(next);
-    assertThat(survivors(pids)).isEmpty();
+    assertThat(Survivors.of(pids)).isEmpty();
     assertThat(exitOf(process)).isEqualTo(Exit.LEASE_LOST);
     assertThat(directory.resolve("log")).content().contains("was revoked");
   }
@@ -148,7 +138,7 @@ class LeaseRunTest {
         .isZero();
 
     Await.join(next);
-    assertThat(survivors(pids)).isEmpty();
+    assertThat(Survivors.of(pids)).isEmpty();
   }
 
   @Test
@@ -163,11 +153,11 @@ class LeaseRunTest {
       Await.join(third.stop());
       Duration outlived = age(first).plusSeconds(11);
       Await.await().until(() -> age(first).compareTo(outlived) > 0);
-      assertThat(survivors(pids)).hasSize(2);
+      assertThat(Survivors.of(pids)).hasSize(2);
 
       Await.join(second.stop());
       assertThat(exitOf(process)).isEqualTo(Exit.LEASE_LOST);
-      assertThat(survivors(pids)).isEmpty();
+      assertThat(Survivors.of(pids)).isEmpty();
       assertThat(directory.resolve("log")).content().contains("was not renewed in time");
     }
   }

@@ -6,6 +6,8 @@ import io.kringle.cli.client.NodeClient;
 import io.kringle.cli.worker.CommandWorker;
 import io.kringle.cli.worker.WorkerOptions;
 import io.kringle.http.model.WorkJson;
+import java.io.IOException;
+import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Callable;
@@ -57,7 +59,7 @@ final class ServeCommand implements Callable<Integer> {
   private boolean isAnywhere;
 
   @Override
-  public Integer call() throws InterruptedException {
+  public Integer call() throws IOException, InterruptedException {
     NodeClient client = node.client();
     return new CommandWorker(client, CommandWorker.Kind.CALLS, worker, ServeCommand::input)
         .run(
@@ -74,6 +76,7 @@ final class ServeCommand implements Callable<Integer> {
     return new CommandWorker.Input(
         call.content(),
         Map.of("KRINGLE_KEY", call.key(), "KRINGLE_REQUEST", call.request()),
+        Duration.ofMillis(call.timeoutMillis()),
         false);
   }
 }

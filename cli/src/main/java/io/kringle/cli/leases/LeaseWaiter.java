@@ -4,6 +4,7 @@ import io.kringle.DurationText;
 import io.kringle.cli.client.NodeClient;
 import io.kringle.cli.client.NodeRequest;
 import io.kringle.cli.client.NodeResponse;
+import io.kringle.cli.process.NanoDeadlines;
 import io.kringle.cli.support.CommandFailure;
 import io.kringle.cli.support.Exit;
 import io.kringle.http.model.LeaseJson;

@@ -1,6 +1,9 @@
 package io.kringle.cli.leases;
 
 import io.kringle.cli.client.NodeClient;
+import io.kringle.cli.process.NanoDeadlines;
+import io.kringle.cli.process.ProcessTree;
+import io.kringle.cli.process.Watchdog;
 import io.kringle.cli.support.Exit;
 import io.kringle.cli.worker.CommandEnvironment;
 import io.kringle.http.model.LeaseJson;
@@ -20,8 +23,7 @@ final class LeasedCommand {
 
   private final List<String> command;
   private final Duration grace;
-  private final String marker = ProcessTree.newMarker();
-  private final ProcessTree processes = new ProcessTree(marker);
+  private final ProcessTree processes = new ProcessTree();
   private final CompletableFuture<Void> signal = new CompletableFuture<>();
   private final CompletableFuture<Integer> exit = new CompletableFuture<>();
 
@@ -34,8 +36,9 @@ final class LeasedCommand {
   int run(NodeClient nodes, LeaseJson.Granted grant, Duration ttl)
       throws IOException, InterruptedException {
     Runtime.getRuntime().addShutdownHook(new Thread(this::onShutdown, "kringle-finish"));
-    try (LeaseWatchdog watchdog = LeaseWatchdog.start(marker)) {
-      RenewedLease lease = new RenewedLease(nodes, grant, ttl, watchdog::killAt);
+    try (Watchdog watchdog = Watchdog.start(ttl)) {
+      RenewedLease lease =
+          new RenewedLease(nodes, grant, ttl, deadline -> watchdog.killAt(processes, deadline));
       int code;
       try {
         code = runUnder(lease, grant, ttl, watchdog);
@@ -59,8 +62,7 @@ final class LeasedCommand {
     }
   }
 
-  private int runUnder(
-      RenewedLease lease, LeaseJson.Granted grant, Duration ttl, LeaseWatchdog watchdog)
+  private int runUnder(RenewedLease lease, LeaseJson.Granted grant, Duration ttl, Watchdog watchdog)
       throws IOException, InterruptedException {
     NanoDeadlines.await(
         CompletableFuture.anyOf(lease.start(), lease.rejection(), signal),
@@ -74,8 +76,7 @@ final class LeasedCommand {
       return Exit.LEASE_LOST;
     }
     Process process = start(grant);
-    processes.add(process.toHandle());
-    watchdog.watch(process.pid());
+    watchdog.watch(processes, process.pid());
     return supervise(process, lease, watchdog);
   }
 
@@ -84,11 +85,10 @@ final class LeasedCommand {
     CommandEnvironment.restore(builder.environment());
     builder.environment().put("KRINGLE_FENCE", Long.toString(grant.token()));
     builder.environment().put("KRINGLE_RESOURCE", grant.resource());
-    builder.environment().put(marker, "1");
-    return builder.start();
+    return processes.start(builder);
   }
 
-  private int supervise(Process process, RenewedLease lease, LeaseWatchdog watchdog)
+  private int supervise(Process process, RenewedLease lease, Watchdog watchdog)
       throws InterruptedException {
     CompletableFuture<?> event =
         CompletableFuture.anyOf(process.onExit(), lease.rejection(), watchdog.onExit(), signal);

@@ -3,6 +3,7 @@ package io.kringle.cli.leases;
 import io.kringle.cli.client.NodeClient;
 import io.kringle.cli.client.NodeRequest;
 import io.kringle.cli.client.NodeResponse;
+import io.kringle.cli.process.NanoDeadlines;
 import io.kringle.http.model.LeaseJson;
 import java.time.Duration;
 import java.util.Optional;

@@ -6,6 +6,8 @@ import io.kringle.cli.client.NodeClient;
 import io.kringle.cli.worker.CommandWorker;
 import io.kringle.cli.worker.WorkerOptions;
 import io.kringle.http.model.WorkJson;
+import java.io.IOException;
+import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
@@ -23,7 +25,8 @@ import picocli.CommandLine.Option;
       "If the command exits with 65, the task is not retried. If it exits with 75, the"
           + " last line of its standard output gives the retry delay, such as 90s.",
       "If the attempt times out or the task is cancelled, the command gets SIGTERM, and SIGKILL"
-          + " five seconds later.",
+          + " five seconds later. If this process is killed, its commands get SIGTERM, and SIGKILL"
+          + " after 300 ms.",
       "$$KRINGLE_TASK holds the task id and $$KRINGLE_ATTEMPT the attempt number. The command"
           + " inherits the environment, except for $$KRINGLE_TOKEN."
     })
@@ -38,7 +41,7 @@ final class TaskWorkCommand implements Callable<Integer> {
   private boolean heartbeatsOnOutput;
 
   @Override
-  public Integer call() throws InterruptedException {
+  public Integer call() throws IOException, InterruptedException {
     NodeClient client = node.client();
     return new CommandWorker(client, CommandWorker.Kind.TASKS, worker, this::input)
         .run(() -> client.get(QueueName.PATH + "/work", worker.name()));
@@ -50,6 +53,7 @@ final class TaskWorkCommand implements Callable<Integer> {
         attempt.content(),
         Map.of(
             "KRINGLE_TASK", attempt.task(), "KRINGLE_ATTEMPT", String.valueOf(attempt.attempt())),
+        Duration.ofMillis(attempt.timeoutMillis()),
         heartbeatsOnOutput);
   }
 }

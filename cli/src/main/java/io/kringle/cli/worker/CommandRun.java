@@ -1,5 +1,6 @@
 package io.kringle.cli.worker;
 
+import io.kringle.cli.process.ProcessTree;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.time.Duration;
@@ -7,14 +8,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
-import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Runs an external program for one service request or task, with the body on standard input, and
  * collects its standard output. The run ends when the process exits; background processes are not
- * awaited. Thread-safe.
+ * awaited, unless the run is cancelled. Thread-safe.
  */
 final class CommandRun {
   /** The time between SIGTERM and SIGKILL. */
@@ -24,16 +22,29 @@ final class CommandRun {
   private final Map<String, String> environment;
   private final byte[] input;
 
-  /** Null until started. Guarded by {@code this}, as is the next field. */
-  private @Nullable Process process;
+  private final Duration timeout;
+  private final ProcessTree processes = new ProcessTree();
+
+  /** Guarded by {@code this}, as are the next fields. */
+  private boolean isRunning;
 
   private boolean isCancelled;
 
-  /** Prepares a run; {@code environment} is added to the {@link CommandEnvironment}. */
-  CommandRun(List<String> command, Map<String, String> environment, byte[] input) {
+  /** Completes when a cancellation has ended all processes of the command. */
+  private CompletableFuture<Void> stopped = CompletableFuture.completedFuture(null);
+
+  /**
+   * Prepares a run.
+   *
+   * @param environment is added to the {@link CommandEnvironment}
+   * @param timeout the time after the start, or after a heartbeat, at which the node gives up
+   */
+  CommandRun(
+      List<String> command, Map<String, String> environment, byte[] input, Duration timeout) {
     this.command = command;
     this.environment = environment;
     this.input = input;
+    this.timeout = timeout;
   }
 
   /** Thrown when the command fails. The message is meant for the caller. */
@@ -70,12 +81,30 @@ final class CommandRun {
   /**
    * Runs the command and returns its output, or empty if that exceeds {@code maxBytes}.
    *
-   * @param onProgress see {@link CommandOutput#collect}
+   * @param heartbeat runs when the command has printed something; empty if that is no heartbeat
    * @throws FailedException if the command cannot start, exits with a non-zero code, or is killed
    */
-  Optional<byte[]> run(int maxBytes, Runnable onProgress)
+  Optional<byte[]> run(CommandGuard guard, int maxBytes, Optional<Runnable> heartbeat)
       throws FailedException, InterruptedException {
-    Process started = start();
+    try (CommandGuard.Guarded guarded = guard.add(processes, timeout, this::cancel)) {
+      Process started = start();
+      guarded.started(started);
+      return collect(
+          started,
+          maxBytes,
+          () ->
+              heartbeat.ifPresent(
+                  send -> {
+                    guarded.restartTimeout();
+                    send.run();
+                  }));
+    } catch (IOException noProcess) {
+      throw new FailedException("cannot start the command: " + noProcess.getMessage());
+    }
+  }
+
+  private Optional<byte[]> collect(Process started, int maxBytes, Runnable onProgress)
+      throws FailedException, InterruptedException {
     try {
       writeInput(started, input);
       CommandOutput output = CommandOutput.collect(started, maxBytes, onProgress);
@@ -86,23 +115,27 @@ final class CommandRun {
     } catch (IOException broken) {
       throw new FailedException("cannot read the output of the command: " + broken.getMessage());
     } finally {
-      kill(started);
+      if (started.isAlive()) {
+        kill();
+      }
+      finish().join();
     }
   }
 
-  private synchronized Process start() throws FailedException {
+  private synchronized Process start() throws FailedException, IOException {
     if (isCancelled) {
       throw new FailedException("the request was cancelled before the command started");
     }
     ProcessBuilder builder = new ProcessBuilder(command);
     CommandEnvironment.prepare(builder.environment(), environment);
-    try {
-      Process started = builder.start();
-      process = started;
-      return started;
-    } catch (IOException noCommand) {
-      throw new FailedException("cannot start the command: " + noCommand.getMessage());
-    }
+    Process started = processes.start(builder);
+    isRunning = true;
+    return started;
+  }
+
+  private synchronized CompletableFuture<Void> finish() {
+    isRunning = false;
+    return stopped;
   }
 
   /**
@@ -122,35 +155,29 @@ final class CommandRun {
     writer.start();
   }
 
-  /** Sends SIGTERM to the command and its descendants, and SIGKILL after {@link #GRACE}. */
+  /** Sends SIGTERM to all processes of the command, and SIGKILL after {@link #GRACE}. */
   synchronized void cancel() {
-    isCancelled = true;
-    if (process != null) {
-      List<ProcessHandle> all =
-          Stream.concat(Stream.of(process.toHandle()), process.descendants()).toList();
-      all.forEach(ProcessHandle::destroy);
-      CompletableFuture.delayedExecutor(GRACE.toMillis(), TimeUnit.MILLISECONDS)
-          .execute(() -> all.forEach(ProcessHandle::destroyForcibly));
+    if (isRunning && !isCancelled) {
+      stopped = CompletableFuture.runAsync(() -> stop(GRACE), task -> new Thread(task).start());
     }
+    isCancelled = true;
   }
 
   synchronized boolean isCancelled() {
     return isCancelled;
   }
 
-  /** Kills the command and its descendants immediately. */
-  synchronized void kill() {
-    if (process != null) {
-      kill(process);
-    }
+  /** Kills all processes of the command immediately. */
+  void kill() {
+    stop(Duration.ZERO);
   }
 
-  private static void kill(Process process) {
-    if (!process.isAlive()) {
-      return; // Its children have another parent now, and its id may be reused.
+  private void stop(Duration grace) {
+    long killAt = System.nanoTime() + grace.toNanos();
+    try {
+      processes.stop(() -> killAt);
+    } catch (InterruptedException interrupt) {
+      Thread.currentThread().interrupt();
     }
-    process.descendants().forEach(ProcessHandle::destroyForcibly);
-    // Process.destroyForcibly closes standard input, which blocks while a write to it is pending.
-    process.toHandle().destroyForcibly();
   }
 }

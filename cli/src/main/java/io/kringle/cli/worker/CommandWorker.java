@@ -10,6 +10,7 @@ import io.kringle.cli.support.ArgumentChecks;
 import io.kringle.http.model.JsonBytes;
 import io.kringle.http.model.WorkJson;
 import io.kringle.node.config.NodeConfig;
+import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Map;
@@ -45,6 +46,7 @@ public final class CommandWorker {
   private final WorkerOptions options;
   private final Function<EventStreamReader.Event, Input> parser;
   private final ExecutorService executor;
+  private final CommandGuard guard = new CommandGuard();
 
   /** One permit for each additional command that may run. */
   private final Semaphore slots;
@@ -78,9 +80,11 @@ public final class CommandWorker {
   /**
    * The standard input and the additional environment variables of a command.
    *
+   * @param timeout the time after which the node gives the work up
    * @param heartbeats whether output of the command counts as a heartbeat
    */
-  public record Input(JsonBytes body, Map<String, String> environment, boolean heartbeats) {}
+  public record Input(
+      JsonBytes body, Map<String, String> environment, Duration timeout, boolean heartbeats) {}
 
   /** Creates a worker; {@code parser} extracts the input of a command from an event. */
   public CommandWorker(
@@ -107,7 +111,9 @@ public final class CommandWorker {
   }
 
   /** Works until the process is terminated, also across restarts of the node. */
-  public int run(Supplier<NodeRequest> request) throws InterruptedException {
+  public int run(Supplier<NodeRequest> request) throws IOException, InterruptedException {
+    // The watchdog needs a moment to start.
+    var unused = guard.watchdog();
     Runtime.getRuntime().addShutdownHook(new Thread(() -> stop(options.grace), "kringle-finish"));
     try {
       return ReconnectingStream.read(
@@ -121,15 +127,21 @@ public final class CommandWorker {
           this::shouldReconnect);
     } finally {
       cancelAll();
+      awaitCommands();
+      guard.close();
     }
   }
 
   private boolean shouldReconnect() {
     cancelAll();
     // The next stream starts with all slots free.
+    awaitCommands();
+    return !isStopping;
+  }
+
+  private void awaitCommands() {
     slots.acquireUninterruptibly(options.concurrency);
     slots.release(options.concurrency);
-    return !isStopping;
   }
 
   private void cancelAll() {
@@ -172,13 +184,17 @@ public final class CommandWorker {
         Input input = parser.apply(event);
         CommandRun run =
             new CommandRun(
-                options.command, input.environment(), input.body().bytes().orElseThrow());
+                options.command,
+                input.environment(),
+                input.body().bytes().orElseThrow(),
+                input.timeout());
         active.put(resultPath, run);
         if (isStopping) {
           returnWork(resultPath);
         } else {
-          executor.execute(
-              () -> handle(resultPath, run, input.heartbeats() ? heartbeat(resultPath) : () -> {}));
+          Optional<Runnable> heartbeat =
+              input.heartbeats() ? Optional.of(heartbeat(resultPath)) : Optional.empty();
+          executor.execute(() -> handle(resultPath, run, heartbeat));
         }
       }
       case "over" -> Optional.ofNullable(active.get(resultPath)).ifPresent(CommandRun::cancel);
@@ -205,14 +221,14 @@ public final class CommandWorker {
     };
   }
 
-  private void handle(String resultPath, CommandRun run, Runnable onProgress) {
+  private void handle(String resultPath, CommandRun run, Optional<Runnable> heartbeat) {
     if (isStopping) {
       returnWork(resultPath);
       return;
     }
     slots.acquireUninterruptibly();
     try {
-      run.run(kind.maxOutput, onProgress)
+      run.run(guard, kind.maxOutput, heartbeat)
           .ifPresentOrElse(output -> send(resultPath, output), () -> outputTooLarge(resultPath));
     } catch (CommandRun.FailedException failed) {
       FailureReport report = FailureReport.of(kind, failed);

@@ -1,4 +1,4 @@
-package io.kringle.cli.leases;
+package io.kringle.cli.process;
 
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -18,7 +18,7 @@ import java.util.function.LongSupplier;
  * still found by the marker, an environment variable that it has inherited. A process group would
  * do the same, but would take the terminal from the command.
  */
-final class ProcessTree {
+public final class ProcessTree {
   private static final Duration POLL_INTERVAL = Duration.ofMillis(25);
 
   /** A process may survive SIGKILL: one of another user, or one that is stuck in the kernel. */
@@ -29,25 +29,37 @@ final class ProcessTree {
   /** Parents come first, so that a script is stopped before it can run its next command. */
   private final Set<ProcessHandle> known = new LinkedHashSet<>();
 
+  /** Creates an empty tree. Each has its own marker, so that runs can be nested. */
+  public ProcessTree() {
+    this("KRINGLE_RUN_" + UUID.randomUUID().toString().replace("-", ""));
+  }
+
   ProcessTree(String marker) {
     this.marker = marker;
   }
 
-  /** Returns the name of a variable. Each run has its own, so that runs can be nested. */
-  static String newMarker() {
-    return "KRINGLE_RUN_" + UUID.randomUUID().toString().replace("-", "");
+  String marker() {
+    return marker;
+  }
+
+  /** Starts the program of this tree. */
+  public Process start(ProcessBuilder builder) throws IOException {
+    builder.environment().put(marker, "1");
+    Process process = builder.start();
+    add(process.toHandle());
+    return process;
   }
 
   synchronized void add(ProcessHandle process) {
     known.add(process);
   }
 
-  boolean isRunning() {
+  public boolean isRunning() {
     return !find().isEmpty();
   }
 
   /** Sends SIGTERM, and SIGKILL to what remains at a deadline, which may move meanwhile. */
-  void stop(LongSupplier killAt) throws InterruptedException {
+  public void stop(LongSupplier killAt) throws InterruptedException {
     if (!NanoDeadlines.hasPassed(killAt.getAsLong())) {
       find().forEach(ProcessHandle::destroy);
     }

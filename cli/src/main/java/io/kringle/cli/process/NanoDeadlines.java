@@ -1,4 +1,4 @@
-package io.kringle.cli.leases;
+package io.kringle.cli.process;
 
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
@@ -8,23 +8,23 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
 /** Compares and waits for deadlines, which are values of {@link System#nanoTime}. */
-final class NanoDeadlines {
+public final class NanoDeadlines {
   private NanoDeadlines() {}
 
-  static boolean hasPassed(long deadline) {
+  public static boolean hasPassed(long deadline) {
     return deadline - System.nanoTime() <= 0;
   }
 
-  static long earlier(long first, long second) {
+  public static long earlier(long first, long second) {
     return first - second < 0 ? first : second;
   }
 
-  static long later(long first, long second) {
+  public static long later(long first, long second) {
     return first - second < 0 ? second : first;
   }
 
   /** Returns whether a future completes before a deadline, normally or not. */
-  static boolean await(Future<?> future, long deadline) throws InterruptedException {
+  public static boolean await(Future<?> future, long deadline) throws InterruptedException {
     try {
       future.get(deadline - System.nanoTime(), TimeUnit.NANOSECONDS);
       return true;
@@ -33,7 +33,7 @@ final class NanoDeadlines {
     }
   }
 
-  static void pause(Duration time) throws InterruptedException {
+  public static void pause(Duration time) throws InterruptedException {
     await(new CompletableFuture<>(), System.nanoTime() + time.toNanos());
   }
 }
