@@ -21,6 +21,14 @@ public interface TaskPerformer {
   /** Reports that the attempt has lost its task, which was cancelled or runs elsewhere. */
   void revoked(Run run);
 
+  /**
+   * Returns the time since the attempt's handler started, which is zero while it waits for a
+   * thread; empty if the handler starts within {@link #perform}.
+   */
+  default Optional<Duration> sinceStart(Run run) {
+    return Optional.empty();
+  }
+
   /** Returns the time since the attempt's latest heartbeat; empty if it has had none. */
   default Optional<Duration> sinceHeartbeat(Run run) {
     return Optional.empty();

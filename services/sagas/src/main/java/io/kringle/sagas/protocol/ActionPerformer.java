@@ -91,6 +91,7 @@ final class ActionPerformer implements TaskPerformer {
             .orElse(Duration.ZERO);
     return handler
         .flatMap(each -> each.sinceHeartbeat(run))
+        .or(() -> handler.flatMap(each -> each.sinceStart(run)))
         .filter(since -> since.compareTo(running) < 0)
         .or(() -> Optional.of(running));
   }

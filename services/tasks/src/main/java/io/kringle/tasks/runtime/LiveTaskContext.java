@@ -15,6 +15,7 @@ final class LiveTaskContext implements TaskContext {
   private final TaskPerformer.Run run;
   private final KringleClock clock;
   private volatile long lastHeartbeat = NEVER;
+  private volatile long started = NEVER;
   private volatile boolean isOver;
 
   LiveTaskContext(TaskPerformer.Run run, KringleClock clock) {
@@ -61,6 +62,14 @@ final class LiveTaskContext implements TaskContext {
   Optional<Duration> sinceHeartbeat() {
     long last = lastHeartbeat;
     return last == NEVER ? Optional.empty() : Optional.of(Duration.ofNanos(clock.nanos() - last));
+  }
+
+  void start() {
+    started = clock.nanos();
+  }
+
+  Duration sinceStart() {
+    return started == NEVER ? Duration.ZERO : Duration.ofNanos(clock.nanos() - started);
   }
 
   void end() {

@@ -17,11 +17,11 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -44,10 +44,10 @@ final class LiveWorker implements Registration {
   private final Consumer<LiveWorker> over;
   private final Map<Long, Attempt> running = new ConcurrentHashMap<>();
 
-  /** Revoked attempts whose stages did not complete when cancelled. They keep their slots. */
-  private final Set<Attempt> terminating = ConcurrentHashMap.newKeySet();
+  /** The attempts that hold a slot. A revoked one keeps it until its handler has ended. */
+  private final AtomicInteger busy = new AtomicInteger();
 
-  /** Completes when the next attempt ends, for a task that waits for such a slot. */
+  /** Completes when the next attempt ends, for a task that waits for a slot. */
   private volatile CompletableFuture<Void> slotFreed = new CompletableFuture<>();
 
   private final CompletableFuture<Void> ended = new CompletableFuture<>();
@@ -95,9 +95,9 @@ final class LiveWorker implements Registration {
     return true;
   }
 
-  /** Tells the running handlers that the node instance that would take their results is gone. */
+  /** Interrupts the handlers: the node instance that would take their results is gone. */
   void abandon() {
-    running.values().forEach(attempt -> attempt.context.end());
+    running.values().forEach(Attempt::interrupt);
   }
 
   @Override
@@ -141,11 +141,11 @@ final class LiveWorker implements Registration {
 
     @Override
     public boolean reserve(Runnable later) {
-      if (!terminating.isEmpty()) {
+      if (busy.get() >= concurrency) {
         // Published before the count is read, so that an attempt that ends now is not missed.
         CompletableFuture<Void> freed = new CompletableFuture<>();
         slotFreed = freed;
-        if (running.size() >= concurrency) {
+        if (busy.get() >= concurrency) {
           var unused = freed.thenRun(() -> calls.enter(stack, later));
           return false;
         }
@@ -159,6 +159,7 @@ final class LiveWorker implements Registration {
       Runnable giveBack = reserved.orElseThrow();
       Attempt attempt = new Attempt(run);
       running.put(run.token(), attempt);
+      busy.incrementAndGet();
       threads.execute(
           () ->
               attempt
@@ -167,8 +168,9 @@ final class LiveWorker implements Registration {
                       outcome -> {
                         attempt.context.end();
                         giveBack.run();
+                        busy.decrementAndGet();
                         calls.enter(stack, () -> done.accept(outcome));
-                        running.remove(run.token());
+                        running.remove(run.token(), attempt);
                         slotFreed.complete(null);
                         endIfIdle();
                       }));
@@ -180,6 +182,12 @@ final class LiveWorker implements Registration {
       if (attempt != null) {
         attempt.interrupt();
       }
+    }
+
+    @Override
+    public Optional<Duration> sinceStart(TaskPerformer.Run run) {
+      return Optional.ofNullable(running.get(run.token()))
+          .map(attempt -> attempt.context.sinceStart());
     }
 
     @Override
@@ -237,20 +245,17 @@ final class LiveWorker implements Registration {
     }
 
     private synchronized boolean begin() {
-      thread = Thread.currentThread();
+      if (!isRevoked) {
+        thread = Thread.currentThread();
+        context.start();
+      }
       return !isRevoked;
     }
 
     private synchronized void goOn(CompletableFuture<?> result) {
       later = result;
       if (isRevoked) {
-        cancel();
-      }
-    }
-
-    private synchronized void cancel() {
-      if (!later.cancel(true) && terminating.add(this)) {
-        var unused = later.whenComplete((result, failure) -> terminating.remove(this));
+        later.cancel(true);
       }
     }
 
@@ -263,7 +268,7 @@ final class LiveWorker implements Registration {
     synchronized void interrupt() {
       isRevoked = true;
       context.end();
-      cancel();
+      later.cancel(true);
       if (thread != null) {
         thread.interrupt();
       }

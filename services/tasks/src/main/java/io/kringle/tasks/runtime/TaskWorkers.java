@@ -48,7 +48,7 @@ public final class TaskWorkers {
     return begun;
   }
 
-  /** Tells the running handlers that the node instance that would take their results is gone. */
+  /** Interrupts the handlers: the node instance that would take their results is gone. */
   public void abandon() {
     work.forEach(LiveWorker::abandon);
   }

@@ -12,7 +12,7 @@ import java.util.function.BiConsumer;
 import java.util.function.Supplier;
 
 /**
- * One run of a task on this node. It may wait for capacity; its timeout starts when it runs.
+ * One run of a task on this node. It may wait for capacity; its timeout starts with its handler.
  *
  * <p>Only the worker enforces the timeout: the leader keeps an attempt for as long as the worker
  * polls. A heartbeat therefore needs no message, and a new leader has nothing to take over.
@@ -73,7 +73,8 @@ final class Attempt {
   private void checkTimeout() {
     Duration timeout = run.timeout();
     Optional<Duration> sinceHeartbeat = work.performer.sinceHeartbeat(run);
-    Duration left = timeout.minus(sinceHeartbeat.orElse(timeout));
+    Duration left =
+        timeout.minus(sinceHeartbeat.or(() -> work.performer.sinceStart(run)).orElse(timeout));
     Duration leftDisconnected =
         Collections.max(List.of(timeout, MAX_DISCONNECTED)).minus(sinceContact.get());
     if (left.compareTo(Duration.ZERO) <= 0) {
