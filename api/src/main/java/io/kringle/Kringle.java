@@ -33,10 +33,11 @@ import java.util.ServiceLoader;
  *
  * <p><b>Handlers</b> are application code that the node calls: services, subscribers, group
  * members, listeners, update functions and clock tasks. Handlers may block, because they run on
- * separate threads (virtual threads on JDK 21 and later). The {@code kringle.handlers} settings
- * limit their concurrency. Calls to one subscriber or listener are sequential and in order.
- * Exceptions thrown by handlers are logged to {@code io.kringle.handlers} at level WARN, with a
- * rate limit; an exception thrown by an update function goes to the caller instead.
+ * separate threads (virtual threads on JDK 21 and later). Each registration has its own concurrency
+ * limit and gets threads up to that limit, so none can starve another. Calls to one subscriber or
+ * listener are sequential and in order. Exceptions thrown by handlers are logged to {@code
+ * io.kringle.handlers} at level WARN, with a rate limit; an exception thrown by an update function
+ * goes to the caller instead.
  *
  * <p>Handlers registered through an {@code onLoop()} view run on the node's event loop. They avoid
  * a thread switch, but must not block. The log and {@link #health} name any handler that occupies
@@ -269,7 +270,8 @@ public interface Kringle extends AutoCloseable {
 
   /**
    * Stops the node like {@link #stop}, and blocks until it has stopped. If the stop puts data at
-   * risk, this is only logged; wait for {@link #stop} to handle it.
+   * risk, this is only logged; wait for {@link #stop} to handle it. In a handler of this node, the
+   * method only starts the stop, which then waits for that handler.
    *
    * @throws IllegalStateException if called on an event loop; the node then keeps running
    */

@@ -181,8 +181,10 @@ public interface KringleBuilder {
    * Sets the executor on which stages complete. By default, they complete on the node's event loop.
    * Handlers always run on the node's own threads.
    *
-   * @param executor must outlive the node. A task that the executor rejects runs on one of the
-   *     node's threads
+   * <p>The node does not depend on the executor, whose threads may therefore wait for futures. A
+   * stage completes on a thread of the node instead if a thread waits for it and the executor is 50
+   * ms behind, if the executor rejects it, or if the executor has started no callback for a second.
+   * So do not rely on a single-threaded executor for mutual exclusion.
    */
   KringleBuilder callbackExecutor(Executor executor);
 

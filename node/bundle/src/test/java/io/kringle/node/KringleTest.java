@@ -441,8 +441,8 @@ class KringleTest {
     BlockingQueue<Runnable> tasks = new LinkedBlockingQueue<>();
     Kringle node = start(Kringle.builder().callbackExecutor(tasks::add));
 
-    CompletionStage<String> thread =
-        node.store().get("key").thenApply(read -> Thread.currentThread().getName());
+    CompletableFuture<String> thread = new CompletableFuture<>();
+    node.store().get("key").thenRun(() -> thread.complete(Thread.currentThread().getName()));
     new Thread(() -> take(tasks).run(), "mine").start();
 
     assertThat(join(thread)).isEqualTo("mine");

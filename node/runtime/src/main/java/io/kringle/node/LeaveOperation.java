@@ -122,7 +122,7 @@ final class LeaveOperation {
   }
 
   private void offLoop(Supplier<CompletionStage<Void>> work, Runnable next) {
-    var unused = platform.clock().after(Duration.ZERO, () -> work.get().thenRun(next));
+    platform.handlers().run("leaving the ring", () -> work.get().thenRun(next));
   }
 
   private void ended(Result<Integer> result) {

@@ -343,7 +343,7 @@ public final class LiveNode implements Kringle {
 
   @Override
   public KringleFuture<Void> ended() {
-    return calls.expose(stopped.copy());
+    return calls.expose(platform.isolate(stopped));
   }
 
   @Override
@@ -354,11 +354,13 @@ public final class LiveNode implements Kringle {
     }
     finishWork().thenRun(supervisor::stop);
     return calls.expose(
-        stopped.thenCompose(
-            done ->
-                prepared instanceof Result.Failed<OnStop> late
-                    ? CompletableFuture.failedFuture(ApiFailures.of(late.failure()))
-                    : CompletableFuture.completedFuture(null)));
+        platform
+            .limitStop(stopped)
+            .thenCompose(
+                done ->
+                    prepared instanceof Result.Failed<OnStop> late
+                        ? CompletableFuture.failedFuture(ApiFailures.of(late.failure()))
+                        : CompletableFuture.completedFuture(null)));
   }
 
   @Override
@@ -397,7 +399,11 @@ public final class LiveNode implements Kringle {
   public void close() {
     if (!stopped.isDone()) {
       calls.checkMayBlock();
-      stop().exceptionally(failure -> null).toCompletableFuture().join();
+      CompletionStage<Void> stopping = stop().exceptionally(failure -> null);
+      // The stop waits for the handlers, so a handler cannot wait for the stop.
+      if (!platform.isInHandler()) {
+        stopping.toCompletableFuture().join();
+      }
     }
   }
 

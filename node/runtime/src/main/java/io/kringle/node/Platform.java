@@ -5,6 +5,7 @@ import io.kringle.Kringle;
 import io.kringle.KringleClock;
 import io.kringle.KringleException;
 import io.kringle.node.spi.CallQueue;
+import io.kringle.node.spi.Completer;
 import io.kringle.node.spi.Handlers;
 import io.kringle.node.spi.Mailbox;
 import io.kringle.node.spi.MetricsSnapshot;
@@ -16,6 +17,7 @@ import io.micrometer.core.instrument.MeterRegistry;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
@@ -26,8 +28,8 @@ public interface Platform extends Waiter {
   /** Returns the executor for tasks that must not run at the same time as a step of the node. */
   Executor loop();
 
-  /** Returns the executor that completes stages. */
-  Executor callbacks();
+  /** Returns the means to complete stages. */
+  Completer callbacks();
 
   /** Returns the threads on which application code runs. */
   Handlers handlers();
@@ -39,6 +41,19 @@ public interface Platform extends Waiter {
    *     second
    */
   CompletionStage<Void> quiesce(CompletionStage<Void> work);
+
+  /** Returns whether the current thread runs a handler, for which {@link #quiesce} would wait. */
+  boolean isInHandler();
+
+  /** Returns a copy of a stage whose callbacks cannot delay those of the other copies. */
+  default CompletionStage<Void> isolate(CompletableFuture<Void> stage) {
+    return stage.copy();
+  }
+
+  /** Like {@link #isolate}, but fails if application code keeps the node from stopping. */
+  default CompletionStage<Void> limitStop(CompletableFuture<Void> stopped) {
+    return isolate(stopped);
+  }
 
   /** Registers the JVM and process meters of a real node. */
   void bind(MeterRegistry registry);

@@ -24,6 +24,7 @@ import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.netty.channel.socket.nio.NioSocketChannel;
 import io.netty.channel.unix.IntegerUnixChannelOption;
 import io.netty.util.NetUtil;
+import io.netty.util.concurrent.DefaultThreadFactory;
 import java.net.ConnectException;
 import java.net.Inet4Address;
 import java.net.InetAddress;
@@ -36,6 +37,8 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.Executors;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -46,6 +49,10 @@ import org.jspecify.annotations.Nullable;
 // Justification: a failed write or close closes the channel, and the close is handled.
 @SuppressWarnings("FutureReturnValueIgnored")
 final class Sockets {
+  /** Resolving a name may block, and the application may have filled the common pool. */
+  private static final Executor RESOLVERS =
+      Executors.newCachedThreadPool(new DefaultThreadFactory("kringle-resolver", true));
+
   private static final int PORT_RETRIES = 3;
   private static final long PORT_RETRY_MILLIS = 20;
 
@@ -201,8 +208,7 @@ final class Sockets {
     } else if (NetUtil.isValidIpV4Address(to.host()) || NetUtil.isValidIpV6Address(to.host())) {
       connect(new InetSocketAddress(to.host(), to.port()), dial, 0);
     } else {
-      // Resolving a name may block.
-      CompletableFuture.supplyAsync(() -> new InetSocketAddress(to.host(), to.port()))
+      CompletableFuture.supplyAsync(() -> new InetSocketAddress(to.host(), to.port()), RESOLVERS)
           .thenAcceptAsync(address -> connect(address, dial, 0), loop);
     }
   }

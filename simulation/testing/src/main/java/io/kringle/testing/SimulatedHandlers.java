@@ -114,6 +114,10 @@ final class SimulatedHandlers implements Handlers {
         });
   }
 
+  boolean isInHandler() {
+    return busy.contains(Thread.currentThread());
+  }
+
   private void ended(Runnable done) {
     if (isAlive()) {
       done.run();

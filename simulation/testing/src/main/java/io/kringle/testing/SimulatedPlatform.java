@@ -8,6 +8,7 @@ import io.kringle.node.Platform;
 import io.kringle.node.Supervisor;
 import io.kringle.node.spi.Arguments;
 import io.kringle.node.spi.CallQueue;
+import io.kringle.node.spi.Completer;
 import io.kringle.node.spi.Handlers;
 import io.kringle.node.spi.Mailbox;
 import io.kringle.node.spi.MetricsSnapshot;
@@ -43,8 +44,13 @@ final class SimulatedPlatform implements Platform {
   }
 
   @Override
-  public Executor callbacks() {
-    return Runnable::run;
+  public Completer callbacks() {
+    return Completer.DIRECT;
+  }
+
+  @Override
+  public boolean isInHandler() {
+    return handlers.isInHandler();
   }
 
   @Override

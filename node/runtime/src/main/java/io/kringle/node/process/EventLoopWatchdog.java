@@ -151,6 +151,12 @@ final class EventLoopWatchdog {
     }
   }
 
+  /** Returns whether application code has called {@link System#exit} on the loop. */
+  boolean isLoopExiting() {
+    Thread thread = loop;
+    return thread != null && StopTimers.isExiting(thread);
+  }
+
   /** Checks the loop. Must be called every {@link #TICK_INTERVAL}, from any thread. */
   synchronized void tick() {
     long now = nanos.getAsLong();

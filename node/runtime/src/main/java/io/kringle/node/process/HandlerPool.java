@@ -106,6 +106,7 @@ final class HandlerPool implements Handlers {
     if (workers.isIdle()) {
       quiet.complete(null);
     }
+    StopTimers.poll(quiet, this::ignoreExiting);
     return quiet
         .copy()
         .orTimeout(timeout.toNanos(), TimeUnit.NANOSECONDS)
@@ -120,10 +121,19 @@ final class HandlerPool implements Handlers {
                   workers.count(),
                   DurationText.of(timeout));
               interrupt();
-              return quiet
-                  .copy()
-                  .completeOnTimeout(null, AFTER_INTERRUPT.toNanos(), TimeUnit.NANOSECONDS);
+              return quiet.completeOnTimeout(null, AFTER_INTERRUPT.toNanos(), TimeUnit.NANOSECONDS);
             });
+  }
+
+  private void ignoreExiting() {
+    if (workers.allWorkers(StopTimers::isExiting)) {
+      quiet.complete(null);
+    }
+  }
+
+  /** Returns whether the current thread runs a call of this pool. */
+  boolean isInHandler() {
+    return workers.isWorker();
   }
 
   /** Interrupts the running calls, and starts no more, except those of {@link #run}. */

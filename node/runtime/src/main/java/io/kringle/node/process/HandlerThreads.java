@@ -3,7 +3,6 @@ package io.kringle.node.process;
 import java.lang.reflect.InvocationTargetException;
 import java.util.Optional;
 import java.util.concurrent.Executor;
-import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.SynchronousQueue;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.ThreadPoolExecutor;
@@ -49,19 +48,6 @@ final class HandlerThreads {
           thread.setDaemon(true);
           return thread;
         });
-  }
-
-  /** Wraps the application's executor, so that a rejected task runs on a thread of the node. */
-  static Executor of(Executor application) {
-    Executor spare = start();
-    return task -> {
-      try {
-        application.execute(task);
-      } catch (RejectedExecutionException full) {
-        LOG.warn("the callback executor rejected a task; using a node thread instead", full);
-        spare.execute(task);
-      }
-    };
   }
 
   private static Optional<ThreadFactory> virtual() {

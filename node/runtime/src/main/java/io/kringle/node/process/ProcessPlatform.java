@@ -1,5 +1,6 @@
 package io.kringle.node.process;
 
+import io.kringle.DurationText;
 import io.kringle.Health;
 import io.kringle.Kringle;
 import io.kringle.KringleClock;
@@ -14,6 +15,7 @@ import io.kringle.node.Supervisor;
 import io.kringle.node.config.NodeConfig;
 import io.kringle.node.spi.Arguments;
 import io.kringle.node.spi.CallQueue;
+import io.kringle.node.spi.Completer;
 import io.kringle.node.spi.Handlers;
 import io.kringle.node.spi.Mailbox;
 import io.kringle.node.spi.MetricsSnapshot;
@@ -45,16 +47,24 @@ import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Gives a node its event loop, sockets and files when it runs outside a simulation. */
 final class ProcessPlatform implements Platform {
+  private static final Logger LOG = LoggerFactory.getLogger(ProcessPlatform.class);
+
   /** The event loop counts as blocked after this time without a response. */
   private static final Duration STUCK = Duration.ofSeconds(1);
+
+  /** The time for closing sockets and files, after all timeouts of a stop. */
+  private static final Duration CLOSE_TIME = Duration.ofSeconds(30);
 
   private final NodeConfig config;
   private final NodeRuntime runtime = new NodeRuntime();
   private final HandlerFailureLog failures = new HandlerFailureLog(System::nanoTime);
-  private final Executor callbacks;
+  private final Completer callbacks;
+  private final Executor threads = HandlerThreads.start();
   private final HandlerPool pool;
   private final KringleClock clock;
   private final ProcessNodeFactory instances;
@@ -69,13 +79,17 @@ final class ProcessPlatform implements Platform {
   ProcessPlatform(NodeConfig config, Optional<Executor> application) {
     this.config = config;
     lifecycle = new LifecycleLog(config);
-    callbacks = application.map(HandlerThreads::of).orElse(runtime.watch()::callback);
+    callbacks =
+        application
+            .<Completer>map(
+                given -> new ExecutorCompleter(given, threads, StopTimers::after, System::nanoTime))
+            .orElse((completion, demand) -> runtime.watch().callback(completion));
     int max =
         HandlerThreads.areVirtual()
             ? config.handlers().virtualThreads()
             : config.handlers().threads();
     Handlers onLoop = new InlineHandlers(this::runOnLoop, failures);
-    pool = new HandlerPool(max, HandlerThreads.start(), new LoopAlarm(), onLoop);
+    pool = new HandlerPool(max, threads, new LoopAlarm(), onLoop);
     clock = new LoopClock(pool.concurrent("a task scheduled on KringleClock", 1));
     instances = new ProcessNodeFactory(config, runtime);
   }
@@ -115,7 +129,7 @@ final class ProcessPlatform implements Platform {
   }
 
   @Override
-  public Executor callbacks() {
+  public Completer callbacks() {
     return callbacks;
   }
 
@@ -131,7 +145,43 @@ final class ProcessPlatform implements Platform {
         work.toCompletableFuture()
             .copy()
             .completeOnTimeout(null, timeout.toNanos(), TimeUnit.NANOSECONDS);
-    return CompletableFuture.allOf(pool.quiesce(timeout).toCompletableFuture(), idle);
+    // Leaves the timer thread of the JDK, which the timeouts of the next steps need.
+    return isolate(CompletableFuture.allOf(pool.quiesce(timeout).toCompletableFuture(), idle));
+  }
+
+  @Override
+  public boolean isInHandler() {
+    return pool.isInHandler();
+  }
+
+  @Override
+  public CompletionStage<Void> isolate(CompletableFuture<Void> stage) {
+    return stage.isDone() ? stage.copy() : stage.whenCompleteAsync((done, failure) -> {}, threads);
+  }
+
+  @Override
+  public CompletionStage<Void> limitStop(CompletableFuture<Void> stopped) {
+    Duration limit =
+        config.stopTimeout().multipliedBy(2).plus(config.departureTimeout()).plus(CLOSE_TIME);
+    long begun = System.nanoTime();
+    CompletableFuture<Void> limited = stopped.copy();
+    StopTimers.poll(
+        limited,
+        () -> {
+          if (runtime.watch().isLoopExiting()) {
+            abandonStop(limited, "a callback has called System.exit on its event loop");
+          } else if (System.nanoTime() - begun > limit.toNanos()) {
+            abandonStop(
+                limited, "one of its threads is still blocked after " + DurationText.of(limit));
+          }
+        });
+    return isolate(limited);
+  }
+
+  private static void abandonStop(CompletableFuture<Void> stop, String reason) {
+    String message = "the node cannot stop gracefully, because " + reason;
+    LOG.warn("{}", message);
+    stop.completeExceptionally(new KringleException(KringleException.Kind.TIMEOUT, message));
   }
 
   @Override

@@ -9,6 +9,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.LongSupplier;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -219,6 +220,18 @@ final class WorkerPool {
   /** Returns whether no task runs or waits. Thread-safe. */
   boolean isIdle() {
     return waiting.isEmpty() && count.get() == 0;
+  }
+
+  /** Returns whether the current thread is a worker. */
+  boolean isWorker() {
+    return running.contains(Thread.currentThread());
+  }
+
+  /** Returns whether no task waits, and all workers satisfy a condition. Thread-safe. */
+  boolean allWorkers(Predicate<Thread> condition) {
+    return waiting.isEmpty()
+        && running.size() == count.get()
+        && running.stream().allMatch(condition);
   }
 
   /** Returns the number of workers. Thread-safe. */

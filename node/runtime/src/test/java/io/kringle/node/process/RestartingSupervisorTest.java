@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.kringle.KringleException;
 import io.kringle.node.spi.ApiFailures;
 import io.kringle.node.spi.CallQueue;
+import io.kringle.node.spi.Completer;
 import io.kringle.node.spi.Mailbox;
 import io.kringle.node.spi.OperationTimers;
 import io.kringle.ring.Endpoint;
@@ -31,7 +32,7 @@ final class RestartingSupervisorTest {
       new CallQueue(
           16,
           Runnable::run,
-          Runnable::run,
+          Completer.DIRECT,
           () -> {},
           System::nanoTime,
           new OperationTimers(new SimpleMeterRegistry()));

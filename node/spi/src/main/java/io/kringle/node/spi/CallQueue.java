@@ -35,7 +35,7 @@ public final class CallQueue {
 
   private final int limit;
   private final Executor loop;
-  private final Executor callbacks;
+  private final Completer callbacks;
   private final Waiter waiter;
   private final LongSupplier nanos;
   private final OperationTimers times;
@@ -73,7 +73,7 @@ public final class CallQueue {
   public CallQueue(
       int limit,
       Executor loop,
-      Executor callbacks,
+      Completer callbacks,
       Waiter waiter,
       LongSupplier nanos,
       OperationTimers times) {
@@ -373,7 +373,8 @@ public final class CallQueue {
 
     private final BiConsumer<ProtocolStack, Consumer<Result<T>>> request;
     private final Function<Failure, KringleException> exception;
-    private final NodeFuture<T> future = newFuture();
+    private final Demand demand = new Demand();
+    private final NodeFuture<T> future = new NodeFuture<>(waiter, demand);
 
     /** The index in {@code entered}. */
     private int index = OVER;
@@ -412,7 +413,7 @@ public final class CallQueue {
       if (index != OVER) {
         leave();
         waiting.decrementAndGet();
-        callbacks.execute(() -> complete(result));
+        callbacks.complete(() -> complete(result), demand);
       }
     }
 
@@ -426,7 +427,8 @@ public final class CallQueue {
 
     private void fail(KringleException.Kind kind, String message) {
       waiting.decrementAndGet();
-      callbacks.execute(() -> future.completeExceptionally(new KringleException(kind, message)));
+      callbacks.complete(
+          () -> future.completeExceptionally(new KringleException(kind, message)), demand);
     }
   }
 }

@@ -29,18 +29,25 @@ import org.jspecify.annotations.Nullable;
  */
 public final class NodeFuture<T> extends CompletableFuture<T> implements KringleFuture<T> {
   private final Waiter waiter;
+  private final Demand demand;
 
   /** Null unless this stage may depend on a result that must be closed. */
   private volatile @Nullable Ownership ownership;
 
   /** Creates an incomplete future. */
   public NodeFuture(Waiter waiter) {
+    this(waiter, new Demand());
+  }
+
+  NodeFuture(Waiter waiter, Demand demand) {
     this.waiter = waiter;
+    this.demand = demand;
   }
 
   /** Completes this future with the outcome of {@code source}, and returns it. */
   public NodeFuture<T> follow(CompletionStage<T> source) {
     ownership = ownershipOf(source);
+    passDemand(source);
     observe(source, this::settle);
     return this;
   }
@@ -65,6 +72,7 @@ public final class NodeFuture<T> extends CompletableFuture<T> implements Kringle
           }
         });
     ownership = resource;
+    passDemand(source);
     observe(
         source,
         (value, failure) -> {
@@ -73,6 +81,12 @@ public final class NodeFuture<T> extends CompletableFuture<T> implements Kringle
           settle(value, failure);
         });
     return this;
+  }
+
+  private void passDemand(CompletionStage<?> awaited) {
+    if (awaited instanceof NodeFuture<?> future && !future.isDone()) {
+      demand.passTo(future.demand);
+    }
   }
 
   private void settle(T value, @Nullable Throwable failure) {
@@ -196,7 +210,7 @@ public final class NodeFuture<T> extends CompletableFuture<T> implements Kringle
 
   @Override
   public <U> NodeFuture<U> newIncompleteFuture() {
-    NodeFuture<U> derived = new NodeFuture<>(waiter);
+    NodeFuture<U> derived = new NodeFuture<>(waiter, demand);
     derived.ownership = ownership;
     return derived;
   }
@@ -265,6 +279,7 @@ public final class NodeFuture<T> extends CompletableFuture<T> implements Kringle
       return 0;
     }
     waiter.checkMayBlock();
+    demand.raise();
     return waiter.waitInVirtualTime(this, timeoutNanos);
   }
 
@@ -291,6 +306,7 @@ public final class NodeFuture<T> extends CompletableFuture<T> implements Kringle
             argument -> {
               CompletionStage<U> next = function.apply(argument);
               both.continueWith(ownershipOf(next));
+              passDemand(next);
               return next;
             });
     ((NodeFuture<U>) stage).ownership = both;

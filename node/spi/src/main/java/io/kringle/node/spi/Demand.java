@@ -1,0 +1,42 @@
+package io.kringle.node.spi;
+
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Signals that a thread is blocked on the result of a call, or on a stage derived from it. A call
+ * and its derived stages share one instance. Thread-safe.
+ */
+public final class Demand {
+  private volatile boolean isRaised;
+  private volatile @Nullable Runnable listener;
+
+  /** The demand of the latest stage that this one was composed with, or that it follows. */
+  private volatile @Nullable Demand next;
+
+  /** Signals the demand here and in all stages that this one waits for. */
+  public void raise() {
+    for (Demand each = this; each != null && !each.isRaised; each = each.next) {
+      each.isRaised = true;
+      Runnable action = each.listener;
+      if (action != null) {
+        action.run();
+      }
+    }
+  }
+
+  /** Passes the demand on to another stage, now or when it is raised. */
+  void passTo(Demand other) {
+    next = other;
+    if (isRaised) {
+      other.raise();
+    }
+  }
+
+  /** Sets the only listener. It runs at least once if the demand is raised, and must not block. */
+  public void whenRaised(Runnable action) {
+    listener = action;
+    if (isRaised) {
+      action.run();
+    }
+  }
+}
