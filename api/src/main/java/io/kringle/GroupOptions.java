@@ -10,7 +10,8 @@ import java.time.Duration;
  *     committed offset
  * @param concurrency the maximum number of unacknowledged messages of this member; 1 to 1 000
  * @param ackTimeout the maximum time to acknowledge a message, from one second to one day. The
- *     message is then redelivered to another member
+ *     message is then redelivered to another member. The time starts again while the message waits
+ *     for a handler that keeps finishing earlier messages
  * @param maxAttempts the maximum number of deliveries before a message becomes a dead letter, 1 to
  *     1 000; see {@link KringleTopics#deadLetters}
  * @param retryDelay the mean delay before a failed message is redelivered, from 1 ms to one hour.

@@ -161,6 +161,14 @@ public interface TopicOperations {
      *     counts
      */
     void deliver(Event event, Consumer<Boolean> handled);
+
+    /**
+     * Returns the messages that have had to wait for one that was handled since the last call.
+     * Their acknowledgement timeouts start again.
+     */
+    default List<Long> delayed() {
+      return List.of();
+    }
   }
 
   /** A handle to a membership in a group. */

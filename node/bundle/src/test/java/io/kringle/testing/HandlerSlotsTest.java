@@ -2,6 +2,7 @@ package io.kringle.testing;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.kringle.GroupOptions;
 import io.kringle.Kringle;
 import io.kringle.KringleQueue;
 import io.kringle.KringleSaga;
@@ -67,6 +68,29 @@ final class HandlerSlotsTest {
     ring.run(WORK);
 
     assertThat(done).containsExactly(0, 1, 2);
+  }
+
+  @Test
+  void aGroupMessageDoesNotTimeOutBehindEarlierOnes() {
+    GroupOptions options = GroupOptions.DEFAULT.ackTimeout(Duration.ofSeconds(8)).maxAttempts(1);
+    node.topics()
+        .join(
+            "orders",
+            "billing",
+            message -> {
+              node.clock().sleep(WORK);
+              done.add(Integer.valueOf(message.text()));
+            },
+            options)
+        .await();
+    for (int i = 0; i < 10; i++) {
+      node.topics().publish("orders", "" + i).await();
+    }
+
+    ring.run(Duration.ofSeconds(20));
+    assertThat(node.topics().deadLetters("orders", "billing", 0).await()).isEmpty();
+    ring.run(Duration.ofMinutes(1));
+    assertThat(done).hasSize(10);
   }
 
   @Test

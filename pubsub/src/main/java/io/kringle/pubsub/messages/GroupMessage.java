@@ -20,6 +20,7 @@ public sealed interface GroupMessage extends Message {
    * @param leaving whether the member is leaving and returns its messages
    * @param epoch the topic's epoch, to which the following numbers refer
    * @param inFlight the unacknowledged messages
+   * @param delayed those of them that had to wait for the handler, whose timeouts start again
    * @param done the acknowledgements that are not known to be committed
    * @param returned the messages that the member could not handle
    * @param attempts the maximum number of deliveries of a message; 0 for the default
@@ -35,6 +36,7 @@ public sealed interface GroupMessage extends Message {
       boolean leaving,
       int epoch,
       List<Long> inFlight,
+      List<Long> delayed,
       List<Long> done,
       List<Long> returned,
       @Added int attempts,
@@ -52,6 +54,7 @@ public sealed interface GroupMessage extends Message {
       Ranges.millis("ackTimeoutMillis", ackTimeoutMillis);
       Ranges.notNegative("epoch", epoch);
       inFlight = numbers("inFlight", inFlight);
+      delayed = numbers("delayed", delayed);
       done = numbers("done", done);
       returned = numbers("returned", returned);
       Ranges.within("attempts", attempts, 0, GroupOptions.MAX_ATTEMPTS);

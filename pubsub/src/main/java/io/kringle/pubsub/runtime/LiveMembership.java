@@ -14,6 +14,8 @@ import io.kringle.node.spi.ProtocolStack;
 import io.kringle.pubsub.TopicOperations;
 import io.kringle.pubsub.messages.IndexMessage;
 import io.kringle.ring.Result;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -21,6 +23,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -72,7 +75,7 @@ final class LiveMembership implements GroupMembership {
                     .join(
                         topic,
                         group,
-                        member(stack),
+                        new Inbox(stack),
                         options,
                         TopicsLayer.admin(stack)
                             .index()
@@ -129,27 +132,64 @@ final class LiveMembership implements GroupMembership {
    * Protects a slow handler from redeliveries: a message is queued once, and is skipped if an
    * earlier delivery has succeeded meanwhile.
    */
-  private TopicOperations.Member member(ProtocolStack stack) {
-    Map<Long, Runnable> waiting = new ConcurrentHashMap<>();
-    return (event, handled) -> {
+  private final class Inbox implements TopicOperations.Member {
+    private static final long NONE = -1;
+
+    private final ProtocolStack stack;
+    private final Map<Long, Runnable> waiting = new ConcurrentHashMap<>();
+    private final AtomicBoolean hasProgressed = new AtomicBoolean();
+
+    /** The message for which the handler is being called. */
+    private volatile long running = NONE;
+
+    Inbox(ProtocolStack stack) {
+      this.stack = stack;
+    }
+
+    @Override
+    public void deliver(TopicOperations.Event event, Consumer<Boolean> handled) {
       long sequence = event.sequence();
       Consumer<Boolean> answer =
           well -> {
             if (well) {
               waiting.remove(sequence);
             }
+            hasProgressed.set(true);
             calls.enter(stack, () -> handled.accept(well));
           };
       TopicMessage message =
           new TopicMessage(
               event.topic(), event.sequence(), event.payload().array(), event.delivery());
-      if (waiting.put(sequence, () -> deliver(message, answer)) == null) {
-        lane.execute(() -> Optional.ofNullable(waiting.remove(sequence)).ifPresent(Runnable::run));
+      if (waiting.put(sequence, () -> handle(message, answer)) == null) {
+        lane.execute(() -> run(sequence));
       }
-    };
+    }
+
+    private void run(long sequence) {
+      running = sequence;
+      try {
+        Optional.ofNullable(waiting.remove(sequence)).ifPresent(Runnable::run);
+      } finally {
+        running = NONE;
+      }
+    }
+
+    /** A handler that hangs makes no progress, so its messages still pass to other members. */
+    @Override
+    public List<Long> delayed() {
+      if (!hasProgressed.getAndSet(false)) {
+        return List.of();
+      }
+      List<Long> delayed = new ArrayList<>(waiting.keySet());
+      long next = running;
+      if (next != NONE) {
+        delayed.add(next);
+      }
+      return delayed;
+    }
   }
 
-  private void deliver(TopicMessage message, Consumer<Boolean> answer) {
+  private void handle(TopicMessage message, Consumer<Boolean> answer) {
     Handlers.call(
         () ->
             take(message)

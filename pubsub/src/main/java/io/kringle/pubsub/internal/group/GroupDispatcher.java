@@ -230,6 +230,8 @@ final class GroupDispatcher implements RelaySubscriber {
     }
     stillValid(report.inFlight(), report)
         .forEach(sequence -> pending.claim(sequence, member, context.world().now()));
+    stillValid(report.delayed(), report)
+        .forEach(sequence -> member.inFlight().replace(sequence, context.world().now()));
     if (report.leaving()) {
       members.remove(member);
       List.copyOf(member.inFlight().keySet()).forEach(sequence -> pending.revoke(sequence, member));

@@ -27,6 +27,7 @@ import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
@@ -233,8 +234,7 @@ final class GroupMember implements Membership {
           new Event(name.topic(), sequence, payload, delivery.number()),
           isHandled -> {
             // The failure of an earlier delivery was counted when it timed out.
-            if (isValid(sequence, epoch)
-                && (isHandled || delivery.equals(inFlight.get(sequence)))) {
+            if (isValid(sequence, epoch) && (isHandled || isCurrent(sequence, delivery))) {
               settle(sequence, isHandled);
             }
           });
@@ -248,6 +248,11 @@ final class GroupMember implements Membership {
           thrown);
       settle(sequence, false);
     }
+  }
+
+  private boolean isCurrent(long sequence, Delivery delivery) {
+    Delivery current = inFlight.get(sequence);
+    return current != null && current.number() == delivery.number();
   }
 
   private void settle(long sequence, boolean isHandled) {
@@ -285,6 +290,7 @@ final class GroupMember implements Membership {
             isLeaving,
             epochs.current(),
             List.copyOf(inFlight.keySet()),
+            restartDelayed(),
             List.copyOf(done),
             List.copyOf(returned),
             options.maxAttempts(),
@@ -296,6 +302,15 @@ final class GroupMember implements Membership {
     } else {
       context.routing().ask(name.ledger(), report, within, answered);
     }
+  }
+
+  private List<Long> restartDelayed() {
+    List<Long> delayed = handler.delayed().stream().filter(inFlight.keySet()::contains).toList();
+    for (long sequence : delayed) {
+      int attempt = Objects.requireNonNull(inFlight.get(sequence)).number();
+      inFlight.putNewest(sequence, new Delivery(attempt, context.world().now()));
+    }
+    return delayed;
   }
 
   private long startAfter() {
