@@ -88,6 +88,12 @@ final class RingHttpTest extends GatewayTest {
   }
 
   @Test
+  void onlyASuspendedCollectionIsDeleted() {
+    assertProblem(send(at("/v1/collections/" + "0".repeat(40)).DELETE()), 404);
+    assertProblem(send(at("/v1/collections/jobs").DELETE()), 400);
+  }
+
+  @Test
   void aNodeTellsOfItselfAndOfItsRing() {
     JsonNode self = json(get("/v1/ring"));
     assertThat(self.path("id").asText()).isEqualTo(node.id());
