@@ -141,6 +141,7 @@ class RoutePermissionsTest {
       DELETE /v1/leave -
       POST /v1/arcs/{arc}/recover -
       POST /v1/gaps/recover -
+      DELETE /v1/collections/{id} -
       GET /v1/moves/{node} monitor
       POST /v1/moves/{node} -
       POST /v1/backup -
@@ -270,7 +271,7 @@ class RoutePermissionsTest {
       String path = route.path().toString();
       boolean namesOne =
           path.contains("{")
-              && !path.matches("/v1/(arcs|blobs|moves|peers|set-aside|tokens|work)/.*");
+              && !path.matches("/v1/(arcs|blobs|collections|moves|peers|set-aside|tokens|work)/.*");
       boolean isExempt =
           CHECKED_BY_HANDLER.contains(path)
               || CHECKED_BY_BLOB_HANDLER.contains(route.id())
