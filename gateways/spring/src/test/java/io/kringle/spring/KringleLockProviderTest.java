@@ -72,6 +72,20 @@ final class KringleLockProviderTest {
   }
 
   @Test
+  void anInterruptedCallerLeavesNoLockBehind() {
+    Thread.currentThread().interrupt();
+    try {
+      // The write may win the race with the interrupt.
+      lock("interrupted", MONTH, Duration.ZERO).orElseThrow().unlock();
+    } catch (LockException expected) {
+      assertThat(expected).hasMessageContaining("interrupted while waiting");
+    }
+    assertThat(Thread.interrupted()).isTrue();
+
+    await().until(() -> lock("interrupted", HOUR, Duration.ZERO).isPresent());
+  }
+
+  @Test
   void aFailureOfTheStoreIsALockException() {
     assertThatExceptionOfType(LockException.class)
         .isThrownBy(() -> lock("x".repeat(2_000), HOUR, Duration.ZERO))

@@ -47,6 +47,7 @@ class LeaseRestartTest {
                 return left.compareTo(previous.getAndSet(left)) > 0;
               });
       assertThat(leases.tryAcquire("a", TTL).await()).isEmpty();
+      Await.await().until(() -> leases.status("b").await().orElseThrow().waiters() == 0);
       lease.release().await();
       assertThat(leases.tryAcquire("a", TTL).await()).isPresent();
     }

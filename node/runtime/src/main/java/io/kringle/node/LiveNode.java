@@ -164,6 +164,11 @@ public final class LiveNode implements Kringle {
         .thenCompose(outcome -> outcome);
   }
 
+  /** Ends a start that nobody waits for, unless the node has already joined its ring. */
+  public void cancelStart() {
+    supervisor.cancelStart();
+  }
+
   private CompletionStage<Kringle> abortStart(KringleException failure) {
     startFailure = Optional.of(failure);
     return stop()

@@ -48,4 +48,7 @@ public interface Supervisor {
    * @throws IllegalStateException if the node was not started
    */
   Mailbox mailbox();
+
+  /** Fails a start that is still joining the ring, for which {@link #stop} would have to wait. */
+  default void cancelStart() {}
 }

@@ -147,16 +147,14 @@ public final class NodeBuilder implements KringleBuilder {
       LiveNode node = new LiveNode(config, new ProcessPlatform(config, callbacks), payloadTypes);
       CompletionStage<Kringle> started = node.begin(beforeJoin);
       keepJvmAlive(node.ended());
-      Runnable stop =
-          () -> {
-            var unused = node.stop();
-          };
       // Leaves the supervisor's thread, on which a callback that closes the node would deadlock.
       return new NodeFuture<Kringle>(EventLoopThread::checkMayBlock)
           .own(
               started.whenCompleteAsync((joined, failure) -> {}, HandlerThreads.start()),
-              unwanted -> stop.run(),
-              stop);
+              unwanted -> {
+                var unused = unwanted.stop();
+              },
+              node::cancelStart);
     } catch (KringleException refused) {
       return failed(refused);
     }

@@ -51,6 +51,7 @@ final class RestartingSupervisor implements Supervisor {
   private final Runnable restarted;
   private final Deque<Long> restarts = new ArrayDeque<>();
   private final CompletableFuture<Void> ended = new CompletableFuture<>();
+  private final CompletableFuture<Void> startCancelled = new CompletableFuture<>();
   private final ExecutorService thread =
       Executors.newSingleThreadExecutor(
           task -> {
@@ -80,11 +81,16 @@ final class RestartingSupervisor implements Supervisor {
     return CompletableFuture.supplyAsync(this::startFirst, thread);
   }
 
+  @Override
+  public void cancelStart() {
+    startCancelled.complete(null);
+  }
+
   private NodeInstance startFirst() {
     try {
       return startInstance();
     } catch (KringleException failed) {
-      if (factory.fallBack(failed)) {
+      if (!startCancelled.isDone() && factory.fallBack(failed)) {
         calls.disconnect();
         return startFirst();
       }
@@ -165,6 +171,13 @@ final class RestartingSupervisor implements Supervisor {
       begun.accept(instance.mailbox());
       calls.connect(instance.mailbox());
       instance.enter().whenComplete((ringId, failure) -> finish(joined, ringId, failure));
+      var unusedCancel =
+          startCancelled.thenRun(
+              () ->
+                  joined.completeExceptionally(
+                      new KringleException(
+                          KringleException.Kind.CLOSED,
+                          "the caller stopped waiting for the start")));
       Duration timeout = config.startTimeout().plus(GRACE);
       await(joined, timeout, "joining the ring took longer than " + timeout.toSeconds() + " s");
       var unusedChange =
