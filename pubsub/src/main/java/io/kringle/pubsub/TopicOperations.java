@@ -12,6 +12,7 @@ import io.kringle.replication.LedgerEpochs;
 import io.kringle.ring.Bytes;
 import io.kringle.ring.Failure;
 import io.kringle.ring.Result;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
@@ -222,10 +223,11 @@ public interface TopicOperations {
     /**
      * Accepts or declines an anycast. Throwing declines.
      *
+     * @param timeout the time for which the sender waits for the decision
      * @param decide called once, now or later, with a reply to accept or a failure to decline.
      *     Until then, no other subscriber receives the offer
      */
-    default void offered(Event event, Consumer<Result<Bytes>> decide) {
+    default void offered(Event event, Duration timeout, Consumer<Result<Bytes>> decide) {
       decide.accept(
           Result.failed(Failure.Kind.REFUSED, "this subscriber does not accept anycasts"));
     }

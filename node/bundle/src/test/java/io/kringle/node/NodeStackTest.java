@@ -231,7 +231,8 @@ class NodeStackTest {
     public void received(TopicOperations.Event event) {}
 
     @Override
-    public void offered(TopicOperations.Event event, Consumer<Result<Bytes>> decide) {
+    public void offered(
+        TopicOperations.Event event, Duration timeout, Consumer<Result<Bytes>> decide) {
       decide.accept(
           willing
               ? Result.ok(Bytes.utf8("done: " + event.payload().toUtf8()))

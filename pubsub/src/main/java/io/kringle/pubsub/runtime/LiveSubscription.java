@@ -19,6 +19,7 @@ import io.kringle.replication.LedgerEpochs;
 import io.kringle.ring.Bytes;
 import io.kringle.ring.Failure;
 import io.kringle.ring.Result;
+import java.time.Duration;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalInt;
@@ -200,7 +201,8 @@ final class LiveSubscription implements TopicSubscription {
       }
 
       @Override
-      public void offered(TopicOperations.Event event, Consumer<Result<Bytes>> decide) {
+      public void offered(
+          TopicOperations.Event event, Duration timeout, Consumer<Result<Bytes>> decide) {
         if (undecided.incrementAndGet() > MAX_UNDECIDED) {
           undecided.decrementAndGet();
           decide.accept(LiveTopics.refused("too many anycasts are queued for the subscriber"));
@@ -211,11 +213,18 @@ final class LiveSubscription implements TopicSubscription {
               undecided.decrementAndGet();
               calls.enter(stack, () -> decide.accept(verdict));
             };
+        long since = calls.nanos();
         lane.execute(
-            () ->
+            () -> {
+              // Under overload every offer waits this long, so the handler needs the other half.
+              if (Duration.ofNanos(calls.nanos() - since).compareTo(timeout.dividedBy(2)) > 0) {
+                decided.accept(LiveTopics.refused("the subscriber is overloaded"));
+              } else {
                 Handlers.call(
                     () -> offer(message(event)).thenAccept(decided),
-                    error -> decided.accept(refusal(error))));
+                    error -> decided.accept(refusal(error)));
+              }
+            });
       }
     };
   }

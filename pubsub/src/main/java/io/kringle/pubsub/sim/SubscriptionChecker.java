@@ -196,7 +196,7 @@ final class SubscriptionChecker implements Subscriber {
   }
 
   @Override
-  public void offered(Event event, Consumer<Result<Bytes>> decide) {
+  public void offered(Event event, Duration timeout, Consumer<Result<Bytes>> decide) {
     if (context.random().chance(REFUSES)) {
       decide.accept(Result.failed(Failure.Kind.REFUSED, "busy"));
     } else if (context.random().chance(DECIDES_LATER)) {

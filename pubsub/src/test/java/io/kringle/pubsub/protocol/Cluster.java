@@ -339,7 +339,8 @@ public final class Cluster {
     }
 
     @Override
-    public void offered(TopicOperations.Event event, Consumer<Result<Bytes>> decide) {
+    public void offered(
+        TopicOperations.Event event, Duration timeout, Consumer<Result<Bytes>> decide) {
       offers.add(event.payload().toUtf8());
       decision.accept(decide);
     }

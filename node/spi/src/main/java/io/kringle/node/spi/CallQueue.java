@@ -298,6 +298,11 @@ public final class CallQueue {
     }
   }
 
+  /** Returns the node's monotonic time in nanoseconds. */
+  public long nanos() {
+    return nanos.getAsLong();
+  }
+
   /** Returns the maximum number of calls in flight. */
   public int limit() {
     return limit;

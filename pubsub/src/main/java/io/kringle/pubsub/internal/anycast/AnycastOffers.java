@@ -230,7 +230,9 @@ final class AnycastOffers {
       candidate.inFlight(1);
       timeout = context.after(within, this::silent);
       try {
-        candidate.subscriber().offered(new Event(offer.topic(), 0, offer.payload()), this::make);
+        candidate
+            .subscriber()
+            .offered(new Event(offer.topic(), 0, offer.payload()), within, this::make);
       } catch (RuntimeException thrown) {
         LOG.warn(
             "a subscriber of {} threw an exception while handling an anycast message, so the"

@@ -4,6 +4,7 @@ import io.kringle.ring.Added;
 import io.kringle.ring.Bytes;
 import io.kringle.ring.Message;
 import io.kringle.ring.Peer;
+import io.kringle.ring.Ranges;
 import java.time.Duration;
 import java.util.List;
 
@@ -35,6 +36,10 @@ sealed interface CallMessage extends Message {
       long sentNanos,
       boolean resetsClock)
       implements CallMessage {
+    public ServiceRequest {
+      Ranges.within("withinMillis", withinMillis, 1, Duration.ofDays(3_650).toMillis());
+      Ranges.within("priority", priority, 0, 3);
+    }
 
     /** Returns a copy for one attempt. */
     ServiceRequest to(long node, Duration left, long now, boolean reset) {

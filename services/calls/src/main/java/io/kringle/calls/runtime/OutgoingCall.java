@@ -52,7 +52,7 @@ final class OutgoingCall<A> {
     this.payload = payload;
     this.options = options;
     this.answer = answer;
-    begun = services.outgoing().now();
+    begun = services.calls().nanos();
   }
 
   KringleFuture<A> start() {

@@ -55,11 +55,6 @@ final class ServiceCalls {
     budget = new RetryBudget(registry);
   }
 
-  /** Returns the time of the node's clock in nanoseconds. Thread-safe. */
-  long now() {
-    return nanos.getAsLong();
-  }
-
   /** Returns a number for a new request. */
   long nextNumber() {
     return ++lastNumber;
@@ -203,7 +198,7 @@ final class ServiceCalls {
     /** Sends one attempt, to a node or else to the owner of the key. */
     private void send(
         Optional<Peer> node, Duration left, boolean resetsClock, Consumer<Result<Message>> then) {
-      ServiceRequest attempt = request.to(addressee, left, now(), resetsClock);
+      ServiceRequest attempt = request.to(addressee, left, nanos.getAsLong(), resetsClock);
       destination = Optional.of(node.map(Peer::id).orElse(key));
       Consumer<Result<Message>> answered =
           result -> {
@@ -388,7 +383,7 @@ final class ServiceCalls {
     }
 
     private Duration left() {
-      return timeout.minusNanos(now() - request.sentNanos());
+      return timeout.minusNanos(nanos.getAsLong() - request.sentNanos());
     }
 
     private void end(Result<Message> result) {

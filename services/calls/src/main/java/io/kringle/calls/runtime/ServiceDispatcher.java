@@ -228,7 +228,7 @@ final class ServiceDispatcher {
       Responder responder) {
     Id caller = delivery.origin().id();
     long now = nanos.getAsLong();
-    long within = TimeUnit.MILLISECONDS.toNanos(Math.max(0, request.withinMillis()));
+    long within = TimeUnit.MILLISECONDS.toNanos(request.withinMillis());
     long left = within - transit.delay(caller, request, now);
     if (left <= 0) {
       responder.reply(new CallMessage.Expired());
