@@ -293,6 +293,7 @@ final class ServiceDispatcher {
   /** Runs a request once it is admitted. It holds its resources until its handler ends. */
   private void admit(Job job, Consumer<Result<ServiceResponse>> given) {
     asking.add(job.answer());
+    long within = Math.max(1, timeLeft(job).toMillis());
     Thread loop = Thread.currentThread();
     AtomicBoolean isEntering = new AtomicBoolean(true);
     // An immediate decision, the common case, needs no further step.
@@ -310,7 +311,8 @@ final class ServiceDispatcher {
                 job.request().service(),
                 job.service().options().needs(),
                 job.request().priority(),
-                Math.max(1, timeLeft(job).toMillis()),
+                within,
+                job.request().withinMillis() - within,
                 job.service().threads(),
                 job.request().once(),
                 permit -> {

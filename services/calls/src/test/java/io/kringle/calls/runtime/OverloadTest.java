@@ -173,6 +173,25 @@ class OverloadTest {
   }
 
   @Test
+  void aServiceHasItsFullConcurrencyAfterAPauseOfItsNode() {
+    block(slow(server), () -> SECOND);
+    load(40, 3, TIMEOUT);
+    ring.pause(0, Duration.ofMillis(2_400));
+    for (int i = 0; i < THREADS; i++) {
+      call(TIMEOUT);
+    }
+    ring.run(Duration.ofMillis(3_600));
+    int before = answered.size();
+
+    for (int i = 0; i < THREADS; i++) {
+      call(TIMEOUT);
+    }
+    ring.run(Duration.ofMillis(1_100));
+
+    assertThat(answered).hasSize(before + THREADS);
+  }
+
+  @Test
   void anAsynchronousHandlerIsNotLimitedByThreads() {
     slow(server).handleAsync((number, call) -> after(SECOND, number));
 

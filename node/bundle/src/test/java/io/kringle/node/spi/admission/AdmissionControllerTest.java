@@ -74,6 +74,7 @@ class AdmissionControllerTest {
             ResourcePool.sums(List.of(needs)),
             priority,
             withinMillis,
+            0,
             Integer.MAX_VALUE,
             false,
             end -> {
@@ -273,6 +274,7 @@ class AdmissionControllerTest {
                 "service " + random.nextInt(3),
                 needs,
                 random.nextInt(4),
+                0,
                 0,
                 Integer.MAX_VALUE,
                 false,

@@ -37,6 +37,11 @@ final class AdaptiveLimit {
   /** The last time at which the limit was lowered or held a request back. */
   private long neededAt;
 
+  /** The estimate at the last request that was not late, and its time. */
+  private double proven;
+
+  private long provenAt;
+
   boolean allowsMoreThan(int running, long now) {
     if (now - neededAt > LAPSE && running < limit) {
       limit = Double.POSITIVE_INFINITY;
@@ -63,8 +68,12 @@ final class AdaptiveLimit {
     late += ((isLate ? 1 : 0) - late) / WEIGHT;
     if (!isLate) {
       limit = Math.max(limit, 1 / cost);
+      proven = 1 / cost;
+      provenAt = now;
     } else if (late > 0.5) {
-      limit = Math.min(limit, 1 / cost);
+      // A pause of the process makes all running requests late, at any concurrency.
+      double floor = now - provenAt < LAPSE ? proven : 0;
+      limit = Math.min(limit, Math.max(floor, 1 / cost));
       neededAt = now;
     }
   }

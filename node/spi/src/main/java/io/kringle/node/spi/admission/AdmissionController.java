@@ -57,6 +57,7 @@ public final class AdmissionController {
    * @param needs the resources, each named once
    * @param priority from 0 (highest) to 3
    * @param withinMillis the time that the caller has left; 0 if unknown
+   * @param delayMillis the part of the caller's timeout that has already passed
    * @param threads the maximum number of threads that the service may occupy
    * @param outlivesCaller whether a late response is still of use, because it is stored for a retry
    * @param begin called on admission
@@ -67,6 +68,7 @@ public final class AdmissionController {
       List<ResourceRequest> needs,
       int priority,
       long withinMillis,
+      long delayMillis,
       int threads,
       boolean outlivesCaller,
       Consumer<Permit> begin,
@@ -108,6 +110,10 @@ public final class AdmissionController {
       news.add(refuse(waiter, tooLarge("request", never.get())));
       return;
     }
+    if (waiter.load.isTooLate(waiter.within, waiter.callTimeout)) {
+      news.add(refuse(waiter, "it was delayed on its way, and could not finish in time"));
+      return;
+    }
     advance(waiter.load, news);
     if (!waiter.isWaiting()) {
       return;
@@ -140,7 +146,7 @@ public final class AdmissionController {
           }
         };
     Request request =
-        new Request(name, needs, priority, 0, Integer.MAX_VALUE, true, begin, refusal -> {});
+        new Request(name, needs, priority, 0, 0, Integer.MAX_VALUE, true, begin, refusal -> {});
     QueuedRequest waiter;
     synchronized (this) {
       waiter = join(request);
@@ -359,12 +365,13 @@ public final class AdmissionController {
       long took = now - begun;
       boolean hasDeadline = admitted.within > 0;
       // Capped, so that one request that hangs does not close the queue for the others.
-      admitted.load.ended(hasDeadline ? Math.min(took, admitted.within) : took);
-      if (hasDeadline && !admitted.request.outlivesCaller()) {
-        admitted
-            .load
-            .limit()
-            .record(concurrency, took, admitted.within - (begun - admitted.since), now);
+      admitted.load.ended(hasDeadline ? Math.min(took, admitted.callTimeout) : took);
+      long allowed = admitted.within - (begun - admitted.since);
+      // The handler is not to blame for a request that started with little time left.
+      if (hasDeadline
+          && !admitted.request.outlivesCaller()
+          && allowed >= admitted.callTimeout / 2) {
+        admitted.load.limit().record(concurrency, took, allowed, now);
       }
     }
   }

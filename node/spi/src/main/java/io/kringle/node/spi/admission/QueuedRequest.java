@@ -24,6 +24,9 @@ final class QueuedRequest {
   /** The time that the caller had left on arrival; 0 if unknown. */
   final long within;
 
+  /** The whole timeout of the caller. */
+  final long callTimeout;
+
   long timeout = Long.MAX_VALUE;
   Optional<Registration> timer = Optional.empty();
 
@@ -44,6 +47,7 @@ final class QueuedRequest {
     this.number = number;
     this.since = since;
     within = TimeUnit.MILLISECONDS.toNanos(request.withinMillis());
+    callTimeout = within + TimeUnit.MILLISECONDS.toNanos(request.delayMillis());
   }
 
   /** Returns an empty queue, ordered by priority and then by arrival. */

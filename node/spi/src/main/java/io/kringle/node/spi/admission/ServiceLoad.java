@@ -126,6 +126,14 @@ final class ServiceLoad {
         : waiting > MAX_WAITING || lastWait() > Math.max(DEFAULT_WAIT, mean);
   }
 
+  /**
+   * Returns whether a delay has left a request too little time. Requests without a notable delay,
+   * and those to an idle service, are always tried, so that an outdated mean is corrected.
+   */
+  boolean isTooLate(long within, long callTimeout) {
+    return isMeasured && running > 0 && within < Math.min(mean, 0.9 * callTimeout);
+  }
+
   /** Returns the longest wait after which a request can still finish in time, with a margin. */
   long maxWait(long within) {
     return (long) (slack(within) * 3 / 4);
