@@ -54,6 +54,7 @@ class MainTest {
             "node",
             "leave",
             "rebalance",
+            "collection",
             "backup",
             "blob",
             "peers",
