@@ -20,6 +20,7 @@ import io.kringle.KringleBuilder;
 import io.kringle.auth.Grant;
 import io.kringle.auth.Role;
 import io.kringle.auth.Tokens;
+import io.kringle.testkit.Await;
 import io.kringle.testkit.FreeAddresses;
 import io.kringle.testkit.TestCertificate;
 import java.io.IOException;
@@ -76,7 +77,11 @@ final class GrpcGatewayTest {
   }
 
   private static void awaitNeighbour(Kringle node) {
-    await().until(() -> node.meters().get("kringle.mesh.neighbours.connected").gauge().value() > 0);
+    await().until(() -> neighbours(node) > 0);
+  }
+
+  private static double neighbours(Kringle node) {
+    return node.meters().get("kringle.mesh.neighbours.connected").gauge().value();
   }
 
   private static FloodRequest request(String message) {
@@ -203,6 +208,22 @@ final class GrpcGatewayTest {
     awaitNeighbour(other);
     FloodMesh.of(other).flood(Flood.of("admitted", TTL)).await();
     await().untilAsserted(() -> assertThat(heard).containsExactly("admitted"));
+  }
+
+  @Test
+  void revokingATokenRemovesTheNeighbourThatConnectedWithIt() throws IOException {
+    Kringle node = start(peer(address).set("http-gateway.access", "tokens"));
+    String token = token(node, Role.PUBLISH);
+    Path file = Files.writeString(directory.resolve("token"), token);
+    start(
+        peer("127.0.0.1:0")
+            .set("grpc.tls.token-file", file.toString())
+            .set("grpc.seeds", List.of(address)));
+    awaitNeighbour(node);
+
+    Await.join(new Tokens(node.store()).revoke(Tokens.idOf(token).orElseThrow()));
+
+    await().untilAsserted(() -> assertThat(neighbours(node)).isZero());
   }
 
   private static KringleBuilder secured(String listen, TestCertificate files) {

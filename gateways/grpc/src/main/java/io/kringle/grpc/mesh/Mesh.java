@@ -1,5 +1,6 @@
 package io.kringle.grpc.mesh;
 
+import io.kringle.auth.Grant;
 import io.kringle.grpc.Flood;
 import io.kringle.grpc.GrpcSettings;
 import io.kringle.grpc.Ipv4Range;
@@ -103,6 +104,30 @@ public final class Mesh {
     return neighbour.isPresent();
   }
 
+  /** Like {@link #connected(MeshAddress)}, for a peer that stays only while its token is valid. */
+  public boolean connected(MeshAddress address, Grant grant) {
+    boolean isAdded = connected(address);
+    Optional.ofNullable(neighbours.get(address.key()))
+        .filter(neighbour -> !neighbour.isSeed)
+        .ifPresent(neighbour -> neighbour.grant = Optional.of(grant));
+    return isAdded;
+  }
+
+  /** Returns the tokens on which neighbours depend. */
+  public List<Grant> grants() {
+    return neighbours.values().stream().flatMap(n -> n.grant.stream()).distinct().toList();
+  }
+
+  /** Removes the neighbours that connected with a token that is no longer valid. */
+  public void revoke(Grant grant) {
+    for (MeshNeighbour neighbour : List.copyOf(neighbours.values())) {
+      if (neighbour.grant.equals(Optional.of(grant))) {
+        world.report("neighbour " + neighbour.address.name() + " is removed: its token has ended");
+        remove(neighbour);
+      }
+    }
+  }
+
   private Optional<MeshNeighbour> add(MeshAddress address, boolean isSeed) {
     if (!isSelf(address) && !neighbours.containsKey(address.key())) {
       if (neighbours.size() >= settings.maxNeighbours()) {
@@ -201,9 +226,15 @@ public final class Mesh {
     counters.merge(counter, 1L, Long::sum);
   }
 
-  /** Returns the neighbours to remember across a restart. The seeds come from the settings. */
+  /**
+   * Returns the neighbours to remember across a restart. The seeds come from the settings, and a
+   * neighbour with a token has to present it again.
+   */
   public List<MeshAddress> remembered() {
-    return neighbours.values().stream().filter(n -> !n.isSeed).map(n -> n.address).toList();
+    return neighbours.values().stream()
+        .filter(n -> !n.isSeed && n.grant.isEmpty())
+        .map(n -> n.address)
+        .toList();
   }
 
   public Stats stats() {

@@ -1,10 +1,12 @@
 package io.kringle.grpc.mesh;
 
+import io.kringle.auth.Grant;
 import io.kringle.grpc.GrpcSettings;
 import io.kringle.grpc.mesh.MeshWorld.Reply;
 import io.kringle.ring.BackOff;
 import java.time.Duration;
 import java.util.ArrayDeque;
+import java.util.Optional;
 import java.util.Queue;
 import java.util.function.Consumer;
 
@@ -32,6 +34,10 @@ final class MeshNeighbour {
 
   final MeshAddress address;
   final boolean isSeed;
+
+  /** The token with which the neighbour last connected, if this node requires one. */
+  Optional<Grant> grant = Optional.empty();
+
   private final MeshWorld world;
   private final GrpcSettings settings;
   private final Consumer<MeshCounter> counter;

@@ -43,6 +43,7 @@ import peer2peer.node.NodeGrpc;
 
 /** A running gRPC gateway: the server, and the one thread that runs its {@link Mesh}. */
 final class GrpcGateway implements Frontend.Server {
+  private static final Duration TOKEN_CHECK_INTERVAL = Duration.ofSeconds(2);
   private static final Logger LOG = LoggerFactory.getLogger(GrpcGateway.class);
   private static final Duration STOP_TIMEOUT = Duration.ofSeconds(2);
   private static final int SOCKET_THREADS = 2;
@@ -144,6 +145,12 @@ final class GrpcGateway implements Frontend.Server {
     service.open(mesh);
     reader.subscribe();
     tick();
+    checkTokens();
+  }
+
+  private void checkTokens() {
+    loop.after(TOKEN_CHECK_INTERVAL, this::checkTokens);
+    service.checkTokens();
   }
 
   private void tick() {

@@ -14,14 +14,17 @@ import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 import io.kringle.auth.Authenticator;
 import io.kringle.auth.Authenticator.Verdict;
+import io.kringle.auth.Grant;
 import io.kringle.auth.Role;
 import io.kringle.grpc.Flood;
 import io.kringle.grpc.FloodMesh;
 import io.kringle.grpc.mesh.Mesh;
+import io.kringle.grpc.mesh.MeshAddress;
 import io.kringle.grpc.mesh.MeshCounter;
 import io.kringle.http.AuthFailureLog;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.ArrayBlockingQueue;
@@ -102,21 +105,38 @@ final class MeshService extends NodeGrpc.NodeImplBase implements ServerIntercept
     respond(
         response,
         admit(caller)
-            .thenApplyAsync(
-                admitted -> security.checkClaim(request.getNeighbor(), caller.address()), lookups)
-            .thenApplyAsync(
-                address -> {
-                  if (mesh().isSelf(address)) {
-                    throw error(Status.INVALID_ARGUMENT, "a peer cannot be its own neighbour");
-                  }
-                  if (!mesh().connected(address)) {
-                    throw error(
-                        Status.RESOURCE_EXHAUSTED,
-                        "the node has reached kringle.grpc.max-neighbours; try another peer");
-                  }
-                  return ConnectResponse.getDefaultInstance();
+            .thenComposeAsync(
+                grant -> {
+                  MeshAddress address =
+                      security.checkClaim(request.getNeighbor(), caller.address());
+                  return CompletableFuture.supplyAsync(() -> add(address, grant), loop);
                 },
-                loop));
+                lookups));
+  }
+
+  private ConnectResponse add(MeshAddress address, Optional<Grant> grant) {
+    if (mesh().isSelf(address)) {
+      throw error(Status.INVALID_ARGUMENT, "a peer cannot be its own neighbour");
+    }
+    if (!(grant.isPresent() ? mesh().connected(address, grant.get()) : mesh().connected(address))) {
+      throw error(
+          Status.RESOURCE_EXHAUSTED,
+          "the node has reached kringle.grpc.max-neighbours; try another peer");
+    }
+    return ConnectResponse.getDefaultInstance();
+  }
+
+  /** Removes the neighbours whose tokens were revoked or have expired. A failed lookup does not. */
+  void checkTokens() {
+    for (Grant grant : running.map(Mesh::grants).orElse(List.of())) {
+      var unused =
+          authenticator
+              .orElseThrow()
+              .isStillValid(grant)
+              .thenAcceptAsync(
+                  isValid -> running.filter(mesh -> !isValid).ifPresent(mesh -> mesh.revoke(grant)),
+                  loop);
+    }
   }
 
   @Override
@@ -136,7 +156,7 @@ final class MeshService extends NodeGrpc.NodeImplBase implements ServerIntercept
   }
 
   /** Completes if the caller is within its rate limit and has a valid token, where one is due. */
-  private CompletionStage<Void> admit(MeshCaller caller) {
+  private CompletionStage<Optional<Grant>> admit(MeshCaller caller) {
     CompletionStage<Void> withinRate =
         CompletableFuture.runAsync(
             () -> {
@@ -148,8 +168,10 @@ final class MeshService extends NodeGrpc.NodeImplBase implements ServerIntercept
             },
             loop);
     return authenticator.isEmpty()
-        ? withinRate
-        : withinRate.thenCompose(done -> authenticate(caller)).thenAccept(MeshService::authorize);
+        ? withinRate.thenApply(done -> Optional.empty())
+        : withinRate
+            .thenCompose(done -> authenticate(caller))
+            .thenApply(verdict -> Optional.of(authorize(verdict)));
   }
 
   private CompletionStage<Verdict> authenticate(MeshCaller caller) {
@@ -172,12 +194,13 @@ final class MeshService extends NodeGrpc.NodeImplBase implements ServerIntercept
             });
   }
 
-  private static void authorize(Verdict verdict) {
+  private static Grant authorize(Verdict verdict) {
     if (verdict instanceof Verdict.Accepted accepted) {
       Optional<String> denial = accepted.grant().topicDenial(Role.PUBLISH, FloodMesh.TOPIC);
       if (denial.isPresent()) {
         throw error(Status.PERMISSION_DENIED, denial.get());
       }
+      return accepted.grant();
     } else if (verdict instanceof Verdict.Rejected rejected) {
       throw error(Status.UNAUTHENTICATED, rejected.reason());
     } else {
