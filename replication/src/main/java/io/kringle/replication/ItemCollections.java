@@ -89,6 +89,9 @@ public interface ItemCollections {
    */
   Optional<Failure> change(Id collection, Change change, Consumer<Boolean> done);
 
+  /** Returns the budget that all in-memory state of this node's handlers shares. */
+  LeaderMemory memory();
+
   /**
    * Runs code of a collection's handler, and suspends the collection if that code throws. The calls
    * of {@link Handler#onRequest} and {@link Handler#onItemsFound} are guarded already. {@link

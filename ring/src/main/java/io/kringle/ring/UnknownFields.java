@@ -33,4 +33,9 @@ public record UnknownFields(List<Bytes> values) {
     }
     Ranges.atMost("the size of the unknown fields", MAX_CLIENT_BYTES, bytes);
   }
+
+  /** Estimates the heap that the fields take. */
+  public long bytes() {
+    return values.isEmpty() ? 0 : values.stream().mapToLong(value -> 48 + value.size()).sum();
+  }
 }

@@ -60,6 +60,11 @@ public interface World {
     throw fault;
   }
 
+  /** Returns the maximum size of the node's heap. A simulated node has the default heap. */
+  default long maxHeapBytes() {
+    return 512L << 20;
+  }
+
   /** Returns the node's connections. */
   default Links links() {
     return Links.NONE;

@@ -102,6 +102,15 @@ groups:
           summary: "The data of {{ $labels.instance }} uses over 80 % of its memory limit"
           description: "Delete data, or increase the heap."
 
+      - alert: KringleLeaderMemoryFillingUp
+        expr: kringle_leader_memory_used_bytes / kringle_leader_memory_limit_bytes > 0.8
+        for: 10m
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.instance }} uses over 80 % of its leader memory"
+          description: "Finish or delete queues, schedules, sagas, leases or blobs, increase the heap, or add nodes."
+
       - alert: KringleSlowFsync
         expr: histogram_quantile(0.99, rate(kringle_storage_fsync_seconds_bucket[5m])) > 0.25
         for: 10m

@@ -9,6 +9,7 @@ import io.kringle.blobs.messages.CatalogItem.Entry;
 import io.kringle.node.spi.LayerContext;
 import io.kringle.replication.ItemCollections;
 import io.kringle.replication.collection.CollectionContext;
+import io.kringle.replication.collection.CollectionView;
 import io.kringle.replication.collection.LedCollections;
 import io.kringle.ring.Bytes;
 import io.kringle.ring.Failure;
@@ -261,6 +262,22 @@ final class CatalogLeader implements LedCollections.Led {
 
   CopySupervisor supervisor() {
     return supervisor;
+  }
+
+  @Override
+  public CollectionView view() {
+    return table.view;
+  }
+
+  @Override
+  public long heapBytes() {
+    return table.heapBytes();
+  }
+
+  /** Copies must be supervised without a pause. */
+  @Override
+  public boolean isUnloadable() {
+    return false;
   }
 
   @Override

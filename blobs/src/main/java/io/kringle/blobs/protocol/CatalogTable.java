@@ -37,7 +37,13 @@ final class CatalogTable {
   /** Keeps one change within its size limit. */
   private static final int MAX_FREED_AT_ONCE = 256;
 
-  private final CollectionView view;
+  /** The assumed heap of a blob's placement and index entries, and of each of its names. */
+  private static final int BLOB_BYTES = 512;
+
+  private static final int NAME_BYTES = 96;
+  private static final int TOMBSTONE_BYTES = 384;
+
+  final CollectionView view;
   private final NavigableMap<BlobId, Entry> entries = new TreeMap<>();
 
   /** The inverse of the entries' names. */
@@ -47,15 +53,23 @@ final class CatalogTable {
   private final Map<BlobId, Tombstone> tombstones = new LinkedHashMap<>();
 
   private long nextSequence;
+  private long entryBytes;
 
   CatalogTable(CollectionContext node) {
     view = new CollectionView(node, COLLECTION);
-    view.from(Entry.class, Entry.PREFIX, Entry.PREFIX, Integer.MAX_VALUE)
-        .forEach(found -> index(found.item()));
-    view.from(Tombstone.class, Tombstone.PREFIX, Tombstone.PREFIX, Integer.MAX_VALUE).stream()
+    view.all(Entry.class, Entry.PREFIX).forEach(found -> index(found.item()));
+    view.all(Tombstone.class, Tombstone.PREFIX)
         .map(CollectionView.Found::item)
         .sorted(Comparator.comparingLong(Tombstone::sequence))
         .forEach(this::index);
+  }
+
+  long heapBytes() {
+    return entryBytes + (long) TOMBSTONE_BYTES * tombstones.size();
+  }
+
+  private long bytesOf(Entry entry) {
+    return BLOB_BYTES + view.bytesOf(entry) + (long) NAME_BYTES * entry.names().size();
   }
 
   Optional<Tombstone> tombstone(BlobId id) {
@@ -135,6 +149,10 @@ final class CatalogTable {
         String reason = "a blob has at most " + CatalogItem.MAX_NAMES + " names; remove one";
         return Optional.of(Failure.of(Failure.Kind.TOO_LARGE, reason));
       }
+      Optional<Failure> full = names.containsKey(name) ? Optional.empty() : view.memoryRefusal();
+      if (full.isPresent()) {
+        return full;
+      }
       changed.add(others.withName(name, true));
     }
     return write(remember(requestId), changed);
@@ -213,11 +231,16 @@ final class CatalogTable {
     tombstones.remove(entry.id());
     unindex(entry.id());
     entries.put(entry.id(), entry);
+    entryBytes += bytesOf(entry);
     entry.names().forEach(name -> names.put(name, entry.id()));
   }
 
   private void unindex(BlobId id) {
-    Optional.ofNullable(entries.remove(id)).ifPresent(old -> old.names().forEach(names::remove));
+    Entry old = entries.remove(id);
+    if (old != null) {
+      old.names().forEach(names::remove);
+      entryBytes -= bytesOf(old);
+    }
   }
 
   void checkInvariants() {

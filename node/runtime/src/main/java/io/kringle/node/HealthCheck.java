@@ -129,6 +129,7 @@ public final class HealthCheck implements RingListener {
     member.claim().filter(any -> !isOutnumbered()).ifPresent(report::problem);
     lostRedundancy(member).forEach(report::warning);
     SpaceHealth.warning(space).ifPresent(report::warning);
+    replication.collections().memory().warning().ifPresent(report::warning);
     replication
         .backups()
         .setAside()

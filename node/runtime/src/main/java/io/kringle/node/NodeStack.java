@@ -467,6 +467,7 @@ public final class NodeStack implements ProtocolStack {
     StackMetrics.add(router.stats(), metrics);
     StackMetrics.add(nat.stats(), metrics);
     StackMetrics.add(replication.stats(), metrics);
+    StackMetrics.add(replication.collections().memory(), metrics);
     metrics.counter("clients.refused.messages", gate.refused());
     StackMetrics.add(health(), metrics);
     StackMetrics.add(replication.suspended(), metrics);

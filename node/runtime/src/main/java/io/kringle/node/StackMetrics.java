@@ -2,6 +2,7 @@ package io.kringle.node;
 
 import io.kringle.Health;
 import io.kringle.node.spi.MetricsSnapshot;
+import io.kringle.replication.LeaderMemory;
 import io.kringle.replication.ReplicationStats;
 import io.kringle.replication.SpaceLevel;
 import io.kringle.replication.StorageSpace;
@@ -62,6 +63,14 @@ final class StackMetrics {
         .gauge("relay.reservations", stats.reservations())
         .gauge("relay.circuits", stats.circuits())
         .counter("relay.refusals", stats.refusals());
+  }
+
+  static void add(LeaderMemory memory, MetricsSnapshot metrics) {
+    metrics
+        .gauge("leader.memory.used.bytes", (double) memory.requiredBytes())
+        .gauge("leader.memory.cached.bytes", (double) memory.cachedBytes())
+        .gauge("leader.memory.limit.bytes", (double) memory.limitBytes())
+        .gauge("leader.memory.unloaded", memory.unloaded());
   }
 
   static void add(ReplicationStats stats, MetricsSnapshot metrics) {

@@ -24,7 +24,8 @@ public record TopicsContext(
     TopicsCounters counters,
     PageFetcher pages,
     MessageChunks chunks,
-    ChildSender children) {
+    ChildSender children,
+    CachedPayloads payloads) {
 
   public Peer self() {
     return ring.self();

@@ -11,6 +11,7 @@ import io.kringle.pubsub.GroupName;
 import io.kringle.pubsub.TopicOperations;
 import io.kringle.pubsub.TopicsConfig;
 import io.kringle.pubsub.TopicsStats;
+import io.kringle.pubsub.internal.CachedPayloads;
 import io.kringle.pubsub.internal.ChildSender;
 import io.kringle.pubsub.internal.Manifest;
 import io.kringle.pubsub.internal.MessageChunks;
@@ -44,6 +45,7 @@ import io.kringle.pubsub.messages.TreeMessage.ProbeRequest;
 import io.kringle.pubsub.messages.TreeMessage.Refresh;
 import io.kringle.pubsub.messages.TreeMessage.TakenOver;
 import io.kringle.replication.ItemCollections;
+import io.kringle.replication.LeaderMemory;
 import io.kringle.replication.Ledgers;
 import io.kringle.ring.Bytes;
 import io.kringle.ring.Codec;
@@ -99,7 +101,13 @@ public final class Topics implements TopicOperations {
   private long numbers;
   private int pending;
 
-  public Topics(World world, RingView ring, Routing routing, Ledgers ledgers, TopicsConfig config) {
+  public Topics(
+      World world,
+      RingView ring,
+      Routing routing,
+      Ledgers ledgers,
+      LeaderMemory memory,
+      TopicsConfig config) {
     this.context =
         new TopicsContext(
             world,
@@ -110,7 +118,8 @@ public final class Topics implements TopicOperations {
             counters,
             new PageFetcher(ledgers, config.timeouts().publish()),
             new MessageChunks(ledgers, config.timeouts().publish()),
-            new ChildSender(world));
+            new ChildSender(world),
+            new CachedPayloads(memory));
     this.durables = new DurableSubscriptions(context);
     this.topics = new TopicTable(context, durables);
     this.joins = new TreeJoins(context, topics);
@@ -120,6 +129,8 @@ public final class Topics implements TopicOperations {
     this.acknowledgements = new DeferredCalls(world);
     joins.serve(routing);
     requests.serve(routing);
+    context.payloads().onPressure(topics::shrinkCaches);
+    context.payloads().onPressure(groups::shrinkCaches);
     ring.listen(topics);
     ledgers.listen(topics);
   }

@@ -39,7 +39,13 @@ public final class TopicsFeature implements Feature {
   public Layer layer(LayerContext context) {
     TopicsConfig config = context.settings().get(TopicsConfig.class);
     Topics topics =
-        new Topics(context.world(), context.ring(), context.routing(), context.ledgers(), config);
+        new Topics(
+            context.world(),
+            context.ring(),
+            context.routing(),
+            context.ledgers(),
+            context.collections().memory(),
+            config);
     return new TopicsLayer(
         topics,
         topics.createAdmin(context.collections(), context.codec()),

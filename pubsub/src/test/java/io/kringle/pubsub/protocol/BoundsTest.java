@@ -3,6 +3,7 @@ package io.kringle.pubsub.protocol;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kringle.pubsub.TopicsConfig;
+import io.kringle.pubsub.internal.CachedPayloads;
 import io.kringle.pubsub.internal.ChildSender;
 import io.kringle.pubsub.internal.MessageChunks;
 import io.kringle.pubsub.internal.PageFetcher;
@@ -13,6 +14,7 @@ import io.kringle.pubsub.messages.NumberedMessage;
 import io.kringle.pubsub.protocol.Cluster.Listener;
 import io.kringle.pubsub.protocol.Cluster.Node;
 import io.kringle.pubsub.protocol.Cluster.Outcome;
+import io.kringle.replication.LeaderMemory;
 import io.kringle.ring.Bytes;
 import io.kringle.ring.Endpoint;
 import io.kringle.ring.Failure;
@@ -124,7 +126,8 @@ class BoundsTest {
                   new MessageChunks(
                       new FakeLedgers(world, node.peer, cluster.ledgers),
                       TIGHT.timeouts().publish()),
-                  new ChildSender(world));
+                  new ChildSender(world),
+                  new CachedPayloads(new LeaderMemory(world)));
           TopicLog log = new TopicLog(context, message -> taken.add(message.sequence()));
           log.begin(0);
           for (long sequence = 2; sequence <= 20; sequence++) {

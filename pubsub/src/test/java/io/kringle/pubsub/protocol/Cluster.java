@@ -13,6 +13,7 @@ import io.kringle.pubsub.TopicsConfig;
 import io.kringle.pubsub.messages.RingWideMessage;
 import io.kringle.pubsub.messages.TopicWireNumbers;
 import io.kringle.pubsub.messages.TreeMessage;
+import io.kringle.replication.LeaderMemory;
 import io.kringle.ring.Bytes;
 import io.kringle.ring.Codec;
 import io.kringle.ring.Endpoint;
@@ -35,6 +36,7 @@ import io.kringle.routing.RouterConfig;
 import io.kringle.routing.messages.RoutingMessage;
 import io.kringle.routing.messages.RoutingWireNumbers;
 import io.kringle.testkit.CheckedWorld;
+import io.kringle.testkit.ForwardingWorld;
 import io.kringle.testkit.SimulatedNode;
 import io.kringle.testkit.Simulation;
 import java.time.Duration;
@@ -59,6 +61,7 @@ public final class Cluster {
   private final SplittableRandom random;
   private final Codec codec = new KryoCodec(schema());
   private final TopicsConfig config;
+  private long heapBytes = 512L << 20;
   public final FakeLedgers.Shared ledgers = new FakeLedgers.Shared(this::closestTo);
 
   private Cluster(long seed, TopicsConfig config) {
@@ -77,7 +80,16 @@ public final class Cluster {
 
   /** On a ring that never changes. */
   public static Cluster fixed(long seed, int size, TopicsConfig config) {
-    Cluster cluster = new Cluster(seed, config);
+    return fixed(new Cluster(seed, config), size);
+  }
+
+  static Cluster withHeap(long seed, int size, long heapBytes) {
+    Cluster cluster = new Cluster(seed, TopicsConfig.DEFAULT);
+    cluster.heapBytes = heapBytes;
+    return fixed(cluster, size);
+  }
+
+  private static Cluster fixed(Cluster cluster, int size) {
     List<Peer> peers = new ArrayList<>();
     for (int i = 0; i < size; i++) {
       peers.add(cluster.newPeer(i));
@@ -184,6 +196,7 @@ public final class Cluster {
     public final RingView ring;
     public final Router router;
     final Topics topics;
+    final LeaderMemory memory;
     final Broadcasts broadcasts;
     final List<String> heard = new ArrayList<>();
     private boolean assembled;
@@ -196,8 +209,17 @@ public final class Cluster {
       if (ring instanceof Ring real) {
         real.nextHopFinder((target, usable) -> router.nextHop(target).filter(usable));
       }
+      this.memory =
+          new LeaderMemory(
+              new ForwardingWorld(checked) {
+                @Override
+                public long maxHeapBytes() {
+                  return heapBytes;
+                }
+              });
       this.topics =
-          new Topics(checked, ring, router, new FakeLedgers(checked, peer, ledgers), config);
+          new Topics(
+              checked, ring, router, new FakeLedgers(checked, peer, ledgers), memory, config);
       this.broadcasts = new Broadcasts(checked, ring, router, TopicsConfig.MAX_PAYLOAD_BYTES);
       broadcasts.listen(message -> heard.add(message.payload().toUtf8()));
       assembled = true;

@@ -68,6 +68,27 @@ class GroupTest {
     return LongStream.rangeClosed(1, last).boxed().toList();
   }
 
+  @Test
+  void payloadsBeyondTheLeadersMemoryAreReadAgainAndArriveInOrder() {
+    Cluster cluster = Cluster.withHeap(1, 1, 1_000_000);
+    Node node = cluster.nodes.get(0);
+    Worker worker = join(cluster, 0).get(0);
+    List<Consumer<Boolean>> held = new ArrayList<>();
+    worker.work = held::add;
+    List<String> texts = LongStream.range(0, 60).mapToObj(i -> "x".repeat(10_000) + i).toList();
+    for (String text : texts) {
+      node.publish(TOPIC, text);
+      cluster.run(0.02);
+      assertThat(node.memory.cachedBytes()).isBetween(1L, 100_000L);
+    }
+
+    worker.work = handled -> handled.accept(true);
+    held.forEach(handled -> handled.accept(true));
+    cluster.run(4);
+    assertThat(worker.sequences).isEqualTo(upTo(60));
+    assertThat(worker.payloads.stream().map(Bytes::toUtf8).toList().equals(texts)).isTrue();
+  }
+
   /** The node that leads the group's ledger. */
   private static Node dispatcher(Cluster cluster) {
     Id ledger = new GroupName(TOPIC, GROUP).ledger();

@@ -1,6 +1,7 @@
 package io.kringle.replication.collection;
 
 import io.kringle.replication.ItemCollections;
+import io.kringle.replication.LeaderMemory;
 import io.kringle.ring.Bytes;
 import io.kringle.ring.Endpoint;
 import io.kringle.ring.Event;
@@ -99,6 +100,11 @@ final class CollectionScope {
     }
 
     @Override
+    public long maxHeapBytes() {
+      return node.world().maxHeapBytes();
+    }
+
+    @Override
     public Links links() {
       return node.world().links();
     }
@@ -150,6 +156,11 @@ final class CollectionScope {
     @Override
     public List<Item> items(Id collection, String after, int maxBytes) {
       return node.collections().items(collection, after, maxBytes);
+    }
+
+    @Override
+    public LeaderMemory memory() {
+      return node.collections().memory();
     }
 
     @Override

@@ -17,6 +17,8 @@ import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -28,6 +30,9 @@ public final class CollectionView {
 
   /** The assumed size of an item, which determines the size of the first page. */
   private static final int DEFAULT_BYTES = 256;
+
+  /** The assumed heap of the objects around an item. */
+  private static final int OBJECT_BYTES = 256;
 
   private final CollectionContext node;
   private final Id collection;
@@ -42,6 +47,11 @@ public final class CollectionView {
 
   private final Deque<Waiting> waiting = new ArrayDeque<>();
 
+  /** The size of the uncommitted changes. */
+  private long pendingBytes;
+
+  private Supplier<Optional<Failure>> admission = Optional::empty;
+
   private record Waiting(long change, Runnable then) {}
 
   private record Proposed(Optional<Message> item, long change) {}
@@ -53,6 +63,26 @@ public final class CollectionView {
   public CollectionView(CollectionContext node, Id collection) {
     this.node = node;
     this.collection = collection;
+  }
+
+  /** Sets the source of {@link #memoryRefusal}. */
+  void admitBy(Supplier<Optional<Failure>> refusal) {
+    admission = refusal;
+  }
+
+  /** Returns why the collection's state must not grow now; empty if it may. */
+  public Optional<Failure> memoryRefusal() {
+    return admission.get();
+  }
+
+  /** Estimates the heap of an item that is kept in memory. */
+  public long bytesOf(Message item) {
+    return OBJECT_BYTES + 3L * node.codec().encode(item).length;
+  }
+
+  /** Estimates the heap of the uncommitted changes, and of the actions that wait for them. */
+  long heapBytes() {
+    return 2 * pendingBytes + (long) OBJECT_BYTES * (inFlight.size() + waiting.size());
   }
 
   /** Returns an empty batch. */
@@ -72,6 +102,7 @@ public final class CollectionView {
     private final Map<String, Drafted> items = new TreeMap<>();
     private long bytes;
     private boolean addsData;
+    private boolean needsMemory;
 
     private record Drafted(Optional<Message> item, Bytes value) {
       static final Drafted GONE = new Drafted(Optional.empty(), Bytes.EMPTY);
@@ -86,8 +117,14 @@ public final class CollectionView {
       set(key, new Drafted(Optional.of(item), Bytes.of(codec.encode(item))));
     }
 
-    /** Marks the batch as new data, which is rejected when space is low. */
+    /** Marks the batch as new data, which is rejected when space or leader memory is low. */
     public void markAddsData() {
+      addsData = true;
+      needsMemory = true;
+    }
+
+    /** Marks the batch as new data whose memory is already accounted for, but not its space. */
+    public void markAddsStoredData() {
       addsData = true;
     }
 
@@ -186,37 +223,56 @@ public final class CollectionView {
   /** Returns at most {@code max} items of a type and prefix, in key order, from {@code from} on. */
   public <T extends Message> List<Found<T>> from(
       Class<T> type, String prefix, String from, int max) {
-    List<Found<T>> found = new ArrayList<>();
-    String after = before(from);
-    boolean isMore = true;
+    return stream(type, prefix, from, max).toList();
+  }
+
+  /** Returns all items of a type and prefix as {@link #stream} does. */
+  public <T extends Message> Stream<Found<T>> all(Class<T> type, String prefix) {
+    return stream(type, prefix, prefix, Integer.MAX_VALUE);
+  }
+
+  /**
+   * Returns the items of {@link #from}, but holds only one page of them at a time. Consume the
+   * stream before the next change.
+   */
+  public <T extends Message> Stream<Found<T>> stream(
+      Class<T> type, String prefix, String from, int max) {
     // A page reads past the prefix, and perhaps across many deleted rows, which is slow. So a read
     // of all items first checks whether there is any.
-    int pageBytes =
+    int firstBytes =
         max == Integer.MAX_VALUE ? 1 : (int) Math.min(PAGE_BYTES, (long) max * DEFAULT_BYTES);
-    while (isMore && found.size() < max) {
-      List<ItemCollections.Item> page = node.collections().items(collection, after, pageBytes);
-      String last = page.isEmpty() ? prefix + '\uffff' : page.get(page.size() - 1).key();
-      TreeMap<String, Optional<Message>> here = new TreeMap<>();
-      page.forEach(item -> here.put(item.key(), Optional.empty()));
-      for (ItemCollections.Item item : page) {
-        if (item.key().startsWith(prefix) && !inFlight.containsKey(item.key())) {
-          here.put(item.key(), read(node.codec(), type, item).map(Message.class::cast));
-        }
+    return Stream.iterate(
+            Optional.of(page(type, prefix, before(from), firstBytes)),
+            Optional::isPresent,
+            page -> page.flatMap(Page::last).map(last -> page(type, prefix, last, PAGE_BYTES)))
+        .flatMap(page -> page.orElseThrow().items().entrySet().stream())
+        .filter(each -> type.isInstance(each.getValue()))
+        .map(each -> new Found<>(each.getKey(), type.cast(each.getValue())))
+        .limit(max);
+  }
+
+  /** Items by key, and the key after which the next page starts, if there may be one. */
+  private record Page(Map<String, Message> items, Optional<String> last) {}
+
+  private Page page(Class<? extends Message> type, String prefix, String after, int maxBytes) {
+    List<ItemCollections.Item> stored = node.collections().items(collection, after, maxBytes);
+    String last = stored.isEmpty() ? prefix + '\uffff' : stored.get(stored.size() - 1).key();
+    Map<String, Message> items = new TreeMap<>();
+    for (ItemCollections.Item item : stored) {
+      if (item.key().startsWith(prefix) && !inFlight.containsKey(item.key())) {
+        read(node.codec(), type, item).ifPresent(value -> items.put(item.key(), value));
       }
-      inFlight
-          .subMap(after, false, last, true)
-          .forEach((key, proposed) -> here.put(key, proposed.item()));
-      here.forEach(
-          (key, item) -> {
-            if (key.startsWith(prefix) && item.filter(type::isInstance).isPresent()) {
-              found.add(new Found<>(key, type.cast(item.get())));
-            }
-          });
-      pageBytes = PAGE_BYTES;
-      isMore = !page.isEmpty() && last.startsWith(prefix);
-      after = last;
     }
-    return found.size() > max ? found.subList(0, max) : found;
+    inFlight
+        .subMap(after, false, last, true)
+        .forEach(
+            (key, proposed) ->
+                proposed
+                    .item()
+                    .filter(any -> key.startsWith(prefix))
+                    .ifPresent(value -> items.put(key, value)));
+    return new Page(
+        items, Optional.of(last).filter(key -> !stored.isEmpty() && key.startsWith(prefix)));
   }
 
   /** Returns a key that directly precedes {@code key}, among the keys in use. */
@@ -227,6 +283,10 @@ public final class CollectionView {
 
   /** Proposes a batch, which this view then reflects. Returns the failure if it is rejected. */
   public Optional<Failure> change(WriteBatch draft) {
+    Optional<Failure> full = draft.needsMemory ? memoryRefusal() : Optional.empty();
+    if (full.isPresent()) {
+      return full;
+    }
     List<ItemCollections.Item> puts = new ArrayList<>();
     List<String> removed = new ArrayList<>();
     draft.items.forEach(
@@ -245,12 +305,14 @@ public final class CollectionView {
                 new ItemCollections.Change(puts, removed, draft.addsData),
                 isDecided -> {
                   if (isDecided) {
+                    pendingBytes -= draft.bytes;
                     draft.items.keySet().forEach(key -> settled(key, change));
                     decided(change);
                   }
                 });
     if (refusal.isEmpty()) {
       changes = change;
+      pendingBytes += draft.bytes;
       draft.items.forEach(
           (key, drafted) -> inFlight.put(key, new Proposed(drafted.item(), change)));
     }

@@ -1,13 +1,17 @@
 package io.kringle.replication.collection;
 
 import io.kringle.replication.ItemCollections;
+import io.kringle.replication.LeaderMemory;
 import io.kringle.ring.Arc;
 import io.kringle.ring.Id;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -16,18 +20,32 @@ import java.util.function.Supplier;
 /**
  * Caches in-memory state for the replicated collections that this node leads, one object per
  * collection and Raft term. Every use of a state is {@linkplain ItemCollections#guard guarded}: an
- * exception suspends its collection, and drops the state.
+ * exception suspends its collection, and drops the state. The states share the node's {@link
+ * LeaderMemory}.
  *
  * @param <T> the state of one collection
  */
 public final class LedCollections<T extends LedCollections.Led> {
-  /** Idle states are evicted above this size, as any client can request any name. */
-  private static final int EVICTION_THRESHOLD = 4_096;
+  /** The assumed heap of a state without items. */
+  private static final int BASE_BYTES = 1_024;
+
+  /** Further unloaded collections are loaded when a request or the sweep of their arc comes. */
+  private static final int MAX_UNLOADED = 16_384;
+
+  private static final Duration TURN_INTERVAL = Duration.ofSeconds(1);
+
+  /** A turn loads this fraction of the budget, so a state stays for several turns. */
+  private static final int TURN_DIVISOR = 8;
 
   private final CollectionContext node;
   private final Loader<T> loader;
   private final Map<Id, Loaded<T>> all = new LinkedHashMap<>();
-  private int threshold = EVICTION_THRESHOLD;
+
+  /** The collections with work that did not fit in memory, in the order of their next turn. */
+  private final Set<Id> unloaded = new LinkedHashSet<>();
+
+  private boolean isTurnScheduled;
+  private boolean admitsAll;
 
   /** The state of one collection in one term. */
   public interface Led {
@@ -41,6 +59,25 @@ public final class LedCollections<T extends LedCollections.Led> {
 
     /** Whether anything on the collection is waiting for the arc's clock. */
     boolean hasDeadline();
+
+    /** Returns the view through which the state changes its collection. */
+    CollectionView view();
+
+    /** Estimates the heap of the state in constant time, without its view and its caches. */
+    long heapBytes();
+
+    /** Estimates the heap that {@link #dropCaches} frees, in constant time. */
+    default long cachedBytes() {
+      return 0;
+    }
+
+    /** Drops whatever the state can read again when it needs it. */
+    default void dropCaches() {}
+
+    /** Whether the state may be evicted for a while although it is not idle. */
+    default boolean isUnloadable() {
+      return true;
+    }
 
     /** Called when the term ends, or the state is evicted. */
     void end();
@@ -57,7 +94,7 @@ public final class LedCollections<T extends LedCollections.Led> {
     T load(CollectionContext scope, Id collection, ItemCollections.LeaderTerm term);
   }
 
-  private record Loaded<T>(T state, CollectionScope scope) {}
+  private record Loaded<T>(T state, CollectionScope scope, LeaderMemory.Account account) {}
 
   /** Creates an empty cache. */
   public LedCollections(CollectionContext node, Loader<T> loader) {
@@ -76,10 +113,15 @@ public final class LedCollections<T extends LedCollections.Led> {
         && attempt(
                 collection,
                 () -> {
-                  action.accept(of(collection, term.get()));
-                  return true;
+                  T state = of(collection, term.get());
+                  // The state may have failed while it was measured.
+                  boolean isLoaded = all.containsKey(collection);
+                  if (isLoaded) {
+                    action.accept(state);
+                  }
+                  return isLoaded;
                 })
-            .isPresent();
+            .orElse(false);
   }
 
   /** Builds the state of a collection, if this node leads it and has not done so yet. */
@@ -107,11 +149,8 @@ public final class LedCollections<T extends LedCollections.Led> {
   private T of(Id collection, ItemCollections.LeaderTerm term) {
     Loaded<T> known = all.get(collection);
     if (known != null && known.state().term().equals(term)) {
+      known.account().touch();
       return known.state();
-    }
-    if (all.size() >= threshold) {
-      remove(T::isIdle);
-      threshold = Math.max(EVICTION_THRESHOLD, 2 * all.size());
     }
     CollectionScope scope = new CollectionScope(node, collection);
     T begun;
@@ -121,8 +160,98 @@ public final class LedCollections<T extends LedCollections.Led> {
       scope.fail();
       throw fault;
     }
-    Optional.ofNullable(all.put(collection, new Loaded<>(begun, scope))).ifPresent(this::end);
+    LeaderMemory.Account account = memory().open(new Holder(begun));
+    Optional.ofNullable(all.put(collection, new Loaded<>(begun, scope, account)))
+        .ifPresent(this::end);
+    if (!admitsAll) {
+      begun.view().admitBy(account::refusal);
+    }
+    if (unloaded.remove(collection)) {
+      memory().addUnloaded(-1);
+    }
+    account.touch();
     return begun;
+  }
+
+  /** Never rejects new data for lack of memory, because it continues work that was admitted. */
+  public void admitAll() {
+    admitsAll = true;
+  }
+
+  private LeaderMemory memory() {
+    return node.collections().memory();
+  }
+
+  /** Presents a state to the budget. All of an idle state is a cache. */
+  private final class Holder implements LeaderMemory.Holder {
+    private final T led;
+
+    Holder(T led) {
+      this.led = led;
+    }
+
+    private long ownBytes() {
+      return BASE_BYTES + led.heapBytes() + led.view().heapBytes();
+    }
+
+    @Override
+    public long requiredBytes() {
+      return attempt(led.collection(), () -> led.isIdle() ? 0 : ownBytes()).orElse(0L);
+    }
+
+    @Override
+    public long cachedBytes() {
+      return attempt(led.collection(), () -> led.cachedBytes() + (led.isIdle() ? ownBytes() : 0))
+          .orElse(0L);
+    }
+
+    @Override
+    public void dropCaches() {
+      if (requiredBytes() == 0) {
+        evict(led);
+      } else {
+        node.collections().guard(led.collection(), led::dropCaches);
+      }
+    }
+
+    @Override
+    public boolean canUnload() {
+      return led.isUnloadable() && led.view().isSettled();
+    }
+
+    @Override
+    public void unload() {
+      evict(led);
+      boolean hasItems = !node.collections().items(led.collection(), "", 1).isEmpty();
+      if (hasItems && unloaded.size() < MAX_UNLOADED && unloaded.add(led.collection())) {
+        memory().addUnloaded(1);
+        scheduleTurn();
+      }
+    }
+  }
+
+  private void scheduleTurn() {
+    if (!isTurnScheduled && !unloaded.isEmpty()) {
+      isTurnScheduled = true;
+      node.world().after(TURN_INTERVAL, this::turn);
+    }
+  }
+
+  /** Loads the collections that have waited longest, so that their timers run. */
+  private void turn() {
+    isTurnScheduled = false;
+    long left = memory().limitBytes() / TURN_DIVISOR;
+    while (left > 0 && !unloaded.isEmpty()) {
+      Id next = unloaded.iterator().next();
+      unloaded.remove(next);
+      memory().addUnloaded(-1);
+      load(next);
+      left -=
+          Optional.ofNullable(all.get(next))
+              .map(loaded -> BASE_BYTES + loaded.state().heapBytes())
+              .orElse(0L);
+    }
+    scheduleTurn();
   }
 
   /** Drops the states of ended terms. Call it when the leadership has changed. */
@@ -149,6 +278,7 @@ public final class LedCollections<T extends LedCollections.Led> {
 
   private void end(Loaded<T> loaded) {
     Id collection = loaded.state().collection();
+    loaded.account().close();
     node.collections().guard(collection, loaded.state()::end);
     if (node.collections().suspended(ItemCollections.Kind.of(collection)).contains(collection)) {
       loaded.scope().fail();
@@ -157,9 +287,10 @@ public final class LedCollections<T extends LedCollections.Led> {
 
   /** Whether an item collection in the range is waiting for its arc's clock. */
   public boolean hasDeadline(Arc range) {
-    return all().stream()
-        .filter(led -> range.contains(led.collection()))
-        .anyMatch(led -> attempt(led.collection(), led::hasDeadline).orElse(true));
+    return unloaded.stream().anyMatch(range::contains)
+        || all().stream()
+            .filter(led -> range.contains(led.collection()))
+            .anyMatch(led -> attempt(led.collection(), led::hasDeadline).orElse(true));
   }
 
   /** Returns the loaded states without a guard, for checks of invariants. */

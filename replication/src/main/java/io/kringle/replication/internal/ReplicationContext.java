@@ -1,6 +1,7 @@
 package io.kringle.replication.internal;
 
 import io.kringle.replication.ArcStorage;
+import io.kringle.replication.LeaderMemory;
 import io.kringle.replication.Ledgers;
 import io.kringle.replication.ReplicationConfig;
 import io.kringle.replication.SpaceLevel;
@@ -41,6 +42,7 @@ public final class ReplicationContext {
   public final ReplicationConfig config;
   public final ArcStorage storage;
   public final Journal journal;
+  public final LeaderMemory leaderMemory;
   public final KeyIndex keyIndex = new KeyIndex(this);
   public final SetAsideReplicas setAside;
   public final Replicas replicas;
@@ -121,6 +123,7 @@ public final class ReplicationContext {
     this.replicas = replicas;
     this.collectionHandlers = new CollectionHandlers(world);
     this.journal = new Journal(world, storage);
+    this.leaderMemory = new LeaderMemory(world);
     this.removedReplicas = new RemovedReplicas(codec);
     this.setAside =
         new SetAsideReplicas(

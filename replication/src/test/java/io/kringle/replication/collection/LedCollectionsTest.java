@@ -3,6 +3,8 @@ package io.kringle.replication.collection;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kringle.replication.ItemCollections;
+import io.kringle.replication.LeaderMemory;
+import io.kringle.replication.internal.ManualWorld;
 import io.kringle.ring.Id;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Proxy;
@@ -15,12 +17,15 @@ import org.junit.jupiter.api.Test;
 final class LedCollectionsTest {
   private static final ItemCollections.LeaderTerm TERM = new ItemCollections.LeaderTerm(1, 1, 0);
 
+  private static final long MIB = 1 << 20;
+
   private final List<Id> ended = new ArrayList<>();
   private ItemCollections.LeaderTerm current = TERM;
+  private final ManualWorld world = new ManualWorld();
+  private final LeaderMemory memory = new LeaderMemory(world);
+  private final CollectionContext node = new CollectionContext(world, null, null, leader());
   private final LedCollections<Known> collections =
-      new LedCollections<>(
-          new CollectionContext(null, null, null, leader()),
-          (scope, id, term) -> new Known(id, term));
+      new LedCollections<>(node, (scope, id, term) -> new Known(id, term));
 
   private ItemCollections leader() {
     InvocationHandler calls =
@@ -28,7 +33,11 @@ final class LedCollectionsTest {
           if (method.getName().equals("guard")) {
             ((Runnable) arguments[1]).run();
           }
-          return method.getName().equals("term") ? Optional.of(current) : List.of();
+          return switch (method.getName()) {
+            case "term" -> Optional.of(current);
+            case "memory" -> memory;
+            default -> List.of();
+          };
         };
     return (ItemCollections)
         Proxy.newProxyInstance(
@@ -62,6 +71,16 @@ final class LedCollectionsTest {
     }
 
     @Override
+    public CollectionView view() {
+      return new CollectionView(node, collection);
+    }
+
+    @Override
+    public long heapBytes() {
+      return MIB;
+    }
+
+    @Override
     public boolean isIdle() {
       return !collection.equals(Id.ZERO);
     }
@@ -80,9 +99,9 @@ final class LedCollectionsTest {
   @Test
   void thoseWithNothingToDoMakeRoom() {
     Known busy = of(Id.ZERO, TERM);
-    for (int i = 0; i < 20_000; i++) {
+    for (int i = 0; i < 200; i++) {
       of(Id.ofKey("made up " + i), TERM);
-      assertThat(collections.all().size()).isLessThanOrEqualTo(4_096);
+      assertThat(collections.all().size()).isLessThanOrEqualTo(52);
     }
     assertThat(of(Id.ZERO, TERM)).isSameAs(busy);
     assertThat(ended).doesNotContain(Id.ZERO).doesNotHaveDuplicates();
@@ -93,5 +112,6 @@ final class LedCollectionsTest {
     Known before = of(Id.ZERO, TERM);
     assertThat(of(Id.ZERO, new ItemCollections.LeaderTerm(1, 2, 0))).isNotSameAs(before);
     assertThat(ended).containsExactly(Id.ZERO);
+    assertThat(memory.requiredBytes()).isBetween(MIB, MIB + 4_096);
   }
 }

@@ -8,6 +8,7 @@ import io.kringle.replication.ItemCollections.Change;
 import io.kringle.replication.ItemCollections.Item;
 import io.kringle.replication.Suspension;
 import io.kringle.replication.collection.CollectionContext;
+import io.kringle.replication.collection.CollectionView;
 import io.kringle.replication.collection.LedCollections;
 import io.kringle.replication.messages.ClientMessage;
 import io.kringle.replication.messages.LedgerMessage;
@@ -99,6 +100,16 @@ final class SuspensionTest {
     @Override
     public ItemCollections.LeaderTerm term() {
       return term;
+    }
+
+    @Override
+    public CollectionView view() {
+      return new CollectionView(scope, collection);
+    }
+
+    @Override
+    public long heapBytes() {
+      return 0;
     }
 
     @Override

@@ -8,6 +8,7 @@ import io.kringle.calls.IdempotencyMessage.InProgress;
 import io.kringle.calls.IdempotencyMessage.Rejected;
 import io.kringle.calls.IdempotencyMessage.RequestRecord;
 import io.kringle.replication.ItemCollections;
+import io.kringle.replication.LeaderMemory;
 import io.kringle.replication.collection.CollectionContext;
 import io.kringle.replication.collection.CollectionView;
 import io.kringle.replication.collection.CollectionView.WriteBatch;
@@ -43,6 +44,7 @@ public final class ResponseCollection implements LedCollections.Led {
   /** The maximum number of stored requests per key. The oldest responses are evicted first. */
   static final int MAX_REQUESTS = 1_000;
 
+  private static final int ENTRY_BYTES = 192;
   private static final String REQUEST = "q";
   private static final String ANSWER = "a";
 
@@ -59,23 +61,36 @@ public final class ResponseCollection implements LedCollections.Led {
 
   private final Map<String, List<Consumer<Message>>> waiting = new HashMap<>();
 
+  private long requestBytes;
+
   public ResponseCollection(
       CollectionContext node, Id collection, ItemCollections.LeaderTerm term) {
     this.node = node;
     this.collection = collection;
     this.term = term;
     this.items = new CollectionView(node, collection);
-    items.from(RequestRecord.class, REQUEST, REQUEST, Integer.MAX_VALUE).stream()
+    items
+        .all(RequestRecord.class, REQUEST)
         .sorted(
             Comparator.comparingLong(
                 (CollectionView.Found<RequestRecord> found) -> found.item().until()))
-        .forEach(found -> requests.put(found.key().substring(1), found.item()));
+        .forEach(found -> remember(found.key().substring(1), found.item()));
     requests.forEach(
         (request, known) -> {
           if (!known.isOver()) {
             lastSeen.put(request, node.world().now());
           }
         });
+  }
+
+  @Override
+  public CollectionView view() {
+    return items;
+  }
+
+  @Override
+  public long heapBytes() {
+    return requestBytes + (long) ENTRY_BYTES * (lastSeen.size() + waiting.size());
   }
 
   @Override
@@ -170,7 +185,7 @@ public final class ResponseCollection implements LedCollections.Led {
       answer.accept(new Rejected(refusal.get().kind(), refusal.get().message()));
     } else {
       forget(forgotten);
-      requests.put(begin.request(), taken);
+      remember(begin.request(), taken);
       lastSeen.put(begin.request(), node.world().now());
       items.whenDecided(() -> answer.accept(new IdempotencyMessage.Granted()));
     }
@@ -210,9 +225,18 @@ public final class ResponseCollection implements LedCollections.Led {
     }
   }
 
+  private void remember(String request, RequestRecord known) {
+    if (requests.put(request, known) == null) {
+      requestBytes += ENTRY_BYTES + LeaderMemory.bytesOf(request);
+    }
+  }
+
   private void forget(Set<String> forgotten) {
-    forgotten.forEach(requests::remove);
-    forgotten.forEach(lastSeen::remove);
+    for (String request : forgotten) {
+      requests.remove(request);
+      lastSeen.remove(request);
+      requestBytes -= ENTRY_BYTES + LeaderMemory.bytesOf(request);
+    }
   }
 
   private void replyStored(String request, Consumer<Message> answer) {

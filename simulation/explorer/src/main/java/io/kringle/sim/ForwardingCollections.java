@@ -1,6 +1,7 @@
 package io.kringle.sim;
 
 import io.kringle.replication.ItemCollections;
+import io.kringle.replication.LeaderMemory;
 import io.kringle.ring.Arc;
 import io.kringle.ring.Bytes;
 import io.kringle.ring.Failure;
@@ -69,6 +70,11 @@ public class ForwardingCollections implements ItemCollections {
   @Override
   public List<Id> suspended(Kind kind) {
     return collections.suspended(kind);
+  }
+
+  @Override
+  public LeaderMemory memory() {
+    return collections.memory();
   }
 
   @Override

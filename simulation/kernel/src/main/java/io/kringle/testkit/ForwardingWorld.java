@@ -62,6 +62,11 @@ public class ForwardingWorld implements World {
   }
 
   @Override
+  public long maxHeapBytes() {
+    return world.maxHeapBytes();
+  }
+
+  @Override
   public Links links() {
     return world.links();
   }

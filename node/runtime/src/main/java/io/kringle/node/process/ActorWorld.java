@@ -91,6 +91,11 @@ final class ActorWorld implements World {
   }
 
   @Override
+  public long maxHeapBytes() {
+    return Runtime.getRuntime().maxMemory();
+  }
+
+  @Override
   public Links links() {
     return transport.links();
   }

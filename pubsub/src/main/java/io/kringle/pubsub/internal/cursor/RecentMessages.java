@@ -1,14 +1,16 @@
 package io.kringle.pubsub.internal.cursor;
 
+import io.kringle.pubsub.internal.CachedPayloads;
 import io.kringle.pubsub.messages.NumberedMessage;
 import io.kringle.ring.Bytes;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.LongConsumer;
 
 /**
  * A ring buffer of a topic's latest messages, from which nodes and subscribers catch up. It is
- * bounded by count and by bytes, but always keeps the latest message.
+ * bounded by count and by bytes, but keeps the latest message unless memory is short.
  *
  * <p>Invariant: it holds every message after {@link #base} that this node has accepted, without
  * gaps.
@@ -23,6 +25,7 @@ public final class RecentMessages {
 
   private final int maxMessages;
   private final int maxBytes;
+  private final LongConsumer resized;
 
   /** Bare arrays, since the garbage collector copies each kept object of each topic. */
   private byte[][] payloads = new byte[INITIAL_CAPACITY][];
@@ -45,13 +48,16 @@ public final class RecentMessages {
   /** The number of invariant checks since the last full check. */
   private int checks;
 
-  RecentMessages(int maxMessages, int maxBytes) {
+  /** Creates an empty buffer; {@code resized} receives each change of its heap, in bytes. */
+  RecentMessages(int maxMessages, int maxBytes, LongConsumer resized) {
+    this.resized = resized;
     this.maxMessages = maxMessages;
     this.maxBytes = maxBytes;
   }
 
   /** Clears the buffer, which then continues after {@code sequence}. */
   void startAfter(long sequence) {
+    resized.accept(-bytes - (long) CachedPayloads.OVERHEAD_BYTES * size);
     payloads = new byte[INITIAL_CAPACITY][];
     begins = new long[INITIAL_CAPACITY];
     first = 0;
@@ -73,6 +79,7 @@ public final class RecentMessages {
     end += message.payload().size();
     bytes += message.payload().size();
     size++;
+    resized.accept(message.payload().size() + CachedPayloads.OVERHEAD_BYTES);
     while (size > maxMessages || bytes > maxBytes && size > 1) {
       dropOldest();
     }
@@ -94,7 +101,20 @@ public final class RecentMessages {
     first = 0;
   }
 
+  /** Drops the older half of the messages, or the only one. */
+  public void shrink() {
+    for (int dropped = (size + 1) / 2; dropped > 0; dropped--) {
+      dropOldest();
+    }
+  }
+
+  /** Drops all messages. */
+  public void clear() {
+    startAfter(base + size);
+  }
+
   private void dropOldest() {
+    resized.accept(-payloads[first].length - CachedPayloads.OVERHEAD_BYTES);
     bytes = size == 1 ? 0 : end - begins[index(1)];
     payloads[first] = DROPPED;
     first = index(1);

@@ -25,7 +25,9 @@ public final class TopicLog {
     TopicsConfig config = context.config();
     this.context = context;
     this.taken = taken;
-    this.history = new RecentMessages(config.history().messages(), config.history().bytes());
+    this.history =
+        new RecentMessages(
+            config.history().messages(), config.history().bytes(), context.payloads()::add);
   }
 
   /** Returns the last sequence number before any gap, or {@link NumberedMessage#UNSET}. */

@@ -83,7 +83,7 @@ final class GroupDispatcher implements RelaySubscriber {
     this.name = name;
     this.ledger = new GroupLedger(context, name);
     this.members = new GroupMembers(context);
-    this.pending = new PendingMessages(ledger, members);
+    this.pending = new PendingMessages(ledger, members, context.payloads());
     this.deadLetters = new DeadLetterTopic(context, topics, name);
     this.dispatchFrom = context.world().now();
   }
@@ -293,6 +293,10 @@ final class GroupDispatcher implements RelaySubscriber {
         }
         dispatch(message, member.get());
       }
+      if (message.payload.isEmpty() && message.holder == null && message.failures == 0) {
+        // A first delivery waits for its payload, and later ones must not overtake it.
+        return;
+      }
     }
   }
 
@@ -337,7 +341,7 @@ final class GroupDispatcher implements RelaySubscriber {
   /** Skips the message if the topic no longer retains it. */
   private void loaded(Pending message, Optional<Bytes> payload) {
     if (payload.isPresent()) {
-      message.payload = payload;
+      pending.setPayload(message, payload.get());
       dispatch();
     } else {
       skip(message);
@@ -368,6 +372,10 @@ final class GroupDispatcher implements RelaySubscriber {
       remove(member);
       dispatch();
     }
+  }
+
+  void shrinkCache() {
+    pending.shrinkCache();
   }
 
   int memberCount() {

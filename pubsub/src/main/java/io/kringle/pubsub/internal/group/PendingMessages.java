@@ -1,5 +1,6 @@
 package io.kringle.pubsub.internal.group;
 
+import io.kringle.pubsub.internal.CachedPayloads;
 import io.kringle.pubsub.internal.group.GroupMembers.Member;
 import io.kringle.ring.Bytes;
 import java.util.List;
@@ -20,6 +21,7 @@ final class PendingMessages {
 
   private final GroupLedger ledger;
   private final GroupMembers members;
+  private final CachedPayloads payloads;
   private final TreeMap<Long, Pending> messages = new TreeMap<>();
   private int asideBytes;
 
@@ -31,7 +33,7 @@ final class PendingMessages {
     private final Runnable release;
 
     /** Empty if the payload has to be read from the topic. */
-    Optional<Bytes> payload;
+    Optional<Bytes> payload = Optional.empty();
 
     int failures;
     long notBefore;
@@ -46,15 +48,16 @@ final class PendingMessages {
 
     private int asideBytes;
 
-    private Pending(long sequence, Optional<Bytes> payload, Runnable release, int failures) {
+    private Pending(long sequence, Runnable release, int failures) {
       this.sequence = sequence;
-      this.payload = payload;
+
       this.release = release;
       this.failures = failures;
     }
   }
 
-  PendingMessages(GroupLedger ledger, GroupMembers members) {
+  PendingMessages(GroupLedger ledger, GroupMembers members, CachedPayloads payloads) {
+    this.payloads = payloads;
     this.ledger = ledger;
     this.members = members;
   }
@@ -69,14 +72,38 @@ final class PendingMessages {
 
   /** Adds a failed message below the offset, which the subscription will not deliver again. */
   void restore(long sequence, int failures) {
-    messages.put(sequence, new Pending(sequence, Optional.empty(), () -> {}, failures));
+    put(new Pending(sequence, () -> {}, failures));
+  }
+
+  private void put(Pending message) {
+    Optional.ofNullable(messages.put(message.sequence, message)).ifPresent(this::dropPayload);
+  }
+
+  void setPayload(Pending message, Bytes payload) {
+    dropPayload(message);
+    message.payload = Optional.of(payload);
+    payloads.add(payload.size() + CachedPayloads.OVERHEAD_BYTES);
+  }
+
+  private void dropPayload(Pending message) {
+    message.payload.ifPresent(
+        payload -> payloads.add(-payload.size() - CachedPayloads.OVERHEAD_BYTES));
+    message.payload = Optional.empty();
+  }
+
+  /** Drops the later half of the payloads, or the only one. */
+  void shrinkCache() {
+    List<Pending> loaded =
+        messages.values().stream().filter(each -> each.payload.isPresent()).toList();
+    loaded.subList(loaded.size() / 2, loaded.size()).forEach(this::dropPayload);
   }
 
   void add(long sequence, Bytes payload, Runnable release) {
     int failures = ledger.aside().getOrDefault(sequence, 0);
-    Pending message = new Pending(sequence, Optional.of(payload), release, failures);
+    Pending message = new Pending(sequence, release, failures);
     message.holder = members.holderOf(sequence);
-    messages.put(sequence, message);
+    put(message);
+    setPayload(message, payload);
     if (failures > 0) {
       setAside(message);
     }
@@ -90,6 +117,7 @@ final class PendingMessages {
         message.holder.inFlight().remove(sequence);
       }
       asideBytes -= message.asideBytes;
+      dropPayload(message);
       message.release.run();
     }
   }
@@ -124,7 +152,7 @@ final class PendingMessages {
     if (message.asideBytes == 0 && message.payload.isPresent()) {
       int size = message.payload.get().size();
       if (asideBytes + size > MAX_BYTES) {
-        message.payload = Optional.empty();
+        dropPayload(message);
       } else {
         message.asideBytes = size;
         asideBytes += size;
@@ -134,6 +162,7 @@ final class PendingMessages {
   }
 
   void clear() {
+    messages.values().forEach(this::dropPayload);
     messages.clear();
     asideBytes = 0;
   }

@@ -118,6 +118,10 @@ public final class SharedGroups {
     }
   }
 
+  public void shrinkCaches() {
+    dispatchers.values().forEach(GroupDispatcher::shrinkCache);
+  }
+
   private void tickLater() {
     if (!ticking) {
       ticking = true;

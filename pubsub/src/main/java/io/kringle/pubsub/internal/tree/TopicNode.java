@@ -297,8 +297,13 @@ public final class TopicNode {
     flow.pullIfBehind();
   }
 
+  void shrinkHistory() {
+    log.history().shrink();
+  }
+
   void end() {
     up.leave();
+    log.history().clear();
   }
 
   public void carried(Peer from, List<NumberedMessage> messages) {

@@ -57,6 +57,10 @@ public final class TopicTable implements RingListener, Ledgers.Listener {
     return topic;
   }
 
+  public void shrinkCaches() {
+    topics.values().forEach(TopicNode::shrinkHistory);
+  }
+
   private void tickLater() {
     if (!ticking) {
       ticking = true;

@@ -28,7 +28,7 @@ class RecentMessagesTest {
   @Property(tries = 200)
   void itHoldsTheLatestWithinBothBoundsAndKnowsWhatItForgot(
       @ForAll @Size(max = 40) List<@IntRange(min = 0, max = 150) Integer> sizes) {
-    RecentMessages history = new RecentMessages(MAX_SIZE, MAX_BYTES);
+    RecentMessages history = new RecentMessages(MAX_SIZE, MAX_BYTES, change -> {});
     List<NumberedMessage> model = new ArrayList<>();
     for (int i = 0; i < sizes.size(); i++) {
       NumberedMessage message = message(i + 1, sizes.get(i));
@@ -45,7 +45,7 @@ class RecentMessagesTest {
 
   @Test
   void ofOldMessagesOnlyTheLastOnesStay() {
-    RecentMessages history = new RecentMessages(1_000, 1_000);
+    RecentMessages history = new RecentMessages(1_000, 1_000, change -> {});
     for (int i = 1; i <= 400; i++) {
       history.add(message(i, 1));
     }
@@ -67,7 +67,7 @@ class RecentMessagesTest {
 
   @Test
   void aChunkHasAtLeastOneMessageAndElseNoMoreThanTheLimit() {
-    RecentMessages history = new RecentMessages(MAX_SIZE, MAX_BYTES);
+    RecentMessages history = new RecentMessages(MAX_SIZE, MAX_BYTES, change -> {});
     for (int i = 1; i <= 5; i++) {
       history.add(message(i, 10));
     }

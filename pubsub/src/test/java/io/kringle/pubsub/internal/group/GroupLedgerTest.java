@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kringle.pubsub.GroupName;
 import io.kringle.pubsub.TopicsConfig;
+import io.kringle.pubsub.internal.CachedPayloads;
 import io.kringle.pubsub.internal.ChildSender;
 import io.kringle.pubsub.internal.MessageChunks;
 import io.kringle.pubsub.internal.PageFetcher;
@@ -13,6 +14,7 @@ import io.kringle.pubsub.protocol.Cluster;
 import io.kringle.pubsub.protocol.Cluster.Node;
 import io.kringle.pubsub.protocol.Cluster.Outcome;
 import io.kringle.pubsub.protocol.FakeLedgers;
+import io.kringle.replication.LeaderMemory;
 import io.kringle.ring.Bytes;
 import io.kringle.ring.Endpoint;
 import io.kringle.ring.Id;
@@ -53,7 +55,8 @@ class GroupLedgerTest {
                       new TopicsCounters(),
                       new PageFetcher(ledgers, Duration.ofSeconds(5)),
                       new MessageChunks(ledgers, Duration.ofSeconds(5)),
-                      new ChildSender(world)),
+                      new ChildSender(world),
+                      new CachedPayloads(new LeaderMemory(world))),
                   NAME));
           return node;
         });

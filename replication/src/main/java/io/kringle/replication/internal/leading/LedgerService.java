@@ -2,6 +2,7 @@ package io.kringle.replication.internal.leading;
 
 import static java.util.Objects.requireNonNull;
 
+import io.kringle.replication.LeaderMemory;
 import io.kringle.replication.Ledgers;
 import io.kringle.replication.internal.consensus.Replica;
 import io.kringle.replication.internal.machine.LedgerMachine;
@@ -33,6 +34,9 @@ final class LedgerService {
   /** The approximate size of a further item in an entry, without its payload. */
   private static final int ENVELOPE = 32;
 
+  /** The cache is measured once in this many additions, as that visits each ledger. */
+  private static final int MEASURE_INTERVAL = 64;
+
   private final Replica replica;
   private final Proposals proposals;
   private final LedgerReader reader;
@@ -43,10 +47,22 @@ final class LedgerService {
   /** The latest expiry time of the ledgers that were evicted from the cache. */
   private long evictedExpireAt;
 
+  private final LeaderMemory.Account account;
+  private long additions;
+
   LedgerService(Replica replica, Proposals proposals) {
     this.replica = replica;
     this.proposals = proposals;
     this.reader = new LedgerReader(replica);
+    this.account =
+        replica.node.leaderMemory.openCache(
+            () -> open.values().stream().mapToLong(OpenLedger::heapBytes).sum(),
+            () -> evictDownTo(open.size() / 2));
+  }
+
+  /** Releases the cache at the end of the term. */
+  void end() {
+    account.close();
   }
 
   /** Appends the new items in one entry; replies as {@link AppendReplies} does. */
@@ -73,6 +89,9 @@ final class LedgerService {
         operations.put(op, callback);
         payloads.add(add.payloads().get(i));
       }
+    }
+    if (++additions % MEASURE_INTERVAL == 0) {
+      account.touch();
     }
     if (!operations.isEmpty()) {
       propose(add, found.get(), operations, payloads);
@@ -221,11 +240,16 @@ final class LedgerService {
     read.ifPresent(
         ledger -> {
           open.put(id, ledger);
-          if (open.size() > MAX_OPEN) {
-            OpenLedger evicted = open.remove(open.keySet().iterator().next());
-            evictedExpireAt = Math.max(evictedExpireAt, requireNonNull(evicted).expiresAt());
-          }
+          evictDownTo(MAX_OPEN);
+          account.touch();
         });
     return read;
+  }
+
+  private void evictDownTo(int count) {
+    while (open.size() > count) {
+      OpenLedger evicted = open.remove(open.keySet().iterator().next());
+      evictedExpireAt = Math.max(evictedExpireAt, requireNonNull(evicted).expiresAt());
+    }
   }
 }

@@ -31,6 +31,9 @@ final class OpenLedger {
 
   private static final int STEPS_PER_RETENTION = 8;
 
+  private static final int OWN_BYTES = 512;
+  private static final int OPERATION_BYTES = 128;
+
   private final LedgerReader reader;
   private final Id id;
   private final Map<OpId, Known> byOperation = new LinkedHashMap<>();
@@ -86,6 +89,11 @@ final class OpenLedger {
       next = items.get().last() + 1;
     }
     return Optional.of(ledger);
+  }
+
+  /** Estimates the heap of this state. */
+  long heapBytes() {
+    return OWN_BYTES + (long) OPERATION_BYTES * byOperation.size();
   }
 
   private void remember(LedgerItems items) {

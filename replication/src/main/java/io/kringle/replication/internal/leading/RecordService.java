@@ -300,6 +300,7 @@ public final class RecordService {
 
   /** Ends the term, and replies to the waiting callers. */
   public void end() {
+    ledgerService.end();
     proposals.end();
     collectionService.end();
     reads.end();

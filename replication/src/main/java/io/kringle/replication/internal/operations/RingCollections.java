@@ -1,6 +1,7 @@
 package io.kringle.replication.internal.operations;
 
 import io.kringle.replication.ItemCollections;
+import io.kringle.replication.LeaderMemory;
 import io.kringle.replication.SuspendedCollections;
 import io.kringle.replication.Suspension;
 import io.kringle.replication.internal.ReplicationContext;
@@ -170,6 +171,11 @@ public final class RingCollections implements ItemCollections, SuspendedCollecti
         CollectionMessage.CollectionReply.class,
         reply -> true,
         done);
+  }
+
+  @Override
+  public LeaderMemory memory() {
+    return node.leaderMemory;
   }
 
   @Override

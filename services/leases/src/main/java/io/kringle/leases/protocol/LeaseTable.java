@@ -18,6 +18,7 @@ import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Keeps the leases and waiting requests of one shard in its leader's memory, with indexes. Edits
@@ -25,7 +26,10 @@ import java.util.TreeMap;
  */
 final class LeaseTable {
 
-  private final CollectionView view;
+  /** The assumed heap of an item's entries in the indexes. */
+  private static final int INDEX_BYTES = 512;
+
+  final CollectionView view;
   private final Map<String, LeaseItem> items = new HashMap<>();
 
   /** The value of each edited key before the uncommitted edits. */
@@ -37,12 +41,12 @@ final class LeaseTable {
   private final Map<Long, Silence> silences = new HashMap<>();
   private final Map<Kind, NavigableMap<String, LeaseLine>> lines = new EnumMap<>(Kind.class);
   private TokenCounter counter = TokenCounter.INITIAL;
+  private long heapBytes;
 
   /** Loads the items. If the arc was recovered since they were written, a new epoch starts. */
   LeaseTable(CollectionView view, int recoveries) {
     this.view = view;
-    view.from(LeaseItem.class, LeaseItem.PREFIX, LeaseItem.PREFIX, Integer.MAX_VALUE)
-        .forEach(found -> index(found.item()));
+    view.all(LeaseItem.class, LeaseItem.PREFIX).forEach(found -> index(found.item()));
     // Every leader derives the same epoch, so it can wait for the next write of the counter.
     index(counter.recoveries() == recoveries ? counter : counter.nextEpoch(recoveries));
   }
@@ -93,6 +97,14 @@ final class LeaseTable {
   /** Returns whether a ticket can be renewed: it is neither revoked nor of an earlier epoch. */
   boolean isRenewable(Ticket ticket) {
     return !ticket.isRevoked() && counter.isCurrent(ticket.token());
+  }
+
+  long heapBytes() {
+    return heapBytes;
+  }
+
+  private long bytesOf(@Nullable LeaseItem item) {
+    return item == null ? 0 : INDEX_BYTES + view.bytesOf(item);
   }
 
   int size() {
@@ -157,7 +169,7 @@ final class LeaseTable {
   }
 
   private void index(LeaseItem item) {
-    items.put(item.key(), item);
+    heapBytes += bytesOf(item) - bytesOf(items.put(item.key(), item));
     if (item instanceof Ticket ticket) {
       byToken.put(ticket.token(), ticket);
       byRequest.put(ticket.request().id(), ticket);
@@ -174,6 +186,7 @@ final class LeaseTable {
 
   private void unindex(String key) {
     LeaseItem item = items.remove(key);
+    heapBytes -= bytesOf(item);
     if (item instanceof Ticket ticket) {
       byToken.remove(ticket.token());
       byRequest.remove(ticket.request().id());

@@ -385,6 +385,22 @@ final class ShardLeader implements LedCollections.Led {
   }
 
   @Override
+  public CollectionView view() {
+    return table.view;
+  }
+
+  @Override
+  public long heapBytes() {
+    return table.heapBytes();
+  }
+
+  /** Loading restarts the clocks of the leases, so in turns they might never expire. */
+  @Override
+  public boolean isUnloadable() {
+    return false;
+  }
+
+  @Override
   public Id collection() {
     return collection;
   }

@@ -67,6 +67,7 @@ final class SagaLeader implements LedCollections.Led {
   private final Map<String, Set<Consumer<Message>>> waiting = new HashMap<>();
 
   private Optional<Timer> expiry = Optional.empty();
+  private long supervisorBytes;
 
   /** Creates a leader; {@code finished} receives the state of each saga that finishes. */
   SagaLeader(
@@ -214,7 +215,11 @@ final class SagaLeader implements LedCollections.Led {
     if (refusal.isPresent()) {
       return new SagaRejected(refusal.get().kind(), refusal.get().message());
     }
-    Optional.ofNullable(supervisors.remove(saga.id())).ifPresent(TaskSupervisor::stop);
+    TaskSupervisor previous = supervisors.remove(saga.id());
+    if (previous != null) {
+      previous.stop();
+      supervisorBytes -= previous.heapBytes;
+    }
     if (saga.state().isActive()) {
       supervise(saga, Duration.ZERO);
     } else if (waiting.containsKey(saga.id())) {
@@ -230,7 +235,14 @@ final class SagaLeader implements LedCollections.Led {
 
   private void supervise(SagaRecord saga, Duration delay) {
     TaskSupervisor supervisor =
-        new TaskSupervisor(node, collection, tasks, saga, reason -> store(saga.failed(reason)));
+        new TaskSupervisor(
+            node,
+            collection,
+            tasks,
+            saga,
+            table.items.bytesOf(saga),
+            reason -> store(saga.failed(reason)));
+    supervisorBytes += supervisor.heapBytes;
     supervisors.put(saga.id(), supervisor);
     table.items.whenDecided(() -> supervisor.start(delay));
   }
@@ -297,6 +309,16 @@ final class SagaLeader implements LedCollections.Led {
   }
 
   @Override
+  public CollectionView view() {
+    return table.items;
+  }
+
+  @Override
+  public long heapBytes() {
+    return table.heapBytes() + supervisorBytes;
+  }
+
+  @Override
   public Id collection() {
     return collection;
   }
@@ -321,7 +343,6 @@ final class SagaLeader implements LedCollections.Led {
   public void end() {
     supervisors.values().forEach(TaskSupervisor::stop);
     expiry.ifPresent(Timer::cancel);
-    waiting.clear();
   }
 
   void checkInvariants() {

@@ -1,6 +1,7 @@
 package io.kringle.sagas.protocol;
 
 import io.kringle.SagaState;
+import io.kringle.replication.LeaderMemory;
 import io.kringle.replication.collection.CollectionContext;
 import io.kringle.replication.collection.CollectionView;
 import io.kringle.replication.collection.CollectionView.WriteBatch;
@@ -39,6 +40,9 @@ final class SagaTable {
 
   private static final int SALVAGED_BYTES = 64 * 1024;
 
+  /** The assumed heap of a saga in the indexes, without its id. */
+  private static final int INDEX_BYTES = 72;
+
   final CollectionView items;
   private final SagasConfig config;
   private final NavigableMap<String, SagaState> states = new TreeMap<>();
@@ -48,6 +52,7 @@ final class SagaTable {
   private final Deque<Finished> finished = new ArrayDeque<>();
 
   private String name = "";
+  private long heapBytes;
 
   private record Finished(String id, long at) {}
 
@@ -58,13 +63,23 @@ final class SagaTable {
 
   /** Builds the index from the stored sagas, and returns the active ones. */
   List<SagaRecord> load() {
-    List<SagaRecord> all =
-        items.from(SagaRecord.class, RECORD, RECORD, Integer.MAX_VALUE).stream()
-            .map(CollectionView.Found::item)
-            .sorted(Comparator.comparingLong(SagaRecord::changedAt))
-            .toList();
-    all.forEach(this::index);
-    return all.stream().filter(saga -> saga.state().isActive()).toList();
+    List<SagaRecord> active = new ArrayList<>();
+    items
+        .all(SagaRecord.class, RECORD)
+        .map(CollectionView.Found::item)
+        .forEach(
+            saga -> {
+              index(saga);
+              if (saga.state().isActive()) {
+                active.add(saga);
+              }
+            });
+    List<Finished> byAge =
+        finished.stream().sorted(Comparator.comparingLong(Finished::at)).toList();
+    finished.clear();
+    finished.addAll(byAge);
+    active.sort(Comparator.comparingLong(SagaRecord::changedAt));
+    return active;
   }
 
   /** Returns the name of the sagas in a suspended collection, if one of the first is readable. */
@@ -89,6 +104,10 @@ final class SagaTable {
   /** Returns the name of the sagas; empty if there never was one. */
   String name() {
     return name;
+  }
+
+  long heapBytes() {
+    return heapBytes;
   }
 
   boolean isEmpty() {
@@ -154,11 +173,18 @@ final class SagaTable {
 
   private void index(SagaRecord saga) {
     name = saga.name();
-    Optional.ofNullable(states.put(saga.id(), saga.state())).ifPresent(this::uncount);
+    // The indexes share one copy of the id.
+    String id = states.containsKey(saga.id()) ? states.ceilingKey(saga.id()) : saga.id();
+    Optional.ofNullable(states.put(id, saga.state()))
+        .ifPresentOrElse(this::uncount, () -> heapBytes += bytesOf(id));
     counts.merge(saga.state(), 1, Integer::sum);
     if (saga.state().isFinished()) {
-      finished.add(new Finished(saga.id(), saga.changedAt()));
+      finished.add(new Finished(id, saga.changedAt()));
     }
+  }
+
+  private static long bytesOf(String id) {
+    return INDEX_BYTES + LeaderMemory.bytesOf(id);
   }
 
   private void uncount(SagaState state) {
@@ -186,7 +212,9 @@ final class SagaTable {
     }
     if (removed > 0 && items.change(draft).isEmpty()) {
       for (int i = 0; i < removed; i++) {
-        Optional.ofNullable(states.remove(finished.remove().id())).ifPresent(this::uncount);
+        String id = finished.remove().id();
+        Optional.ofNullable(states.remove(id)).ifPresent(this::uncount);
+        heapBytes -= bytesOf(id);
       }
     }
   }

@@ -30,6 +30,12 @@ final class TaskSupervisor {
   /** The interval is this fraction of the time waited, so that slow steps cost few requests. */
   private static final int INTERVALS_PER_WAIT = 4;
 
+  /** The assumed heap of a supervisor with its timer and its request. */
+  private static final int OWN_BYTES = 512;
+
+  /** The estimated heap, including the saga's record. */
+  final long heapBytes;
+
   private final CollectionContext node;
   private final Id collection;
   private final Tasks tasks;
@@ -46,7 +52,9 @@ final class TaskSupervisor {
       Id collection,
       Tasks tasks,
       SagaRecord saga,
+      long sagaBytes,
       Consumer<String> failed) {
+    this.heapBytes = OWN_BYTES + sagaBytes;
     this.node = node;
     this.collection = collection;
     this.tasks = tasks;

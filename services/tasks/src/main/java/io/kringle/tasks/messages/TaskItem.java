@@ -49,6 +49,11 @@ public sealed interface TaskItem extends Message {
       return new OpenTask(position, task, 0, expires, "", UnknownFields.NONE);
     }
 
+    /** Returns the size of the fields whose length the caller chooses. */
+    public long bytes() {
+      return task.bytes() + 2L * lastFailure.length() + unknown.bytes();
+    }
+
     public OpenTask failed(int attempts, String reason) {
       return new OpenTask(id, task, attempts, expires, reason, unknown);
     }
@@ -98,6 +103,13 @@ public sealed interface TaskItem extends Message {
       TaskFields.attempts("attempts", attempts, 1);
       unique.ifPresent(TaskFields::id);
       TaskFields.reason(reason);
+    }
+  }
+
+  /** The body of a schedule's tasks. It is separate because a new leader loads all schedules. */
+  record ScheduleBody(Bytes body) implements TaskItem {
+    public ScheduleBody {
+      TaskFields.body(body);
     }
   }
 
@@ -378,6 +390,7 @@ public sealed interface TaskItem extends Message {
    * A stored schedule.
    *
    * @param times the text that {@code Recurrence} parses
+   * @param task the task to enqueue, without its body
    * @param next the next occurrence, by the schedule's clock; 0 if there is none
    * @param last the latest occurrence that got a task; 0 if there was none
    * @param lastTask the id of that task, or empty

@@ -341,6 +341,32 @@ public sealed interface TaskMessage extends Message {
       return delay == 0 && at == 0 && unique.isEmpty() && lane.isEmpty();
     }
 
+    /** Returns the size of the fields whose length the caller chooses. */
+    public long bytes() {
+      long chars = (long) unique.orElse("").length() + tenant.length() + lane.length();
+      return body.size()
+          + 2 * chars
+          + unknown.bytes()
+          + retries.map(policy -> policy.unknown().bytes()).orElse(0L);
+    }
+
+    /** Returns a copy with another body. */
+    public NewTask withBody(Bytes other) {
+      return new NewTask(
+          other,
+          unique,
+          tenant,
+          priority,
+          attempts,
+          delay,
+          at,
+          expireAfter,
+          timeout,
+          lane,
+          retries,
+          unknown);
+    }
+
     /** Returns a copy with this start time and no delay. */
     public NewTask at(long time) {
       return new NewTask(

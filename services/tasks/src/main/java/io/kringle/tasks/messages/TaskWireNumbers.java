@@ -61,7 +61,8 @@ public final class TaskWireNumbers {
         .addCarried(414, TaskMessage.DeletePartition.class)
         .addCarried(415, TaskItem.Job.class)
         .addCarried(416, TaskItem.Retries.class)
-        .addCarried(417, TaskMessage.SetRetries.class);
+        .addCarried(417, TaskMessage.SetRetries.class)
+        .addCarried(418, TaskItem.ScheduleBody.class);
     schema
         .allowFromClients(
             TaskMessage.Enqueue.class,

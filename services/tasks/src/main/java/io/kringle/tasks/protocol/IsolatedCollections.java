@@ -1,6 +1,7 @@
 package io.kringle.tasks.protocol;
 
 import io.kringle.replication.ItemCollections;
+import io.kringle.replication.LeaderMemory;
 import io.kringle.ring.Arc;
 import io.kringle.ring.Bytes;
 import io.kringle.ring.Failure;
@@ -72,6 +73,11 @@ record IsolatedCollections(ItemCollections all, ItemCollections.Kind kind, Strin
   @Override
   public List<Id> suspended(Kind visible) {
     return all.suspended(kind).stream().map(visible::collection).toList();
+  }
+
+  @Override
+  public LeaderMemory memory() {
+    return all.memory();
   }
 
   @Override

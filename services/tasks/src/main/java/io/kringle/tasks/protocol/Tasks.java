@@ -102,12 +102,15 @@ public final class Tasks {
    */
   public static Tasks isolated(
       CollectionContext node, ItemCollections.Kind kind, String owner, TasksConfig config) {
-    return new Tasks(
-        node.world(),
-        node.codec(),
-        node.ring(),
-        new IsolatedCollections(node.collections(), kind, owner),
-        config);
+    Tasks tasks =
+        new Tasks(
+            node.world(),
+            node.codec(),
+            node.ring(),
+            new IsolatedCollections(node.collections(), kind, owner),
+            config);
+    tasks.leaders.admitAll();
+    return tasks;
   }
 
   private void evict(PartitionLeader leader) {

@@ -86,7 +86,8 @@ final class MixedVersionChecker extends ForwardingCollections {
     change.removed().forEach(key -> replaced.add(new ItemKey(collection, key)));
     for (Item put : change.puts()) {
       Message item = codec.decode(put.value().array());
-      if (isDefining && item instanceof TaskItem.ScheduleState) {
+      if (isDefining
+          && (item instanceof TaskItem.ScheduleState || item instanceof TaskItem.ScheduleBody)) {
         replaced.add(new ItemKey(collection, put.key()));
       }
       if (!isNew(item)

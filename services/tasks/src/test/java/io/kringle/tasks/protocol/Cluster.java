@@ -4,6 +4,7 @@ import io.kringle.EnqueuedTask;
 import io.kringle.TaskOptions;
 import io.kringle.calls.CallWireNumbers;
 import io.kringle.calls.IdempotencyStore;
+import io.kringle.replication.LeaderMemory;
 import io.kringle.replication.collection.CollectionContext;
 import io.kringle.ring.Bytes;
 import io.kringle.ring.Endpoint;
@@ -23,6 +24,7 @@ import io.kringle.tasks.TaskPerformer;
 import io.kringle.tasks.TasksConfig;
 import io.kringle.tasks.internal.worker.QueueWorker;
 import io.kringle.tasks.messages.TaskWireNumbers;
+import io.kringle.testkit.ForwardingWorld;
 import io.kringle.testkit.Simulation;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -38,6 +40,10 @@ final class Cluster {
 
   private final TasksConfig config;
   final Simulation simulation;
+
+  /** The heap of the nodes that start from now on. */
+  long heapBytes;
+
   final FakeCollections.Shared collections;
   final List<Node> nodes = new ArrayList<>();
 
@@ -46,6 +52,11 @@ final class Cluster {
   }
 
   Cluster(long seed, int size, TasksConfig config) {
+    this(seed, size, config, 512L << 20);
+  }
+
+  Cluster(long seed, int size, TasksConfig config, long heapBytes) {
+    this.heapBytes = heapBytes;
     this.config = config;
     simulation = new Simulation(seed, message -> message);
     collections = new FakeCollections.Shared(seed);
@@ -81,7 +92,16 @@ final class Cluster {
           peer,
           bare -> {
             world = bare;
-            mine = new FakeCollections(bare, CODEC, collections);
+            mine =
+                new FakeCollections(
+                    new ForwardingWorld(bare) {
+                      @Override
+                      public long maxHeapBytes() {
+                        return heapBytes;
+                      }
+                    },
+                    CODEC,
+                    collections);
             tasks = new Tasks(bare, CODEC, new Alone(peer), mine, config);
             replies =
                 new IdempotencyStore(new CollectionContext(bare, CODEC, new Alone(peer), mine));
@@ -90,6 +110,10 @@ final class Cluster {
           });
       collections.started(mine);
       isUp = true;
+    }
+
+    LeaderMemory memory() {
+      return mine.memory();
     }
 
     void kill() {

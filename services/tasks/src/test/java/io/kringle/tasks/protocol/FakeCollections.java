@@ -1,6 +1,7 @@
 package io.kringle.tasks.protocol;
 
 import io.kringle.replication.ItemCollections;
+import io.kringle.replication.LeaderMemory;
 import io.kringle.ring.Bytes;
 import io.kringle.ring.Codec;
 import io.kringle.ring.Failure;
@@ -38,6 +39,7 @@ final class FakeCollections implements ItemCollections {
   final World world;
   private final Codec codec;
   private final Shared shared;
+  private final LeaderMemory memory;
   private final Map<Kind, Handler> handlers = new LinkedHashMap<>();
 
   /** What all nodes have in common. */
@@ -105,6 +107,11 @@ final class FakeCollections implements ItemCollections {
           });
     }
 
+    /** Elects the missing leaders without waiting for a request. */
+    void electAll() {
+      List.copyOf(collections.keySet()).forEach(this::collection);
+    }
+
     /** The leaders come across their item collections, as they do now and again. */
     void findAll() {
       collections.forEach(
@@ -169,6 +176,7 @@ final class FakeCollections implements ItemCollections {
     this.world = world;
     this.codec = codec;
     this.shared = shared;
+    this.memory = new LeaderMemory(world);
   }
 
   /** A question until it is answered. */
@@ -346,6 +354,11 @@ final class FakeCollections implements ItemCollections {
   @Override
   public List<Id> suspended(Kind kind) {
     return List.of();
+  }
+
+  @Override
+  public LeaderMemory memory() {
+    return memory;
   }
 
   @Override

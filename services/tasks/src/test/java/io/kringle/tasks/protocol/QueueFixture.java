@@ -33,6 +33,10 @@ final class QueueFixture {
     cluster = new Cluster(seed, nodes, config);
   }
 
+  QueueFixture(Cluster cluster) {
+    this.cluster = cluster;
+  }
+
   QueueFixture(long seed, int nodes) {
     cluster = new Cluster(seed, nodes);
   }

@@ -48,6 +48,8 @@ final class CompletionBatch {
   /** The change in the number of open tasks. */
   private int open;
 
+  private long restoredBytes;
+
   CompletionBatch(PartitionState partition, RetentionQueue outcomes, RetentionQueue dead) {
     this.partition = partition;
     this.outcomes = outcomes;
@@ -59,17 +61,19 @@ final class CompletionBatch {
 
   /** Records a worker's result, unless its attempt was superseded or has ended already. */
   void record(TaskMessage.AttemptResult result) {
-    Attempt attempt = partition.attempts.get(result.id());
-    if (attempt == null
-        || attempt.claim().token() != result.token()
-        || endedAttempts.contains(result.id())) {
-      return;
-    }
+    Optional.ofNullable(partition.attempts.get(result.id()))
+        .filter(running -> running.claim().token() == result.token())
+        .filter(running -> !endedAttempts.contains(running.id()))
+        .flatMap(partition::load)
+        .ifPresent(attempt -> record(result, attempt));
+  }
+
+  private void record(TaskMessage.AttemptResult result, Attempt attempt) {
     TaskItem.Claim claim = attempt.claim();
     if (result.isReturned()) {
       endAttempt(result.id());
       limiter.refund(claim, draft);
-      restored.push(attempt);
+      restore(attempt);
       return;
     }
     if (result.reason().isPresent()) {
@@ -84,6 +88,16 @@ final class CompletionBatch {
       finish(attempt.task(), TaskState.DONE, claim.token(), claim.attempt(), "", result.result());
     }
     partition.runTime.record(result.micros());
+  }
+
+  private void restore(Attempt attempt) {
+    restored.push(attempt);
+    restoredBytes += attempt.task().bytes();
+  }
+
+  /** Returns whether the batch can take another task. A returned task takes memory, not space. */
+  boolean hasCapacity() {
+    return draft.hasCapacity() && restoredBytes <= TenantQueue.MAX_BYTES;
   }
 
   /** Fails the attempt of a lost worker. The lease that has run out counts towards the back-off. */
@@ -115,7 +129,7 @@ final class CompletionBatch {
       requeue(task, now + delay + 1);
     } else {
       draft.put(PartitionKeys.TASK + claim.position(), task);
-      restored.push(new Attempt(task, claim));
+      restore(new Attempt(task, claim));
     }
   }
 
@@ -138,7 +152,7 @@ final class CompletionBatch {
     Optional<String> position = partition.positionOf(id);
     Optional<OpenTask> task = position.flatMap(partition::taskAt);
     Optional<CollectionView.Found<OpenTask>> follower = partition.lanes.behind(id);
-    Attempt running = partition.attempts.get(id);
+    PartitionState.Running running = partition.attempts.get(id);
     if (task.isPresent()) {
       if (running != null) {
         endAttempt(id);

@@ -49,6 +49,9 @@ final class DispatchLimiter {
   }
 
   int available() {
+    if (!partition.hasMemoryForAttempts()) {
+      return 0;
+    }
     int started = log.stream().mapToInt(TaskItem.Starts::count).sum();
     return Math.max(0, Math.min(maxRunning - partition.attempts.size(), maxStarts - started));
   }

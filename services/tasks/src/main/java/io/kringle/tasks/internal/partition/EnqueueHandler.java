@@ -12,7 +12,6 @@ import io.kringle.tasks.messages.TaskMessage.Accepted;
 import io.kringle.tasks.messages.TaskMessage.Enqueue;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -27,6 +26,8 @@ import java.util.function.Consumer;
 final class EnqueueHandler {
   /** The time after which no copy of a request can still be in transit. */
   private static final long SESSION_MILLIS = Duration.ofMinutes(10).toMillis();
+
+  private static final int SESSION_BYTES = 144;
 
   private final PartitionState partition;
   private final TaskCompleter completer;
@@ -44,10 +45,14 @@ final class EnqueueHandler {
     this.completer = completer;
     partition
         .items
-        .from(Session.class, PartitionKeys.SESSION, PartitionKeys.SESSION, Integer.MAX_VALUE)
-        .stream()
-        .sorted(Comparator.comparingLong(found -> found.item().at()))
-        .forEach(found -> sessions.put(found.key(), found.item().at()));
+        .all(Session.class, PartitionKeys.SESSION)
+        .map(found -> Map.entry(found.key(), found.item().at()))
+        .sorted(Map.Entry.comparingByValue())
+        .forEach(session -> sessions.put(session.getKey(), session.getValue()));
+  }
+
+  long heapBytes() {
+    return (long) SESSION_BYTES * sessions.size();
   }
 
   void add(Enqueue request, Consumer<Message> reply) {
@@ -100,6 +105,8 @@ final class EnqueueHandler {
     Optional<Failure> refusal = partition.change(draft, fresh);
     if (refusal.isPresent()) {
       reply.accept(TaskMessage.Rejected.of(refusal.get()));
+      // Old sessions may be what fills the memory.
+      removeOldSessions();
     } else {
       inFlight.put(request.session(), pending);
       partition.items.whenDecided(() -> decided(request, pending, accepted));
@@ -151,7 +158,7 @@ final class EnqueueHandler {
 
   /** Removes expired sessions without waiting for the next task, which may never come. */
   void removeOldSessions() {
-    List<String> old = oldSessions(partition.now()).stream().limit(TaskMessage.MAX_TASKS).toList();
+    List<String> old = oldSessions(partition.now());
     WriteBatch draft = partition.items.draft();
     old.forEach(draft::remove);
     if (!old.isEmpty() && partition.change(draft, 0).isEmpty()) {
@@ -162,7 +169,7 @@ final class EnqueueHandler {
   private List<String> oldSessions(long now) {
     List<String> old = new ArrayList<>();
     for (Map.Entry<String, Long> session : sessions.entrySet()) {
-      if (now - session.getValue() <= SESSION_MILLIS) {
+      if (now - session.getValue() <= SESSION_MILLIS || old.size() == TaskMessage.MAX_TASKS) {
         return old;
       }
       old.add(session.getKey());

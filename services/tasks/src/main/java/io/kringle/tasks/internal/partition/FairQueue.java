@@ -20,6 +20,9 @@ import java.util.Optional;
 final class FairQueue {
   private static final int[] SHARES = {8, 4, 2, 1};
 
+  /** The assumed heap of a tenant queue without tasks. */
+  private static final int QUEUE_BYTES = 320;
+
   private final TenantQueue.Source source;
   private final Map<String, TenantQueue> byName = new HashMap<>();
 
@@ -28,6 +31,8 @@ final class FairQueue {
 
   /** The remaining share of each priority in the current round. */
   private final int[] left = SHARES.clone();
+
+  private long cachedBytes;
 
   FairQueue(TenantQueue.Source source) {
     this.source = source;
@@ -55,7 +60,20 @@ final class FairQueue {
     left[priority] = Math.min(SHARES[priority], left[priority] + 1);
   }
 
+  long heapBytes() {
+    return (long) QUEUE_BYTES * byName.size();
+  }
+
+  long cachedBytes() {
+    return cachedBytes;
+  }
+
+  void dropCaches() {
+    byName.values().forEach(TenantQueue::dropCache);
+  }
+
   void clear() {
+    cachedBytes = 0;
     byName.clear();
     turns.forEach(Deque::clear);
   }
@@ -68,7 +86,7 @@ final class FairQueue {
     return byName.computeIfAbsent(
         PartitionKeys.tenantQueue(position),
         name -> {
-          TenantQueue queue = new TenantQueue(name, first, source);
+          TenantQueue queue = new TenantQueue(name, first, source, change -> cachedBytes += change);
           turns.get(PartitionKeys.priority(position)).add(queue);
           return queue;
         });
@@ -112,7 +130,7 @@ final class FairQueue {
       } else {
         queues.addLast(queue);
         if (mayBeDue && isDue(first.get())) {
-          return Optional.of(queue.poll());
+          return queue.poll();
         }
       }
     }

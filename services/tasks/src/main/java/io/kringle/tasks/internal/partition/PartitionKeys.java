@@ -26,6 +26,7 @@ final class PartitionKeys {
   static final String DEAD_TASK = "g";
   static final String METADATA = "n";
   static final String SCHEDULE = "r";
+  static final String SCHEDULE_BODY = "a";
   static final String LANE = "l";
   static final String FOLLOWER_POINTER = "b";
   static final String FOLLOWER = "w";

@@ -2,6 +2,7 @@ package io.kringle.tasks.internal.partition;
 
 import io.kringle.replication.ItemCollections;
 import io.kringle.replication.collection.CollectionContext;
+import io.kringle.replication.collection.CollectionView;
 import io.kringle.replication.collection.LedCollections;
 import io.kringle.ring.Failure;
 import io.kringle.ring.Id;
@@ -56,6 +57,9 @@ public final class PartitionLeader implements LedCollections.Led {
   private static final Duration IDLE_TICK_INTERVAL = Duration.ofSeconds(1);
   private static final Duration RETRY_DELAY = Duration.ofMillis(20);
   private static final Message DONE = new TaskMessage.Ack(true);
+
+  /** The assumed heap of the components, the metadata and the clock. */
+  private static final int OWN_BYTES = 5_120;
 
   private final PartitionState partition;
   private final EnqueueHandler enqueues;
@@ -142,6 +146,32 @@ public final class PartitionLeader implements LedCollections.Led {
 
   private <R extends TaskMessage> void onQuery(Class<R> type, Function<R, Message> query) {
     on(type, (request, reply) -> partition.reply(query.apply(request), reply));
+  }
+
+  @Override
+  public CollectionView view() {
+    return partition.items;
+  }
+
+  @Override
+  public long heapBytes() {
+    return OWN_BYTES
+        + partition.heapBytes()
+        + enqueues.heapBytes()
+        + dispatcher.heapBytes()
+        + completer.heapBytes()
+        + schedules.heapBytes();
+  }
+
+  @Override
+  public long cachedBytes() {
+    return partition.fairQueue.cachedBytes() + completer.cachedBytes();
+  }
+
+  @Override
+  public void dropCaches() {
+    partition.fairQueue.dropCaches();
+    completer.dropCaches();
   }
 
   @Override
@@ -327,7 +357,7 @@ public final class PartitionLeader implements LedCollections.Led {
       schedules.tick();
     }
 
-    List<PartitionState.Attempt> lost = dispatcher.tick();
+    List<PartitionState.Running> lost = dispatcher.tick();
     if (!lost.isEmpty()) {
       completer.lost(lost);
     }

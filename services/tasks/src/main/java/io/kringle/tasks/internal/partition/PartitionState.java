@@ -30,6 +30,9 @@ final class PartitionState implements TenantQueue.Source {
   /** Beyond this number of tenant queues, further tenants share queues, and so their turns. */
   private static final int MAX_TENANT_QUEUES = 16_384;
 
+  /** The assumed heap of a claim and its index entries. */
+  private static final int CLAIM_BYTES = 256;
+
   final CollectionContext node;
   final TasksConfig config;
   final Id collection;
@@ -37,8 +40,10 @@ final class PartitionState implements TenantQueue.Source {
   final FairQueue fairQueue = new FairQueue(this);
   final RunTimeEstimate runTime = new RunTimeEstimate();
   final Lanes lanes;
-  final Map<String, Attempt> attempts = new LinkedHashMap<>();
+  final Map<String, Running> attempts = new LinkedHashMap<>();
   private final Set<String> claimed = new TreeSet<>();
+
+  private long attemptBytes;
 
   /** Counts the changes that requeue an existing task; a {@link PurgeJob} watches it. */
   long requeues;
@@ -60,6 +65,17 @@ final class PartitionState implements TenantQueue.Source {
     }
   }
 
+  /** An attempt as it is kept in memory. */
+  record Running(String id, TaskItem.Claim claim, TaskRef task) {
+    String position() {
+      return claim.position();
+    }
+
+    long heapBytes() {
+      return CLAIM_BYTES + task.heapBytes();
+    }
+  }
+
   /** Loads the running attempts and discovers the tenant queues. */
   PartitionState(
       CollectionContext node, TasksConfig config, Id collection, PartitionClocks clocks) {
@@ -69,12 +85,11 @@ final class PartitionState implements TenantQueue.Source {
     this.items = new CollectionView(node, collection);
     this.lanes = new Lanes(items);
 
-    for (CollectionView.Found<TaskItem.Claim> found :
-        items.from(
-            TaskItem.Claim.class, PartitionKeys.CLAIM, PartitionKeys.CLAIM, Integer.MAX_VALUE)) {
-      TaskItem.Claim claim = found.item();
-      taskAt(claim.position()).ifPresent(task -> begun(new Attempt(task, claim)));
-    }
+    items
+        .all(TaskItem.Claim.class, PartitionKeys.CLAIM)
+        .map(CollectionView.Found::item)
+        .forEach(
+            claim -> taskAt(claim.position()).ifPresent(task -> begun(new Attempt(task, claim))));
     this.metadata =
         items.find(TaskItem.Metadata.class, PartitionKeys.METADATA).orElse(TaskItem.Metadata.NONE);
     discoverQueues();
@@ -213,14 +228,39 @@ final class PartitionState implements TenantQueue.Source {
             : task.expires() - now());
   }
 
+  long heapBytes() {
+    return attemptBytes + fairQueue.heapBytes();
+  }
+
+  /** Returns the heap that the attempts may take, and likewise the polls: workers choose both. */
+  long maxWorkerBytes() {
+    return node.collections().memory().limitBytes() / 4;
+  }
+
+  boolean hasMemoryForAttempts() {
+    return attemptBytes < maxWorkerBytes();
+  }
+
+  /** Returns an attempt with its task; empty if that cannot be read, which ends the term. */
+  Optional<Attempt> load(Running running) {
+    return running
+        .task()
+        .copy()
+        .or(() -> taskAt(running.position()))
+        .map(task -> new Attempt(task, running.claim()));
+  }
+
   void begun(Attempt attempt) {
-    attempts.put(attempt.task().id(), attempt);
+    Running running = new Running(attempt.task().id(), attempt.claim(), TaskRef.of(attempt.task()));
+    attempts.put(running.id(), running);
+    attemptBytes += running.heapBytes();
     claimed.add(attempt.position());
   }
 
   void ended(String id) {
-    Attempt attempt = attempts.remove(id);
+    Running attempt = attempts.remove(id);
     if (attempt != null) {
+      attemptBytes -= attempt.heapBytes();
       claimed.remove(attempt.position());
     }
   }
@@ -285,6 +325,7 @@ final class PartitionState implements TenantQueue.Source {
       isDeleting = true;
       // Workers learn from their next response that these attempts are revoked.
       attempts.clear();
+      attemptBytes = 0;
       claimed.clear();
       fairQueue.clear();
     }
@@ -318,11 +359,11 @@ final class PartitionState implements TenantQueue.Source {
           "there are %d running attempts, but %d tasks are marked as running in queue '%s'"
               .formatted(attempts.size(), claimed.size(), metadata.queue()));
     }
-    for (Attempt attempt : attempts.values()) {
+    for (Running attempt : attempts.values()) {
       if (!claimed.contains(attempt.position()) || fairQueue.isWaiting(attempt.position())) {
         throw new IllegalStateException(
             "task %s of queue '%s' is running, but is not marked as running, or still waits for a worker"
-                .formatted(attempt.task().id(), metadata.queue()));
+                .formatted(attempt.id(), metadata.queue()));
       }
     }
   }

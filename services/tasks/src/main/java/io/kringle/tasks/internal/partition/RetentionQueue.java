@@ -1,5 +1,7 @@
 package io.kringle.tasks.internal.partition;
 
+import static java.util.stream.Collectors.toCollection;
+
 import io.kringle.replication.collection.CollectionView;
 import io.kringle.tasks.TasksConfig;
 import io.kringle.tasks.messages.TaskItem;
@@ -10,6 +12,8 @@ import java.util.Deque;
 import java.util.List;
 import java.util.Set;
 import java.util.function.BiFunction;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /**
  * Evicts the finished or permanently failed tasks of a queue partition when they are too old or too
@@ -17,8 +21,16 @@ import java.util.function.BiFunction;
  * {@code tasks.max-retained}. Evicted tasks are removed as part of later changes.
  */
 final class RetentionQueue {
-  /** Oldest first. */
-  private final Deque<Entry> entries = new ArrayDeque<>();
+  private static final int ENTRY_BYTES = 256;
+  private static final int KEPT_ENTRIES = 64;
+
+  private final Supplier<Stream<Entry>> stored;
+
+  /** The oldest of the stored entries, or all of them, oldest first. */
+  private Deque<Entry> entries = new ArrayDeque<>();
+
+  /** The number of stored entries. */
+  private int size;
 
   /** The item that records a finished task, and the items that are removed with it. */
   record Entry(String key, long at, List<String> dependents) {
@@ -27,7 +39,7 @@ final class RetentionQueue {
       if (outcome.hasOutput()) {
         dependents.add(PartitionKeys.OUTPUT + id);
       }
-      return new Entry(PartitionKeys.OUTCOME + id, outcome.at(), dependents);
+      return new Entry(PartitionKeys.OUTCOME + id, outcome.at(), List.copyOf(dependents));
     }
 
     static Entry ofDead(String id, TaskItem.DeadMarker marker) {
@@ -38,18 +50,42 @@ final class RetentionQueue {
   /** Loads all items with a key prefix; {@code entry} receives each with its task's id. */
   <T extends TaskItem> RetentionQueue(
       CollectionView items, Class<T> type, String prefix, BiFunction<String, T, Entry> entry) {
-    items.from(type, prefix, prefix, Integer.MAX_VALUE).stream()
-        .map(found -> entry.apply(found.key().substring(1), found.item()))
-        .sorted(Comparator.comparingLong(Entry::at))
-        .forEach(entries::add);
+    stored =
+        () ->
+            items
+                .all(type, prefix)
+                .map(found -> entry.apply(found.key().substring(1), found.item()));
+    load();
+  }
+
+  private void load() {
+    entries.clear();
+    stored.get().sorted(Comparator.comparingLong(Entry::at)).forEach(entries::add);
+    size = entries.size();
   }
 
   int size() {
-    return entries.size();
+    return size;
+  }
+
+  long heapBytes() {
+    return (long) ENTRY_BYTES * Math.min(entries.size(), KEPT_ENTRIES);
+  }
+
+  long cachedBytes() {
+    return (long) ENTRY_BYTES * entries.size() - heapBytes();
+  }
+
+  /** Keeps only the oldest entries, so that the others need not be read for the next evictions. */
+  void dropCache() {
+    entries = entries.stream().limit(KEPT_ENTRIES).collect(toCollection(ArrayDeque::new));
   }
 
   /** Returns the ids of the tasks that finished at or before a time, oldest first. */
   List<String> idsUntil(long time) {
+    if (entries.size() < size) {
+      load();
+    }
     return entries.stream()
         .filter(entry -> entry.at() <= time)
         .map(entry -> entry.key().substring(1))
@@ -58,7 +94,10 @@ final class RetentionQueue {
 
   /** Adds to a batch the removal of the entries that are too old, or in the way of new ones. */
   void evict(CollectionView.WriteBatch draft, int added, long now, TasksConfig config) {
-    int excess = entries.size() + added - config.maxRetained();
+    int excess = size + added - config.maxRetained();
+    if (entries.size() < Math.min(size, Math.max(1, excess))) {
+      load();
+    }
     for (Entry oldest : entries) {
       boolean isOld = now - oldest.at() > config.retention().toMillis();
       if (excess-- <= 0 && !(isOld && draft.hasCapacity())) {
@@ -72,6 +111,7 @@ final class RetentionQueue {
   void removeAll(Set<String> keys) {
     if (!keys.isEmpty()) {
       entries.removeIf(entry -> keys.contains(entry.key()));
+      size -= keys.size();
     }
   }
 
@@ -79,7 +119,11 @@ final class RetentionQueue {
   void apply(CollectionView.WriteBatch draft, List<Entry> added) {
     while (!entries.isEmpty() && draft.removes(entries.getFirst().key())) {
       entries.removeFirst();
+      size--;
     }
-    entries.addAll(added);
+    if (entries.size() == size) {
+      entries.addAll(added);
+    }
+    size += added.size();
   }
 }

@@ -1,6 +1,8 @@
 package io.kringle.tasks.internal.partition;
 
+import io.kringle.Names;
 import io.kringle.replication.collection.CollectionView.WriteBatch;
+import io.kringle.ring.Bytes;
 import io.kringle.ring.Failure;
 import io.kringle.ring.Id;
 import io.kringle.ring.Message;
@@ -8,10 +10,12 @@ import io.kringle.ring.Result;
 import io.kringle.ring.UnknownFields;
 import io.kringle.tasks.internal.Recurrence;
 import io.kringle.tasks.messages.TaskItem.OpenTask;
+import io.kringle.tasks.messages.TaskItem.ScheduleBody;
 import io.kringle.tasks.messages.TaskItem.ScheduleState;
 import io.kringle.tasks.messages.TaskMessage;
 import io.kringle.tasks.messages.TaskMessage.Rejected;
 import java.time.Duration;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
@@ -38,6 +42,9 @@ final class Scheduler {
   /** The maximum number of skipped wall-clock occurrences that are counted, to bound the work. */
   private static final int MAX_COUNTED = 200;
 
+  /** The assumed heap of a schedule's recurrence, its index entry and its tenant queue. */
+  private static final int ENTRY_BYTES = 512;
+
   private final PartitionState partition;
   private final TaskQueries queries;
   private final TaskCompleter completer;
@@ -46,7 +53,9 @@ final class Scheduler {
   /** The schedules that were due but waiting for their previous task at the last tick. */
   private final Set<String> held = new TreeSet<>();
 
-  private record Entry(ScheduleState item, Recurrence times) {}
+  private long heapBytes;
+
+  private record Entry(ScheduleState item, Recurrence times, long heapBytes) {}
 
   Scheduler(PartitionState partition, TaskQueries queries, TaskCompleter completer) {
     this.completer = completer;
@@ -54,16 +63,45 @@ final class Scheduler {
     this.queries = queries;
     partition
         .items
-        .from(
-            ScheduleState.class, PartitionKeys.SCHEDULE, PartitionKeys.SCHEDULE, Integer.MAX_VALUE)
+        .all(ScheduleState.class, PartitionKeys.SCHEDULE)
         .forEach(found -> register(found.item()));
   }
 
   /** Ignores a schedule that this release cannot parse. */
   private void register(ScheduleState item) {
-    if (Recurrence.parse(item.times()) instanceof Result.Ok<Recurrence> times) {
-      byName.put(item.name(), new Entry(item, times.value()));
+    if (item.task().body().size() > 0) {
+      throw new IllegalStateException(
+          "the stored schedule " + Names.abbreviate(item.name()) + " contains its body");
     }
+    if (Recurrence.parse(item.times()) instanceof Result.Ok<Recurrence> times) {
+      index(item, times.value());
+    }
+  }
+
+  private void index(ScheduleState item, Recurrence times) {
+    unindex(item.name());
+    Entry entry = new Entry(item, times, ENTRY_BYTES + partition.items.bytesOf(item));
+    byName.put(item.name(), entry);
+    heapBytes += entry.heapBytes();
+  }
+
+  private void unindex(String name) {
+    Optional.ofNullable(byName.remove(name)).ifPresent(entry -> heapBytes -= entry.heapBytes());
+  }
+
+  long heapBytes() {
+    return heapBytes;
+  }
+
+  /** Reads the body of a schedule's tasks, which is never kept in memory. */
+  private Bytes body(String name) {
+    Optional<ScheduleBody> body = partition.items.find(ScheduleBody.class, bodyKey(name));
+    // A corrupt item reads as absent too, but it ends the term, so that no change follows.
+    if (body.isEmpty() && partition.node.collections().term(partition.collection).isPresent()) {
+      throw new IllegalStateException(
+          "the body of schedule " + Names.abbreviate(name) + " is missing");
+    }
+    return body.map(ScheduleBody::body).orElse(Bytes.EMPTY);
   }
 
   boolean isEmpty() {
@@ -88,13 +126,22 @@ final class Scheduler {
         .min(Long::compare);
   }
 
+  /** Stops at a rejected change, as each try reads a body. */
   void tick() {
     held.clear();
-    for (Entry known : List.copyOf(byName.values())) {
-      ScheduleState item = known.item();
-      boolean isDue = !item.isPaused() && item.next() != 0 && item.next() <= now(known.times());
-      if (isDue && expireIfLate(item.lastTask())) {
-        new Firing(known).make();
+    List<Entry> due =
+        byName.values().stream()
+            .filter(known -> !known.item().isPaused() && known.item().next() != 0)
+            .filter(known -> known.item().next() <= now(known.times()))
+            .toList();
+    long byArc = partition.now();
+    long byDate = partition.node.world().wallClock();
+    Comparator<Entry> mostOverdueFirst =
+        Comparator.comparingLong(
+            known -> known.item().next() - (known.times().isByDate() ? byDate : byArc));
+    for (Entry known : due.stream().sorted(mostOverdueFirst).toList()) {
+      if (!expireIfLate(known.item().lastTask()) || !new Firing(known).make()) {
+        return;
       }
     }
   }
@@ -143,7 +190,8 @@ final class Scheduler {
       this.caughtUp = item.caughtUp();
     }
 
-    void make() {
+    /** Returns false if the change is rejected. */
+    boolean make() {
       while (isDue() && draft.hasCapacity() && !held.contains(item.name())) {
         long expireAfter = item.task().expireAfter();
         if (times.isByDate() && expireAfter != 0 && now - time >= expireAfter) {
@@ -160,8 +208,9 @@ final class Scheduler {
       }
       if (time != item.next()) {
         caughtUp = isDue() ? caughtUp : 0;
-        change();
+        return change();
       }
+      return true;
     }
 
     private boolean isDue() {
@@ -203,7 +252,8 @@ final class Scheduler {
     }
 
     private void add() {
-      TaskMessage.NewTask task = item.task().at(times.isByDate() ? time : 0);
+      TaskMessage.NewTask task =
+          item.task().withBody(body(item.name())).at(times.isByDate() ? time : 0);
       String position = partition.firstPosition(task);
       long expires = task.expireAfter() == 0 ? 0 : partition.now() + task.expireAfter();
       OpenTask added = OpenTask.fresh(position, task, expires);
@@ -216,19 +266,25 @@ final class Scheduler {
     }
 
     /** If the change is rejected, the next tick retries. */
-    private void change() {
+    private boolean change() {
       ScheduleState later = item.advanced(time, last, lastTask, fresh.size(), skipped, caughtUp);
       draft.put(key(item.name()), later);
-      draft.markAddsData();
-      if (partition.change(draft, fresh.size()).isEmpty()) {
-        byName.put(item.name(), new Entry(later, times));
+      draft.markAddsStoredData();
+      boolean isAccepted = partition.change(draft, fresh.size()).isEmpty();
+      if (isAccepted) {
+        index(later, times);
         fresh.forEach(partition.fairQueue::add);
       }
+      return isAccepted;
     }
   }
 
   private static String key(String name) {
     return PartitionKeys.SCHEDULE + Id.ofKey(name);
+  }
+
+  private static String bodyKey(String name) {
+    return PartitionKeys.SCHEDULE_BODY + Id.ofKey(name);
   }
 
   /** Creates or replaces a schedule. Unchanged times keep their position, so retries are safe. */
@@ -269,7 +325,7 @@ final class Scheduler {
             request.times(),
             request.missed(),
             request.overlaps() || times instanceof Recurrence.Once,
-            request.task(),
+            request.task().withBody(Bytes.EMPTY),
             same.map(ScheduleState::isPaused).orElse(false),
             same.map(ScheduleState::next).orElseGet(() -> times.next(now(times))),
             before.map(known -> known.item().last()).orElse(0L),
@@ -278,7 +334,16 @@ final class Scheduler {
             before.map(known -> known.item().skipped()).orElse(0L),
             same.map(ScheduleState::caughtUp).orElse(0),
             before.map(known -> known.item().unknown()).orElse(UnknownFields.NONE));
-    change(item, times, () -> new TaskMessage.SchedulePage(List.of(info(item, times))), reply);
+    WriteBatch draft = partition.items.draft();
+    boolean isSameTask =
+        before.filter(known -> known.item().task().equals(item.task())).isPresent()
+            && body(item.name()).equals(request.task().body());
+    if (!isSameTask) {
+      draft.put(bodyKey(item.name()), new ScheduleBody(request.task().body()));
+      draft.markAddsData();
+    }
+    change(
+        draft, item, times, () -> new TaskMessage.SchedulePage(List.of(info(item, times))), reply);
   }
 
   void update(TaskMessage.UpdateSchedule request, Consumer<Message> reply) {
@@ -289,30 +354,27 @@ final class Scheduler {
     } else if (request.ends()) {
       WriteBatch draft = partition.items.draft();
       draft.remove(key(request.name()));
-      reply(partition.change(draft, 0), () -> byName.remove(request.name()), () -> response, reply);
+      draft.remove(bodyKey(request.name()));
+      reply(partition.change(draft, 0), () -> unindex(request.name()), () -> response, reply);
     } else {
       ScheduleState item = known.get().item();
       Recurrence times = known.get().times();
       boolean resumes = item.isPaused() && !request.isPaused() && item.next() != 0;
       long next = resumes ? Math.max(item.next(), times.next(now(times))) : item.next();
       ScheduleState changed = item.withPaused(request.isPaused(), next);
-      change(changed, times, () -> response, reply);
+      change(partition.items.draft(), changed, times, () -> response, reply);
     }
   }
 
   private void change(
-      ScheduleState item, Recurrence times, Supplier<Message> response, Consumer<Message> reply) {
-    WriteBatch draft = partition.items.draft();
+      WriteBatch draft,
+      ScheduleState item,
+      Recurrence times,
+      Supplier<Message> response,
+      Consumer<Message> reply) {
     draft.put(key(item.name()), item);
-    Entry stored = byName.get(item.name());
-    if (stored == null || !stored.item().task().equals(item.task())) {
-      draft.markAddsData();
-    }
-    reply(
-        partition.change(draft, 0),
-        () -> byName.put(item.name(), new Entry(item, times)),
-        response,
-        reply);
+
+    reply(partition.change(draft, 0), () -> index(item, times), response, reply);
   }
 
   private void reply(

@@ -47,7 +47,7 @@ final class TaskCompleter {
       List<T> items, BiConsumer<CompletionBatch, T> transition) {
     CompletionBatch batch = newBatch();
     for (T item : items) {
-      if (!batch.draft.hasCapacity()) {
+      if (!batch.hasCapacity()) {
         Optional<Failure> refusal = batch.propose();
         if (refusal.isPresent()) {
           return refusal;
@@ -66,8 +66,8 @@ final class TaskCompleter {
   }
 
   /** Fails the attempts of lost workers. If that is rejected, the next tick finds them again. */
-  void lost(List<PartitionState.Attempt> attempts) {
-    proposeAll(attempts, CompletionBatch::lose);
+  void lost(List<PartitionState.Running> attempts) {
+    proposeAll(attempts, (batch, running) -> partition.load(running).ifPresent(batch::lose));
   }
 
   /** Expires tasks, at most one per lane. If that is rejected, requeues them and returns false. */
@@ -114,6 +114,19 @@ final class TaskCompleter {
     CompletionBatch batch = newBatch();
     boolean isRemoved = batch.removeDead(request.id());
     partition.reply(batch.propose(), new TaskMessage.Ack(isRemoved), reply);
+  }
+
+  long heapBytes() {
+    return outcomes.heapBytes() + dead.heapBytes();
+  }
+
+  long cachedBytes() {
+    return outcomes.cachedBytes() + dead.cachedBytes();
+  }
+
+  void dropCaches() {
+    outcomes.dropCache();
+    dead.dropCache();
   }
 
   RetentionQueue dead() {

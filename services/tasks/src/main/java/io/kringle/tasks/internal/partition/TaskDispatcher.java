@@ -1,5 +1,7 @@
 package io.kringle.tasks.internal.partition;
 
+import static java.util.Objects.requireNonNull;
+
 import io.kringle.replication.collection.CollectionContext;
 import io.kringle.replication.collection.CollectionView;
 import io.kringle.ring.Failure;
@@ -30,8 +32,19 @@ final class TaskDispatcher {
   /** A response above this size takes no further task; the largest task still fits on top. */
   private static final int MAX_BATCH_BYTES = 512 * 1024;
 
+  /** No further task starts while the uncommitted attempts have more bytes than this. */
+  private static final int MAX_PROMISED_BYTES = 4 << 20;
+
+  /** The assumed heap of a worker with its poll, and of each token that the poll lists. */
+  private static final int WORKER_BYTES = 768;
+
+  private static final int TOKEN_BYTES = 64;
+
   private final PartitionState partition;
   private final Map<Long, Worker> workers = new LinkedHashMap<>();
+
+  private long heldTokens;
+  private long allPromisedBytes;
 
   TaskDispatcher(PartitionState partition) {
     this.partition = partition;
@@ -42,7 +55,7 @@ final class TaskDispatcher {
         .forEach(attempt -> worker(attempt.claim().node(), attempt.claim().session()));
   }
 
-  private static final class Worker {
+  private final class Worker {
     final Id node;
     final long session;
     long lastSeen;
@@ -69,12 +82,25 @@ final class TaskDispatcher {
     void promise(PartitionState.Attempt attempt) {
       promised++;
       promisedBytes += bytes(attempt);
+      allPromisedBytes += bytes(attempt);
     }
 
     /** Called when the attempts are committed or rejected. */
     void settle(List<PartitionState.Attempt> attempts) {
       promised -= attempts.size();
-      promisedBytes -= attempts.stream().mapToInt(TaskDispatcher::bytes).sum();
+      int bytes = attempts.stream().mapToInt(TaskDispatcher::bytes).sum();
+      promisedBytes -= bytes;
+      allPromisedBytes -= bytes;
+    }
+
+    int heldTokens() {
+      return poll.map(each -> each.holding().size()).orElse(0);
+    }
+
+    void setPoll(Optional<PendingPoll> next) {
+      heldTokens -= heldTokens();
+      poll = next;
+      heldTokens += heldTokens();
     }
 
     /**
@@ -89,7 +115,15 @@ final class TaskDispatcher {
   }
 
   private static int bytes(PartitionState.Attempt attempt) {
-    return attempt.task().task().body().size();
+    return (int) attempt.task().bytes();
+  }
+
+  long heapBytes() {
+    return pollBytes() + allPromisedBytes;
+  }
+
+  private long pollBytes() {
+    return (long) WORKER_BYTES * workers.size() + TOKEN_BYTES * heldTokens;
   }
 
   private record PendingPoll(
@@ -102,18 +136,32 @@ final class TaskDispatcher {
   }
 
   void onPoll(TaskMessage.PollRequest request, Consumer<Message> reply) {
+    // Even a rejected poll of a known worker counts as its heartbeat.
+    boolean isFull =
+        pollBytes() + (long) TOKEN_BYTES * request.holding().size() > partition.maxWorkerBytes();
+    if (isFull) {
+      if (workers.containsKey(request.session())) {
+        worker(request.node(), request.session());
+      }
+      reply.accept(
+          new TaskMessage.Rejected(
+              Failure.Kind.OVERLOADED,
+              "the queue has more workers than its leader has memory for; stop some, or raise the"
+                  + " heap"));
+      return;
+    }
     Worker worker = worker(request.node(), request.session());
     // A new poll means that the worker has abandoned the previous one.
     worker.poll.ifPresent(this::dismiss);
     Duration hold = request.holding().isEmpty() ? CollectionContext.HOLD : BUSY_POLL_TIMEOUT;
-    worker.poll =
+    worker.setPoll(
         Optional.of(
             new PendingPoll(
                 request.slots(),
                 request.waits(),
                 new HashSet<>(request.holding()),
                 reply,
-                worker.lastSeen + hold.toNanos()));
+                worker.lastSeen + hold.toNanos())));
     if (worker.promised == 0) {
       resendMissing(worker);
     }
@@ -123,13 +171,13 @@ final class TaskDispatcher {
   private void resendMissing(Worker worker) {
     PendingPoll poll = worker.poll.orElseThrow();
     List<TaskMessage.Assignment> missing = new ArrayList<>();
-    int bytes = 0;
-    for (PartitionState.Attempt attempt : partition.attempts.values()) {
+    long bytes = 0;
+    for (PartitionState.Running attempt : partition.attempts.values()) {
       if (bytes <= MAX_BATCH_BYTES
           && attempt.claim().session() == worker.session
           && !poll.holding().contains(attempt.claim().token())) {
-        missing.add(assignment(attempt));
-        bytes += bytes(attempt);
+        partition.load(attempt).map(TaskDispatcher::assignment).ifPresent(missing::add);
+        bytes += attempt.task().bytes();
       }
     }
     if (!missing.isEmpty()) {
@@ -139,7 +187,7 @@ final class TaskDispatcher {
 
   private void reply(Worker worker, List<TaskMessage.Assignment> runs) {
     PendingPoll poll = worker.poll.orElseThrow();
-    worker.poll = Optional.empty();
+    worker.setPoll(Optional.empty());
     Set<Long> revoked = new HashSet<>(poll.holding());
     partition.attempts.values().forEach(attempt -> revoked.remove(attempt.claim().token()));
     Message response =
@@ -208,6 +256,7 @@ final class TaskDispatcher {
     Optional<Worker> free = leastLoaded();
     while (free.isPresent()
         && dispatched.size() < maxCount
+        && allPromisedBytes <= MAX_PROMISED_BYTES
         && late.size() < TaskMessage.MAX_TASKS) {
       Optional<CollectionView.Found<TaskItem.OpenTask>> next = partition.fairQueue.next();
       if (next.isEmpty()) {
@@ -232,7 +281,7 @@ final class TaskDispatcher {
     limiter.record(dispatched.size(), draft);
     boolean isDone = draft.isEmpty() || propose(draft, dispatched, given);
     boolean areOver = late.isEmpty() || expired.test(late);
-    return isDone && areOver && late.isEmpty();
+    return isDone && areOver && late.isEmpty() && allPromisedBytes <= MAX_PROMISED_BYTES;
   }
 
   private TaskItem.Claim claim(
@@ -285,7 +334,7 @@ final class TaskDispatcher {
   }
 
   /** Responds to polls that have timed out, and returns the attempts of workers that are gone. */
-  List<PartitionState.Attempt> tick() {
+  List<PartitionState.Running> tick() {
     long now = partition.node.world().now();
     Set<Long> silent = new HashSet<>();
     for (Worker worker : List.copyOf(workers.values())) {
@@ -296,13 +345,13 @@ final class TaskDispatcher {
         silent.add(worker.session);
       }
     }
-    List<PartitionState.Attempt> lost =
+    List<PartitionState.Running> lost =
         partition.attempts.values().stream()
             .filter(attempt -> silent.contains(attempt.claim().session()))
             .toList();
     // A worker stays until its attempts are released, which may need a retry.
     lost.forEach(attempt -> silent.remove(attempt.claim().session()));
-    silent.forEach(workers::remove);
+    silent.forEach(session -> requireNonNull(workers.remove(session)).setPoll(Optional.empty()));
     return lost;
   }
 

@@ -51,19 +51,17 @@ final class TaskQueries {
     if (!after.isEmpty() && !Partitions.isLocalId(after)) {
       return List.of();
     }
-    List<TaskMessage.TaskInfo> tasks =
-        switch (request.kind()) {
-          case OPEN -> open(request);
-          case ENDED ->
-              page(TaskItem.TaskOutcome.class, PartitionKeys.OUTCOME, after, request)
-                  .map(found -> ended(found.key().substring(1), found.item(), Optional.empty()))
-                  .toList();
-          case DEAD ->
-              page(TaskItem.OpenTask.class, PartitionKeys.DEAD_TASK, after, request)
-                  .map(found -> dead(found.item()))
-                  .toList();
-        };
-    return tasks.stream().map(TaskMessage.TaskInfo::withoutBody).toList();
+    return switch (request.kind()) {
+      case OPEN -> open(request);
+      case ENDED ->
+          page(TaskItem.TaskOutcome.class, PartitionKeys.OUTCOME, after, request)
+              .map(found -> ended(found.key().substring(1), found.item(), Optional.empty()))
+              .toList();
+      case DEAD ->
+          page(TaskItem.OpenTask.class, PartitionKeys.DEAD_TASK, after, request)
+              .map(found -> dead(found.item()).withoutBody())
+              .toList();
+    };
   }
 
   /** Lists the queued and running tasks, and then the followers in lanes. */
@@ -74,12 +72,12 @@ final class TaskQueries {
     if (behind.isEmpty()) {
       String after = partition.positionOf(request.after()).orElse(request.after());
       page(TaskItem.OpenTask.class, PartitionKeys.TASK, after, request)
-          .map(found -> open(found.key().substring(1), found.item()))
+          .map(found -> open(found.key().substring(1), found.item()).withoutBody())
           .forEach(listed::add);
     }
     page(TaskItem.OpenTask.class, PartitionKeys.FOLLOWER, behind.orElse(""), request)
         .limit(request.max() - listed.size())
-        .map(found -> behind(found.item()))
+        .map(found -> behind(found.item()).withoutBody())
         .forEach(listed::add);
     return listed;
   }
@@ -88,7 +86,7 @@ final class TaskQueries {
       Class<T> type, String prefix, String after, TaskMessage.ListTasks request) {
     String from = after.isEmpty() ? prefix : prefix + after + NEXT;
     int max = Math.min(request.max(), KringleQueue.MAX_PAGE_SIZE);
-    return partition.items.from(type, prefix, from, max).stream();
+    return partition.items.stream(type, prefix, from, max);
   }
 
   Optional<TaskMessage.TaskInfo> find(String id) {
@@ -108,7 +106,7 @@ final class TaskQueries {
   }
 
   private TaskMessage.TaskInfo open(String position, TaskItem.OpenTask task) {
-    PartitionState.Attempt attempt = partition.attempts.get(task.id());
+    PartitionState.Running attempt = partition.attempts.get(task.id());
     if (attempt == null && partition.isLate(position, task)) {
       // Without a worker, the expiry is committed only when another task needs the unique key.
       return info(task, TaskState.EXPIRED, 0, TaskCompleter.EXPIRED_REASON).withoutBody();

@@ -6,11 +6,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.LongConsumer;
 
 /**
  * The waiting tasks of one priority and tenant, ordered by due time. Only the head is in memory: a
- * partition's queues share {@value #MAX_TASKS} tasks and {@value #MAX_BYTES} bytes of bodies, but
- * each holds at least one task.
+ * partition's queues share {@value #MAX_TASKS} tasks and {@value #MAX_BYTES} bytes of tasks, but
+ * each holds at least one {@link TaskRef}.
  *
  * <p>Invariant: every waiting task before {@link #beyond} is in memory; the rest are only stored.
  */
@@ -24,10 +25,13 @@ final class TenantQueue {
   /** Bounds the memory that one read of the largest tasks takes. */
   private static final int READ_BATCH = 32;
 
-  private final TreeMap<String, TaskItem.OpenTask> next = new TreeMap<>();
+  private final TreeMap<String, TaskRef> next = new TreeMap<>();
 
   final String name;
   private final Source source;
+
+  /** Receives each change of the heap that the tasks in memory take. */
+  private final LongConsumer resized;
 
   /** The position from which tasks are not in memory; empty if all are. */
   private Optional<String> beyond;
@@ -53,7 +57,8 @@ final class TenantQueue {
    * @param name the common prefix of its positions
    * @param first a lower bound on the positions of its stored tasks; empty if there are none
    */
-  TenantQueue(String name, Optional<String> first, Source source) {
+  TenantQueue(String name, Optional<String> first, Source source, LongConsumer resized) {
+    this.resized = resized;
     this.name = name;
     this.beyond = first;
     this.source = source;
@@ -66,25 +71,32 @@ final class TenantQueue {
       int queueCount = source.queueCount();
       while (next.size() > 1
           && (next.size() > MAX_TASKS / queueCount || bytes > MAX_BYTES / queueCount)) {
-        Map.Entry<String, TaskItem.OpenTask> last = next.pollLastEntry();
-        bytes -= size(last.getValue());
-        beyond = Optional.of(last.getKey());
+        beyond = Optional.of(next.lastKey());
+        remove(next.lastKey());
       }
     }
   }
 
   private void put(String position, TaskItem.OpenTask task) {
-    TaskItem.OpenTask before = next.put(position, task);
-    bytes += size(task) - (before == null ? 0 : size(before));
-  }
-
-  private static long size(TaskItem.OpenTask task) {
-    return task.task().body().size();
+    remove(position);
+    TaskRef added = TaskRef.of(task);
+    next.put(position, added);
+    bytes += added.bytes();
+    resized.accept(added.heapBytes());
   }
 
   void remove(String position) {
-    TaskItem.OpenTask removed = next.remove(position);
-    bytes -= removed == null ? 0 : size(removed);
+    TaskRef removed = next.remove(position);
+    if (removed != null) {
+      bytes -= removed.bytes();
+      resized.accept(-removed.heapBytes());
+    }
+  }
+
+  /** Drops the tasks from memory; they are read again when they are due. */
+  void dropCache() {
+    beyond = from();
+    List.copyOf(next.keySet()).forEach(this::remove);
   }
 
   /** Returns a lower bound on the first position, without reading; empty if there is no task. */
@@ -116,10 +128,20 @@ final class TenantQueue {
     }
   }
 
-  CollectionView.Found<TaskItem.OpenTask> poll() {
-    Map.Entry<String, TaskItem.OpenTask> first = next.pollFirstEntry();
-    bytes -= size(first.getValue());
-    return new CollectionView.Found<>(first.getKey(), first.getValue());
+  /** Removes the first task. Returns empty if it cannot be read, which ends the term. */
+  Optional<CollectionView.Found<TaskItem.OpenTask>> poll() {
+    Map.Entry<String, TaskRef> first = next.firstEntry();
+    String position = first.getKey();
+    remove(position);
+    return first
+        .getValue()
+        .copy()
+        .map(task -> new CollectionView.Found<>(position, task))
+        .or(
+            () ->
+                source.read(position, 1).stream()
+                    .filter(found -> found.key().equals(position))
+                    .findFirst());
   }
 
   boolean contains(String position) {
