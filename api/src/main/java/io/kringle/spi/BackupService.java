@@ -58,7 +58,10 @@ public interface BackupService {
    */
   KringleFuture<Void> write(RestorePlan plan, byte[] content);
 
-  /** Opens all arcs to clients. All pages must have been written. */
+  /**
+   * Opens all arcs to clients. All pages must have been written; fails with {@code INVALID}, and
+   * opens no arc, if a ledger lacks items.
+   */
   KringleFuture<Void> finish(RestorePlan plan);
 
   /**

@@ -91,8 +91,13 @@ public sealed interface BackupMessage extends ClientMessage {
   record TakeStep(Id at, RestorePlan plan, RestoreMark.Step step)
       implements BackupMessage, SentOnce {}
 
-  /** The step is committed for {@code range}; {@code isFinished} describes the restore there. */
-  record StepTaken(Arc range, boolean isFinished) implements BackupMessage, Reply {}
+  /**
+   * The step is committed for {@code range}; {@code isFinished} describes the restore there.
+   *
+   * @param isPartial whether only a part of the step is done, so that the request must be repeated
+   */
+  record StepTaken(Arc range, boolean isFinished, boolean isPartial)
+      implements BackupMessage, Reply {}
 
   /**
    * Writes the leading rows that lie in the arc of {@code at}.

@@ -108,6 +108,8 @@ public final class BackupRows {
     }
     if (row.value() instanceof LedgerHead head) {
       return key.equals(StorageKeys.ofLedger(row.id()))
+          // The numbers of later items must be in range too.
+          && isNumber(2 * head.last())
           && isNumber(head.last())
           && head.first() >= 1
           && head.first() <= head.last() + 1

@@ -18,6 +18,8 @@ public record RestoreMark(RestorePlan plan, boolean isFinished) {
     /** Opens the arc after all rows are written. */
     FINISH,
     /** Remembers the plan's epochs, with which another range is declared empty. */
-    RESERVE
+    RESERVE,
+    /** Verifies that the written ledgers have no gaps, and changes nothing. */
+    VERIFY
   }
 }

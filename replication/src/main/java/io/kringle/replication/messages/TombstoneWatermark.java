@@ -47,7 +47,7 @@ public record TombstoneWatermark(
     Optional<RestoreMark> closed = Optional.of(new RestoreMark(entry.plan(), false));
     Optional<RestoreMark> next =
         switch (entry.step()) {
-          case CHECK, RESERVE -> restore;
+          case CHECK, RESERVE, VERIFY -> restore;
           case CLOSE -> restore.or(() -> closed);
           case CANCEL -> restore.equals(closed) ? Optional.empty() : restore;
           case FINISH ->

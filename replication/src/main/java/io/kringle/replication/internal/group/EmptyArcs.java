@@ -88,7 +88,7 @@ public final class EmptyArcs {
     }
     Objects.requireNonNull(groups.byArc().get(request.arc()))
         .replica
-        .whenSaved(() -> reply.accept(new BackupMessage.StepTaken(range, true)));
+        .whenSaved(() -> reply.accept(new BackupMessage.StepTaken(range, true, false)));
   }
 
   private void begin(BackupMessage.CreateEmpty request) {

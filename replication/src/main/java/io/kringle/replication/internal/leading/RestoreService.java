@@ -50,6 +50,11 @@ public final class RestoreService {
   /** The index of the latest entry by which this leader closes the arc. */
   private long closesAt;
 
+  /** The log index of the last row that this leader has restored. */
+  private long lastRowAt;
+
+  private Optional<LedgerVerifier> verifier = Optional.empty();
+
   RestoreService(Replica replica, Leadership leadership, Proposals proposals) {
     this.replica = replica;
     this.leadership = leadership;
@@ -72,6 +77,14 @@ public final class RestoreService {
       done.accept(new BackupMessage.Declined(Failure.Kind.REFUSED, obstacle.get()));
       return;
     }
+    if ((step == Step.VERIFY || step == Step.FINISH)
+        && hasMark(new RestoreMark(request.plan(), false))) {
+      Optional<ClientMessage.Reply> unverified = verifyLedgers();
+      if (unverified.isPresent()) {
+        done.accept(unverified.get());
+        return;
+      }
+    }
     Entry.MarkRestore entry = new Entry.MarkRestore(replica.term(), request.plan(), step);
     if (!replica.watermark().after(entry).equals(replica.watermark())) {
       if (replica.applied() < replica.log.last()) {
@@ -85,8 +98,31 @@ public final class RestoreService {
     replyWhenApplied(
         () ->
             new BackupMessage.StepTaken(
-                replica.range(), hasMark(new RestoreMark(request.plan(), true))),
+                replica.range(), hasMark(new RestoreMark(request.plan(), true)), false),
         done);
+  }
+
+  /** Continues the verification, and returns the reply unless all ledgers are known to be whole. */
+  private Optional<ClientMessage.Reply> verifyLedgers() {
+    if (lastRowAt > replica.applied()) {
+      return Optional.of(new ClientMessage.Busy());
+    }
+    LedgerVerifier current =
+        verifier.filter(LedgerVerifier::isCurrent).orElseGet(() -> new LedgerVerifier(replica));
+    verifier = Optional.of(current);
+    if (!current.advance()) {
+      return Optional.of(new BackupMessage.StepTaken(replica.range(), false, true));
+    }
+    return current
+        .broken()
+        .flatMap(
+            ledger ->
+                declined(
+                    Failure.Kind.INVALID,
+                    "the restored messages of ledger "
+                        + ledger
+                        + " are incomplete; repeat the restore, and if that fails too, the backup"
+                        + " is invalid: restore another one into a new ring"));
   }
 
   private boolean hasMark(RestoreMark mark) {
@@ -107,7 +143,7 @@ public final class RestoreService {
               : "an earlier restore with a different backup or different options is unfinished;"
                   + " repeat that restore, or restore into a new ring");
     }
-    return step == Step.FINISH
+    return step == Step.FINISH || step == Step.VERIFY
         ? Optional.of("the restore has not begun")
         : data().map(found -> "the ring is not empty: it has " + found + WAY_OUT);
   }
@@ -161,6 +197,8 @@ public final class RestoreService {
                           RecordChecksum.close(replica.node.codec, value),
                           now)));
     }
+    lastRowAt = replica.log.last();
+    verifier = Optional.empty();
     replyWhenApplied(() -> new BackupMessage.RowsWritten(rows.size()), done);
   }
 

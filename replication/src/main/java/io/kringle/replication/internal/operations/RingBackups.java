@@ -192,7 +192,11 @@ public final class RingBackups implements Backups {
 
   @Override
   public void finish(RestorePlan plan, Consumer<Result<Boolean>> done) {
-    walk(plan, Step.FINISH, done);
+    // No arc opens unless all can.
+    walk(
+        plan,
+        Step.VERIFY,
+        verified -> verified.proceed(done, any -> walk(plan, Step.FINISH, done)));
   }
 
   /** Applies a step to every arc, and reports whether the restore is finished at any of them. */
@@ -210,7 +214,9 @@ public final class RingBackups implements Backups {
         taken -> {
           Id next = BackupSnapshots.remainder(taken.range(), request.at(), Id.ZERO).to();
           boolean isAnyFinished = wasAnyFinished || taken.isFinished();
-          if (next.equals(Id.ZERO)) {
+          if (taken.isPartial()) {
+            walk(request, wasAnyFinished, done);
+          } else if (next.equals(Id.ZERO)) {
             done.accept(Result.ok(isAnyFinished));
           } else {
             walk(
