@@ -1,5 +1,6 @@
 package io.kringle.calls.runtime;
 
+import io.kringle.Names;
 import io.kringle.ring.Added;
 import io.kringle.ring.Bytes;
 import io.kringle.ring.Message;
@@ -38,6 +39,7 @@ sealed interface CallMessage extends Message {
       implements CallMessage {
     public ServiceRequest {
       Ranges.within("withinMillis", withinMillis, 1, Duration.ofDays(3_650).toMillis());
+      Ranges.length("the request id", id, Names.MAX_BYTES);
       Ranges.within("priority", priority, 0, 3);
     }
 
