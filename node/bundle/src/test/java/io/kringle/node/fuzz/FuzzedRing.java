@@ -1,0 +1,268 @@
+package io.kringle.node.fuzz;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.sun.management.ThreadMXBean;
+import io.kringle.Health;
+import io.kringle.Kringle;
+import io.kringle.blobs.content.Manifest;
+import io.kringle.blobs.messages.BlobMessage;
+import io.kringle.replication.ItemCollections;
+import io.kringle.ring.Bytes;
+import io.kringle.ring.Endpoint;
+import io.kringle.ring.Id;
+import io.kringle.ring.Message;
+import io.kringle.ring.Peer;
+import io.kringle.routing.messages.RoutingMessage.Hop;
+import io.kringle.testing.SimulatedRing;
+import io.kringle.testkit.SimulatedNode;
+import io.kringle.testkit.Simulation;
+import java.lang.management.ManagementFactory;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletionStage;
+import java.util.random.RandomGenerator;
+import java.util.regex.Pattern;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/**
+ * Three simulated members with all features, an honest client and two hostile ones. An exception
+ * that would restart a real node is thrown by the method that lets time pass.
+ */
+final class FuzzedRing {
+  private static final Duration LIMIT = Duration.ofMinutes(2);
+  private static final int MEMBERS = 3;
+  private static final int CLIENT = MEMBERS;
+  private static final int GATEKEEPER = MEMBERS - 1;
+  private static final Pattern SUSPENDED = Pattern.compile("collection delete ([0-9a-f]{40})");
+  private static final Workload VICTIM = new Workload("victim");
+
+  /** Far more than a busy second needs, and far less than a loop between nodes sends. */
+  private static final int MAX_MESSAGES_PER_SECOND = 30_000;
+
+  private static final long MAX_BYTES_PER_SECOND = 512L << 20;
+  private static final int MAX_TRIES = 500;
+  private static final ThreadMXBean THREADS = (ThreadMXBean) ManagementFactory.getThreadMXBean();
+
+  private final Simulation simulation;
+  private final SimulatedRing<Kringle> ring;
+  private final RandomGenerator random;
+  private final Corpus corpus;
+  private final Set<Class<?>> delivered = new HashSet<>();
+  private final List<Peer> hostile = new ArrayList<>();
+  private final List<HostileClient> attackers = new ArrayList<>();
+  private boolean isLearning;
+
+  FuzzedRing(RandomGenerator random) {
+    this.random = random;
+    simulation =
+        new Simulation(
+            random.nextLong(), message -> Corpus.CODEC.decode(Corpus.CODEC.encode(message)));
+    ring =
+        SimulatedRing.builder()
+            .nodes(MEMBERS)
+            .set("leases.recovery-delay", "1s")
+            .inlineHandlers()
+            .startIn(simulation);
+    get(ring.joined(ring.addClient()));
+    corpus = new Corpus(random, id(CLIENT));
+    simulation.live().forEach(node -> corpus.learn(node.peer()));
+    simulation.watch(this::observe);
+    connect("requests");
+    connect("hops");
+  }
+
+  private void connect(String name) {
+    Id id = Id.ofKey(name);
+    Peer peer = new Peer(id, Endpoint.ofClient(id), 1);
+    hostile.add(peer);
+    simulation.start(
+        peer,
+        world -> {
+          attackers.add(new HostileClient(world, peer, corpus, random, id(GATEKEEPER)));
+          return attackers.get(attackers.size() - 1);
+        });
+  }
+
+  private void observe(long now, Peer from, Peer to, Message message) {
+    if (hostile.contains(from)) {
+      Optional<Message> next =
+          Optional.of(message).filter(all -> HostileClient.isPermitted(from, all));
+      while (next.isPresent()) {
+        delivered.add(next.get().getClass());
+        next = Corpus.body(next.get()).flatMap(body -> Corpus.decode(body.array()));
+      }
+    } else if (isLearning && (corpus.isHonestClient(from.id()) || corpus.isHonestClient(to.id()))) {
+      corpus.learn(message, Optional.empty());
+    }
+  }
+
+  private Id id(int node) {
+    return Id.ofHex(ring.node(node).id());
+  }
+
+  Kringle member() {
+    return ring.node(0);
+  }
+
+  <T> T get(CompletionStage<T> stage) {
+    return ring.get(stage, LIMIT);
+  }
+
+  /** Returns a forger for stored data. */
+  Forger forger() {
+    return new Forger(corpus, random, hostile.get(0));
+  }
+
+  /** Starts the application that is attacked, and learns its messages. */
+  void startVictim() {
+    isLearning = true;
+    member().peers().onRequest(message -> new byte[1]);
+    IntStream.rangeClosed(0, CLIENT).forEach(node -> VICTIM.serve(ring.node(node), node == CLIENT));
+    run(Duration.ofMillis(500));
+    VICTIM.write(ring.node(CLIENT));
+    run(Duration.ofMillis(500));
+    VICTIM.read(ring.node(CLIENT));
+    run(Duration.ofMillis(500));
+    isLearning = false;
+    learnBlobs();
+  }
+
+  /** A simulated node has the catalog of blobs, but no files for the Java API to transfer. */
+  private void learnBlobs() {
+    Manifest blob = Manifest.of(1, new byte[Manifest.HASH_BYTES]);
+    Peer self = hostile.get(0);
+    BlobMessage.Copy copy = new BlobMessage.Copy(blob.id(), 1, BlobMessage.CopyState.COMPLETE);
+    Optional<Id> catalog = Optional.of(new ItemCollections.Kind(30).collection("blobs"));
+    Optional<Bytes> manifest = Optional.of(Bytes.of(blob.encode()));
+    Optional<String> name = Optional.of("blob");
+    corpus.learn(
+        new BlobMessage.Put(1, self, blob.id(), manifest, 1, 1, name, Optional.empty()), catalog);
+    corpus.learn(new BlobMessage.Report(self, BlobMessage.Intent.STAY, List.of(copy)), catalog);
+    corpus.learn(new BlobMessage.Lookup(blob.id().hex(), true, true), catalog);
+    corpus.learn(new BlobMessage.Announce(blob.id(), true, true), Optional.empty());
+    corpus.learn(new BlobMessage.ListPeers(blob.id()), Optional.empty());
+  }
+
+  /** Sends bursts of related messages, lets time pass, and reads everything. */
+  void attack(int bursts) {
+    for (int burst = 0; burst < bursts; burst++) {
+      Class<?> family = corpus.pick(HostileClient.TYPES).orElseThrow().getNestHost();
+      List<Class<? extends Record>> related =
+          HostileClient.TYPES.stream().filter(type -> type.getNestHost() == family).toList();
+      for (int i = random.nextInt(1, 8); i > 0; i--) {
+        send(corpus.pick(related).orElseThrow());
+      }
+      run(Duration.ofMillis(random.nextInt(10)));
+    }
+    VICTIM.write(ring.node(CLIENT));
+    VICTIM.read(ring.node(random.nextInt(CLIENT + 1)));
+    run(Duration.ofMillis(random.nextInt(200, 3_000)));
+    attackers.forEach(HostileClient::checkResponses);
+  }
+
+  private void send(Class<?> type) {
+    List<Peer> members =
+        simulation.live().stream()
+            .map(SimulatedNode::peer)
+            .filter(peer -> !peer.isClient())
+            .toList();
+    // A forged hop may use up the request numbers of its sender.
+    attackers.get(type == Hop.class ? 1 : 0).attack(type, members);
+  }
+
+  /** Sends the types that chance has missed, and returns those that no member ever accepts. */
+  List<Class<? extends Record>> deliverRemainingTypes() {
+    for (int i = 0; i < MAX_TRIES && !undelivered().isEmpty(); i++) {
+      undelivered().forEach(this::send);
+      run(Duration.ofMillis(10));
+    }
+    return undelivered();
+  }
+
+  private List<Class<? extends Record>> undelivered() {
+    return HostileClient.TYPES.stream().filter(type -> !delivered.contains(type)).toList();
+  }
+
+  /** Lets time pass, and checks that the nodes neither keep each other busy nor fill the heap. */
+  void run(Duration time) {
+    long before = simulation.messages();
+    long allocated = THREADS.getCurrentThreadAllocatedBytes();
+    ring.run(time);
+    assertThat(THREADS.getCurrentThreadAllocatedBytes() - allocated)
+        .as("bytes allocated in %s", time)
+        .isLessThan(MAX_BYTES_PER_SECOND * (time.toSeconds() + 1));
+    assertThat(simulation.messages() - before)
+        .as("messages in %s", time)
+        .isLessThan(MAX_MESSAGES_PER_SECOND * (time.toSeconds() + 1));
+  }
+
+  /** Restarts a member, so that others become leaders and load what was stored. */
+  void changeLeaders() {
+    int node = random.nextInt(MEMBERS);
+    ring.crash(node);
+    run(Duration.ofSeconds(2));
+    ring.restart(node);
+    VICTIM.serve(get(ring.joined(node)), false);
+    ring.await(ring::isWhole, LIMIT);
+    for (int i = 0; i < 60 && !outages().isEmpty(); i++) {
+      run(Duration.ofMillis(500));
+    }
+    assertThat(outages()).as("problems after a restart").isEmpty();
+  }
+
+  private Stream<Health> health() {
+    return IntStream.range(0, MEMBERS).mapToObj(node -> get(ring.node(node).health()));
+  }
+
+  private List<String> outages() {
+    return health()
+        .flatMap(node -> node.problems().stream())
+        .filter(SUSPENDED.asPredicate().negate())
+        .toList();
+  }
+
+  /** Returns the ids of the collections that are suspended, or were in the last minutes. */
+  List<String> suspended() {
+    return health()
+        .flatMap(node -> Stream.concat(node.problems().stream(), node.warnings().stream()))
+        .flatMap(text -> SUSPENDED.matcher(text).results())
+        .map(match -> match.group(1))
+        .toList();
+  }
+
+  /** Lets members contain a feature's exception, as real ones do. By default, it fails the test. */
+  void containFaults() {
+    simulation.onContained(fault -> {});
+  }
+
+  /** Lets another application use every feature, and returns the failures of its operations. */
+  List<Throwable> failuresOf(Workload other) {
+    List<CompletionStage<?>> handlers = new ArrayList<>();
+    IntStream.rangeClosed(0, CLIENT)
+        .forEach(node -> handlers.addAll(other.serve(ring.node(node), node == CLIENT)));
+    List<Throwable> all = new ArrayList<>(failures(handlers));
+    all.addAll(failures(other.write(ring.node(CLIENT))));
+    all.addAll(failures(other.read(ring.node(CLIENT))));
+    return all;
+  }
+
+  private List<Throwable> failures(List<CompletionStage<?>> operations) {
+    return operations.stream()
+        .flatMap(
+            each -> get(each.handle((value, failure) -> Optional.ofNullable(failure))).stream())
+        .toList();
+  }
+
+  /** Checks the invariants of all layers. */
+  void checkInvariants() {
+    // The gate of this member has counted violations, which its invariant forbids.
+    ring.crash(GATEKEEPER);
+    ring.close();
+  }
+}
