@@ -45,6 +45,7 @@ public sealed interface BlobMessage extends Message {
       Optional<BlobId> expected)
       implements BlobMessage {
     public Put {
+      Ranges.number("createdMillis", createdMillis);
       Ranges.within("copies", copies, 1, BlobOptions.MAX_COPIES);
       name.ifPresent(CatalogItem::checkName);
     }

@@ -1,9 +1,11 @@
 package io.kringle.leases.messages;
 
+import io.kringle.Names;
 import io.kringle.ring.Added;
 import io.kringle.ring.Id;
 import io.kringle.ring.Message;
 import io.kringle.ring.Peer;
+import io.kringle.ring.Ranges;
 import io.kringle.ring.UnknownFields;
 import java.util.Optional;
 
@@ -38,6 +40,10 @@ public sealed interface LeaseItem extends Message {
       boolean isRevoked,
       @Added UnknownFields unknown)
       implements LeaseItem {
+    public Ticket {
+      Ranges.notNegative("token", token);
+      resource.ifPresent(name -> Ranges.length("the resource", name, Names.MAX_BYTES));
+    }
 
     @Override
     public String key() {
@@ -67,6 +73,10 @@ public sealed interface LeaseItem extends Message {
 
   /** Makes a resource a member of a pool. */
   record PoolResource(String pool, String resource) implements LeaseItem {
+    public PoolResource {
+      LeaseFields.name("pool", pool);
+      LeaseFields.name("resource", resource);
+    }
 
     @Override
     public String key() {
@@ -106,6 +116,11 @@ public sealed interface LeaseItem extends Message {
 
     /** Keeps tokens below 2^53, which every JSON parser reads exactly, for 2 047 epochs. */
     private static final int COUNT_BITS = 42;
+
+    public TokenCounter {
+      Ranges.notNegative("last", last);
+      Ranges.count("recoveries", recoveries);
+    }
 
     @Override
     public String key() {
