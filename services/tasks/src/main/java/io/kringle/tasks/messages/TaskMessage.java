@@ -394,7 +394,11 @@ public sealed interface TaskMessage extends Message {
 
   /** An attempt assigned to a worker. */
   record Assignment(
-      String id, long token, Bytes body, int attempt, int attempts, long at, long timeout) {}
+      String id, long token, Bytes body, int attempt, int attempts, long at, long timeout) {
+    public Assignment {
+      TaskFields.id(id);
+    }
+  }
 
   /**
    * The result of an attempt.
@@ -463,5 +467,9 @@ public sealed interface TaskMessage extends Message {
       String lastTask,
       long added,
       long skipped,
-      @Added String reason) {}
+      @Added String reason) {
+    public ScheduleInfo {
+      Names.check(name);
+    }
+  }
 }
