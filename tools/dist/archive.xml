@@ -69,6 +69,8 @@
       <fileset dir="${root}/tools/dist/src/main/dist"/>
       <fileset dir="${root}" includes="LICENSE CHANGELOG.md"/>
     </copy>
+    <!-- Missing in an offline build, in which its plugin does not run. -->
+    <copy todir="${home}" file="${target}/sbom.json" failonerror="false"/>
     <copy todir="${home}/lib" file="${root}/cli/src/main/bash/launcher.sh"/>
     <echo file="${home}/lib/platform" message="${platform}&#10;"/>
 

@@ -2,6 +2,8 @@ package io.kringle.dist;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
 import io.kringle.testkit.Await;
 import io.kringle.testkit.Checkout;
 import io.kringle.testkit.FreeAddresses;
@@ -141,6 +143,18 @@ final class ArchiveTest {
         .filteredOn(jar -> !jar.startsWith("kringle-"))
         .isNotEmpty()
         .allMatch(jar -> prefixes.stream().anyMatch(jar::startsWith), "is in THIRD-PARTY.md");
+  }
+
+  @Test
+  void sbomListsEveryLibraryWithItsVersion() throws IOException {
+    List<String> listed = new ArrayList<>();
+    for (JsonNode component :
+        new ObjectMapper().readTree(home.resolve("sbom.json").toFile()).path("components")) {
+      listed.add(component.path("name").asText() + "-" + component.path("version").asText());
+    }
+
+    assertThat(listed).noneMatch(name -> name.startsWith("junit"));
+    assertThat(jars()).isNotEmpty().allMatch(jar -> listed.stream().anyMatch(jar::contains));
   }
 
   @Test
