@@ -189,7 +189,7 @@ class ReadmeTest {
     String script = Files.readString(ROOT.resolve(".ci/run")).replace(" -B -ntp", "");
     assertThat(code("README.md", "Quick start"))
         .hasSize(2)
-        .allSatisfy(command -> assertThat(script).contains("\n" + command));
+        .allSatisfy(command -> assertThat(script).contains("\n  " + command));
   }
 
   /** {@code docs/internals/testing.md} names the tests that run these procedures. */
