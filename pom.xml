@@ -43,7 +43,7 @@
     <module>tools/lint</module>
     <module>api</module>
     <module>ring</module>
-    <module>simulation/kernel</module>
+    <module>simulation/testkit</module>
     <module>routing</module>
     <module>replication</module>
     <module>node/spi</module>
@@ -55,7 +55,7 @@
     <module>services/leases</module>
     <module>services/sagas</module>
     <module>services/peers</module>
-    <module>blobs</module>
+    <module>services/blobs</module>
     <module>gateways/auth</module>
     <module>gateways/http</module>
     <module>gateways/console</module>
@@ -66,7 +66,7 @@
     <module>simulation/testing</module>
     <module>simulation/explorer</module>
     <module>node/bundle</module>
-    <module>gateways/spring</module>
+    <module>gateways/spring-boot-starter</module>
     <module>bom</module>
     <module>cli</module>
     <module>tools/dist</module>
@@ -273,7 +273,7 @@
       </dependency>
       <dependency>
         <groupId>io.kringle</groupId>
-        <artifactId>kringle-sim</artifactId>
+        <artifactId>kringle-explorer</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>
@@ -654,7 +654,7 @@
               <skip>${spring.allowed}</skip>
               <rules>
                 <bannedDependencies>
-                  <message>Kringle's core must not depend on Spring: put the code into gateways/spring.</message>
+                  <message>Kringle's core must not depend on Spring: put the code into gateways/spring-boot-starter.</message>
                   <excludes>
                     <exclude>org.springframework*</exclude>
                   </excludes>

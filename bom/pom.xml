@@ -120,7 +120,7 @@
       </dependency>
       <dependency>
         <groupId>io.kringle</groupId>
-        <artifactId>kringle-sim</artifactId>
+        <artifactId>kringle-explorer</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

@@ -36,7 +36,7 @@
     </dependency>
     <dependency>
       <groupId>io.kringle</groupId>
-      <artifactId>kringle-sim</artifactId>
+      <artifactId>kringle-explorer</artifactId>
     </dependency>
     <dependency>
       <groupId>com.fasterxml.jackson.dataformat</groupId>

@@ -44,7 +44,7 @@
     <!-- For the package sim only. -->
     <dependency>
       <groupId>io.kringle</groupId>
-      <artifactId>kringle-sim</artifactId>
+      <artifactId>kringle-explorer</artifactId>
       <optional>true</optional>
     </dependency>
     <!-- Its layers draw random numbers: with it, a seed is the same run in tests as in kringle sim. -->

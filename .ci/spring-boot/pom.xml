@@ -39,7 +39,7 @@
     </dependency>
     <dependency>
       <groupId>io.kringle</groupId>
-      <artifactId>kringle-spring-boot-sample</artifactId>
+      <artifactId>kringle-samples-spring-boot</artifactId>
       <version>${project.version}</version>
     </dependency>
     <dependency>

@@ -87,7 +87,7 @@
     </dependency>
     <dependency>
       <groupId>io.kringle</groupId>
-      <artifactId>kringle-sim</artifactId>
+      <artifactId>kringle-explorer</artifactId>
       <scope>test</scope>
     </dependency>
     <dependency>

@@ -11,7 +11,7 @@
     <relativePath>../../pom.xml</relativePath>
   </parent>
 
-  <artifactId>kringle-spring-boot-sample</artifactId>
+  <artifactId>kringle-samples-spring-boot</artifactId>
 
   <name>Kringle Spring Boot sample</name>
   <description>A web shop whose instances share a cache, a service and a task queue.</description>

@@ -37,7 +37,7 @@
     <!-- For the package sim only. -->
     <dependency>
       <groupId>io.kringle</groupId>
-      <artifactId>kringle-sim</artifactId>
+      <artifactId>kringle-explorer</artifactId>
       <optional>true</optional>
     </dependency>
     <!-- Their layers draw random numbers: with them, a seed is the same run in tests as in kringle sim. -->

@@ -42,7 +42,7 @@
     <!-- For the package sim only. -->
     <dependency>
       <groupId>io.kringle</groupId>
-      <artifactId>kringle-sim</artifactId>
+      <artifactId>kringle-explorer</artifactId>
       <optional>true</optional>
     </dependency>
     <dependency>

@@ -11,9 +11,9 @@
     <relativePath>../../pom.xml</relativePath>
   </parent>
 
-  <artifactId>kringle-sim</artifactId>
+  <artifactId>kringle-explorer</artifactId>
 
-  <name>Kringle sim</name>
+  <name>Kringle explorer</name>
   <description>The harness of kringle sim: seeded workloads, fault injection and large-ring measurements.</description>
 
   <properties>

@@ -11,7 +11,7 @@
     <relativePath>../../pom.xml</relativePath>
   </parent>
 
-  <artifactId>kringle-browser-tests</artifactId>
+  <artifactId>kringle-browser</artifactId>
 
   <name>Kringle browser tests</name>
   <description>Tests the web console and WebRTC in the system's Chromium. Part of the build only with the profile browser.</description>

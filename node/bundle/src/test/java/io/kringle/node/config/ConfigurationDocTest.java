@@ -55,7 +55,8 @@ class ConfigurationDocTest {
 
   @Test
   void theMetadataOfTheStarterListsEverySetting() throws IOException {
-    Path folder = Checkout.root().resolve("gateways/spring/src/main/resources/META-INF");
+    Path folder =
+        Checkout.root().resolve("gateways/spring-boot-starter/src/main/resources/META-INF");
     Path file = folder.resolve("spring-configuration-metadata.json");
     ObjectMapper json = new ObjectMapper();
     JsonNode metadata = json.readTree(folder.resolve("additional-" + file.getFileName()).toFile());

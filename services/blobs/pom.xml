@@ -8,7 +8,7 @@
     <groupId>io.kringle</groupId>
     <artifactId>kringle</artifactId>
     <version>0.5.0</version>
-    <relativePath>../pom.xml</relativePath>
+    <relativePath>../../pom.xml</relativePath>
   </parent>
 
   <artifactId>kringle-blobs</artifactId>
@@ -33,7 +33,7 @@
     <!-- For the package sim only. -->
     <dependency>
       <groupId>io.kringle</groupId>
-      <artifactId>kringle-sim</artifactId>
+      <artifactId>kringle-explorer</artifactId>
       <optional>true</optional>
     </dependency>
   </dependencies>
