@@ -42,8 +42,11 @@
   <modules>
     <module>tools/lint</module>
     <module>api</module>
+    <module>common</module>
     <module>ring</module>
+    <module>node/codec</module>
     <module>simulation/testkit</module>
+    <module>node/transport</module>
     <module>routing</module>
     <module>replication</module>
     <module>node/spi</module>
@@ -159,6 +162,21 @@
       <dependency>
         <groupId>io.kringle</groupId>
         <artifactId>kringle-api</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.kringle</groupId>
+        <artifactId>kringle-common</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.kringle</groupId>
+        <artifactId>kringle-codec</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.kringle</groupId>
+        <artifactId>kringle-transport</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>
@@ -782,12 +800,11 @@
               <!-- The edges, where protocols meet sockets, disks and keys; and Subnet, which looks up no name. -->
               <excludes>
                 <exclude>io/kringle/ring/Subnet.class</exclude>
-                <exclude>io/kringle/ring/identity/**</exclude>
-                <exclude>io/kringle/ring/tcp/**</exclude>
+                <exclude>io/kringle/transport/identity/**</exclude>
+                <exclude>io/kringle/transport/tcp/**</exclude>
                 <exclude>io/kringle/*/http/**</exclude>
-                <exclude>io/kringle/ring/disk/**</exclude>
                 <exclude>io/kringle/storage/**</exclude>
-                <exclude>io/kringle/ring/settings/**</exclude>
+                <exclude>io/kringle/common/settings/**</exclude>
                 <exclude>io/kringle/*/runtime/**</exclude>
               </excludes>
             </configuration>
@@ -842,7 +859,7 @@
       <id>another-jdk</id>
       <properties>
         <test.included>
-          io/kringle/ring/tcp/**, io/kringle/ring/disk/**, io/kringle/ring/identity/**, io/kringle/ring/wire/**,
+          io/kringle/transport/tcp/**, io/kringle/transport/identity/**, io/kringle/codec/**,
           io/kringle/storage/**, io/kringle/auth/**, io/kringle/http/server/**, **/runtime/disk/**, **/runtime/net/**,
           io/kringle/node/files/**, io/kringle/node/process/**, io/kringle/node/spi/**,
           **/TlsHttpTest.java, **/RecordsHttpTest.java, **/WatchHttpTest.java, **/GoldenBytesTest.java,

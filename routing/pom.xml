@@ -33,5 +33,10 @@
       <artifactId>kringle-testkit</artifactId>
       <scope>test</scope>
     </dependency>
+    <dependency>
+      <groupId>io.kringle</groupId>
+      <artifactId>kringle-codec</artifactId>
+      <scope>test</scope>
+    </dependency>
   </dependencies>
 </project>

@@ -50,5 +50,9 @@
       <artifactId>kringle-testkit</artifactId>
       <scope>test</scope>
     </dependency>
+    <dependency>
+      <groupId>io.kringle</groupId>
+      <artifactId>kringle-transport</artifactId>
+    </dependency>
   </dependencies>
 </project>

@@ -31,5 +31,10 @@
       <artifactId>awaitility</artifactId>
       <optional>true</optional>
     </dependency>
+    <dependency>
+      <groupId>io.kringle</groupId>
+      <artifactId>kringle-codec</artifactId>
+      <scope>test</scope>
+    </dependency>
   </dependencies>
 </project>

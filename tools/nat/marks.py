@@ -18,7 +18,7 @@ RELAY_RATE = MIB
 MEMBER_SETTINGS = {'expect': 3, 'relay.rate': RELAY_RATE}
 HTTP = '127.0.0.1:7070'
 UNRELAYED = ('direct', 'punched')
-# Presents a ticket that no relay has issued, in the format of io.kringle.ring.tcp.path.Preamble.
+# Presents a ticket that no relay has issued, in the format of io.kringle.transport.tcp.path.Preamble.
 FORGED_TICKET = f'''
 import socket, sys
 relay = socket.create_connection(('{ADDRESSES["p1"]}', {PORT}), {TIMEOUT})

@@ -1,6 +1,6 @@
 package io.kringle.store;
 
-import io.kringle.ring.Result;
+import io.kringle.common.Result;
 import io.kringle.ring.World;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -2,6 +2,7 @@ package io.kringle.store;
 
 import io.kringle.NearCacheOptions;
 import io.kringle.ScanOptions;
+import io.kringle.common.Result;
 import io.kringle.replication.ArcStatus;
 import io.kringle.replication.Watch;
 import io.kringle.replication.WatchEvent;
@@ -11,7 +12,6 @@ import io.kringle.replication.Write;
 import io.kringle.replication.WriteOutcome;
 import io.kringle.ring.Arc;
 import io.kringle.ring.Id;
-import io.kringle.ring.Result;
 import io.kringle.ring.World;
 import java.time.Duration;
 import java.util.HashMap;

@@ -1,6 +1,9 @@
 package io.kringle.store;
 
 import io.kringle.ScanOptions;
+import io.kringle.common.DeferredCalls;
+import io.kringle.common.Failure;
+import io.kringle.common.Result;
 import io.kringle.replication.ArcStatus;
 import io.kringle.replication.KeyScan;
 import io.kringle.replication.Records;
@@ -11,9 +14,6 @@ import io.kringle.replication.WatchTarget;
 import io.kringle.replication.Write;
 import io.kringle.replication.WriteOutcome;
 import io.kringle.ring.Arc;
-import io.kringle.ring.DeferredCalls;
-import io.kringle.ring.Failure;
-import io.kringle.ring.Result;
 import io.kringle.ring.World;
 import java.time.Duration;
 import java.util.ArrayList;

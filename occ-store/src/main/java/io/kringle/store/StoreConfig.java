@@ -1,10 +1,10 @@
 package io.kringle.store;
 
-import static io.kringle.ring.SettingRules.require;
-import static io.kringle.ring.SettingRules.requireTime;
+import static io.kringle.common.SettingRules.require;
+import static io.kringle.common.SettingRules.requireTime;
 
+import io.kringle.common.settings.SettingsReader;
 import io.kringle.node.spi.RequestLimits;
-import io.kringle.ring.settings.SettingsReader;
 import java.time.Duration;
 
 /**

@@ -3,11 +3,11 @@ package io.kringle.store;
 import io.kringle.Names;
 import io.kringle.ScanOptions;
 import io.kringle.WriteCondition;
+import io.kringle.common.Bytes;
+import io.kringle.common.Failure;
 import io.kringle.replication.KeyScan;
 import io.kringle.replication.Records;
 import io.kringle.replication.Write;
-import io.kringle.ring.Bytes;
-import io.kringle.ring.Failure;
 import java.util.Optional;
 
 /**

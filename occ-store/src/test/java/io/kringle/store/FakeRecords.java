@@ -1,6 +1,9 @@
 package io.kringle.store;
 
 import io.kringle.WriteCondition;
+import io.kringle.common.Bytes;
+import io.kringle.common.Failure;
+import io.kringle.common.Result;
 import io.kringle.replication.ArcHealth;
 import io.kringle.replication.ArcStatus;
 import io.kringle.replication.Epochs;
@@ -15,10 +18,7 @@ import io.kringle.replication.Write;
 import io.kringle.replication.WriteOutcome;
 import io.kringle.replication.messages.FieldRanges;
 import io.kringle.ring.Arc;
-import io.kringle.ring.Bytes;
-import io.kringle.ring.Failure;
 import io.kringle.ring.Id;
-import io.kringle.ring.Result;
 import io.kringle.ring.World;
 import java.time.Duration;
 import java.util.ArrayDeque;

@@ -7,9 +7,9 @@ import static org.assertj.core.api.Assertions.assertThatNullPointerException;
 
 import com.fasterxml.jackson.annotation.JsonSubTypes;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
+import io.kringle.common.Bytes;
 import io.kringle.node.spi.json.DefaultMapper;
 import io.kringle.node.spi.json.JsonCodec;
-import io.kringle.ring.Bytes;
 import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.time.DayOfWeek;

@@ -2,14 +2,14 @@ package io.kringle.store;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.kringle.common.Failure;
+import io.kringle.common.Result;
 import io.kringle.replication.Versioned;
 import io.kringle.ring.Endpoint;
-import io.kringle.ring.Failure;
 import io.kringle.ring.Id;
 import io.kringle.ring.Inbound;
 import io.kringle.ring.Message;
 import io.kringle.ring.Peer;
-import io.kringle.ring.Result;
 import io.kringle.ring.World;
 import io.kringle.testkit.Simulation;
 import java.time.Duration;

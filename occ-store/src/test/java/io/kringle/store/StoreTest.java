@@ -6,13 +6,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kringle.ScanOptions;
 import io.kringle.WriteCondition;
+import io.kringle.common.Bytes;
+import io.kringle.common.Failure;
+import io.kringle.common.Failure.Kind;
+import io.kringle.common.Result;
 import io.kringle.replication.ArcStatus;
 import io.kringle.replication.Write;
 import io.kringle.replication.WriteOutcome;
-import io.kringle.ring.Bytes;
-import io.kringle.ring.Failure;
-import io.kringle.ring.Failure.Kind;
-import io.kringle.ring.Result;
 import io.kringle.store.KeyValues.Entry;
 import io.kringle.store.KeyValues.Page;
 import java.util.ArrayList;

@@ -5,11 +5,11 @@ import static io.kringle.store.StoreFixture.value;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kringle.Update;
+import io.kringle.common.Bytes;
+import io.kringle.common.Failure;
+import io.kringle.common.Failure.Kind;
+import io.kringle.common.Result;
 import io.kringle.replication.Versioned;
-import io.kringle.ring.Bytes;
-import io.kringle.ring.Failure;
-import io.kringle.ring.Failure.Kind;
-import io.kringle.ring.Result;
 import io.kringle.store.KeyValues.Entry;
 import io.kringle.store.KeyValues.Resolver;
 import io.kringle.store.KeyValues.Updated;

@@ -1,9 +1,9 @@
 package io.kringle.pubsub;
 
-import static io.kringle.ring.SettingRules.requirePositive;
-import static io.kringle.ring.SettingRules.requireTime;
+import static io.kringle.common.SettingRules.requirePositive;
+import static io.kringle.common.SettingRules.requireTime;
 
-import io.kringle.ring.settings.SettingsReader;
+import io.kringle.common.settings.SettingsReader;
 import java.time.Duration;
 
 /** A node's topic settings. {@code kringle.topics} in {@code reference.conf} has the defaults. */

@@ -1,8 +1,8 @@
 package io.kringle.replication;
 
+import io.kringle.common.Bytes;
+import io.kringle.common.Result;
 import io.kringle.ring.Arc;
-import io.kringle.ring.Bytes;
-import io.kringle.ring.Result;
 import io.kringle.spi.BackupService;
 import io.kringle.spi.RestorePlan;
 import java.util.List;

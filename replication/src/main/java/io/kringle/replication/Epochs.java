@@ -1,6 +1,6 @@
 package io.kringle.replication;
 
-import io.kringle.ring.Ranges;
+import io.kringle.common.Ranges;
 
 /**
  * How far the record versions and fencing tokens of an arc are known to have advanced.

@@ -1,9 +1,9 @@
 package io.kringle.replication;
 
 import io.kringle.Names;
+import io.kringle.common.Bytes;
 import io.kringle.ring.Added;
 import io.kringle.ring.Arc;
-import io.kringle.ring.Bytes;
 import io.kringle.ring.Message;
 import io.kringle.spi.MediaType;
 import java.time.Duration;

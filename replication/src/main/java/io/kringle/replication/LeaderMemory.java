@@ -1,6 +1,6 @@
 package io.kringle.replication;
 
-import io.kringle.ring.Failure;
+import io.kringle.common.Failure;
 import io.kringle.ring.World;
 import java.time.Duration;
 import java.util.LinkedHashSet;

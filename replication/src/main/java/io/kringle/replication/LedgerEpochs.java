@@ -1,6 +1,6 @@
 package io.kringle.replication;
 
-import io.kringle.ring.Ranges;
+import io.kringle.common.Ranges;
 import java.util.ArrayList;
 import java.util.List;
 

@@ -1,10 +1,10 @@
 package io.kringle.replication;
 
 import io.kringle.Retention;
-import io.kringle.ring.Bytes;
+import io.kringle.common.Bytes;
+import io.kringle.common.Result;
 import io.kringle.ring.Id;
 import io.kringle.ring.Peer;
-import io.kringle.ring.Result;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;

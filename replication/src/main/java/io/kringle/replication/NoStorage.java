@@ -1,9 +1,9 @@
 package io.kringle.replication;
 
+import io.kringle.common.Bytes;
+import io.kringle.common.Result;
 import io.kringle.ring.Arc;
-import io.kringle.ring.Bytes;
 import io.kringle.ring.Id;
-import io.kringle.ring.Result;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;

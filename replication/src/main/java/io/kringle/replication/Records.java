@@ -2,7 +2,7 @@ package io.kringle.replication;
 
 import io.kringle.Names;
 import io.kringle.Retention;
-import io.kringle.ring.Result;
+import io.kringle.common.Result;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.Consumer;

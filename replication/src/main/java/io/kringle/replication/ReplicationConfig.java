@@ -1,12 +1,12 @@
 package io.kringle.replication;
 
-import static io.kringle.ring.SettingRules.require;
-import static io.kringle.ring.SettingRules.requirePositive;
-import static io.kringle.ring.SettingRules.requireTime;
-import static io.kringle.ring.SettingRules.requireTimeOrZero;
+import static io.kringle.common.SettingRules.require;
+import static io.kringle.common.SettingRules.requirePositive;
+import static io.kringle.common.SettingRules.requireTime;
+import static io.kringle.common.SettingRules.requireTimeOrZero;
 
-import io.kringle.ring.Ranges;
-import io.kringle.ring.settings.SettingsReader;
+import io.kringle.common.Ranges;
+import io.kringle.common.settings.SettingsReader;
 import java.time.Duration;
 
 /**

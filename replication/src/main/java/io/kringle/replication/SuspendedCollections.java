@@ -1,6 +1,6 @@
 package io.kringle.replication;
 
-import io.kringle.ring.Result;
+import io.kringle.common.Result;
 import java.util.List;
 import java.util.function.Consumer;
 

@@ -1,6 +1,6 @@
 package io.kringle.replication;
 
-import io.kringle.ring.Bytes;
+import io.kringle.common.Bytes;
 import java.time.Duration;
 import java.util.Optional;
 

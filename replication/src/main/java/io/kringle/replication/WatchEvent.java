@@ -1,7 +1,7 @@
 package io.kringle.replication;
 
+import io.kringle.common.Bytes;
 import io.kringle.ring.Arc;
-import io.kringle.ring.Bytes;
 import java.util.Optional;
 
 /** A notification to a caller that watches a key or prefix for changes. */

@@ -2,9 +2,9 @@ package io.kringle.replication;
 
 import io.kringle.Names;
 import io.kringle.WriteCondition;
+import io.kringle.common.Bytes;
+import io.kringle.common.Ranges;
 import io.kringle.ring.Added;
-import io.kringle.ring.Bytes;
-import io.kringle.ring.Ranges;
 import io.kringle.spi.MediaType;
 import java.time.Duration;
 import java.util.Optional;

@@ -1,5 +1,6 @@
 package io.kringle.ring;
 
+import io.kringle.common.Ranges;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;

@@ -1,5 +1,8 @@
 package io.kringle.ring;
 
+import io.kringle.common.Bytes;
+import io.kringle.common.Ranges;
+
 /**
  * A peer's address, signed by that peer, so that the nodes that pass it on cannot forge it.
  *

@@ -1,5 +1,6 @@
 package io.kringle.ring;
 
+import io.kringle.common.Bytes;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.util.Arrays;

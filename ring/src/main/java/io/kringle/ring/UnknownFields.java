@@ -1,5 +1,7 @@
 package io.kringle.ring;
 
+import io.kringle.common.Bytes;
+import io.kringle.common.Ranges;
 import java.util.List;
 
 /**

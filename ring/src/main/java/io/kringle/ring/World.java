@@ -1,17 +1,13 @@
 package io.kringle.ring;
 
-import java.time.Duration;
-import java.util.random.RandomGenerator;
+import io.kringle.common.Scheduler;
 
 /**
  * A protocol's only access to its environment: time, randomness, timers and the network. A real
  * node implements it on an actor, the simulator with virtual time and one seed. Protocol calls and
  * timers run one step at a time, never concurrently.
  */
-public interface World {
-
-  /** Returns monotonic time in nanoseconds, with an arbitrary origin; constant within a step. */
-  long now();
+public interface World extends Scheduler {
 
   /**
    * Reads a clock that also advances within a step, and while the process or machine is suspended.
@@ -24,14 +20,6 @@ public interface World {
    * differs between nodes, so use it for calendar times only, never for durations.
    */
   long wallClock();
-
-  RandomGenerator random();
-
-  /**
-   * Runs {@code task} in its own step after {@code delay}, and after the current step. With zero
-   * delay it runs after the messages that are already queued, which batches their effects.
-   */
-  Timer after(Duration delay, Runnable task);
 
   /**
    * Sends a message to a peer, in order and at most once. A loss, if detected, is reported to

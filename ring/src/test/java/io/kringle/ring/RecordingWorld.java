@@ -1,5 +1,6 @@
 package io.kringle.ring;
 
+import io.kringle.common.Timer;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;

@@ -1,7 +1,7 @@
 package io.kringle.routing;
 
+import io.kringle.common.Invariant;
 import io.kringle.ring.Id;
-import io.kringle.ring.Invariant;
 import io.kringle.ring.Peer;
 import io.kringle.ring.World;
 import io.kringle.routing.messages.RoutingMessage.Acks;

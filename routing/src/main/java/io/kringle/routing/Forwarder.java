@@ -1,11 +1,11 @@
 package io.kringle.routing;
 
-import io.kringle.ring.Deadline;
-import io.kringle.ring.Deadlines;
-import io.kringle.ring.DeferredCalls;
-import io.kringle.ring.Failure;
+import io.kringle.common.Deadline;
+import io.kringle.common.Deadlines;
+import io.kringle.common.DeferredCalls;
+import io.kringle.common.Failure;
+import io.kringle.common.Invariant;
 import io.kringle.ring.Id;
-import io.kringle.ring.Invariant;
 import io.kringle.ring.LeafSet;
 import io.kringle.ring.Message;
 import io.kringle.ring.Peer;

@@ -1,6 +1,6 @@
 package io.kringle.routing;
 
-import io.kringle.ring.BoundedMap;
+import io.kringle.common.BoundedMap;
 import io.kringle.ring.Peer;
 import io.kringle.ring.World;
 import io.kringle.routing.messages.RoutingMessage.Kind;

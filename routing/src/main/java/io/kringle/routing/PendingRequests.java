@@ -1,16 +1,16 @@
 package io.kringle.routing;
 
-import io.kringle.ring.Bytes;
+import io.kringle.common.Bytes;
+import io.kringle.common.Deadline;
+import io.kringle.common.Deadlines;
+import io.kringle.common.Failure;
+import io.kringle.common.Invariant;
+import io.kringle.common.Result;
 import io.kringle.ring.Codec;
-import io.kringle.ring.Deadline;
-import io.kringle.ring.Deadlines;
-import io.kringle.ring.Failure;
 import io.kringle.ring.Id;
-import io.kringle.ring.Invariant;
 import io.kringle.ring.MalformedMessageException;
 import io.kringle.ring.Message;
 import io.kringle.ring.Peer;
-import io.kringle.ring.Result;
 import io.kringle.ring.UnknownMessage;
 import io.kringle.ring.World;
 import io.kringle.routing.messages.RoutingMessage.Kind;

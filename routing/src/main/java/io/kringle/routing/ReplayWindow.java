@@ -1,6 +1,6 @@
 package io.kringle.routing;
 
-import io.kringle.ring.BoundedMap;
+import io.kringle.common.BoundedMap;
 import io.kringle.ring.Id;
 import java.util.BitSet;
 import java.util.Map;

@@ -1,10 +1,10 @@
 package io.kringle.routing;
 
-import io.kringle.ring.Bytes;
+import io.kringle.common.Bytes;
+import io.kringle.common.Invariant;
+import io.kringle.common.Result;
 import io.kringle.ring.Id;
-import io.kringle.ring.Invariant;
 import io.kringle.ring.Peer;
-import io.kringle.ring.Result;
 import io.kringle.ring.World;
 import java.util.ArrayDeque;
 import java.util.Deque;

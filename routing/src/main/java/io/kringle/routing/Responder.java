@@ -1,6 +1,6 @@
 package io.kringle.routing;
 
-import io.kringle.ring.Failure;
+import io.kringle.common.Failure;
 import io.kringle.ring.Message;
 
 /** Lets a message handler reply to one request. Only the first call has an effect. */

@@ -1,15 +1,15 @@
 package io.kringle.routing;
 
-import io.kringle.ring.Bytes;
+import io.kringle.common.Bytes;
+import io.kringle.common.Deadlines;
+import io.kringle.common.DeferredCalls;
+import io.kringle.common.Failure;
+import io.kringle.common.Result;
 import io.kringle.ring.Codec;
-import io.kringle.ring.Deadlines;
-import io.kringle.ring.DeferredCalls;
-import io.kringle.ring.Failure;
 import io.kringle.ring.Id;
 import io.kringle.ring.LeafSet;
 import io.kringle.ring.Message;
 import io.kringle.ring.Peer;
-import io.kringle.ring.Result;
 import io.kringle.ring.RingListener;
 import io.kringle.ring.RingView;
 import io.kringle.ring.World;

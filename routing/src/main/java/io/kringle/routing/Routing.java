@@ -1,9 +1,9 @@
 package io.kringle.routing;
 
+import io.kringle.common.Result;
 import io.kringle.ring.Id;
 import io.kringle.ring.Message;
 import io.kringle.ring.Peer;
-import io.kringle.ring.Result;
 import java.util.List;
 import java.util.OptionalLong;
 import java.util.function.Consumer;

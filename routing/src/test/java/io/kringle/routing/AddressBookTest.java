@@ -2,7 +2,7 @@ package io.kringle.routing;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.kringle.ring.Bytes;
+import io.kringle.common.Bytes;
 import io.kringle.ring.Endpoint;
 import io.kringle.ring.Id;
 import io.kringle.ring.Peer;

@@ -3,12 +3,12 @@ package io.kringle.routing;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.kringle.ring.Bytes;
+import io.kringle.common.Bytes;
+import io.kringle.common.Failure;
+import io.kringle.common.Result;
 import io.kringle.ring.Endpoint;
-import io.kringle.ring.Failure;
 import io.kringle.ring.Id;
 import io.kringle.ring.Peer;
-import io.kringle.ring.Result;
 import io.kringle.routing.TestRing.Answers;
 import io.kringle.routing.TestRing.Node;
 import io.kringle.routing.messages.RoutingMessage;

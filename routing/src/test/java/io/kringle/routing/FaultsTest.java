@@ -2,8 +2,8 @@ package io.kringle.routing;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.kringle.ring.Bytes;
-import io.kringle.ring.Failure;
+import io.kringle.common.Bytes;
+import io.kringle.common.Failure;
 import io.kringle.ring.Id;
 import io.kringle.ring.Peer;
 import io.kringle.routing.TestRing.Answers;

@@ -2,7 +2,7 @@ package io.kringle.routing;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.kringle.ring.Failure;
+import io.kringle.common.Failure;
 import io.kringle.ring.Id;
 import io.kringle.ring.Peer;
 import io.kringle.routing.ForwardHook.Decision;

@@ -2,11 +2,11 @@ package io.kringle.routing;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.kringle.common.Result;
 import io.kringle.ring.Endpoint;
 import io.kringle.ring.Id;
 import io.kringle.ring.Message;
 import io.kringle.ring.Peer;
-import io.kringle.ring.Result;
 import io.kringle.ring.SubnetCounter;
 import io.kringle.routing.messages.RoutingMessage.NearestRequest;
 import io.kringle.routing.secure.Candidates;

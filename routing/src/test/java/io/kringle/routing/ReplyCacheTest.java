@@ -2,10 +2,10 @@ package io.kringle.routing;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.kringle.ring.Bytes;
-import io.kringle.ring.Failure;
+import io.kringle.common.Bytes;
+import io.kringle.common.Failure;
+import io.kringle.common.Result;
 import io.kringle.ring.Id;
-import io.kringle.ring.Result;
 import io.kringle.routing.ReplyCache.MessageKey;
 import io.kringle.routing.ReplyCache.State;
 import java.time.Duration;

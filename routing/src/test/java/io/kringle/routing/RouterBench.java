@@ -1,11 +1,11 @@
 package io.kringle.routing;
 
+import io.kringle.common.Timer;
 import io.kringle.ring.Codec;
 import io.kringle.ring.Endpoint;
 import io.kringle.ring.Id;
 import io.kringle.ring.Message;
 import io.kringle.ring.Peer;
-import io.kringle.ring.Timer;
 import io.kringle.ring.World;
 import io.kringle.routing.messages.RoutingMessage;
 import java.nio.ByteBuffer;

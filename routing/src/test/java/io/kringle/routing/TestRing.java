@@ -1,12 +1,12 @@
 package io.kringle.routing;
 
+import io.kringle.common.Result;
+import io.kringle.common.Timer;
 import io.kringle.ring.Endpoint;
 import io.kringle.ring.Id;
 import io.kringle.ring.Inbound;
 import io.kringle.ring.Message;
 import io.kringle.ring.Peer;
-import io.kringle.ring.Result;
-import io.kringle.ring.Timer;
 import io.kringle.ring.World;
 import io.kringle.routing.messages.RoutingMessage;
 import io.kringle.testkit.SimulatedNode;
@@ -307,8 +307,8 @@ final class TestRing {
       return only().equals(Result.ok(new Word(word)));
     }
 
-    io.kringle.ring.Failure.Kind failure() {
-      return only().fold(ok -> null, io.kringle.ring.Failure::kind);
+    io.kringle.common.Failure.Kind failure() {
+      return only().fold(ok -> null, io.kringle.common.Failure::kind);
     }
   }
 }

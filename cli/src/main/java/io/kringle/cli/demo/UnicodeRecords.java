@@ -1,7 +1,7 @@
 package io.kringle.cli.demo;
 
 import io.kringle.cli.support.CommandJson;
-import io.kringle.ring.Bytes;
+import io.kringle.common.Bytes;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;

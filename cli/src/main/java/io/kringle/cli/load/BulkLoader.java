@@ -3,7 +3,7 @@ package io.kringle.cli.load;
 import io.kringle.cli.client.NodeClient;
 import io.kringle.cli.support.CommandFailure;
 import io.kringle.cli.support.TerminalEscapes;
-import io.kringle.ring.Bytes;
+import io.kringle.common.Bytes;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;

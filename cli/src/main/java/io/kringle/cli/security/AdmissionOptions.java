@@ -1,10 +1,10 @@
 package io.kringle.cli.security;
 
 import io.kringle.ring.Id;
-import io.kringle.ring.identity.RingKey;
-import io.kringle.ring.identity.RingKey.Admission;
-import io.kringle.ring.identity.RingKey.Admitted;
-import io.kringle.ring.identity.SigningKey;
+import io.kringle.transport.identity.RingKey;
+import io.kringle.transport.identity.RingKey.Admission;
+import io.kringle.transport.identity.RingKey.Admitted;
+import io.kringle.transport.identity.SigningKey;
 import java.security.PublicKey;
 import java.time.Duration;
 import java.time.Instant;

@@ -2,11 +2,11 @@ package io.kringle.cli.security;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
+import io.kringle.common.LogThrottle;
 import io.kringle.ring.Endpoint;
-import io.kringle.ring.LogThrottle;
-import io.kringle.ring.identity.Credentials;
-import io.kringle.ring.identity.Invitation;
-import io.kringle.ring.identity.PeerAuthenticator;
+import io.kringle.transport.identity.Credentials;
+import io.kringle.transport.identity.Invitation;
+import io.kringle.transport.identity.PeerAuthenticator;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.InetAddress;

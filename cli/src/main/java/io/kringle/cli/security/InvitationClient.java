@@ -4,8 +4,8 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 
 import io.kringle.cli.support.CommandFailure;
 import io.kringle.ring.Endpoint;
-import io.kringle.ring.identity.Credentials;
-import io.kringle.ring.identity.Invitation;
+import io.kringle.transport.identity.Credentials;
+import io.kringle.transport.identity.Invitation;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.Socket;

@@ -2,8 +2,8 @@ package io.kringle.cli.security;
 
 import io.kringle.cli.support.ArgumentChecks;
 import io.kringle.ring.Id;
-import io.kringle.ring.identity.RingKey;
-import io.kringle.ring.identity.SigningKey;
+import io.kringle.transport.identity.RingKey;
+import io.kringle.transport.identity.SigningKey;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Collection;

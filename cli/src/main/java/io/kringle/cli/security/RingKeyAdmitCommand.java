@@ -2,9 +2,9 @@ package io.kringle.cli.security;
 
 import io.kringle.cli.support.ArgumentChecks;
 import io.kringle.ring.Id;
-import io.kringle.ring.identity.RingKey;
-import io.kringle.ring.identity.RingKey.Admitted;
-import io.kringle.ring.identity.SigningKey;
+import io.kringle.transport.identity.RingKey;
+import io.kringle.transport.identity.RingKey.Admitted;
+import io.kringle.transport.identity.SigningKey;
 import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;

@@ -3,7 +3,7 @@ package io.kringle.cli.security;
 import io.kringle.cli.support.ArgumentChecks;
 import io.kringle.cli.support.CommandFailure;
 import io.kringle.cli.support.Exit;
-import io.kringle.ring.identity.RingKey;
+import io.kringle.transport.identity.RingKey;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;

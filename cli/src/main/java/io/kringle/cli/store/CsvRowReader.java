@@ -8,7 +8,7 @@ import com.fasterxml.jackson.dataformat.csv.CsvMapper;
 import com.fasterxml.jackson.dataformat.csv.CsvParser;
 import com.fasterxml.jackson.dataformat.csv.CsvSchema;
 import io.kringle.cli.support.CommandJson;
-import io.kringle.ring.Bytes;
+import io.kringle.common.Bytes;
 import java.io.IOException;
 import java.io.Reader;
 import java.util.HashSet;

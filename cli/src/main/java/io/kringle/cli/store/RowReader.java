@@ -2,7 +2,7 @@ package io.kringle.cli.store;
 
 import io.kringle.cli.support.CommandFailure;
 import io.kringle.cli.support.TerminalEscapes;
-import io.kringle.ring.Bytes;
+import io.kringle.common.Bytes;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStream;

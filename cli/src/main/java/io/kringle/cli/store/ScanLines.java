@@ -5,7 +5,7 @@ import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.core.StreamReadConstraints;
-import io.kringle.ring.Bytes;
+import io.kringle.common.Bytes;
 import java.io.IOException;
 import java.util.Base64;
 import java.util.HashMap;

@@ -4,11 +4,11 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kringle.ring.Endpoint;
-import io.kringle.ring.identity.Credentials;
-import io.kringle.ring.identity.Invitation;
-import io.kringle.ring.identity.RingKey;
-import io.kringle.ring.identity.SigningKey;
 import io.kringle.testkit.Await;
+import io.kringle.transport.identity.Credentials;
+import io.kringle.transport.identity.Invitation;
+import io.kringle.transport.identity.RingKey;
+import io.kringle.transport.identity.SigningKey;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;

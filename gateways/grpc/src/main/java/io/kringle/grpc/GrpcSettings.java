@@ -1,8 +1,8 @@
 package io.kringle.grpc;
 
-import static io.kringle.ring.SettingRules.require;
-import static io.kringle.ring.SettingRules.requirePositive;
-import static io.kringle.ring.SettingRules.requireTime;
+import static io.kringle.common.SettingRules.require;
+import static io.kringle.common.SettingRules.requirePositive;
+import static io.kringle.common.SettingRules.requireTime;
 
 import io.kringle.ring.Endpoint;
 import java.time.Duration;

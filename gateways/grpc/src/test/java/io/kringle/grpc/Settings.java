@@ -1,7 +1,7 @@
 package io.kringle.grpc;
 
 import com.typesafe.config.ConfigFactory;
-import io.kringle.ring.settings.SettingsReader;
+import io.kringle.common.settings.SettingsReader;
 
 /** Reads gateway settings for tests. */
 public final class Settings {

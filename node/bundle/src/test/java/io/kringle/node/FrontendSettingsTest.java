@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.kringle.Kringle;
-import io.kringle.ring.SettingRules;
+import io.kringle.common.SettingRules;
 import io.kringle.spi.Frontend;
 import io.kringle.spi.FrontendContext;
 import java.io.IOException;

@@ -3,10 +3,10 @@ package io.kringle.node;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kringle.blobs.messages.BlobMessage;
+import io.kringle.codec.KryoCodec;
 import io.kringle.replication.messages.RecordMessage;
 import io.kringle.ring.Codec;
 import io.kringle.ring.Message;
-import io.kringle.ring.wire.KryoCodec;
 import io.kringle.testkit.Checkout;
 import io.kringle.testkit.SampleRecords;
 import java.io.IOException;

@@ -5,18 +5,18 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 
 import io.kringle.RingMember;
 import io.kringle.RingMember.State;
+import io.kringle.common.BoundedMap;
+import io.kringle.common.Failure;
+import io.kringle.common.Result;
 import io.kringle.node.NodeMessage.MemberReply;
 import io.kringle.node.NodeMessage.Profile;
 import io.kringle.node.spi.LayerContext;
-import io.kringle.ring.BoundedMap;
 import io.kringle.ring.Endpoint;
-import io.kringle.ring.Failure;
 import io.kringle.ring.Id;
 import io.kringle.ring.Inbound;
 import io.kringle.ring.LeafSet;
 import io.kringle.ring.Message;
 import io.kringle.ring.Peer;
-import io.kringle.ring.Result;
 import io.kringle.ring.RingView;
 import io.kringle.ring.World;
 import io.kringle.routing.Routing;

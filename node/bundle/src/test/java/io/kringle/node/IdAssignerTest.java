@@ -2,6 +2,8 @@ package io.kringle.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.kringle.codec.KryoCodec;
+import io.kringle.common.Result;
 import io.kringle.node.config.StackConfig;
 import io.kringle.ring.Arc;
 import io.kringle.ring.Codec;
@@ -9,12 +11,10 @@ import io.kringle.ring.Endpoint;
 import io.kringle.ring.Id;
 import io.kringle.ring.Message;
 import io.kringle.ring.Peer;
-import io.kringle.ring.Result;
 import io.kringle.ring.membership.RememberedPeers;
 import io.kringle.ring.membership.Ring;
 import io.kringle.ring.membership.RingMessage;
 import io.kringle.ring.placement.EvenIds;
-import io.kringle.ring.wire.KryoCodec;
 import io.kringle.storage.MemoryStorage;
 import io.kringle.testkit.Simulation;
 import java.time.Duration;

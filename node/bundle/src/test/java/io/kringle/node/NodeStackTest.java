@@ -8,19 +8,19 @@ import io.kringle.NodeInfo;
 import io.kringle.PublishResult;
 import io.kringle.Update;
 import io.kringle.WriteCondition;
+import io.kringle.codec.KryoCodec;
+import io.kringle.common.Bytes;
+import io.kringle.common.Result;
 import io.kringle.node.config.StackConfig;
 import io.kringle.pubsub.TopicOperations;
 import io.kringle.pubsub.runtime.TopicsLayer;
 import io.kringle.replication.WriteOutcome;
-import io.kringle.ring.Bytes;
 import io.kringle.ring.Codec;
 import io.kringle.ring.Endpoint;
 import io.kringle.ring.Id;
 import io.kringle.ring.Peer;
-import io.kringle.ring.Result;
 import io.kringle.ring.World;
 import io.kringle.ring.membership.RememberedPeers;
-import io.kringle.ring.wire.KryoCodec;
 import io.kringle.storage.MemoryStorage;
 import io.kringle.store.KeyValues;
 import io.kringle.store.UpdateOptions;
@@ -236,7 +236,7 @@ class NodeStackTest {
       decide.accept(
           willing
               ? Result.ok(Bytes.utf8("done: " + event.payload().toUtf8()))
-              : Result.failed(io.kringle.ring.Failure.Kind.REFUSED, "not me"));
+              : Result.failed(io.kringle.common.Failure.Kind.REFUSED, "not me"));
     }
   }
 

@@ -1,5 +1,6 @@
 package io.kringle.sim;
 
+import io.kringle.common.Bytes;
 import io.kringle.replication.messages.ClientMessage;
 import io.kringle.replication.messages.DiskState;
 import io.kringle.replication.messages.Entry;
@@ -11,7 +12,6 @@ import io.kringle.replication.messages.ReplicationMessage;
 import io.kringle.replication.messages.SnapshotMessage;
 import io.kringle.replication.messages.TombstoneWatermark;
 import io.kringle.replication.messages.WatchMessage;
-import io.kringle.ring.Bytes;
 import io.kringle.ring.Codec;
 import io.kringle.ring.Id;
 import io.kringle.ring.Message;

@@ -1,5 +1,7 @@
 package io.kringle.sim;
 
+import io.kringle.common.Bytes;
+import io.kringle.common.Result;
 import io.kringle.replication.ArcStorage;
 import io.kringle.replication.StorageSpace;
 import io.kringle.replication.messages.ArcMeta;
@@ -9,13 +11,11 @@ import io.kringle.replication.messages.RemovedReplica;
 import io.kringle.replication.messages.Stored;
 import io.kringle.replication.messages.StoredState;
 import io.kringle.ring.Arc;
-import io.kringle.ring.Bytes;
 import io.kringle.ring.Codec;
 import io.kringle.ring.Id;
 import io.kringle.ring.Inbound;
 import io.kringle.ring.Message;
 import io.kringle.ring.Peer;
-import io.kringle.ring.Result;
 import io.kringle.ring.World;
 import java.util.List;
 import java.util.Optional;

@@ -1,13 +1,13 @@
 package io.kringle.sim;
 
+import io.kringle.codec.KryoCodec;
+import io.kringle.common.Bytes;
 import io.kringle.node.Schemas;
-import io.kringle.ring.Bytes;
 import io.kringle.ring.Id;
 import io.kringle.ring.Inbound;
 import io.kringle.ring.Message;
 import io.kringle.ring.Peer;
 import io.kringle.ring.World;
-import io.kringle.ring.wire.KryoCodec;
 import io.kringle.routing.messages.RoutingMessage.Reply;
 import io.kringle.testkit.ForwardingWorld;
 import io.kringle.testkit.HostileBytes;

@@ -2,9 +2,9 @@ package io.kringle.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.kringle.codec.KryoCodec;
 import io.kringle.leases.sim.LeasesWorkload;
 import io.kringle.node.Schemas;
-import io.kringle.ring.wire.KryoCodec;
 import io.kringle.sim.ForgetfulMerge.Forgotten;
 import io.kringle.sim.faults.FaultKind;
 import io.kringle.sim.workload.RunConfig;

@@ -1,6 +1,9 @@
 package io.kringle.node;
 
 import io.kringle.IdRange;
+import io.kringle.codec.KryoCodec;
+import io.kringle.common.Bytes;
+import io.kringle.common.Result;
 import io.kringle.node.spi.BlobReference;
 import io.kringle.replication.messages.BackupMessage.Content;
 import io.kringle.replication.messages.BackupMessage.Row;
@@ -11,12 +14,9 @@ import io.kringle.replication.messages.StorageKeys;
 import io.kringle.replication.messages.Stored;
 import io.kringle.replication.messages.StoredState;
 import io.kringle.ring.Arc;
-import io.kringle.ring.Bytes;
 import io.kringle.ring.Codec;
 import io.kringle.ring.Id;
 import io.kringle.ring.MalformedMessageException;
-import io.kringle.ring.Result;
-import io.kringle.ring.wire.KryoCodec;
 import io.kringle.spi.RestorePlan;
 import java.util.ArrayList;
 import java.util.Arrays;

@@ -1,11 +1,11 @@
 package io.kringle.node;
 
+import io.kringle.common.Bytes;
+import io.kringle.common.Failure;
+import io.kringle.common.Invariant;
 import io.kringle.replication.messages.CollectionMessage.CollectionRequest;
-import io.kringle.ring.Bytes;
 import io.kringle.ring.Codec;
 import io.kringle.ring.Event;
-import io.kringle.ring.Failure;
-import io.kringle.ring.Invariant;
 import io.kringle.ring.MalformedMessageException;
 import io.kringle.ring.Message;
 import io.kringle.ring.Peer;

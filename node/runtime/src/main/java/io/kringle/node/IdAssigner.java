@@ -1,17 +1,17 @@
 package io.kringle.node;
 
+import io.kringle.common.BoundedMap;
+import io.kringle.common.Failure;
+import io.kringle.common.Result;
 import io.kringle.node.NodeMessage.AssignId;
 import io.kringle.node.NodeMessage.IdClaim;
 import io.kringle.node.NodeMessage.NodeDescription;
 import io.kringle.node.spi.LayerContext;
 import io.kringle.ring.Arc;
-import io.kringle.ring.BoundedMap;
-import io.kringle.ring.Failure;
 import io.kringle.ring.Id;
 import io.kringle.ring.LeafSet;
 import io.kringle.ring.Message;
 import io.kringle.ring.Peer;
-import io.kringle.ring.Result;
 import io.kringle.ring.membership.RingMessage;
 import io.kringle.ring.placement.EvenIds;
 import io.kringle.routing.AskOptions;

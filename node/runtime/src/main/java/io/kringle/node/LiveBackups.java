@@ -1,12 +1,12 @@
 package io.kringle.node;
 
 import io.kringle.KringleFuture;
+import io.kringle.common.Bytes;
+import io.kringle.common.Failure;
+import io.kringle.common.Result;
 import io.kringle.node.spi.CallQueue;
 import io.kringle.node.spi.ProtocolStack;
 import io.kringle.replication.Backups;
-import io.kringle.ring.Bytes;
-import io.kringle.ring.Failure;
-import io.kringle.ring.Result;
 import io.kringle.spi.BackupService;
 import io.kringle.spi.RestorePlan;
 import java.util.List;

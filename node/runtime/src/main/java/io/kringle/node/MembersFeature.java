@@ -2,6 +2,7 @@ package io.kringle.node;
 
 import io.kringle.KringleMembers;
 import io.kringle.KringleRing;
+import io.kringle.common.settings.SettingsReader;
 import io.kringle.node.spi.Feature;
 import io.kringle.node.spi.FeatureRuntime;
 import io.kringle.node.spi.Handlers;
@@ -11,7 +12,6 @@ import io.kringle.node.spi.MemberSettings;
 import io.kringle.node.spi.NodeContext;
 import io.kringle.node.spi.ProtocolStack;
 import io.kringle.ring.Schema;
-import io.kringle.ring.settings.SettingsReader;
 import io.kringle.spi.BackupService;
 import java.util.List;
 import java.util.Map;

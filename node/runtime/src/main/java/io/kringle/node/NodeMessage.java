@@ -2,6 +2,7 @@ package io.kringle.node;
 
 import io.kringle.Health;
 import io.kringle.RingMember;
+import io.kringle.common.Ranges;
 import io.kringle.node.spi.MemberSettings;
 import io.kringle.node.spi.ProtocolStack;
 import io.kringle.replication.ArcStatus;
@@ -12,7 +13,6 @@ import io.kringle.ring.Id;
 import io.kringle.ring.LeafSet;
 import io.kringle.ring.Message;
 import io.kringle.ring.Peer;
-import io.kringle.ring.Ranges;
 import io.kringle.spi.MoveService;
 import java.time.Instant;
 import java.util.List;

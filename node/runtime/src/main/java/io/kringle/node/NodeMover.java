@@ -1,6 +1,8 @@
 package io.kringle.node;
 
 import io.kringle.KringleFuture;
+import io.kringle.common.Failure;
+import io.kringle.common.Result;
 import io.kringle.node.NodeMessage.MoveQuery;
 import io.kringle.node.NodeMessage.MoveReply;
 import io.kringle.node.NodeMessage.MoveRequest;
@@ -8,10 +10,8 @@ import io.kringle.node.config.NodeConfig;
 import io.kringle.node.spi.Arguments;
 import io.kringle.node.spi.CallQueue;
 import io.kringle.node.spi.ProtocolStack;
-import io.kringle.ring.Failure;
 import io.kringle.ring.Id;
 import io.kringle.ring.Message;
-import io.kringle.ring.Result;
 import io.kringle.routing.AskOptions;
 import io.kringle.routing.Responder;
 import io.kringle.spi.MoveService;

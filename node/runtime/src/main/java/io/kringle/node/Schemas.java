@@ -1,13 +1,13 @@
 package io.kringle.node;
 
+import io.kringle.codec.WireMessages;
 import io.kringle.node.spi.Features;
 import io.kringle.replication.messages.ReplicationWireNumbers;
 import io.kringle.ring.Schema;
 import io.kringle.ring.membership.RingWireNumbers;
-import io.kringle.ring.nat.NatWireNumbers;
-import io.kringle.ring.wire.WireMessages;
 import io.kringle.routing.messages.RoutingWireNumbers;
 import io.kringle.spi.MoveService;
+import io.kringle.transport.nat.NatWireNumbers;
 
 /** Builds the schema by which all messages between nodes are serialized. */
 public final class Schemas {

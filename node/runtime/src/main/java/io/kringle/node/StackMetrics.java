@@ -9,9 +9,9 @@ import io.kringle.replication.StorageSpace;
 import io.kringle.replication.SuspendedCollections;
 import io.kringle.replication.Suspension;
 import io.kringle.ring.membership.Membership;
-import io.kringle.ring.nat.NatStats;
 import io.kringle.ring.placement.Zones;
 import io.kringle.routing.RouterStats;
+import io.kringle.transport.nat.NatStats;
 
 /** Converts the statistics of the ring, routing and replication to metrics. */
 final class StackMetrics {

@@ -1,9 +1,9 @@
 package io.kringle.node;
 
 import io.kringle.OnStop;
+import io.kringle.common.Result;
 import io.kringle.node.spi.Mailbox;
 import io.kringle.ring.Peer;
-import io.kringle.ring.Result;
 import java.util.concurrent.CompletionStage;
 
 /** Manages a node's life cycle: its start, any restarts after errors, and its stop. */

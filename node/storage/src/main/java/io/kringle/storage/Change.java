@@ -1,6 +1,6 @@
 package io.kringle.storage;
 
-import io.kringle.ring.Bytes;
+import io.kringle.common.Bytes;
 
 /** One put or delete in a batch of storage writes. The last change of a key in a batch wins. */
 sealed interface Change {

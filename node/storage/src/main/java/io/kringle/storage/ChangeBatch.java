@@ -1,8 +1,8 @@
 package io.kringle.storage;
 
+import io.kringle.common.Bytes;
 import io.kringle.replication.ArcStorage.Batch;
 import io.kringle.ring.Arc;
-import io.kringle.ring.Bytes;
 import io.kringle.ring.Id;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,6 +1,6 @@
 package io.kringle.storage;
 
-import io.kringle.ring.Result;
+import io.kringle.common.Result;
 
 /** The successful outcome of an operation that returns no value. */
 final class Done {

@@ -1,6 +1,6 @@
 package io.kringle.storage;
 
-import io.kringle.ring.Result;
+import io.kringle.common.Result;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Executor;

@@ -1,6 +1,6 @@
 package io.kringle.storage;
 
-import io.kringle.ring.Bytes;
+import io.kringle.common.Bytes;
 import java.lang.management.ManagementFactory;
 
 /** Estimates how much heap the rows of in-memory tables take, assuming compressed references. */

@@ -1,8 +1,8 @@
 package io.kringle.storage;
 
+import io.kringle.common.Bytes;
 import io.kringle.replication.ArcStorage.RecordKey;
 import io.kringle.ring.Arc;
-import io.kringle.ring.Bytes;
 import io.kringle.ring.Id;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;

@@ -1,6 +1,6 @@
 package io.kringle.storage;
 
-import io.kringle.ring.Bytes;
+import io.kringle.common.Bytes;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

@@ -1,9 +1,9 @@
 package io.kringle.storage;
 
+import io.kringle.common.Bytes;
+import io.kringle.common.Result;
 import io.kringle.replication.SpaceLevel;
 import io.kringle.replication.StorageSpace;
-import io.kringle.ring.Bytes;
-import io.kringle.ring.Result;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.Executor;

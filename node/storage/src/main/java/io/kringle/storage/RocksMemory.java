@@ -1,8 +1,8 @@
 package io.kringle.storage;
 
-import static io.kringle.ring.SettingRules.require;
+import static io.kringle.common.SettingRules.require;
 
-import io.kringle.ring.settings.SettingsReader;
+import io.kringle.common.settings.SettingsReader;
 
 /**
  * The memory limits of RocksDB.

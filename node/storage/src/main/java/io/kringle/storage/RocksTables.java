@@ -1,7 +1,7 @@
 package io.kringle.storage;
 
 import io.kringle.Durability;
-import io.kringle.ring.Bytes;
+import io.kringle.common.Bytes;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

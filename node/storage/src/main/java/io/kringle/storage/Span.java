@@ -1,6 +1,6 @@
 package io.kringle.storage;
 
-import io.kringle.ring.Bytes;
+import io.kringle.common.Bytes;
 
 /** A contiguous range of storage keys, with an inclusive start and an exclusive end. */
 record Span(Bytes from, Bytes to) {

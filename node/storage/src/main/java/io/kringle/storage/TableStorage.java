@@ -1,8 +1,8 @@
 package io.kringle.storage;
 
+import io.kringle.common.Bytes;
 import io.kringle.replication.ArcStorage;
 import io.kringle.ring.Arc;
-import io.kringle.ring.Bytes;
 import io.kringle.ring.Id;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;

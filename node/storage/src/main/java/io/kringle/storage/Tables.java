@@ -1,10 +1,10 @@
 package io.kringle.storage;
 
+import io.kringle.common.Bytes;
 import io.kringle.replication.ArcStorage;
 import io.kringle.replication.ArcStorage.RecordKey;
 import io.kringle.replication.ArcStorage.StoredRecord;
 import io.kringle.ring.Arc;
-import io.kringle.ring.Bytes;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;

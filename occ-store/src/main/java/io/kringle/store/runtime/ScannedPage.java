@@ -2,9 +2,9 @@ package io.kringle.store.runtime;
 
 import io.kringle.IdRange;
 import io.kringle.ScanOptions;
+import io.kringle.common.Result;
 import io.kringle.node.spi.ProtocolStack;
 import io.kringle.ring.Arc;
-import io.kringle.ring.Result;
 import io.kringle.store.KeyValues;
 import java.util.List;
 import java.util.function.Consumer;

@@ -1,12 +1,12 @@
 package io.kringle.store.runtime;
 
 import io.kringle.KringleStore;
+import io.kringle.common.settings.SettingsReader;
 import io.kringle.node.spi.Feature;
 import io.kringle.node.spi.FeatureRuntime;
 import io.kringle.node.spi.Layer;
 import io.kringle.node.spi.LayerContext;
 import io.kringle.node.spi.NodeContext;
-import io.kringle.ring.settings.SettingsReader;
 import io.kringle.store.Store;
 import io.kringle.store.StoreConfig;
 import java.util.List;

@@ -2,9 +2,9 @@ package io.kringle.store.sim;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.kringle.common.Result;
 import io.kringle.replication.KeyScan;
 import io.kringle.replication.Records;
-import io.kringle.ring.Result;
 import io.kringle.sim.SeededRandom;
 import io.kringle.sim.SimulatedProcess;
 import io.kringle.sim.stack.StackNode;

@@ -2,14 +2,14 @@ package io.kringle.store.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.kringle.codec.KryoCodec;
+import io.kringle.common.Bytes;
 import io.kringle.node.Schemas;
 import io.kringle.replication.messages.ElectionMessage.VoteReply;
 import io.kringle.replication.messages.RecordMessage.KeyPage;
-import io.kringle.ring.Bytes;
 import io.kringle.ring.Codec;
 import io.kringle.ring.Message;
 import io.kringle.ring.Peer;
-import io.kringle.ring.wire.KryoCodec;
 import io.kringle.routing.messages.RoutingMessage.Reply;
 import io.kringle.sim.WorldFilter;
 import io.kringle.sim.faults.FaultKind;

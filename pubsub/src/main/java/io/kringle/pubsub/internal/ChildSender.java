@@ -1,8 +1,8 @@
 package io.kringle.pubsub.internal;
 
+import io.kringle.common.BoundedMap;
 import io.kringle.pubsub.messages.TreeMessage.MessageBatch;
 import io.kringle.pubsub.messages.TreeMessage.MessageBundle;
-import io.kringle.ring.BoundedMap;
 import io.kringle.ring.Peer;
 import io.kringle.ring.World;
 import java.time.Duration;

@@ -1,8 +1,8 @@
 package io.kringle.pubsub.internal;
 
+import io.kringle.common.Bytes;
+import io.kringle.common.Ranges;
 import io.kringle.pubsub.TopicOperations;
-import io.kringle.ring.Bytes;
-import io.kringle.ring.Ranges;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;

@@ -1,11 +1,11 @@
 package io.kringle.pubsub.internal;
 
+import io.kringle.common.Bytes;
+import io.kringle.common.Failure;
+import io.kringle.common.Result;
 import io.kringle.pubsub.TopicOperations;
 import io.kringle.replication.Ledgers;
-import io.kringle.ring.Bytes;
-import io.kringle.ring.Failure;
 import io.kringle.ring.Id;
-import io.kringle.ring.Result;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;

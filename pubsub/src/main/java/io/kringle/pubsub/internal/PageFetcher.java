@@ -1,8 +1,8 @@
 package io.kringle.pubsub.internal;
 
+import io.kringle.common.Result;
 import io.kringle.replication.Ledgers;
 import io.kringle.ring.Id;
-import io.kringle.ring.Result;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;

@@ -1,7 +1,7 @@
 package io.kringle.pubsub.internal;
 
+import io.kringle.common.BoundedMap;
 import io.kringle.pubsub.messages.MessageId;
-import io.kringle.ring.BoundedMap;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.HashMap;

@@ -1,14 +1,14 @@
 package io.kringle.pubsub.internal;
 
 import io.kringle.Retention;
+import io.kringle.common.Bytes;
+import io.kringle.common.Result;
+import io.kringle.common.Timer;
 import io.kringle.pubsub.TopicsConfig;
 import io.kringle.replication.Ledgers;
-import io.kringle.ring.Bytes;
 import io.kringle.ring.Id;
 import io.kringle.ring.Peer;
-import io.kringle.ring.Result;
 import io.kringle.ring.RingView;
-import io.kringle.ring.Timer;
 import io.kringle.ring.World;
 import io.kringle.routing.Routing;
 import java.time.Duration;

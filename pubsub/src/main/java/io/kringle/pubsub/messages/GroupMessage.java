@@ -1,12 +1,12 @@
 package io.kringle.pubsub.messages;
 
 import io.kringle.GroupOptions;
+import io.kringle.common.Ranges;
 import io.kringle.pubsub.GroupName;
 import io.kringle.replication.LedgerEpochs;
 import io.kringle.ring.Added;
 import io.kringle.ring.Message;
 import io.kringle.ring.Peer;
-import io.kringle.ring.Ranges;
 import java.util.List;
 
 /** The messages between a consumer group's members and the node that dispatches to them. */

@@ -1,9 +1,9 @@
 package io.kringle.pubsub.messages;
 
 import io.kringle.Names;
+import io.kringle.common.Ranges;
 import io.kringle.pubsub.GroupName;
 import io.kringle.ring.Message;
-import io.kringle.ring.Ranges;
 import java.util.List;
 
 /** The requests and responses of the index that keeps the names of topics and their consumers. */

@@ -1,7 +1,7 @@
 package io.kringle.pubsub.messages;
 
-import io.kringle.ring.Bytes;
-import io.kringle.ring.Ranges;
+import io.kringle.common.Bytes;
+import io.kringle.common.Ranges;
 
 /** A published message with its position in the topic, counted from 1. */
 public record NumberedMessage(long sequence, Bytes payload) {

@@ -1,11 +1,11 @@
 package io.kringle.pubsub.messages;
 
 import io.kringle.KringleBroadcasts;
-import io.kringle.ring.Bytes;
+import io.kringle.common.Bytes;
+import io.kringle.common.Ranges;
 import io.kringle.ring.Id;
 import io.kringle.ring.Message;
 import io.kringle.ring.Peer;
-import io.kringle.ring.Ranges;
 
 /** The network messages that spread a broadcast to every node, by id range or by flooding. */
 public sealed interface RingWideMessage extends Message {

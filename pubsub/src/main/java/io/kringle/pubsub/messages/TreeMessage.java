@@ -2,13 +2,13 @@ package io.kringle.pubsub.messages;
 
 import io.kringle.AnycastOptions;
 import io.kringle.Names;
+import io.kringle.common.Bytes;
+import io.kringle.common.Ranges;
 import io.kringle.replication.LedgerEpochs;
 import io.kringle.ring.Added;
-import io.kringle.ring.Bytes;
 import io.kringle.ring.Id;
 import io.kringle.ring.Message;
 import io.kringle.ring.Peer;
-import io.kringle.ring.Ranges;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

@@ -17,6 +17,8 @@ import io.kringle.TopicMessage;
 import io.kringle.TopicPage;
 import io.kringle.TopicStatus;
 import io.kringle.TopicSubscription;
+import io.kringle.common.Bytes;
+import io.kringle.common.Result;
 import io.kringle.node.spi.Arguments;
 import io.kringle.node.spi.CallQueue;
 import io.kringle.node.spi.Handlers;
@@ -25,9 +27,7 @@ import io.kringle.pubsub.GroupName;
 import io.kringle.pubsub.TopicOperations;
 import io.kringle.pubsub.messages.IndexMessage;
 import io.kringle.pubsub.messages.IndexMessage.IndexEntry;
-import io.kringle.ring.Bytes;
 import io.kringle.ring.Id;
-import io.kringle.ring.Result;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
@@ -281,6 +281,6 @@ record LiveTopics(
   }
 
   static <T> Result<T> refused(String reason) {
-    return Result.failed(io.kringle.ring.Failure.Kind.REFUSED, reason);
+    return Result.failed(io.kringle.common.Failure.Kind.REFUSED, reason);
   }
 }

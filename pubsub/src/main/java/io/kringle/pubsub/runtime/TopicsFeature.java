@@ -2,6 +2,7 @@ package io.kringle.pubsub.runtime;
 
 import io.kringle.KringleBroadcasts;
 import io.kringle.KringleTopics;
+import io.kringle.common.settings.SettingsReader;
 import io.kringle.node.spi.Feature;
 import io.kringle.node.spi.FeatureRuntime;
 import io.kringle.node.spi.Layer;
@@ -14,7 +15,6 @@ import io.kringle.pubsub.messages.TopicWireNumbers;
 import io.kringle.pubsub.protocol.Broadcasts;
 import io.kringle.pubsub.protocol.Topics;
 import io.kringle.ring.Schema;
-import io.kringle.ring.settings.SettingsReader;
 import java.util.List;
 import java.util.Map;
 

@@ -3,10 +3,10 @@ package io.kringle.pubsub.sim;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.kringle.BroadcastReach;
+import io.kringle.common.Bytes;
+import io.kringle.common.Result;
 import io.kringle.pubsub.protocol.Broadcasts.Received;
 import io.kringle.pubsub.runtime.TopicsLayer;
-import io.kringle.ring.Bytes;
-import io.kringle.ring.Result;
 import io.kringle.sim.RunContext;
 import io.kringle.sim.SimulatedCluster;
 import io.kringle.sim.SimulatedProcess;

@@ -2,9 +2,9 @@ package io.kringle.pubsub.sim;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.kringle.common.Result;
 import io.kringle.pubsub.GroupName;
 import io.kringle.pubsub.TopicOperations;
-import io.kringle.ring.Result;
 import java.util.HashSet;
 import java.util.List;
 import java.util.OptionalLong;

@@ -3,12 +3,12 @@ package io.kringle.pubsub.sim;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.kringle.MissedMessages;
+import io.kringle.common.Bytes;
+import io.kringle.common.Failure;
+import io.kringle.common.Result;
 import io.kringle.pubsub.TopicOperations.Event;
 import io.kringle.pubsub.TopicOperations.Subscriber;
 import io.kringle.pubsub.TopicOperations.Subscription;
-import io.kringle.ring.Bytes;
-import io.kringle.ring.Failure;
-import io.kringle.ring.Result;
 import io.kringle.sim.RunContext;
 import io.kringle.sim.SimulatedProcess;
 import io.kringle.sim.stack.StackNode;

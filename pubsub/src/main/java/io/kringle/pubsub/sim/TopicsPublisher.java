@@ -2,13 +2,13 @@ package io.kringle.pubsub.sim;
 
 import io.kringle.AnycastOptions;
 import io.kringle.PublishResult;
+import io.kringle.common.Bytes;
+import io.kringle.common.Failure;
+import io.kringle.common.Result;
 import io.kringle.pubsub.TopicOperations;
 import io.kringle.pubsub.runtime.TopicsLayer;
 import io.kringle.pubsub.sim.TopicsChecker.Offered;
 import io.kringle.pubsub.sim.TopicsChecker.Publication;
-import io.kringle.ring.Bytes;
-import io.kringle.ring.Failure;
-import io.kringle.ring.Result;
 import io.kringle.sim.RunContext;
 import io.kringle.sim.SimulatedCluster;
 import io.kringle.sim.SimulatedProcess;

@@ -1,14 +1,14 @@
 package io.kringle.pubsub.sim;
 
 import io.kringle.Retention;
+import io.kringle.codec.KryoCodec;
+import io.kringle.common.Result;
 import io.kringle.node.Schemas;
 import io.kringle.pubsub.TopicsConfig;
 import io.kringle.pubsub.TopicsStats;
 import io.kringle.pubsub.runtime.TopicsLayer;
 import io.kringle.ring.Codec;
 import io.kringle.ring.Id;
-import io.kringle.ring.Result;
-import io.kringle.ring.wire.KryoCodec;
 import io.kringle.sim.RunContext;
 import io.kringle.sim.SeededRandom;
 import io.kringle.sim.SimulatedCluster;

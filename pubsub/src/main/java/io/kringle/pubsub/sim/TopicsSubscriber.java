@@ -1,9 +1,9 @@
 package io.kringle.pubsub.sim;
 
 import io.kringle.SubscribeOptions;
+import io.kringle.common.Result;
 import io.kringle.pubsub.TopicOperations.Subscription;
 import io.kringle.pubsub.runtime.TopicsLayer;
-import io.kringle.ring.Result;
 import io.kringle.sim.RunContext;
 import io.kringle.sim.SimulatedCluster;
 import io.kringle.sim.SimulatedProcess;

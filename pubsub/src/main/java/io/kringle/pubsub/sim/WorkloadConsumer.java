@@ -4,11 +4,11 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.kringle.GroupOptions;
 import io.kringle.SubscribeOptions.Start;
+import io.kringle.common.Result;
 import io.kringle.pubsub.TopicOperations.Event;
 import io.kringle.pubsub.TopicOperations.Member;
 import io.kringle.pubsub.TopicOperations.Membership;
 import io.kringle.pubsub.runtime.TopicsLayer;
-import io.kringle.ring.Result;
 import io.kringle.sim.RunContext;
 import io.kringle.sim.SeededRandom;
 import io.kringle.sim.SimulatedCluster;

@@ -2,14 +2,14 @@ package io.kringle.pubsub.internal;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.kringle.common.Bytes;
+import io.kringle.common.Timer;
 import io.kringle.pubsub.messages.TreeMessage.MessageBatch;
 import io.kringle.pubsub.messages.TreeMessage.MessageBundle;
-import io.kringle.ring.Bytes;
 import io.kringle.ring.Endpoint;
 import io.kringle.ring.Id;
 import io.kringle.ring.Message;
 import io.kringle.ring.Peer;
-import io.kringle.ring.Timer;
 import io.kringle.ring.World;
 import java.time.Duration;
 import java.util.ArrayList;

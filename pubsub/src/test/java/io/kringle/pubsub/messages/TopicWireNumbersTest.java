@@ -4,11 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.kringle.common.Bytes;
 import io.kringle.pubsub.GroupName;
 import io.kringle.pubsub.protocol.Cluster;
 import io.kringle.pubsub.protocol.Cluster.Node;
 import io.kringle.replication.LedgerEpochs;
-import io.kringle.ring.Bytes;
 import io.kringle.ring.Message;
 import io.kringle.ring.Peer;
 import io.kringle.ring.Schema;

@@ -4,12 +4,12 @@ import static io.kringle.pubsub.protocol.Cluster.TOPIC;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kringle.AnycastOptions;
+import io.kringle.common.Bytes;
+import io.kringle.common.Failure;
+import io.kringle.common.Result;
 import io.kringle.pubsub.protocol.Cluster.Listener;
 import io.kringle.pubsub.protocol.Cluster.Node;
 import io.kringle.pubsub.protocol.Cluster.Outcome;
-import io.kringle.ring.Bytes;
-import io.kringle.ring.Failure;
-import io.kringle.ring.Result;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;

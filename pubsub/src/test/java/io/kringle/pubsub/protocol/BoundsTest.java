@@ -2,6 +2,9 @@ package io.kringle.pubsub.protocol;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.kringle.common.Bytes;
+import io.kringle.common.Failure;
+import io.kringle.common.Result;
 import io.kringle.pubsub.TopicsConfig;
 import io.kringle.pubsub.internal.CachedPayloads;
 import io.kringle.pubsub.internal.ChildSender;
@@ -15,12 +18,9 @@ import io.kringle.pubsub.protocol.Cluster.Listener;
 import io.kringle.pubsub.protocol.Cluster.Node;
 import io.kringle.pubsub.protocol.Cluster.Outcome;
 import io.kringle.replication.LeaderMemory;
-import io.kringle.ring.Bytes;
 import io.kringle.ring.Endpoint;
-import io.kringle.ring.Failure;
 import io.kringle.ring.Id;
 import io.kringle.ring.Peer;
-import io.kringle.ring.Result;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;

@@ -3,12 +3,12 @@ package io.kringle.pubsub.protocol;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kringle.BroadcastReach;
+import io.kringle.common.Bytes;
+import io.kringle.common.Failure;
+import io.kringle.common.Result;
 import io.kringle.pubsub.TopicsConfig;
 import io.kringle.pubsub.protocol.Cluster.Node;
 import io.kringle.pubsub.protocol.Cluster.Outcome;
-import io.kringle.ring.Bytes;
-import io.kringle.ring.Failure;
-import io.kringle.ring.Result;
 import io.kringle.routing.messages.RoutingMessage;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -5,11 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kringle.GroupOptions;
 import io.kringle.Names;
+import io.kringle.common.Bytes;
 import io.kringle.pubsub.GroupName;
 import io.kringle.pubsub.internal.group.CommittedOffset;
 import io.kringle.pubsub.protocol.Cluster.Node;
 import io.kringle.pubsub.protocol.Cluster.Worker;
-import io.kringle.ring.Bytes;
 import io.kringle.ring.Id;
 import java.time.Duration;
 import java.util.ArrayList;

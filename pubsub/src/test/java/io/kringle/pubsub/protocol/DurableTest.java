@@ -5,14 +5,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kringle.SubscribeOptions;
 import io.kringle.SubscribeOptions.Start;
+import io.kringle.common.Bytes;
+import io.kringle.common.Failure;
 import io.kringle.pubsub.internal.durable.DurableEntry;
 import io.kringle.pubsub.internal.durable.DurableState;
 import io.kringle.pubsub.protocol.Cluster.Node;
 import io.kringle.pubsub.protocol.Cluster.Outcome;
 import io.kringle.replication.Ledgers;
-import io.kringle.ring.Bytes;
 import io.kringle.ring.Endpoint;
-import io.kringle.ring.Failure;
 import io.kringle.ring.Id;
 import io.kringle.ring.Peer;
 import java.util.ArrayList;

@@ -1,14 +1,14 @@
 package io.kringle.pubsub.protocol;
 
 import io.kringle.Retention;
+import io.kringle.common.Bytes;
+import io.kringle.common.Failure;
+import io.kringle.common.Result;
 import io.kringle.pubsub.TopicsConfig;
 import io.kringle.replication.LedgerEpochs;
 import io.kringle.replication.Ledgers;
-import io.kringle.ring.Bytes;
-import io.kringle.ring.Failure;
 import io.kringle.ring.Id;
 import io.kringle.ring.Peer;
-import io.kringle.ring.Result;
 import io.kringle.ring.World;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -3,9 +3,9 @@ package io.kringle.pubsub.protocol;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kringle.MissedMessages;
+import io.kringle.common.Failure;
+import io.kringle.common.Result;
 import io.kringle.pubsub.TopicOperations;
-import io.kringle.ring.Failure;
-import io.kringle.ring.Result;
 import io.kringle.testkit.Simulation;
 import java.time.Duration;
 import java.util.ArrayDeque;

@@ -2,13 +2,13 @@ package io.kringle.pubsub.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.kringle.codec.KryoCodec;
 import io.kringle.node.Schemas;
 import io.kringle.pubsub.messages.TreeMessage;
 import io.kringle.replication.messages.LedgerMessage;
 import io.kringle.ring.Codec;
 import io.kringle.ring.Message;
 import io.kringle.ring.Peer;
-import io.kringle.ring.wire.KryoCodec;
 import io.kringle.routing.messages.RoutingMessage.Hop;
 import io.kringle.sim.WorldFilter;
 import io.kringle.sim.faults.FaultKind;

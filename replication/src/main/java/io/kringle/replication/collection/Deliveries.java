@@ -1,9 +1,9 @@
 package io.kringle.replication.collection;
 
-import io.kringle.ring.Failure;
+import io.kringle.common.Failure;
+import io.kringle.common.Result;
 import io.kringle.ring.Id;
 import io.kringle.ring.Message;
-import io.kringle.ring.Result;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;

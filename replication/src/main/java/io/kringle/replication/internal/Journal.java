@@ -1,7 +1,7 @@
 package io.kringle.replication.internal;
 
+import io.kringle.common.Result;
 import io.kringle.replication.ArcStorage;
-import io.kringle.ring.Result;
 import io.kringle.ring.World;
 import java.time.Duration;
 import java.util.ArrayList;

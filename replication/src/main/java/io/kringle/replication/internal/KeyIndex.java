@@ -1,13 +1,13 @@
 package io.kringle.replication.internal;
 
 import io.kringle.Names;
+import io.kringle.common.Bytes;
 import io.kringle.replication.ArcStorage;
 import io.kringle.replication.SpaceLevel;
 import io.kringle.replication.messages.RecordChecksum;
 import io.kringle.replication.messages.StorageKeys;
 import io.kringle.replication.messages.StoredState;
 import io.kringle.ring.Arc;
-import io.kringle.ring.Bytes;
 import io.kringle.ring.Event;
 import io.kringle.ring.Id;
 import java.time.Duration;

@@ -1,6 +1,6 @@
 package io.kringle.replication.internal;
 
-import io.kringle.ring.BoundedMap;
+import io.kringle.common.BoundedMap;
 import io.kringle.ring.Id;
 import io.kringle.ring.LeafSet;
 import io.kringle.ring.Peer;

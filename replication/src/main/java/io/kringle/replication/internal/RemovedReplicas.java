@@ -1,10 +1,10 @@
 package io.kringle.replication.internal;
 
+import io.kringle.common.Bytes;
 import io.kringle.replication.ArcStorage;
 import io.kringle.replication.messages.PastMerge;
 import io.kringle.replication.messages.PastSplit;
 import io.kringle.replication.messages.RemovedReplica;
-import io.kringle.ring.Bytes;
 import io.kringle.ring.Codec;
 import java.util.Comparator;
 import java.util.List;

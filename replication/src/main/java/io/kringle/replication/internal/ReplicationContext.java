@@ -1,5 +1,6 @@
 package io.kringle.replication.internal;
 
+import io.kringle.common.BoundedMap;
 import io.kringle.replication.ArcStorage;
 import io.kringle.replication.LeaderMemory;
 import io.kringle.replication.Ledgers;
@@ -14,7 +15,6 @@ import io.kringle.replication.messages.PastMerge;
 import io.kringle.replication.messages.PastSplit;
 import io.kringle.replication.messages.ReplicationMessage;
 import io.kringle.ring.Arc;
-import io.kringle.ring.BoundedMap;
 import io.kringle.ring.Codec;
 import io.kringle.ring.Id;
 import io.kringle.ring.Peer;

@@ -1,5 +1,8 @@
 package io.kringle.replication.internal;
 
+import io.kringle.common.Bytes;
+import io.kringle.common.Failure;
+import io.kringle.common.Result;
 import io.kringle.replication.ArcStorage;
 import io.kringle.replication.messages.BackupMessage;
 import io.kringle.replication.messages.BackupRows;
@@ -8,10 +11,7 @@ import io.kringle.replication.messages.SetAsideReplica;
 import io.kringle.replication.messages.StorageKeys;
 import io.kringle.replication.messages.Stored;
 import io.kringle.ring.Arc;
-import io.kringle.ring.Bytes;
 import io.kringle.ring.Codec;
-import io.kringle.ring.Failure;
-import io.kringle.ring.Result;
 import io.kringle.ring.World;
 import io.kringle.spi.BackupService;
 import java.time.Duration;

@@ -1,11 +1,11 @@
 package io.kringle.replication.messages;
 
+import io.kringle.common.Failure;
+import io.kringle.common.Ranges;
 import io.kringle.replication.Epochs;
 import io.kringle.ring.Arc;
-import io.kringle.ring.Failure;
 import io.kringle.ring.Id;
 import io.kringle.ring.Message;
-import io.kringle.ring.Ranges;
 import io.kringle.routing.SentOnce;
 import io.kringle.spi.RestorePlan;
 import java.util.ArrayList;

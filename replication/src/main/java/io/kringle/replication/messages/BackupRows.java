@@ -1,17 +1,17 @@
 package io.kringle.replication.messages;
 
 import io.kringle.Names;
+import io.kringle.common.Bytes;
+import io.kringle.common.Failure;
+import io.kringle.common.Ranges;
+import io.kringle.common.Result;
 import io.kringle.replication.ArcStorage;
 import io.kringle.replication.ReplicationConfig;
 import io.kringle.replication.messages.BackupMessage.Content;
 import io.kringle.replication.messages.BackupMessage.Row;
-import io.kringle.ring.Bytes;
 import io.kringle.ring.Codec;
-import io.kringle.ring.Failure;
 import io.kringle.ring.Id;
 import io.kringle.ring.MalformedMessageException;
-import io.kringle.ring.Ranges;
-import io.kringle.ring.Result;
 import io.kringle.spi.BackupService;
 import java.nio.ByteBuffer;
 import java.util.List;

@@ -1,7 +1,7 @@
 package io.kringle.replication.messages;
 
-import io.kringle.ring.Bytes;
-import io.kringle.ring.Failure;
+import io.kringle.common.Bytes;
+import io.kringle.common.Failure;
 import io.kringle.ring.Id;
 import io.kringle.routing.SentOnce;
 

@@ -1,7 +1,7 @@
 package io.kringle.replication.messages;
 
+import io.kringle.common.Bytes;
 import io.kringle.replication.WriteOutcome;
-import io.kringle.ring.Bytes;
 import java.nio.charset.StandardCharsets;
 import java.util.Optional;
 

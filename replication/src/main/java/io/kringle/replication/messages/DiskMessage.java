@@ -1,8 +1,8 @@
 package io.kringle.replication.messages;
 
+import io.kringle.common.Ranges;
 import io.kringle.replication.ArcStorage;
 import io.kringle.ring.Added;
-import io.kringle.ring.Ranges;
 import java.util.List;
 
 /** A message by which nodes detect that the disk of one of them has lost writes. */

@@ -1,9 +1,9 @@
 package io.kringle.replication.messages;
 
+import io.kringle.common.Ranges;
 import io.kringle.ring.Added;
 import io.kringle.ring.Id;
 import io.kringle.ring.Message;
-import io.kringle.ring.Ranges;
 import java.util.List;
 import java.util.Optional;
 

@@ -1,7 +1,7 @@
 package io.kringle.replication.messages;
 
+import io.kringle.common.Ranges;
 import io.kringle.replication.ArcStorage;
-import io.kringle.ring.Ranges;
 
 /**
  * A node's count of stored write batches, sent with votes and acknowledgements to reveal data loss.

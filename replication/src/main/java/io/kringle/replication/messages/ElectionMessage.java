@@ -1,7 +1,7 @@
 package io.kringle.replication.messages;
 
+import io.kringle.common.Ranges;
 import io.kringle.ring.Added;
-import io.kringle.ring.Ranges;
 import java.util.Optional;
 
 /** A message for electing a leader, or for detecting its failure. */

@@ -1,11 +1,11 @@
 package io.kringle.replication.messages;
 
 import io.kringle.Retention;
+import io.kringle.common.Bytes;
 import io.kringle.replication.Edit;
 import io.kringle.replication.ItemCollections;
 import io.kringle.replication.Write;
 import io.kringle.ring.Added;
-import io.kringle.ring.Bytes;
 import io.kringle.ring.Id;
 import io.kringle.ring.Message;
 import io.kringle.ring.Peer;

@@ -1,10 +1,10 @@
 package io.kringle.replication.messages;
 
 import io.kringle.Names;
+import io.kringle.common.Bytes;
+import io.kringle.common.Ranges;
 import io.kringle.replication.Records;
 import io.kringle.replication.Write;
-import io.kringle.ring.Bytes;
-import io.kringle.ring.Ranges;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;

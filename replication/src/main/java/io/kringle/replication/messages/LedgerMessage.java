@@ -1,12 +1,12 @@
 package io.kringle.replication.messages;
 
 import io.kringle.Retention;
+import io.kringle.common.Bytes;
+import io.kringle.common.Ranges;
 import io.kringle.replication.LedgerEpochs;
 import io.kringle.replication.Ledgers;
 import io.kringle.replication.Records;
-import io.kringle.ring.Bytes;
 import io.kringle.ring.Id;
-import io.kringle.ring.Ranges;
 import io.kringle.routing.SentOnce;
 import java.util.ArrayList;
 import java.util.List;

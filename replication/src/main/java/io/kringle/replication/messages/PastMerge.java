@@ -1,8 +1,8 @@
 package io.kringle.replication.messages;
 
+import io.kringle.common.Ranges;
 import io.kringle.ring.Id;
 import io.kringle.ring.Message;
-import io.kringle.ring.Ranges;
 
 /**
  * Describes a completed merge of two adjacent arcs, for replicas that missed it.

@@ -1,7 +1,7 @@
 package io.kringle.replication.messages;
 
+import io.kringle.common.Ranges;
 import io.kringle.ring.Message;
-import io.kringle.ring.Ranges;
 
 /**
  * Describes a completed split of an arc, for replicas that missed it.

@@ -1,6 +1,6 @@
 package io.kringle.replication.messages;
 
-import io.kringle.ring.Bytes;
+import io.kringle.common.Bytes;
 import io.kringle.ring.Codec;
 import io.kringle.ring.MalformedMessageException;
 import java.nio.ByteBuffer;

@@ -1,5 +1,7 @@
 package io.kringle.replication.messages;
 
+import io.kringle.common.Bytes;
+import io.kringle.common.Ranges;
 import io.kringle.replication.KeyScan;
 import io.kringle.replication.Records;
 import io.kringle.replication.UpdateAttempt;
@@ -8,10 +10,8 @@ import io.kringle.replication.Write;
 import io.kringle.replication.WriteOutcome;
 import io.kringle.ring.Added;
 import io.kringle.ring.Arc;
-import io.kringle.ring.Bytes;
 import io.kringle.ring.Id;
 import io.kringle.ring.Message;
-import io.kringle.ring.Ranges;
 import io.kringle.routing.SentOnce;
 import io.kringle.spi.MediaType;
 import java.time.Duration;

@@ -1,7 +1,7 @@
 package io.kringle.replication.messages;
 
+import io.kringle.common.Ranges;
 import io.kringle.ring.Id;
-import io.kringle.ring.Ranges;
 import java.util.List;
 
 /** A message for forcing an arc back into service after it has lost its Raft majority. */

@@ -1,7 +1,7 @@
 package io.kringle.replication.messages;
 
+import io.kringle.common.Ranges;
 import io.kringle.ring.Id;
-import io.kringle.ring.Ranges;
 import java.util.List;
 import java.util.Optional;
 

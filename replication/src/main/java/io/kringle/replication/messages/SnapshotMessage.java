@@ -1,10 +1,10 @@
 package io.kringle.replication.messages;
 
+import io.kringle.common.Bytes;
+import io.kringle.common.Ranges;
 import io.kringle.replication.ArcStorage;
 import io.kringle.ring.Added;
-import io.kringle.ring.Bytes;
 import io.kringle.ring.Id;
-import io.kringle.ring.Ranges;
 import java.util.List;
 import java.util.Optional;
 

@@ -1,13 +1,13 @@
 package io.kringle.replication.messages;
 
 import io.kringle.WriteCondition;
+import io.kringle.common.Bytes;
 import io.kringle.replication.Edit;
 import io.kringle.replication.Records;
 import io.kringle.replication.Versioned;
 import io.kringle.replication.Write;
 import io.kringle.replication.WriteOutcome;
 import io.kringle.ring.Added;
-import io.kringle.ring.Bytes;
 import io.kringle.spi.MediaType;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -1,11 +1,11 @@
 package io.kringle.replication.messages;
 
+import io.kringle.common.Bytes;
+import io.kringle.common.Ranges;
 import io.kringle.ring.Added;
 import io.kringle.ring.Arc;
-import io.kringle.ring.Bytes;
 import io.kringle.ring.Id;
 import io.kringle.ring.Message;
-import io.kringle.ring.Ranges;
 import io.kringle.spi.MediaType;
 import java.util.List;
 import java.util.Optional;

@@ -1,6 +1,8 @@
 package io.kringle.replication.protocol;
 
 import io.kringle.RecoveryConsent;
+import io.kringle.common.Failure;
+import io.kringle.common.Result;
 import io.kringle.replication.ArcHealth;
 import io.kringle.replication.ArcStatus;
 import io.kringle.replication.ArcStorage;
@@ -57,10 +59,8 @@ import io.kringle.replication.messages.SetAsideReplica;
 import io.kringle.replication.messages.TombstoneWatermark;
 import io.kringle.ring.Arc;
 import io.kringle.ring.Codec;
-import io.kringle.ring.Failure;
 import io.kringle.ring.Message;
 import io.kringle.ring.Peer;
-import io.kringle.ring.Result;
 import io.kringle.ring.RingView;
 import io.kringle.ring.World;
 import io.kringle.routing.Routing;

@@ -2,12 +2,12 @@ package io.kringle.replication.collection;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.kringle.common.Failure;
+import io.kringle.common.Result;
+import io.kringle.common.Timer;
 import io.kringle.replication.ItemCollections;
-import io.kringle.ring.Failure;
 import io.kringle.ring.Id;
 import io.kringle.ring.Message;
-import io.kringle.ring.Result;
-import io.kringle.ring.Timer;
 import io.kringle.ring.World;
 import java.lang.reflect.Proxy;
 import java.time.Duration;

@@ -3,9 +3,9 @@ package io.kringle.replication.messages;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kringle.WriteCondition;
+import io.kringle.common.Bytes;
 import io.kringle.replication.Write;
 import io.kringle.replication.WriteOutcome;
-import io.kringle.ring.Bytes;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 

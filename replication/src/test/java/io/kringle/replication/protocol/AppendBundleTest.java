@@ -2,10 +2,10 @@ package io.kringle.replication.protocol;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.kringle.common.Bytes;
 import io.kringle.replication.Ledgers.Appended;
 import io.kringle.replication.messages.LedgerMessage;
 import io.kringle.replication.messages.LogMessage;
-import io.kringle.ring.Bytes;
 import io.kringle.ring.Codec;
 import io.kringle.ring.Id;
 import io.kringle.ring.Message;

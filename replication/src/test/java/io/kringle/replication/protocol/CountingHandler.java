@@ -1,9 +1,9 @@
 package io.kringle.replication.protocol;
 
+import io.kringle.common.Bytes;
 import io.kringle.replication.ItemCollections;
 import io.kringle.replication.messages.LedgerMessage;
 import io.kringle.ring.Arc;
-import io.kringle.ring.Bytes;
 import io.kringle.ring.Id;
 import io.kringle.ring.Message;
 import java.nio.charset.StandardCharsets;

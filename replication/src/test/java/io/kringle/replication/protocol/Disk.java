@@ -1,15 +1,15 @@
 package io.kringle.replication.protocol;
 
+import io.kringle.common.Bytes;
+import io.kringle.common.Failure;
+import io.kringle.common.Result;
 import io.kringle.replication.ArcStorage;
 import io.kringle.replication.KeyScan;
 import io.kringle.replication.SpaceLevel;
 import io.kringle.replication.StorageSpace;
 import io.kringle.replication.messages.StorageKeys;
 import io.kringle.ring.Arc;
-import io.kringle.ring.Bytes;
-import io.kringle.ring.Failure;
 import io.kringle.ring.Id;
-import io.kringle.ring.Result;
 import io.kringle.ring.World;
 import java.time.Duration;
 import java.util.ArrayDeque;

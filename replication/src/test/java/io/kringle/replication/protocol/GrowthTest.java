@@ -2,8 +2,8 @@ package io.kringle.replication.protocol;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.kringle.common.Bytes;
 import io.kringle.replication.Versioned;
-import io.kringle.ring.Bytes;
 import java.time.Duration;
 import java.util.Optional;
 import org.junit.jupiter.api.Tag;

@@ -1,9 +1,9 @@
 package io.kringle.replication.protocol;
 
+import io.kringle.common.Bytes;
+import io.kringle.common.Result;
 import io.kringle.replication.Versioned;
 import io.kringle.replication.WriteOutcome;
-import io.kringle.ring.Bytes;
-import io.kringle.ring.Result;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

@@ -4,14 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kringle.Retention;
 import io.kringle.WriteCondition;
+import io.kringle.common.Bytes;
+import io.kringle.common.Result;
 import io.kringle.replication.KeyScan;
 import io.kringle.replication.Ledgers;
 import io.kringle.replication.Records;
 import io.kringle.replication.ReplicationConfig;
 import io.kringle.replication.Write;
-import io.kringle.ring.Bytes;
 import io.kringle.ring.Id;
-import io.kringle.ring.Result;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;

@@ -3,13 +3,13 @@ package io.kringle.replication.protocol;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kringle.Retention;
+import io.kringle.common.Bytes;
+import io.kringle.common.Result;
 import io.kringle.replication.Ledgers.Appended;
 import io.kringle.replication.Ledgers.Item;
 import io.kringle.replication.Ledgers.Page;
 import io.kringle.replication.ReplicationConfig;
-import io.kringle.ring.Bytes;
 import io.kringle.ring.Id;
-import io.kringle.ring.Result;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

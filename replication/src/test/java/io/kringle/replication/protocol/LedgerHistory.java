@@ -2,8 +2,8 @@ package io.kringle.replication.protocol;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.kringle.common.Bytes;
 import io.kringle.replication.Ledgers;
-import io.kringle.ring.Bytes;
 import java.util.TreeMap;
 
 /** What was told of a ledger, and whether what is in it at the end agrees with that. */

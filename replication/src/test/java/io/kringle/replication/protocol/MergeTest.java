@@ -3,6 +3,8 @@ package io.kringle.replication.protocol;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kringle.WriteCondition;
+import io.kringle.common.Bytes;
+import io.kringle.common.Result;
 import io.kringle.replication.ReplicationConfig;
 import io.kringle.replication.Versioned;
 import io.kringle.replication.Write;
@@ -12,9 +14,7 @@ import io.kringle.replication.messages.ElectionMessage;
 import io.kringle.replication.messages.Entry;
 import io.kringle.replication.messages.LogMessage;
 import io.kringle.replication.messages.SnapshotMessage;
-import io.kringle.ring.Bytes;
 import io.kringle.ring.Codec;
-import io.kringle.ring.Result;
 import io.kringle.testkit.TestSize;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 
 import io.kringle.WriteCondition;
+import io.kringle.common.Bytes;
 import io.kringle.replication.WriteOutcome;
 import io.kringle.replication.internal.group.RaftGroup;
 import io.kringle.replication.messages.ClientMessage;
@@ -24,7 +25,6 @@ import io.kringle.replication.messages.ReplicationWireNumbers;
 import io.kringle.replication.messages.SnapshotMessage;
 import io.kringle.replication.messages.TombstoneWatermark;
 import io.kringle.replication.messages.WatchMessage;
-import io.kringle.ring.Bytes;
 import io.kringle.ring.Endpoint;
 import io.kringle.ring.Id;
 import io.kringle.ring.Peer;

@@ -1,11 +1,11 @@
 package io.kringle.replication.protocol;
 
+import io.kringle.codec.KryoCodec;
+import io.kringle.common.Bytes;
 import io.kringle.replication.internal.group.RaftGroup;
 import io.kringle.replication.messages.Configuration;
 import io.kringle.replication.messages.Entry;
-import io.kringle.ring.Bytes;
 import io.kringle.ring.Peer;
-import io.kringle.ring.wire.KryoCodec;
 import java.util.HashMap;
 import java.util.Map;
 

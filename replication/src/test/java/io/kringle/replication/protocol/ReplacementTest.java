@@ -2,15 +2,15 @@ package io.kringle.replication.protocol;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.kringle.common.Bytes;
+import io.kringle.common.Result;
 import io.kringle.replication.ArcHealth;
 import io.kringle.replication.ReplicationConfig;
 import io.kringle.replication.Versioned;
 import io.kringle.replication.internal.group.ArcHealthCheck;
 import io.kringle.replication.internal.group.RaftGroup;
 import io.kringle.replication.messages.Configuration;
-import io.kringle.ring.Bytes;
 import io.kringle.ring.Peer;
-import io.kringle.ring.Result;
 import java.time.Duration;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;

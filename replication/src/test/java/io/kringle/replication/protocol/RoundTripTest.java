@@ -3,16 +3,16 @@ package io.kringle.replication.protocol;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kringle.WriteCondition;
+import io.kringle.common.Bytes;
+import io.kringle.common.Result;
 import io.kringle.replication.Versioned;
 import io.kringle.replication.Write;
 import io.kringle.replication.WriteOutcome;
 import io.kringle.replication.internal.group.RaftGroup;
 import io.kringle.replication.messages.DiskMessage;
 import io.kringle.replication.messages.LogMessage;
-import io.kringle.ring.Bytes;
 import io.kringle.ring.Id;
 import io.kringle.ring.Message;
-import io.kringle.ring.Result;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

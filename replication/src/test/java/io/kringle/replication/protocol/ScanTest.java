@@ -3,11 +3,11 @@ package io.kringle.replication.protocol;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kringle.WriteCondition;
+import io.kringle.common.Bytes;
 import io.kringle.replication.KeyScan;
 import io.kringle.replication.Ledgers;
 import io.kringle.replication.Write;
 import io.kringle.replication.messages.RecordMessage;
-import io.kringle.ring.Bytes;
 import io.kringle.ring.Id;
 import java.time.Duration;
 import java.util.ArrayList;

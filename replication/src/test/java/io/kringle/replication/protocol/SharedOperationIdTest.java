@@ -3,12 +3,12 @@ package io.kringle.replication.protocol;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kringle.Retention;
+import io.kringle.common.Bytes;
+import io.kringle.common.Result;
 import io.kringle.replication.messages.LedgerMessage;
 import io.kringle.replication.messages.OpId;
-import io.kringle.ring.Bytes;
 import io.kringle.ring.Id;
 import io.kringle.ring.Message;
-import io.kringle.ring.Result;
 import io.kringle.routing.AskOptions;
 import java.time.Duration;
 import java.util.ArrayList;

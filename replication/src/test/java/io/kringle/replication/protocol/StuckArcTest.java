@@ -2,12 +2,12 @@ package io.kringle.replication.protocol;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.kringle.common.Failure;
+import io.kringle.common.Result;
 import io.kringle.replication.Versioned;
 import io.kringle.replication.internal.group.RaftGroup;
-import io.kringle.ring.Failure;
 import io.kringle.ring.Id;
 import io.kringle.ring.Peer;
-import io.kringle.ring.Result;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

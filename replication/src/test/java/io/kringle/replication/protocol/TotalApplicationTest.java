@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kringle.Retention;
 import io.kringle.WriteCondition;
+import io.kringle.common.Bytes;
 import io.kringle.replication.ArcStorage;
 import io.kringle.replication.Records;
 import io.kringle.replication.Write;
@@ -17,7 +18,6 @@ import io.kringle.replication.messages.RecordChecksum;
 import io.kringle.replication.messages.StorageKeys;
 import io.kringle.replication.messages.TombstoneWatermark;
 import io.kringle.ring.Arc;
-import io.kringle.ring.Bytes;
 import io.kringle.ring.Codec;
 import io.kringle.ring.Endpoint;
 import io.kringle.ring.Id;

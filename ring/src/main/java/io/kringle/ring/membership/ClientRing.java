@@ -1,16 +1,16 @@
 package io.kringle.ring.membership;
 
+import io.kringle.common.Failure;
+import io.kringle.common.Invariant;
+import io.kringle.common.Periodic;
+import io.kringle.common.Result;
+import io.kringle.common.Timer;
 import io.kringle.ring.Endpoint;
-import io.kringle.ring.Failure;
 import io.kringle.ring.Id;
-import io.kringle.ring.Invariant;
 import io.kringle.ring.LeafSet;
 import io.kringle.ring.OtherRing;
 import io.kringle.ring.Peer;
-import io.kringle.ring.Periodic;
-import io.kringle.ring.Result;
 import io.kringle.ring.RingListener;
-import io.kringle.ring.Timer;
 import io.kringle.ring.World;
 import io.kringle.ring.membership.RingMessage.LeavesReply;
 import io.kringle.ring.membership.RingMessage.LeavesRequest;

@@ -1,7 +1,7 @@
 package io.kringle.ring.membership;
 
+import io.kringle.common.Failure;
 import io.kringle.ring.Endpoint;
-import io.kringle.ring.Failure;
 import java.util.List;
 import java.util.stream.Stream;
 

@@ -1,12 +1,12 @@
 package io.kringle.ring.membership;
 
-import io.kringle.ring.BackOff;
+import io.kringle.common.BackOff;
+import io.kringle.common.Invariant;
+import io.kringle.common.Timer;
 import io.kringle.ring.Id;
-import io.kringle.ring.Invariant;
 import io.kringle.ring.LeafSet;
 import io.kringle.ring.Peer;
 import io.kringle.ring.RingListener;
-import io.kringle.ring.Timer;
 import io.kringle.ring.World;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -1,8 +1,8 @@
 package io.kringle.ring.membership;
 
-import io.kringle.ring.BoundedMap;
+import io.kringle.common.BoundedMap;
+import io.kringle.common.Invariant;
 import io.kringle.ring.Id;
-import io.kringle.ring.Invariant;
 import io.kringle.ring.Peer;
 import io.kringle.ring.World;
 import java.time.Duration;

@@ -1,8 +1,8 @@
 package io.kringle.ring.membership;
 
-import io.kringle.ring.BackOff;
+import io.kringle.common.BackOff;
+import io.kringle.common.Timer;
 import io.kringle.ring.Endpoint;
-import io.kringle.ring.Timer;
 import io.kringle.ring.World;
 import java.time.Duration;
 import java.util.ArrayDeque;

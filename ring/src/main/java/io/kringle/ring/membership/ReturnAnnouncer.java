@@ -1,7 +1,7 @@
 package io.kringle.ring.membership;
 
+import io.kringle.common.Timer;
 import io.kringle.ring.Peer;
-import io.kringle.ring.Timer;
 import io.kringle.ring.World;
 import java.time.Duration;
 import java.util.ArrayDeque;

@@ -1,11 +1,11 @@
 package io.kringle.ring.membership;
 
+import io.kringle.common.Result;
 import io.kringle.ring.Endpoint;
 import io.kringle.ring.Id;
 import io.kringle.ring.LeafSet;
 import io.kringle.ring.OtherRing;
 import io.kringle.ring.Peer;
-import io.kringle.ring.Result;
 import io.kringle.ring.RingListener;
 import io.kringle.ring.SubnetCounter;
 import io.kringle.ring.World;

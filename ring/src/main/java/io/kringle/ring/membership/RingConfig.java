@@ -1,11 +1,11 @@
 package io.kringle.ring.membership;
 
-import static io.kringle.ring.SettingRules.require;
-import static io.kringle.ring.SettingRules.requireNotShorter;
-import static io.kringle.ring.SettingRules.requireTime;
+import static io.kringle.common.SettingRules.require;
+import static io.kringle.common.SettingRules.requireNotShorter;
+import static io.kringle.common.SettingRules.requireTime;
 
-import io.kringle.ring.Ranges;
-import io.kringle.ring.settings.SettingsReader;
+import io.kringle.common.Ranges;
+import io.kringle.common.settings.SettingsReader;
 import java.time.Duration;
 
 /**

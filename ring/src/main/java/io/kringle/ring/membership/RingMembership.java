@@ -1,14 +1,14 @@
 package io.kringle.ring.membership;
 
+import io.kringle.common.Failure;
+import io.kringle.common.Invariant;
+import io.kringle.common.Result;
+import io.kringle.common.Timer;
 import io.kringle.ring.Endpoint;
 import io.kringle.ring.Event;
-import io.kringle.ring.Failure;
 import io.kringle.ring.Id;
-import io.kringle.ring.Invariant;
 import io.kringle.ring.Peer;
-import io.kringle.ring.Result;
 import io.kringle.ring.RingListener;
-import io.kringle.ring.Timer;
 import io.kringle.ring.World;
 import io.kringle.ring.placement.EvenIds;
 import java.time.Duration;

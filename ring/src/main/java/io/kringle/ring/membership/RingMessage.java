@@ -1,10 +1,10 @@
 package io.kringle.ring.membership;
 
+import io.kringle.common.Ranges;
 import io.kringle.ring.Added;
 import io.kringle.ring.Id;
 import io.kringle.ring.Message;
 import io.kringle.ring.Peer;
-import io.kringle.ring.Ranges;
 import java.util.List;
 import java.util.Optional;
 

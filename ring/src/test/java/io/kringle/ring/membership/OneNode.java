@@ -2,12 +2,12 @@ package io.kringle.ring.membership;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.kringle.common.Result;
 import io.kringle.ring.Id;
 import io.kringle.ring.Ids;
 import io.kringle.ring.Message;
 import io.kringle.ring.Peer;
 import io.kringle.ring.RecordingWorld;
-import io.kringle.ring.Result;
 import io.kringle.ring.membership.RingMessage.JoinRequest;
 import io.kringle.ring.membership.RingMessage.Probe;
 import java.util.ArrayList;

@@ -3,12 +3,12 @@ package io.kringle.ring.membership;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.kringle.common.Failure;
+import io.kringle.common.Result;
 import io.kringle.ring.Endpoint;
-import io.kringle.ring.Failure;
 import io.kringle.ring.Ids;
 import io.kringle.ring.Message;
 import io.kringle.ring.Peer;
-import io.kringle.ring.Result;
 import io.kringle.ring.membership.RingMessage.JoinRefused;
 import io.kringle.ring.membership.RingMessage.JoinReply;
 import io.kringle.ring.membership.RingMessage.JoinRequest;

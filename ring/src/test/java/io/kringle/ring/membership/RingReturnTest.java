@@ -2,14 +2,14 @@ package io.kringle.ring.membership;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.kringle.common.Failure;
+import io.kringle.common.Result;
 import io.kringle.ring.Endpoint;
-import io.kringle.ring.Failure;
 import io.kringle.ring.Id;
 import io.kringle.ring.Ids;
 import io.kringle.ring.Message;
 import io.kringle.ring.OtherRing;
 import io.kringle.ring.Peer;
-import io.kringle.ring.Result;
 import io.kringle.ring.RingListener;
 import io.kringle.ring.membership.RingMessage.JoinReply;
 import io.kringle.ring.membership.RingMessage.JoinRequest;

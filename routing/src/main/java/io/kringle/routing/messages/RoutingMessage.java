@@ -1,11 +1,11 @@
 package io.kringle.routing.messages;
 
-import io.kringle.ring.Bytes;
-import io.kringle.ring.Failure;
+import io.kringle.common.Bytes;
+import io.kringle.common.Failure;
+import io.kringle.common.Ranges;
 import io.kringle.ring.Id;
 import io.kringle.ring.Message;
 import io.kringle.ring.Peer;
-import io.kringle.ring.Ranges;
 import io.kringle.ring.SignedPeer;
 import java.util.List;
 

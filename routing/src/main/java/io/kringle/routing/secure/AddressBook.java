@@ -1,9 +1,9 @@
 package io.kringle.routing.secure;
 
-import io.kringle.ring.BoundedMap;
-import io.kringle.ring.Bytes;
+import io.kringle.common.BoundedMap;
+import io.kringle.common.Bytes;
+import io.kringle.common.Invariant;
 import io.kringle.ring.Id;
-import io.kringle.ring.Invariant;
 import io.kringle.ring.Peer;
 import io.kringle.ring.PeerSignatures;
 import io.kringle.ring.SignedPeer;

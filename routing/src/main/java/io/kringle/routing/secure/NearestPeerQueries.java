@@ -1,9 +1,9 @@
 package io.kringle.routing.secure;
 
-import io.kringle.ring.Deadline;
-import io.kringle.ring.Deadlines;
+import io.kringle.common.Deadline;
+import io.kringle.common.Deadlines;
+import io.kringle.common.Invariant;
 import io.kringle.ring.Id;
-import io.kringle.ring.Invariant;
 import io.kringle.ring.Peer;
 import io.kringle.ring.SignedPeer;
 import io.kringle.ring.World;

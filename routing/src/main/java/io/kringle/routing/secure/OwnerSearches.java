@@ -1,8 +1,8 @@
 package io.kringle.routing.secure;
 
-import io.kringle.ring.Deadlines;
+import io.kringle.common.Deadlines;
+import io.kringle.common.Invariant;
 import io.kringle.ring.Id;
-import io.kringle.ring.Invariant;
 import io.kringle.ring.LeafSet;
 import io.kringle.ring.Peer;
 import io.kringle.ring.RingListener;

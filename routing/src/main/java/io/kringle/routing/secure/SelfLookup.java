@@ -1,6 +1,6 @@
 package io.kringle.routing.secure;
 
-import io.kringle.ring.BackOff;
+import io.kringle.common.BackOff;
 import io.kringle.ring.Endpoint;
 import io.kringle.ring.Peer;
 import io.kringle.ring.RingListener;

@@ -1,6 +1,6 @@
 package io.kringle.routing.secure;
 
-import io.kringle.ring.BackOff;
+import io.kringle.common.BackOff;
 import io.kringle.ring.Id;
 import io.kringle.ring.LeafSet;
 import io.kringle.ring.RingListener;

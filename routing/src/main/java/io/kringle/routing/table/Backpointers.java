@@ -1,8 +1,8 @@
 package io.kringle.routing.table;
 
-import io.kringle.ring.BackOff;
-import io.kringle.ring.BoundedMap;
-import io.kringle.ring.Invariant;
+import io.kringle.common.BackOff;
+import io.kringle.common.BoundedMap;
+import io.kringle.common.Invariant;
 import io.kringle.ring.Peer;
 import io.kringle.ring.RingListener;
 import io.kringle.ring.RingView;

@@ -1,8 +1,8 @@
 package io.kringle.routing.table;
 
-import io.kringle.ring.Deadline;
-import io.kringle.ring.Deadlines;
-import io.kringle.ring.Invariant;
+import io.kringle.common.Deadline;
+import io.kringle.common.Deadlines;
+import io.kringle.common.Invariant;
 import io.kringle.ring.Peer;
 import io.kringle.ring.RingView;
 import io.kringle.ring.World;

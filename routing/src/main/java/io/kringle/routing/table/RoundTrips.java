@@ -1,6 +1,6 @@
 package io.kringle.routing.table;
 
-import io.kringle.ring.BoundedMap;
+import io.kringle.common.BoundedMap;
 import io.kringle.ring.Id;
 import java.time.Duration;
 import java.util.Map;

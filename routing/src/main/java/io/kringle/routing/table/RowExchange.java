@@ -1,9 +1,9 @@
 package io.kringle.routing.table;
 
-import io.kringle.ring.BoundedMap;
+import io.kringle.common.BoundedMap;
+import io.kringle.common.Ranges;
 import io.kringle.ring.Id;
 import io.kringle.ring.Peer;
-import io.kringle.ring.Ranges;
 import io.kringle.ring.RingView;
 import io.kringle.ring.World;
 import io.kringle.routing.messages.RoutingMessage.RowReply;

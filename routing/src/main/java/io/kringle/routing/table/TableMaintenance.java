@@ -1,7 +1,7 @@
 package io.kringle.routing.table;
 
-import io.kringle.ring.BackOff;
-import io.kringle.ring.Deadlines;
+import io.kringle.common.BackOff;
+import io.kringle.common.Deadlines;
 import io.kringle.ring.Peer;
 import io.kringle.ring.RingListener;
 import io.kringle.ring.RingView;

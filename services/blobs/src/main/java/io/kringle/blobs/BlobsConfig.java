@@ -1,7 +1,7 @@
 package io.kringle.blobs;
 
 import io.kringle.BlobOptions;
-import io.kringle.ring.SettingRules;
+import io.kringle.common.SettingRules;
 import java.time.Duration;
 
 /**

@@ -1,8 +1,8 @@
 package io.kringle.calls;
 
+import io.kringle.common.Bytes;
+import io.kringle.common.Failure;
 import io.kringle.ring.Added;
-import io.kringle.ring.Bytes;
-import io.kringle.ring.Failure;
 import io.kringle.ring.Message;
 import io.kringle.ring.UnknownFields;
 

@@ -1,12 +1,12 @@
 package io.kringle.calls;
 
+import io.kringle.common.Result;
 import io.kringle.replication.ItemCollections;
 import io.kringle.replication.collection.CollectionContext;
 import io.kringle.replication.collection.LedCollections;
 import io.kringle.ring.Arc;
 import io.kringle.ring.Id;
 import io.kringle.ring.Message;
-import io.kringle.ring.Result;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.Consumer;

@@ -1,12 +1,12 @@
 package io.kringle.calls;
 
+import io.kringle.common.Bytes;
+import io.kringle.common.Failure;
+import io.kringle.common.Result;
+import io.kringle.common.Timer;
 import io.kringle.replication.collection.CollectionContext;
-import io.kringle.ring.Bytes;
-import io.kringle.ring.Failure;
 import io.kringle.ring.Id;
 import io.kringle.ring.Message;
-import io.kringle.ring.Result;
-import io.kringle.ring.Timer;
 import java.time.Duration;
 import java.util.function.Consumer;
 

@@ -1,6 +1,6 @@
 package io.kringle.calls;
 
-import io.kringle.ring.Bytes;
+import io.kringle.common.Bytes;
 
 /**
  * The result of a service's handler: a response, or an expected error.

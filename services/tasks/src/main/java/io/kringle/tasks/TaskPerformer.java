@@ -1,6 +1,6 @@
 package io.kringle.tasks;
 
-import io.kringle.ring.Bytes;
+import io.kringle.common.Bytes;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.function.Consumer;

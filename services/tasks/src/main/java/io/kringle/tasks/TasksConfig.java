@@ -1,7 +1,7 @@
 package io.kringle.tasks;
 
 import io.kringle.RetryPolicy;
-import io.kringle.ring.SettingRules;
+import io.kringle.common.SettingRules;
 import java.time.Duration;
 
 /**

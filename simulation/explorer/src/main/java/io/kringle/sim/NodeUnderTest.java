@@ -1,9 +1,9 @@
 package io.kringle.sim;
 
+import io.kringle.common.Result;
 import io.kringle.ring.Endpoint;
 import io.kringle.ring.Id;
 import io.kringle.ring.Inbound;
-import io.kringle.ring.Result;
 import io.kringle.ring.RingView;
 import java.util.List;
 import java.util.function.Consumer;

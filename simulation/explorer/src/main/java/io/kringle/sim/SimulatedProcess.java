@@ -1,12 +1,12 @@
 package io.kringle.sim;
 
+import io.kringle.common.Result;
 import io.kringle.replication.ArcStatus;
 import io.kringle.ring.Endpoint;
 import io.kringle.ring.Id;
 import io.kringle.ring.Inbound;
 import io.kringle.ring.Message;
 import io.kringle.ring.Peer;
-import io.kringle.ring.Result;
 import io.kringle.ring.World;
 import io.kringle.ring.membership.RememberedPeers;
 import io.kringle.storage.SimulatedDisk;

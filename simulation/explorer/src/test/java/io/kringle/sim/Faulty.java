@@ -1,9 +1,9 @@
 package io.kringle.sim;
 
+import io.kringle.common.Timer;
 import io.kringle.ring.Id;
 import io.kringle.ring.Message;
 import io.kringle.ring.Peer;
-import io.kringle.ring.Timer;
 import io.kringle.ring.membership.RingMessage;
 import io.kringle.routing.messages.RoutingMessage;
 import io.kringle.testkit.ForwardingWorld;

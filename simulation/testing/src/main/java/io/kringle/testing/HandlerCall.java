@@ -1,6 +1,6 @@
 package io.kringle.testing;
 
-import io.kringle.ring.Timer;
+import io.kringle.common.Timer;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;

@@ -1,6 +1,6 @@
 package io.kringle.testing;
 
-import io.kringle.ring.Timer;
+import io.kringle.common.Timer;
 import io.kringle.ring.World;
 import io.kringle.testkit.SimulatedNode;
 import java.time.Duration;

@@ -1,12 +1,12 @@
 package io.kringle.testing;
 
 import io.kringle.Kringle;
+import io.kringle.codec.KryoCodec;
 import io.kringle.node.Schemas;
 import io.kringle.node.config.NodeConfig;
 import io.kringle.node.spi.json.PayloadTypes;
 import io.kringle.ring.Endpoint;
 import io.kringle.ring.Message;
-import io.kringle.ring.wire.KryoCodec;
 import io.kringle.testkit.Simulation;
 import java.util.HashMap;
 import java.util.HashSet;

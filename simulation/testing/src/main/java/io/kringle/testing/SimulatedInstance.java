@@ -2,6 +2,7 @@ package io.kringle.testing;
 
 import io.kringle.Kringle;
 import io.kringle.KringleFuture;
+import io.kringle.common.Result;
 import io.kringle.node.LiveNode;
 import io.kringle.node.NodeStack;
 import io.kringle.node.config.NodeConfig;
@@ -18,7 +19,6 @@ import io.kringle.ring.Codec;
 import io.kringle.ring.Endpoint;
 import io.kringle.ring.Id;
 import io.kringle.ring.Peer;
-import io.kringle.ring.Result;
 import io.kringle.ring.RingView;
 import io.kringle.ring.World;
 import io.kringle.testkit.SimulatedNode;

@@ -2,6 +2,8 @@ package io.kringle.testing;
 
 import io.kringle.KringleException;
 import io.kringle.OnStop;
+import io.kringle.common.Result;
+import io.kringle.common.Timer;
 import io.kringle.node.Supervisor;
 import io.kringle.node.spi.ApiFailures;
 import io.kringle.node.spi.CallQueue;
@@ -9,9 +11,7 @@ import io.kringle.node.spi.Mailbox;
 import io.kringle.node.spi.ProtocolStack;
 import io.kringle.ring.Id;
 import io.kringle.ring.Peer;
-import io.kringle.ring.Result;
 import io.kringle.ring.RingListener;
-import io.kringle.ring.Timer;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;

@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.kringle.Durability;
+import io.kringle.common.Bytes;
 import io.kringle.replication.ArcStorage;
 import io.kringle.replication.ArcStorage.Batch;
-import io.kringle.ring.Bytes;
 import io.kringle.ring.Id;
 import io.kringle.testing.StepQueue;
 import java.io.IOException;

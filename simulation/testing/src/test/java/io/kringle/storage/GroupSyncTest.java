@@ -2,8 +2,8 @@ package io.kringle.storage;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.kringle.ring.Failure;
-import io.kringle.ring.Result;
+import io.kringle.common.Failure;
+import io.kringle.common.Result;
 import io.kringle.testing.StepQueue;
 import java.util.ArrayList;
 import java.util.List;

@@ -2,10 +2,10 @@ package io.kringle.storage;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.kringle.common.Bytes;
 import io.kringle.replication.ArcStorage;
 import io.kringle.replication.StorageSpace;
 import io.kringle.ring.Arc;
-import io.kringle.ring.Bytes;
 import io.kringle.ring.Id;
 import io.kringle.testing.StorageContract;
 import org.junit.jupiter.api.Test;

@@ -2,7 +2,7 @@ package io.kringle.storage;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.kringle.ring.Bytes;
+import io.kringle.common.Bytes;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;

@@ -2,8 +2,8 @@ package io.kringle.storage;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.kringle.common.Bytes;
 import io.kringle.replication.messages.StorageKeys;
-import io.kringle.ring.Bytes;
 import io.kringle.ring.Id;
 import java.util.ArrayList;
 import java.util.List;

@@ -4,14 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.kringle.Durability;
+import io.kringle.common.Bytes;
+import io.kringle.common.Result;
 import io.kringle.replication.ArcStorage;
 import io.kringle.replication.ArcStorage.Batch;
 import io.kringle.replication.ArcStorage.LogEntry;
 import io.kringle.replication.SpaceLevel;
 import io.kringle.ring.Arc;
-import io.kringle.ring.Bytes;
 import io.kringle.ring.Id;
-import io.kringle.ring.Result;
 import io.kringle.testing.StorageContract;
 import io.kringle.testkit.Await;
 import java.io.IOException;

@@ -2,13 +2,13 @@ package io.kringle.storage;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.kringle.common.Timer;
 import io.kringle.replication.ArcStorage;
 import io.kringle.replication.ArcStorage.Batch;
 import io.kringle.ring.Endpoint;
 import io.kringle.ring.Id;
 import io.kringle.ring.Message;
 import io.kringle.ring.Peer;
-import io.kringle.ring.Timer;
 import io.kringle.ring.World;
 import io.kringle.testing.StorageContract;
 import java.time.Duration;

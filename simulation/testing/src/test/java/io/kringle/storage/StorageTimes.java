@@ -1,9 +1,9 @@
 package io.kringle.storage;
 
 import io.kringle.Durability;
+import io.kringle.common.Bytes;
 import io.kringle.replication.ArcStorage.Batch;
 import io.kringle.ring.Arc;
-import io.kringle.ring.Bytes;
 import io.kringle.ring.Id;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,6 +1,6 @@
 package io.kringle.testkit;
 
-import io.kringle.ring.Timer;
+import io.kringle.common.Timer;
 import io.kringle.ring.World;
 import java.time.Duration;
 

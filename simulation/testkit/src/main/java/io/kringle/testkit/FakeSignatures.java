@@ -1,6 +1,6 @@
 package io.kringle.testkit;
 
-import io.kringle.ring.Bytes;
+import io.kringle.common.Bytes;
 import io.kringle.ring.Peer;
 import io.kringle.ring.PeerSignatures;
 import io.kringle.ring.SignedPeer;

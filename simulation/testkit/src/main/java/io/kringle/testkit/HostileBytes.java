@@ -1,7 +1,7 @@
 package io.kringle.testkit;
 
+import io.kringle.common.Bytes;
 import io.kringle.ring.Added;
-import io.kringle.ring.Bytes;
 import io.kringle.ring.Id;
 import io.kringle.ring.Message;
 import io.kringle.ring.Schema;

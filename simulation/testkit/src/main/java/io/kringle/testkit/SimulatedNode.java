@@ -1,11 +1,11 @@
 package io.kringle.testkit;
 
+import io.kringle.common.Timer;
 import io.kringle.ring.Endpoint;
 import io.kringle.ring.Id;
 import io.kringle.ring.Inbound;
 import io.kringle.ring.Message;
 import io.kringle.ring.Peer;
-import io.kringle.ring.Timer;
 import io.kringle.ring.World;
 import java.time.Duration;
 import java.util.LinkedHashMap;

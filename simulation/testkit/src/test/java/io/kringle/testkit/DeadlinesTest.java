@@ -2,8 +2,8 @@ package io.kringle.testkit;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.kringle.ring.Deadline;
-import io.kringle.ring.Deadlines;
+import io.kringle.common.Deadline;
+import io.kringle.common.Deadlines;
 import io.kringle.ring.Endpoint;
 import io.kringle.ring.Id;
 import io.kringle.ring.Inbound;

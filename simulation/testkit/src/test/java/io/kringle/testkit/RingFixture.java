@@ -2,6 +2,8 @@ package io.kringle.testkit;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.kringle.codec.KryoCodec;
+import io.kringle.common.Result;
 import io.kringle.ring.Arc;
 import io.kringle.ring.Codec;
 import io.kringle.ring.Endpoint;
@@ -9,7 +11,6 @@ import io.kringle.ring.Id;
 import io.kringle.ring.Inbound;
 import io.kringle.ring.Message;
 import io.kringle.ring.Peer;
-import io.kringle.ring.Result;
 import io.kringle.ring.RingListener;
 import io.kringle.ring.Schema;
 import io.kringle.ring.World;
@@ -18,7 +19,6 @@ import io.kringle.ring.membership.Ring;
 import io.kringle.ring.membership.RingConfig;
 import io.kringle.ring.membership.RingMessage;
 import io.kringle.ring.membership.RingWireNumbers;
-import io.kringle.ring.wire.KryoCodec;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;

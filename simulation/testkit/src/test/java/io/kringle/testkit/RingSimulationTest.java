@@ -2,10 +2,10 @@ package io.kringle.testkit;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.kringle.common.Result;
 import io.kringle.ring.Endpoint;
 import io.kringle.ring.Id;
 import io.kringle.ring.Peer;
-import io.kringle.ring.Result;
 import io.kringle.ring.membership.Ring;
 import io.kringle.ring.membership.RingConfig;
 import java.time.Duration;

@@ -6,7 +6,7 @@ import io.kringle.Kringle;
 import io.kringle.bench.measure.Load;
 import io.kringle.bench.measure.Machine;
 import io.kringle.bench.measure.ResultLine;
-import io.kringle.ring.tcp.TcpTransport;
+import io.kringle.transport.tcp.TcpTransport;
 import io.netty.channel.Channel;
 import io.netty.channel.EventLoopGroup;
 import java.io.IOException;

@@ -1,12 +1,12 @@
 package io.kringle.bench;
 
 import io.kringle.bench.measure.Machine;
+import io.kringle.common.Timer;
 import io.kringle.ring.Endpoint;
 import io.kringle.ring.Id;
 import io.kringle.ring.Inbound;
 import io.kringle.ring.Message;
 import io.kringle.ring.Peer;
-import io.kringle.ring.Timer;
 import io.kringle.ring.World;
 import io.kringle.testkit.Latencies;
 import io.kringle.testkit.Simulation;

@@ -58,37 +58,82 @@ final class ArchitectureTest {
     layers.put("http", List.of("api", "auth"));
     layers.put("console", List.of("api", "auth", "http"));
     layers.put("webrtc", List.of("api", "auth", "http"));
-    layers.put("ring", List.of());
-    layers.put("grpc", List.of("api", "auth", "http", "ring"));
-    layers.put("testkit", List.of("ring"));
-    layers.put("routing", List.of("ring"));
-    layers.put("replication", List.of("api", "ring", "routing"));
-    layers.put("node.spi", List.of("api", "ring", "routing", "replication"));
+    layers.put("common", List.of());
+    layers.put("ring", List.of("common"));
+    layers.put("codec", List.of("common", "ring"));
+    layers.put("transport", List.of("common", "ring", "codec"));
+    layers.put("grpc", List.of("api", "auth", "http", "common", "ring"));
+    layers.put("testkit", List.of("common", "ring"));
+    layers.put("routing", List.of("common", "ring"));
+    layers.put("replication", List.of("api", "common", "ring", "routing"));
+    layers.put("node.spi", List.of("api", "transport", "common", "ring", "routing", "replication"));
     layers.put(
-        "store", List.of("api", "auth", "http", "ring", "routing", "replication", "node.spi"));
+        "store",
+        List.of("api", "auth", "http", "common", "ring", "routing", "replication", "node.spi"));
     layers.put(
-        "pubsub", List.of("api", "auth", "http", "ring", "routing", "replication", "node.spi"));
-    layers.put("storage", List.of("api", "ring", "routing", "replication"));
+        "pubsub",
+        List.of("api", "auth", "http", "common", "ring", "routing", "replication", "node.spi"));
+    layers.put("storage", List.of("api", "common", "ring", "routing", "replication"));
     layers.put(
-        "calls", List.of("api", "auth", "http", "ring", "routing", "replication", "node.spi"));
+        "calls",
+        List.of("api", "auth", "http", "common", "ring", "routing", "replication", "node.spi"));
     layers.put(
-        "tasks", List.of("api", "auth", "http", "ring", "routing", "replication", "node.spi"));
+        "tasks",
+        List.of("api", "auth", "http", "common", "ring", "routing", "replication", "node.spi"));
 
-    layers.put("sagas", List.of("api", "auth", "http", "ring", "replication", "node.spi", "tasks"));
     layers.put(
-        "leases", List.of("api", "auth", "http", "ring", "routing", "replication", "node.spi"));
+        "sagas",
+        List.of("api", "auth", "http", "common", "ring", "replication", "node.spi", "tasks"));
     layers.put(
-        "blobs", List.of("api", "auth", "http", "ring", "routing", "replication", "node.spi"));
-    layers.put("peers", List.of("api", "auth", "http", "ring", "node.spi"));
-    layers.put("node", List.of("api", "ring", "routing", "replication", "storage", "node.spi"));
+        "leases",
+        List.of("api", "auth", "http", "common", "ring", "routing", "replication", "node.spi"));
     layers.put(
-        "testing", List.of("api", "ring", "testkit", "replication", "storage", "node.spi", "node"));
+        "blobs",
+        List.of(
+            "api",
+            "transport",
+            "auth",
+            "http",
+            "common",
+            "ring",
+            "routing",
+            "replication",
+            "node.spi"));
+    layers.put("peers", List.of("api", "auth", "http", "common", "ring", "node.spi"));
+    layers.put(
+        "node",
+        List.of(
+            "api",
+            "codec",
+            "transport",
+            "common",
+            "ring",
+            "routing",
+            "replication",
+            "storage",
+            "node.spi"));
+    layers.put(
+        "testing",
+        List.of(
+            "api",
+            "codec",
+            "transport",
+            "common",
+            "ring",
+            "testkit",
+            "replication",
+            "storage",
+            "node.spi",
+            "node"));
     layers.put(
         "sim",
         allBut(
             layers, "auth", "http", "console", "store", "pubsub", "calls", "tasks", "leases",
             "sagas", "peers", "blobs", "grpc", "webrtc"));
-    layers.put("cli", List.of("api", "ring", "http", "node.spi", "node", "sim", "testkit"));
+    layers.put(
+        "cli",
+        List.of(
+            "api", "transport", "common", "ring", "http", "node.spi", "node", "sim", "testkit"));
     layers.put("bench", allBut(layers, "sim", "cli"));
     layers.put("actors", List.of("api"));
     layers.put("samples", List.of("api", "actors"));
@@ -123,6 +168,7 @@ final class ArchitectureTest {
             "io.kringle.testing",
             "io.kringle.testkit..",
             "io.kringle.storage",
+            "io.kringle.codec",
             "io.kringle.node",
             "io.kringle.node.config",
             "io.kringle.calls.."));
@@ -144,7 +190,10 @@ final class ArchitectureTest {
       noClasses()
           .that()
           .resideInAnyPackage(
+              "io.kringle.common..",
               "io.kringle.ring..",
+              "io.kringle.codec..",
+              "io.kringle.transport..",
               "io.kringle.routing..",
               "io.kringle.replication..",
               "io.kringle.store..",
@@ -157,7 +206,7 @@ final class ArchitectureTest {
               "io.kringle.blobs..")
           .and()
           .resideOutsideOfPackages(
-              "io.kringle.ring.tcp..", "io.kringle.blobs.runtime.net..", "io.kringle.*.http..")
+              "io.kringle.transport.tcp..", "io.kringle.blobs.runtime.net..", "io.kringle.*.http..")
           .should()
           .dependOnClassesThat()
           .resideInAnyPackage("io.netty..", "akka..", "org.rocksdb..");

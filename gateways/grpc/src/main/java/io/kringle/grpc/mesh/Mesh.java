@@ -1,10 +1,10 @@
 package io.kringle.grpc.mesh;
 
 import io.kringle.auth.Grant;
+import io.kringle.common.RateLimit;
 import io.kringle.grpc.Flood;
 import io.kringle.grpc.GrpcSettings;
 import io.kringle.grpc.Ipv4Range;
-import io.kringle.ring.nat.RateLimit;
 import java.time.Duration;
 import java.util.EnumMap;
 import java.util.LinkedHashMap;

@@ -1,9 +1,9 @@
 package io.kringle.grpc.mesh;
 
 import io.kringle.auth.Grant;
+import io.kringle.common.BackOff;
 import io.kringle.grpc.GrpcSettings;
 import io.kringle.grpc.mesh.MeshWorld.Reply;
-import io.kringle.ring.BackOff;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Optional;

@@ -1,16 +1,16 @@
 package io.kringle.node.fuzz;
 
+import io.kringle.codec.KryoCodec;
+import io.kringle.common.Bytes;
 import io.kringle.node.Schemas;
 import io.kringle.replication.messages.CollectionMessage.CollectionReply;
 import io.kringle.replication.messages.CollectionMessage.CollectionRequest;
-import io.kringle.ring.Bytes;
 import io.kringle.ring.Id;
 import io.kringle.ring.MalformedMessageException;
 import io.kringle.ring.Message;
 import io.kringle.ring.Peer;
 import io.kringle.ring.Schema;
 import io.kringle.ring.UnknownMessage;
-import io.kringle.ring.wire.KryoCodec;
 import io.kringle.routing.messages.RoutingMessage.Hop;
 import io.kringle.routing.messages.RoutingMessage.Reply;
 import java.util.ArrayList;

@@ -1,7 +1,7 @@
 package io.kringle.node.fuzz;
 
 import com.esotericsoftware.kryo.io.Output;
-import io.kringle.ring.Bytes;
+import io.kringle.common.Bytes;
 import io.kringle.ring.Endpoint;
 import io.kringle.ring.Id;
 import io.kringle.ring.Message;

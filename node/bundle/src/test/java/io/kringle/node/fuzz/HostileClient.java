@@ -2,10 +2,10 @@ package io.kringle.node.fuzz;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.kringle.common.Bytes;
+import io.kringle.common.Failure;
 import io.kringle.replication.messages.CollectionMessage.CollectionRequest;
-import io.kringle.ring.Bytes;
 import io.kringle.ring.Endpoint;
-import io.kringle.ring.Failure;
 import io.kringle.ring.Id;
 import io.kringle.ring.Inbound;
 import io.kringle.ring.Message;

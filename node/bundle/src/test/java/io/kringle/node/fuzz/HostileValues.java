@@ -1,9 +1,9 @@
 package io.kringle.node.fuzz;
 
 import io.kringle.Names;
-import io.kringle.ring.Bytes;
+import io.kringle.common.Bytes;
+import io.kringle.common.Ranges;
 import io.kringle.ring.Id;
-import io.kringle.ring.Ranges;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.Arrays;

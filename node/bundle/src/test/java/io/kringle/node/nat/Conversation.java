@@ -2,14 +2,14 @@ package io.kringle.node.nat;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.kringle.common.Bytes;
+import io.kringle.common.Result;
+import io.kringle.common.settings.SettingsReader;
 import io.kringle.peers.protocol.ChannelMessage.Outcome;
 import io.kringle.peers.protocol.OutgoingChannel;
 import io.kringle.peers.protocol.PeerDirectory;
 import io.kringle.peers.protocol.PeersConfig;
 import io.kringle.peers.protocol.PeersLayer;
-import io.kringle.ring.Bytes;
-import io.kringle.ring.Result;
-import io.kringle.ring.settings.SettingsReader;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;

@@ -1,5 +1,6 @@
 package io.kringle.node.nat;
 
+import io.kringle.common.Result;
 import io.kringle.node.NodeStack;
 import io.kringle.node.config.StackConfig;
 import io.kringle.ring.Endpoint;
@@ -7,14 +8,13 @@ import io.kringle.ring.Event;
 import io.kringle.ring.Id;
 import io.kringle.ring.Message;
 import io.kringle.ring.Peer;
-import io.kringle.ring.Result;
 import io.kringle.ring.World;
 import io.kringle.ring.membership.RememberedPeers;
-import io.kringle.ring.nat.NatTraversal;
-import io.kringle.ring.nat.PathKind;
-import io.kringle.ring.nat.PathSockets;
 import io.kringle.storage.MemoryStorage;
 import io.kringle.testkit.ForwardingWorld;
+import io.kringle.transport.nat.NatTraversal;
+import io.kringle.transport.nat.PathKind;
+import io.kringle.transport.nat.PathSockets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;

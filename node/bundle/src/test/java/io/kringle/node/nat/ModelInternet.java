@@ -1,16 +1,16 @@
 package io.kringle.node.nat;
 
+import io.kringle.codec.KryoCodec;
+import io.kringle.common.Result;
 import io.kringle.node.Schemas;
 import io.kringle.node.config.StackConfig;
 import io.kringle.ring.Codec;
 import io.kringle.ring.Endpoint;
 import io.kringle.ring.Id;
 import io.kringle.ring.Peer;
-import io.kringle.ring.Result;
-import io.kringle.ring.nat.Circuit;
-import io.kringle.ring.nat.PathKind;
-import io.kringle.ring.wire.KryoCodec;
 import io.kringle.testkit.Simulation;
+import io.kringle.transport.nat.Circuit;
+import io.kringle.transport.nat.PathKind;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;

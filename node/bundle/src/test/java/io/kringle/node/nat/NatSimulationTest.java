@@ -6,13 +6,13 @@ import static io.kringle.node.nat.ModelNat.Type.SYMMETRIC;
 import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.kringle.common.Failure;
+import io.kringle.common.Result;
 import io.kringle.node.config.StackConfig;
 import io.kringle.ring.Endpoint;
-import io.kringle.ring.Failure;
 import io.kringle.ring.Peer;
-import io.kringle.ring.Result;
-import io.kringle.ring.nat.PathKind;
 import io.kringle.testkit.TestSize;
+import io.kringle.transport.nat.PathKind;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

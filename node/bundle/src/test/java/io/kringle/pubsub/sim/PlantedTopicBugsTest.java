@@ -2,9 +2,9 @@ package io.kringle.pubsub.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.kringle.codec.KryoCodec;
 import io.kringle.node.Schemas;
 import io.kringle.ring.Codec;
-import io.kringle.ring.wire.KryoCodec;
 import io.kringle.sim.ForgetfulMerge;
 import io.kringle.sim.ForgetfulMerge.Forgotten;
 import io.kringle.sim.WorldFilter;

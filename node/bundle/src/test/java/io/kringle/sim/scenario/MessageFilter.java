@@ -1,8 +1,8 @@
 package io.kringle.sim.scenario;
 
+import io.kringle.common.Bytes;
 import io.kringle.node.Schemas;
 import io.kringle.replication.messages.ReplicationMessage;
-import io.kringle.ring.Bytes;
 import io.kringle.ring.Codec;
 import io.kringle.ring.Id;
 import io.kringle.ring.Message;

@@ -1,6 +1,6 @@
 package io.kringle.sim.scenario;
 
-import io.kringle.ring.Result;
+import io.kringle.common.Result;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;

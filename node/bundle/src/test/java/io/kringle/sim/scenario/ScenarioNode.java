@@ -1,5 +1,6 @@
 package io.kringle.sim.scenario;
 
+import io.kringle.common.Result;
 import io.kringle.node.NodeStack;
 import io.kringle.node.config.StackConfig;
 import io.kringle.replication.ArcStorage;
@@ -10,7 +11,6 @@ import io.kringle.ring.Id;
 import io.kringle.ring.Inbound;
 import io.kringle.ring.Message;
 import io.kringle.ring.Peer;
-import io.kringle.ring.Result;
 import io.kringle.ring.World;
 import io.kringle.ring.membership.RememberedPeers;
 import io.kringle.storage.SimulatedDisk;

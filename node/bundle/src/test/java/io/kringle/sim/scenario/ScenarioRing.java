@@ -1,5 +1,6 @@
 package io.kringle.sim.scenario;
 
+import io.kringle.codec.KryoCodec;
 import io.kringle.node.Schemas;
 import io.kringle.replication.ArcStatus;
 import io.kringle.ring.Codec;
@@ -9,7 +10,6 @@ import io.kringle.ring.Message;
 import io.kringle.ring.Peer;
 import io.kringle.ring.RingView;
 import io.kringle.ring.World;
-import io.kringle.ring.wire.KryoCodec;
 import io.kringle.testkit.ForwardingWorld;
 import io.kringle.testkit.Simulation;
 import java.util.ArrayList;

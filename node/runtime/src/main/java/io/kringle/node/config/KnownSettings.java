@@ -5,7 +5,7 @@ import com.typesafe.config.ConfigObject;
 import com.typesafe.config.ConfigUtil;
 import com.typesafe.config.ConfigValue;
 import com.typesafe.config.ConfigValueType;
-import io.kringle.ring.settings.SettingsReader;
+import io.kringle.common.settings.SettingsReader;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;

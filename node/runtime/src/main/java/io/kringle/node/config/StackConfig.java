@@ -1,14 +1,14 @@
 package io.kringle.node.config;
 
+import io.kringle.common.settings.SettingsReader;
 import io.kringle.node.spi.FeatureSettings;
 import io.kringle.node.spi.MemberSettings;
 import io.kringle.replication.ReplicationConfig;
 import io.kringle.ring.membership.RingConfig;
-import io.kringle.ring.nat.NatConfig;
-import io.kringle.ring.nat.RelayConfig;
-import io.kringle.ring.settings.SettingsReader;
 import io.kringle.routing.RouterConfig;
 import io.kringle.routing.secure.SecureRoutingConfig;
+import io.kringle.transport.nat.NatConfig;
+import io.kringle.transport.nat.RelayConfig;
 import java.time.Duration;
 
 /**

@@ -1,11 +1,11 @@
 package io.kringle.node.entry;
 
+import io.kringle.common.Failure;
+import io.kringle.common.Result;
 import io.kringle.node.config.NodeConfig;
 import io.kringle.node.spi.ProtocolStack;
 import io.kringle.ring.Endpoint;
-import io.kringle.ring.Failure;
 import io.kringle.ring.Id;
-import io.kringle.ring.Result;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.BiConsumer;

@@ -4,8 +4,8 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 
 import io.kringle.KringleException;
 import io.kringle.node.spi.ApiFailures;
-import io.kringle.ring.identity.Credentials;
-import io.kringle.ring.identity.SigningKey;
+import io.kringle.transport.identity.Credentials;
+import io.kringle.transport.identity.SigningKey;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

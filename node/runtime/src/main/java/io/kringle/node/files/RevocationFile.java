@@ -2,8 +2,8 @@ package io.kringle.node.files;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
-import io.kringle.ring.identity.PeerAuthenticator;
-import io.kringle.ring.identity.Revocation;
+import io.kringle.transport.identity.PeerAuthenticator;
+import io.kringle.transport.identity.Revocation;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

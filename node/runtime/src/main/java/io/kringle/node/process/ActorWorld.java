@@ -1,6 +1,7 @@
 package io.kringle.node.process;
 
 import akka.actor.typed.ActorRef;
+import io.kringle.common.Timer;
 import io.kringle.node.spi.ProtocolStack;
 import io.kringle.node.spi.Step;
 import io.kringle.ring.Endpoint;
@@ -8,9 +9,8 @@ import io.kringle.ring.Event;
 import io.kringle.ring.Links;
 import io.kringle.ring.Message;
 import io.kringle.ring.Peer;
-import io.kringle.ring.Timer;
 import io.kringle.ring.World;
-import io.kringle.ring.tcp.TcpTransport;
+import io.kringle.transport.tcp.TcpTransport;
 import io.netty.util.concurrent.EventExecutor;
 import io.netty.util.concurrent.ScheduledFuture;
 import java.time.Duration;

@@ -1,13 +1,13 @@
 package io.kringle.node.process;
 
+import io.kringle.common.Failure;
+import io.kringle.common.Result;
 import io.kringle.node.config.NodeConfig;
 import io.kringle.node.files.DataDirectory;
 import io.kringle.node.files.Identity;
 import io.kringle.node.spi.ProtocolStack;
 import io.kringle.ring.Endpoint;
-import io.kringle.ring.Failure;
 import io.kringle.ring.Id;
-import io.kringle.ring.Result;
 import io.kringle.ring.membership.Ring;
 import io.kringle.ring.placement.EvenIds;
 import java.util.List;

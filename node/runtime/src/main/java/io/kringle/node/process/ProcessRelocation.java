@@ -3,9 +3,9 @@ package io.kringle.node.process;
 import io.kringle.node.Platform.Relocation;
 import io.kringle.node.config.NodeConfig;
 import io.kringle.ring.Id;
-import io.kringle.ring.identity.Credentials;
-import io.kringle.ring.identity.PeerAuthenticator;
 import io.kringle.ring.placement.EvenIds;
+import io.kringle.transport.identity.Credentials;
+import io.kringle.transport.identity.PeerAuthenticator;
 import java.util.Optional;
 
 /** Decides which other ids a real node may take, from its settings and its credentials. */

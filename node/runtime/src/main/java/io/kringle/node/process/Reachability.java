@@ -5,7 +5,7 @@ import io.kringle.node.files.DataDirectory;
 import io.kringle.node.files.UnreachableFile;
 import io.kringle.ring.Endpoint;
 import io.kringle.ring.Id;
-import io.kringle.ring.identity.PeerAuthenticator.Mode;
+import io.kringle.transport.identity.PeerAuthenticator.Mode;
 import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

@@ -1,5 +1,6 @@
 package io.kringle.node.process;
 
+import io.kringle.codec.KryoCodec;
 import io.kringle.node.config.NodeConfig;
 import io.kringle.node.files.DamagedRecords;
 import io.kringle.node.files.DataDirectory;
@@ -7,7 +8,6 @@ import io.kringle.node.spi.ApiFailures;
 import io.kringle.replication.ArcStorage;
 import io.kringle.replication.NoStorage;
 import io.kringle.ring.membership.RememberedPeers;
-import io.kringle.ring.wire.KryoCodec;
 import io.kringle.storage.DamagedStorageException;
 import io.kringle.storage.StorageOptions;
 import java.io.IOException;

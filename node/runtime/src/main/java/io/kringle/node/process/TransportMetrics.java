@@ -1,7 +1,7 @@
 package io.kringle.node.process;
 
 import io.kringle.node.spi.MetricsSnapshot;
-import io.kringle.ring.tcp.TcpStats;
+import io.kringle.transport.tcp.TcpStats;
 
 /** Collects the metrics of the TCP transport. */
 final class TransportMetrics {

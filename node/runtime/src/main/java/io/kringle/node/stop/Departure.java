@@ -2,11 +2,11 @@ package io.kringle.node.stop;
 
 import io.kringle.OnStop;
 import io.kringle.RingMember;
+import io.kringle.common.Failure;
+import io.kringle.common.Result;
 import io.kringle.node.spi.Layer;
 import io.kringle.node.spi.ProtocolStack;
 import io.kringle.replication.protocol.Replication;
-import io.kringle.ring.Failure;
-import io.kringle.ring.Result;
 import io.kringle.ring.World;
 import io.kringle.ring.membership.Membership;
 import io.kringle.ring.membership.Ring;

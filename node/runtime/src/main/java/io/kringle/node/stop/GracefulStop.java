@@ -1,11 +1,11 @@
 package io.kringle.node.stop;
 
 import io.kringle.OnStop;
+import io.kringle.common.Failure;
+import io.kringle.common.Result;
 import io.kringle.node.spi.Layer;
 import io.kringle.replication.protocol.Replication;
 import io.kringle.ring.Event;
-import io.kringle.ring.Failure;
-import io.kringle.ring.Result;
 import io.kringle.ring.World;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -1,9 +1,9 @@
 package io.kringle.node.stop;
 
+import io.kringle.common.Failure;
+import io.kringle.common.Result;
+import io.kringle.common.Timer;
 import io.kringle.node.spi.Layer;
-import io.kringle.ring.Failure;
-import io.kringle.ring.Result;
-import io.kringle.ring.Timer;
 import io.kringle.ring.World;
 import java.time.Duration;
 import java.util.List;

@@ -2,7 +2,7 @@ package io.kringle.node.spi;
 
 import io.kringle.KringleException;
 import io.kringle.UnfinishedException;
-import io.kringle.ring.Failure;
+import io.kringle.common.Failure;
 import io.kringle.spi.ClientFailureException;
 import java.util.Objects;
 import java.util.Optional;

@@ -2,8 +2,8 @@ package io.kringle.node.spi;
 
 import io.kringle.KringleException;
 import io.kringle.KringleFuture;
-import io.kringle.ring.Failure;
-import io.kringle.ring.Result;
+import io.kringle.common.Failure;
+import io.kringle.common.Result;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;

@@ -1,7 +1,7 @@
 package io.kringle.node.spi;
 
 import io.kringle.KringleException;
-import io.kringle.ring.Failure;
+import io.kringle.common.Failure;
 import java.time.Duration;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;

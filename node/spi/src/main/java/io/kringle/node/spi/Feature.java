@@ -1,7 +1,7 @@
 package io.kringle.node.spi;
 
+import io.kringle.common.settings.SettingsReader;
 import io.kringle.ring.Schema;
-import io.kringle.ring.settings.SettingsReader;
 import java.util.List;
 
 /**

@@ -1,6 +1,6 @@
 package io.kringle.node.spi;
 
-import io.kringle.ring.settings.SettingsReader;
+import io.kringle.common.settings.SettingsReader;
 import java.util.List;
 import java.util.Optional;
 

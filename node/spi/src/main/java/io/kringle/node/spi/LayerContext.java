@@ -7,8 +7,8 @@ import io.kringle.replication.collection.CollectionContext;
 import io.kringle.ring.Codec;
 import io.kringle.ring.RingView;
 import io.kringle.ring.World;
-import io.kringle.ring.nat.NodeLookup;
 import io.kringle.routing.Routing;
+import io.kringle.transport.nat.NodeLookup;
 
 /** Gives a feature's protocol code access to the core protocols and the node's settings. */
 public record LayerContext(

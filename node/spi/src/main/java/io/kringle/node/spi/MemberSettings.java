@@ -1,8 +1,8 @@
 package io.kringle.node.spi;
 
 import io.kringle.Names;
+import io.kringle.common.SettingRules;
 import io.kringle.ring.Id;
-import io.kringle.ring.SettingRules;
 import io.kringle.ring.placement.Zones;
 import java.util.List;
 import java.util.Optional;

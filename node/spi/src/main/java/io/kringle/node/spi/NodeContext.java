@@ -4,7 +4,7 @@ import io.kringle.Kringle;
 import io.kringle.KringleClock;
 import io.kringle.node.spi.admission.AdmissionController;
 import io.kringle.node.spi.json.PayloadTypes;
-import io.kringle.ring.tcp.SideConnections;
+import io.kringle.transport.tcp.SideConnections;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.nio.file.Path;
 import java.util.Optional;

@@ -1,6 +1,6 @@
 package io.kringle.node.spi;
 
-import io.kringle.ring.Result;
+import io.kringle.common.Result;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.Timer;
 import java.util.Locale;

@@ -1,6 +1,6 @@
 package io.kringle.pubsub.internal.admin;
 
-import io.kringle.ring.Result;
+import io.kringle.common.Result;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;

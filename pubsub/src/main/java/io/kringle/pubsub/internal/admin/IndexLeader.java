@@ -1,5 +1,6 @@
 package io.kringle.pubsub.internal.admin;
 
+import io.kringle.common.Bytes;
 import io.kringle.pubsub.GroupName;
 import io.kringle.pubsub.messages.IndexMessage;
 import io.kringle.pubsub.messages.IndexMessage.CountMembers;
@@ -14,7 +15,6 @@ import io.kringle.replication.ItemCollections.Change;
 import io.kringle.replication.ItemCollections.Item;
 import io.kringle.replication.collection.CollectionView;
 import io.kringle.ring.Arc;
-import io.kringle.ring.Bytes;
 import io.kringle.ring.Codec;
 import io.kringle.ring.Id;
 import io.kringle.ring.Message;

@@ -1,6 +1,8 @@
 package io.kringle.pubsub.internal.admin;
 
 import io.kringle.Retention;
+import io.kringle.common.Failure;
+import io.kringle.common.Result;
 import io.kringle.pubsub.GroupName;
 import io.kringle.pubsub.TopicOperations;
 import io.kringle.pubsub.internal.MessageChunks;
@@ -12,9 +14,7 @@ import io.kringle.replication.ItemCollections;
 import io.kringle.replication.Ledgers;
 import io.kringle.replication.Ledgers.Summary;
 import io.kringle.ring.Codec;
-import io.kringle.ring.Failure;
 import io.kringle.ring.Id;
-import io.kringle.ring.Result;
 import java.util.function.Consumer;
 import java.util.function.ToIntFunction;
 

@@ -1,6 +1,9 @@
 package io.kringle.pubsub.internal.admin;
 
 import io.kringle.Names;
+import io.kringle.common.BoundedMap;
+import io.kringle.common.Failure;
+import io.kringle.common.Result;
 import io.kringle.pubsub.GroupName;
 import io.kringle.pubsub.internal.TopicsContext;
 import io.kringle.pubsub.messages.IndexMessage.CountMembers;
@@ -12,11 +15,8 @@ import io.kringle.pubsub.messages.IndexMessage.MemberCount;
 import io.kringle.pubsub.messages.IndexMessage.ReadIndex;
 import io.kringle.pubsub.messages.IndexMessage.UpdateIndex;
 import io.kringle.replication.ItemCollections;
-import io.kringle.ring.BoundedMap;
-import io.kringle.ring.Failure;
 import io.kringle.ring.Id;
 import io.kringle.ring.Message;
-import io.kringle.ring.Result;
 import java.time.Duration;
 import java.util.Set;
 import java.util.function.Consumer;

@@ -1,9 +1,9 @@
 package io.kringle.pubsub.internal.anycast;
 
+import io.kringle.common.Failure;
+import io.kringle.common.Result;
 import io.kringle.pubsub.messages.TreeMessage.Accepted;
-import io.kringle.ring.Failure;
 import io.kringle.ring.Message;
-import io.kringle.ring.Result;
 
 /**
  * Caches subscribers' replies to anycast messages, to answer a retransmission. For a reply over 64

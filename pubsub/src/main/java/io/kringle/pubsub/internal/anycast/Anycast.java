@@ -1,6 +1,10 @@
 package io.kringle.pubsub.internal.anycast;
 
 import io.kringle.AnycastOptions;
+import io.kringle.common.BackOff;
+import io.kringle.common.Bytes;
+import io.kringle.common.Failure;
+import io.kringle.common.Result;
 import io.kringle.pubsub.internal.TopicsContext;
 import io.kringle.pubsub.messages.MessageId;
 import io.kringle.pubsub.messages.TreeMessage.Accepted;
@@ -11,13 +15,9 @@ import io.kringle.pubsub.messages.TreeMessage.Offer;
 import io.kringle.pubsub.messages.TreeMessage.ProbeRequest;
 import io.kringle.pubsub.messages.TreeMessage.ProbeResponse;
 import io.kringle.pubsub.messages.TreeMessage.RootRedirect;
-import io.kringle.ring.BackOff;
-import io.kringle.ring.Bytes;
-import io.kringle.ring.Failure;
 import io.kringle.ring.Id;
 import io.kringle.ring.Message;
 import io.kringle.ring.Peer;
-import io.kringle.ring.Result;
 import io.kringle.routing.AskOptions;
 import java.time.Duration;
 import java.util.HashMap;

@@ -1,6 +1,10 @@
 package io.kringle.pubsub.internal.anycast;
 
 import io.kringle.AnycastOptions;
+import io.kringle.common.Bytes;
+import io.kringle.common.Failure;
+import io.kringle.common.Result;
+import io.kringle.common.Timer;
 import io.kringle.pubsub.TopicOperations.Event;
 import io.kringle.pubsub.TopicsConfig;
 import io.kringle.pubsub.internal.SeenMessages;
@@ -9,11 +13,7 @@ import io.kringle.pubsub.internal.cursor.Subscribers;
 import io.kringle.pubsub.messages.TreeMessage.Accepted;
 import io.kringle.pubsub.messages.TreeMessage.Declined;
 import io.kringle.pubsub.messages.TreeMessage.Offer;
-import io.kringle.ring.Bytes;
-import io.kringle.ring.Failure;
 import io.kringle.ring.Message;
-import io.kringle.ring.Result;
-import io.kringle.ring.Timer;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;

@@ -1,5 +1,7 @@
 package io.kringle.pubsub.internal.anycast;
 
+import io.kringle.common.Failure;
+import io.kringle.common.Result;
 import io.kringle.pubsub.internal.TopicsContext;
 import io.kringle.pubsub.internal.tree.TopicNode;
 import io.kringle.pubsub.internal.tree.TopicTable;
@@ -7,11 +9,9 @@ import io.kringle.pubsub.messages.TreeMessage;
 import io.kringle.pubsub.messages.TreeMessage.AskClient;
 import io.kringle.pubsub.messages.TreeMessage.Offer;
 import io.kringle.pubsub.messages.TreeMessage.ProbeRequest;
-import io.kringle.ring.Failure;
 import io.kringle.ring.Id;
 import io.kringle.ring.Message;
 import io.kringle.ring.Peer;
-import io.kringle.ring.Result;
 import io.kringle.routing.AskOptions;
 import io.kringle.routing.Delivery;
 import io.kringle.routing.Responder;

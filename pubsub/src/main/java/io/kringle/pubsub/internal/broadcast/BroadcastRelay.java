@@ -1,12 +1,12 @@
 package io.kringle.pubsub.internal.broadcast;
 
 import io.kringle.KringleBroadcasts;
+import io.kringle.common.Result;
 import io.kringle.pubsub.messages.RingWideMessage;
 import io.kringle.pubsub.messages.RingWideMessage.BroadcastRequest;
 import io.kringle.pubsub.messages.RingWideMessage.BroadcastResponse;
 import io.kringle.ring.Message;
 import io.kringle.ring.Peer;
-import io.kringle.ring.Result;
 import io.kringle.ring.RingView;
 import io.kringle.ring.World;
 import io.kringle.routing.AskOptions;

@@ -1,9 +1,9 @@
 package io.kringle.pubsub.internal.cursor;
 
+import io.kringle.common.Bytes;
+import io.kringle.common.Result;
 import io.kringle.pubsub.internal.Manifest;
 import io.kringle.pubsub.messages.NumberedMessage;
-import io.kringle.ring.Bytes;
-import io.kringle.ring.Result;
 import java.time.Duration;
 import java.util.Optional;
 

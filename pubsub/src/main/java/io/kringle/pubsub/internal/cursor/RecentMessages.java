@@ -1,8 +1,8 @@
 package io.kringle.pubsub.internal.cursor;
 
+import io.kringle.common.Bytes;
 import io.kringle.pubsub.internal.CachedPayloads;
 import io.kringle.pubsub.messages.NumberedMessage;
-import io.kringle.ring.Bytes;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

@@ -1,12 +1,12 @@
 package io.kringle.pubsub.internal.cursor;
 
+import io.kringle.common.Bytes;
+import io.kringle.common.Result;
 import io.kringle.pubsub.TopicOperations.Event;
 import io.kringle.pubsub.internal.Manifest;
 import io.kringle.pubsub.internal.TopicsContext;
 import io.kringle.replication.Ledgers;
-import io.kringle.ring.Bytes;
 import io.kringle.ring.Id;
-import io.kringle.ring.Result;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;

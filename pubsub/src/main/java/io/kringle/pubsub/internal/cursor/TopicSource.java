@@ -1,11 +1,11 @@
 package io.kringle.pubsub.internal.cursor;
 
+import io.kringle.common.Result;
 import io.kringle.pubsub.internal.TopicsContext;
 import io.kringle.pubsub.messages.NumberedMessage;
 import io.kringle.replication.LedgerEpochs;
 import io.kringle.replication.Ledgers;
 import io.kringle.ring.Id;
-import io.kringle.ring.Result;
 import java.util.Optional;
 import java.util.function.Consumer;
 

@@ -1,10 +1,10 @@
 package io.kringle.pubsub.internal.durable;
 
-import io.kringle.ring.Bytes;
+import io.kringle.common.Bytes;
+import io.kringle.common.Ranges;
 import io.kringle.ring.Endpoint;
 import io.kringle.ring.Id;
 import io.kringle.ring.Peer;
-import io.kringle.ring.Ranges;
 import java.util.Optional;
 
 /**

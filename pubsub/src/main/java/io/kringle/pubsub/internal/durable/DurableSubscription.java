@@ -1,14 +1,14 @@
 package io.kringle.pubsub.internal.durable;
 
 import io.kringle.Retention;
+import io.kringle.common.Failure;
+import io.kringle.common.Result;
+import io.kringle.common.Timer;
 import io.kringle.pubsub.internal.TopicsContext;
 import io.kringle.pubsub.messages.TreeMessage.TakenOver;
 import io.kringle.replication.Ledgers;
 import io.kringle.replication.Records;
-import io.kringle.ring.Failure;
 import io.kringle.ring.Id;
-import io.kringle.ring.Result;
-import io.kringle.ring.Timer;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.function.Consumer;

@@ -1,13 +1,13 @@
 package io.kringle.pubsub.internal.durable;
 
 import io.kringle.Retention;
+import io.kringle.common.Failure;
+import io.kringle.common.Result;
 import io.kringle.pubsub.internal.TopicsContext;
 import io.kringle.pubsub.messages.TreeMessage.TakenOver;
 import io.kringle.replication.Ledgers;
-import io.kringle.ring.Failure;
 import io.kringle.ring.Id;
 import io.kringle.ring.Peer;
-import io.kringle.ring.Result;
 import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;

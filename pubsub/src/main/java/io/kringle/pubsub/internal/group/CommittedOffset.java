@@ -1,7 +1,7 @@
 package io.kringle.pubsub.internal.group;
 
+import io.kringle.common.Bytes;
 import io.kringle.replication.LedgerEpochs;
-import io.kringle.ring.Bytes;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;

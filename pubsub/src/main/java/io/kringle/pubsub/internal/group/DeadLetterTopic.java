@@ -2,6 +2,8 @@ package io.kringle.pubsub.internal.group;
 
 import io.kringle.PublishResult;
 import io.kringle.Retention;
+import io.kringle.common.Bytes;
+import io.kringle.common.Result;
 import io.kringle.pubsub.GroupName;
 import io.kringle.pubsub.TopicOperations;
 import io.kringle.pubsub.internal.Manifest;
@@ -9,9 +11,7 @@ import io.kringle.pubsub.internal.TopicsContext;
 import io.kringle.pubsub.messages.NumberedMessage;
 import io.kringle.replication.LedgerEpochs;
 import io.kringle.replication.Ledgers;
-import io.kringle.ring.Bytes;
 import io.kringle.ring.Id;
-import io.kringle.ring.Result;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.function.Consumer;

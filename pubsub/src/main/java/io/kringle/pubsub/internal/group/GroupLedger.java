@@ -1,14 +1,14 @@
 package io.kringle.pubsub.internal.group;
 
 import io.kringle.Retention;
+import io.kringle.common.Bytes;
+import io.kringle.common.Failure;
+import io.kringle.common.Result;
 import io.kringle.pubsub.GroupName;
 import io.kringle.pubsub.internal.TopicsContext;
 import io.kringle.replication.LedgerEpochs;
 import io.kringle.replication.Ledgers;
-import io.kringle.ring.Bytes;
-import io.kringle.ring.Failure;
 import io.kringle.ring.Id;
-import io.kringle.ring.Result;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;

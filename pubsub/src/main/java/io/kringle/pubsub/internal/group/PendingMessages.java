@@ -1,8 +1,8 @@
 package io.kringle.pubsub.internal.group;
 
+import io.kringle.common.Bytes;
 import io.kringle.pubsub.internal.CachedPayloads;
 import io.kringle.pubsub.internal.group.GroupMembers.Member;
-import io.kringle.ring.Bytes;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;

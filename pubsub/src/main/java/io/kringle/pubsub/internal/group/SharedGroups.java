@@ -1,6 +1,8 @@
 package io.kringle.pubsub.internal.group;
 
 import io.kringle.GroupOptions;
+import io.kringle.common.Failure;
+import io.kringle.common.Result;
 import io.kringle.pubsub.GroupName;
 import io.kringle.pubsub.TopicOperations;
 import io.kringle.pubsub.TopicOperations.Member;
@@ -11,10 +13,8 @@ import io.kringle.pubsub.messages.GroupMessage.Deliver;
 import io.kringle.pubsub.messages.GroupMessage.DeliverAck;
 import io.kringle.pubsub.messages.GroupMessage.MemberReport;
 import io.kringle.pubsub.messages.GroupMessage.Redirect;
-import io.kringle.ring.Failure;
 import io.kringle.ring.Id;
 import io.kringle.ring.Peer;
-import io.kringle.ring.Result;
 import io.kringle.routing.Delivery;
 import io.kringle.routing.Responder;
 import java.util.LinkedHashMap;

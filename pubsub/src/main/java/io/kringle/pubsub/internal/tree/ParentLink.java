@@ -1,5 +1,6 @@
 package io.kringle.pubsub.internal.tree;
 
+import io.kringle.common.Timer;
 import io.kringle.pubsub.internal.TopicsContext;
 import io.kringle.pubsub.messages.TreeMessage.Adopt;
 import io.kringle.pubsub.messages.TreeMessage.JoinTree;
@@ -7,7 +8,6 @@ import io.kringle.pubsub.messages.TreeMessage.Leave;
 import io.kringle.pubsub.messages.TreeMessage.Refresh;
 import io.kringle.ring.Id;
 import io.kringle.ring.Peer;
-import io.kringle.ring.Timer;
 import java.util.List;
 import java.util.function.IntSupplier;
 import org.jspecify.annotations.Nullable;

@@ -1,5 +1,6 @@
 package io.kringle.pubsub.internal.tree;
 
+import io.kringle.common.Result;
 import io.kringle.pubsub.internal.TopicsContext;
 import io.kringle.pubsub.internal.cursor.RecentMessages;
 import io.kringle.pubsub.internal.cursor.Subscribers;
@@ -11,7 +12,6 @@ import io.kringle.replication.LedgerEpochs;
 import io.kringle.replication.Ledgers;
 import io.kringle.ring.Id;
 import io.kringle.ring.Peer;
-import io.kringle.ring.Result;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;

@@ -1,14 +1,14 @@
 package io.kringle.pubsub.sim.trees;
 
+import io.kringle.codec.KryoCodec;
+import io.kringle.common.Result;
 import io.kringle.node.Schemas;
 import io.kringle.node.config.StackConfig;
 import io.kringle.ring.Codec;
 import io.kringle.ring.Endpoint;
 import io.kringle.ring.Id;
 import io.kringle.ring.Peer;
-import io.kringle.ring.Result;
 import io.kringle.ring.membership.RememberedPeers;
-import io.kringle.ring.wire.KryoCodec;
 import io.kringle.sim.LargeRings;
 import io.kringle.sim.WorldFilter;
 import io.kringle.sim.stack.StackNode;

@@ -1,11 +1,11 @@
 package io.kringle.pubsub.sim.trees;
 
+import io.kringle.common.Bytes;
+import io.kringle.common.Result;
 import io.kringle.pubsub.TopicOperations.Subscription;
 import io.kringle.pubsub.TopicsStats;
 import io.kringle.pubsub.runtime.TopicsLayer;
-import io.kringle.ring.Bytes;
 import io.kringle.ring.Id;
-import io.kringle.ring.Result;
 import io.kringle.sim.Distribution;
 import io.kringle.sim.stack.StackNode;
 import io.kringle.testkit.Simulation;

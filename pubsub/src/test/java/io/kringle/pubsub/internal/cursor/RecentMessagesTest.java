@@ -2,8 +2,8 @@ package io.kringle.pubsub.internal.cursor;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.kringle.common.Bytes;
 import io.kringle.pubsub.messages.NumberedMessage;
-import io.kringle.ring.Bytes;
 import java.util.ArrayList;
 import java.util.List;
 import net.jqwik.api.ForAll;

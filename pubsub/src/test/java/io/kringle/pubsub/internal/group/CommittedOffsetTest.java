@@ -2,8 +2,8 @@ package io.kringle.pubsub.internal.group;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.kringle.common.Bytes;
 import io.kringle.pubsub.GroupName;
-import io.kringle.ring.Bytes;
 import io.kringle.ring.Id;
 import java.util.Arrays;
 import java.util.List;

@@ -2,6 +2,8 @@ package io.kringle.pubsub.internal.group;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.kringle.common.Bytes;
+import io.kringle.common.Result;
 import io.kringle.pubsub.GroupName;
 import io.kringle.pubsub.TopicsConfig;
 import io.kringle.pubsub.internal.CachedPayloads;
@@ -15,11 +17,9 @@ import io.kringle.pubsub.protocol.Cluster.Node;
 import io.kringle.pubsub.protocol.Cluster.Outcome;
 import io.kringle.pubsub.protocol.FakeLedgers;
 import io.kringle.replication.LeaderMemory;
-import io.kringle.ring.Bytes;
 import io.kringle.ring.Endpoint;
 import io.kringle.ring.Id;
 import io.kringle.ring.Peer;
-import io.kringle.ring.Result;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

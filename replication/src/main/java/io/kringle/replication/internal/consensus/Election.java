@@ -1,5 +1,6 @@
 package io.kringle.replication.internal.consensus;
 
+import io.kringle.common.Timer;
 import io.kringle.replication.internal.ReplicationContext;
 import io.kringle.replication.messages.Configuration;
 import io.kringle.replication.messages.ElectionMessage;
@@ -7,7 +8,6 @@ import io.kringle.replication.messages.RecoveryFence;
 import io.kringle.replication.messages.ReplicationMessage;
 import io.kringle.ring.Id;
 import io.kringle.ring.Peer;
-import io.kringle.ring.Timer;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;

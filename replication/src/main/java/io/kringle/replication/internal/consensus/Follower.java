@@ -1,5 +1,6 @@
 package io.kringle.replication.internal.consensus;
 
+import io.kringle.common.Bytes;
 import io.kringle.replication.SpaceLevel;
 import io.kringle.replication.messages.Configuration;
 import io.kringle.replication.messages.Entry;
@@ -7,7 +8,6 @@ import io.kringle.replication.messages.LogMessage;
 import io.kringle.replication.messages.RecoveryFence;
 import io.kringle.replication.messages.ReplicationMessage;
 import io.kringle.ring.Arc;
-import io.kringle.ring.Bytes;
 import io.kringle.ring.MalformedMessageException;
 import io.kringle.ring.Peer;
 import java.util.ArrayList;

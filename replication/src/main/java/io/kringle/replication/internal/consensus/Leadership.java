@@ -1,12 +1,12 @@
 package io.kringle.replication.internal.consensus;
 
+import io.kringle.common.Timer;
 import io.kringle.replication.internal.ReplicationContext;
 import io.kringle.replication.messages.Configuration;
 import io.kringle.replication.messages.Entry;
 import io.kringle.replication.messages.LogMessage;
 import io.kringle.replication.messages.SnapshotMessage;
 import io.kringle.ring.Peer;
-import io.kringle.ring.Timer;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.function.Function;

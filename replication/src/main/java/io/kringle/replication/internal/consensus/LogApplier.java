@@ -1,5 +1,7 @@
 package io.kringle.replication.internal.consensus;
 
+import io.kringle.common.Bytes;
+import io.kringle.common.Result;
 import io.kringle.replication.ArcStorage;
 import io.kringle.replication.internal.ReplicationContext;
 import io.kringle.replication.internal.machine.LedgerMachine;
@@ -12,9 +14,7 @@ import io.kringle.replication.messages.Entry;
 import io.kringle.replication.messages.PastSplit;
 import io.kringle.replication.messages.RecordChecksum;
 import io.kringle.ring.Arc;
-import io.kringle.ring.Bytes;
 import io.kringle.ring.Id;
-import io.kringle.ring.Result;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;

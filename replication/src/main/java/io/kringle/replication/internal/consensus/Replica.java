@@ -1,5 +1,7 @@
 package io.kringle.replication.internal.consensus;
 
+import io.kringle.common.Bytes;
+import io.kringle.common.Result;
 import io.kringle.replication.ArcStorage;
 import io.kringle.replication.Epochs;
 import io.kringle.replication.internal.BackupClock;
@@ -16,11 +18,9 @@ import io.kringle.replication.messages.SnapshotMessage;
 import io.kringle.replication.messages.StoredState;
 import io.kringle.replication.messages.TombstoneWatermark;
 import io.kringle.ring.Arc;
-import io.kringle.ring.Bytes;
 import io.kringle.ring.Event;
 import io.kringle.ring.Id;
 import io.kringle.ring.Peer;
-import io.kringle.ring.Result;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

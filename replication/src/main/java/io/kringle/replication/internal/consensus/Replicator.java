@@ -1,9 +1,9 @@
 package io.kringle.replication.internal.consensus;
 
+import io.kringle.common.Bytes;
 import io.kringle.replication.internal.ReplicationContext;
 import io.kringle.replication.messages.LogMessage;
 import io.kringle.replication.messages.SnapshotMessage;
-import io.kringle.ring.Bytes;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;

@@ -1,12 +1,12 @@
 package io.kringle.replication.internal.group;
 
+import io.kringle.common.Failure;
+import io.kringle.common.Result;
 import io.kringle.replication.internal.ReplicationContext;
 import io.kringle.replication.internal.consensus.Leadership;
 import io.kringle.replication.messages.Configuration;
 import io.kringle.replication.messages.MemberMessage;
-import io.kringle.ring.Failure;
 import io.kringle.ring.Peer;
-import io.kringle.ring.Result;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

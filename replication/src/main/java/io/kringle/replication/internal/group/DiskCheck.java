@@ -1,5 +1,6 @@
 package io.kringle.replication.internal.group;
 
+import io.kringle.common.Timer;
 import io.kringle.replication.internal.DoubtedMembers;
 import io.kringle.replication.internal.ReplicationContext;
 import io.kringle.replication.internal.consensus.ChangeRollback;
@@ -10,7 +11,6 @@ import io.kringle.replication.messages.DiskState;
 import io.kringle.replication.messages.ReplicationMessage;
 import io.kringle.ring.Id;
 import io.kringle.ring.Peer;
-import io.kringle.ring.Timer;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Collection;

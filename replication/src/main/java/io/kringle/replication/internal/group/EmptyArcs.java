@@ -1,5 +1,6 @@
 package io.kringle.replication.internal.group;
 
+import io.kringle.common.Failure;
 import io.kringle.replication.Epochs;
 import io.kringle.replication.internal.ReplicationContext;
 import io.kringle.replication.messages.ArcMeta;
@@ -9,7 +10,6 @@ import io.kringle.replication.messages.Configuration;
 import io.kringle.replication.messages.RecoveryFence;
 import io.kringle.replication.messages.TombstoneWatermark;
 import io.kringle.ring.Arc;
-import io.kringle.ring.Failure;
 import io.kringle.ring.Peer;
 import io.kringle.routing.AskOptions;
 import java.time.Duration;

@@ -1,7 +1,7 @@
 package io.kringle.replication.internal.group;
 
+import io.kringle.common.Timer;
 import io.kringle.replication.internal.ReplicationContext;
-import io.kringle.ring.Timer;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;

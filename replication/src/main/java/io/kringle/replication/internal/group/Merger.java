@@ -1,5 +1,6 @@
 package io.kringle.replication.internal.group;
 
+import io.kringle.common.BackOff;
 import io.kringle.replication.SpaceLevel;
 import io.kringle.replication.internal.ReplicationContext;
 import io.kringle.replication.internal.consensus.Leadership;
@@ -9,7 +10,6 @@ import io.kringle.replication.internal.leading.Neighbourhood;
 import io.kringle.replication.messages.Configuration;
 import io.kringle.replication.messages.RecoveryFence;
 import io.kringle.ring.Arc;
-import io.kringle.ring.BackOff;
 import io.kringle.ring.Peer;
 import io.kringle.ring.RingListener;
 import java.time.Duration;

@@ -1,6 +1,9 @@
 package io.kringle.replication.internal.group;
 
 import io.kringle.RecoveryConsent;
+import io.kringle.common.Bytes;
+import io.kringle.common.Failure;
+import io.kringle.common.Result;
 import io.kringle.replication.ArcStorage;
 import io.kringle.replication.Recovery;
 import io.kringle.replication.internal.ReplicationContext;
@@ -9,11 +12,8 @@ import io.kringle.replication.messages.Configuration;
 import io.kringle.replication.messages.RecoveryFence;
 import io.kringle.replication.messages.RecoveryMessage;
 import io.kringle.ring.Arc;
-import io.kringle.ring.Bytes;
-import io.kringle.ring.Failure;
 import io.kringle.ring.Id;
 import io.kringle.ring.Peer;
-import io.kringle.ring.Result;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;

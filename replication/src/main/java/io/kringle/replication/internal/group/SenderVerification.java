@@ -1,5 +1,6 @@
 package io.kringle.replication.internal.group;
 
+import io.kringle.common.BoundedMap;
 import io.kringle.replication.internal.ReplicationContext;
 import io.kringle.replication.internal.consensus.FormerMembers;
 import io.kringle.replication.messages.Configuration;
@@ -13,7 +14,6 @@ import io.kringle.replication.messages.RecoveryMessage;
 import io.kringle.replication.messages.RepairMessage;
 import io.kringle.replication.messages.ReplicationMessage;
 import io.kringle.replication.messages.SnapshotMessage;
-import io.kringle.ring.BoundedMap;
 import io.kringle.ring.Id;
 import io.kringle.ring.Peer;
 import java.time.Duration;

@@ -1,5 +1,6 @@
 package io.kringle.replication.internal.leading;
 
+import io.kringle.common.Timer;
 import io.kringle.replication.internal.ReplicationContext;
 import io.kringle.replication.internal.consensus.Leadership;
 import io.kringle.replication.internal.consensus.Replica;
@@ -9,7 +10,6 @@ import io.kringle.replication.messages.Entry;
 import io.kringle.replication.messages.RepairMessage;
 import io.kringle.ring.Id;
 import io.kringle.ring.Peer;
-import io.kringle.ring.Timer;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;

@@ -1,10 +1,10 @@
 package io.kringle.replication.internal.leading;
 
+import io.kringle.common.Timer;
 import io.kringle.replication.ItemCollections;
 import io.kringle.replication.internal.consensus.Leadership;
 import io.kringle.replication.internal.consensus.Replica;
 import io.kringle.replication.messages.Entry;
-import io.kringle.ring.Timer;
 import java.time.Duration;
 import java.util.function.BooleanSupplier;
 

@@ -1,16 +1,16 @@
 package io.kringle.replication.internal.leading;
 
+import io.kringle.common.BoundedMap;
+import io.kringle.common.Bytes;
+import io.kringle.common.Timer;
 import io.kringle.replication.ItemCollections.Change;
 import io.kringle.replication.ItemCollections.Item;
 import io.kringle.replication.internal.ReplicationContext;
 import io.kringle.replication.internal.consensus.Leadership;
 import io.kringle.replication.internal.consensus.Replica;
 import io.kringle.replication.messages.Entry;
-import io.kringle.ring.BoundedMap;
-import io.kringle.ring.Bytes;
 import io.kringle.ring.Event;
 import io.kringle.ring.Id;
-import io.kringle.ring.Timer;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;

@@ -1,5 +1,8 @@
 package io.kringle.replication.internal.leading;
 
+import io.kringle.common.BoundedMap;
+import io.kringle.common.Bytes;
+import io.kringle.common.Failure;
 import io.kringle.replication.ArcStorage;
 import io.kringle.replication.ItemCollections;
 import io.kringle.replication.SpaceLevel;
@@ -18,10 +21,7 @@ import io.kringle.replication.messages.RecordMessage;
 import io.kringle.replication.messages.StorageKeys;
 import io.kringle.replication.messages.Stored;
 import io.kringle.ring.Arc;
-import io.kringle.ring.BoundedMap;
-import io.kringle.ring.Bytes;
 import io.kringle.ring.Codec;
-import io.kringle.ring.Failure;
 import io.kringle.ring.Id;
 import io.kringle.ring.MalformedMessageException;
 import io.kringle.ring.Message;

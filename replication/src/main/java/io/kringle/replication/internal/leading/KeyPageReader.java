@@ -1,12 +1,12 @@
 package io.kringle.replication.internal.leading;
 
 import io.kringle.Names;
+import io.kringle.common.Bytes;
 import io.kringle.replication.KeyScan;
 import io.kringle.replication.internal.consensus.Replica;
 import io.kringle.replication.messages.RecordMessage;
 import io.kringle.replication.messages.StoredState;
 import io.kringle.ring.Arc;
-import io.kringle.ring.Bytes;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

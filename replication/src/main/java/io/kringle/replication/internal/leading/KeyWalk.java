@@ -1,12 +1,12 @@
 package io.kringle.replication.internal.leading;
 
+import io.kringle.common.Bytes;
 import io.kringle.replication.KeyScan;
 import io.kringle.replication.internal.consensus.Replica;
 import io.kringle.replication.messages.FieldRanges;
 import io.kringle.replication.messages.StorageKeys;
 import io.kringle.replication.messages.StoredState;
 import io.kringle.ring.Arc;
-import io.kringle.ring.Bytes;
 import io.kringle.ring.Id;
 import java.util.Optional;
 import java.util.function.BiPredicate;

@@ -1,11 +1,11 @@
 package io.kringle.replication.internal.leading;
 
 import io.kringle.Retention;
+import io.kringle.common.Bytes;
 import io.kringle.replication.LedgerEpochs;
 import io.kringle.replication.Ledgers;
 import io.kringle.replication.messages.LedgerHead;
 import io.kringle.replication.messages.LedgerItems;
-import io.kringle.ring.Bytes;
 import java.util.ArrayList;
 import java.util.List;
 

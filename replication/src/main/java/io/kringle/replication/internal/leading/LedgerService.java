@@ -2,6 +2,7 @@ package io.kringle.replication.internal.leading;
 
 import static java.util.Objects.requireNonNull;
 
+import io.kringle.common.Bytes;
 import io.kringle.replication.LeaderMemory;
 import io.kringle.replication.Ledgers;
 import io.kringle.replication.internal.consensus.Replica;
@@ -14,7 +15,6 @@ import io.kringle.replication.messages.LedgerItems;
 import io.kringle.replication.messages.LedgerMessage;
 import io.kringle.replication.messages.OpId;
 import io.kringle.replication.messages.RecordMessage;
-import io.kringle.ring.Bytes;
 import io.kringle.ring.Id;
 import java.util.ArrayList;
 import java.util.HashMap;

@@ -1,12 +1,12 @@
 package io.kringle.replication.internal.leading;
 
+import io.kringle.common.Result;
 import io.kringle.replication.internal.ReplicationContext;
 import io.kringle.replication.internal.consensus.Leadership;
 import io.kringle.replication.messages.ClientMessage;
 import io.kringle.replication.messages.Configuration;
 import io.kringle.ring.Id;
 import io.kringle.ring.Message;
-import io.kringle.ring.Result;
 import io.kringle.routing.AskOptions;
 import java.time.Duration;
 import java.util.Optional;

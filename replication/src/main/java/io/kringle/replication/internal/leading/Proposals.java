@@ -1,5 +1,6 @@
 package io.kringle.replication.internal.leading;
 
+import io.kringle.common.Bytes;
 import io.kringle.replication.ReplicationConfig;
 import io.kringle.replication.SpaceLevel;
 import io.kringle.replication.WriteOutcome;
@@ -13,7 +14,6 @@ import io.kringle.replication.messages.LedgerMessage;
 import io.kringle.replication.messages.OpId;
 import io.kringle.replication.messages.RecordMessage;
 import io.kringle.replication.messages.StoredState;
-import io.kringle.ring.Bytes;
 import io.kringle.ring.Id;
 import java.util.ArrayDeque;
 import java.util.Collections;

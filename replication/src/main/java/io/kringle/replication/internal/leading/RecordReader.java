@@ -1,5 +1,6 @@
 package io.kringle.replication.internal.leading;
 
+import io.kringle.common.Bytes;
 import io.kringle.replication.internal.consensus.Leadership;
 import io.kringle.replication.internal.consensus.ReadQueue;
 import io.kringle.replication.internal.consensus.Replica;
@@ -7,7 +8,6 @@ import io.kringle.replication.messages.ClientMessage;
 import io.kringle.replication.messages.Entry;
 import io.kringle.replication.messages.RecordMessage;
 import io.kringle.replication.messages.StoredState;
-import io.kringle.ring.Bytes;
 import io.kringle.ring.Id;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,6 +1,8 @@
 package io.kringle.replication.internal.leading;
 
 import io.kringle.Names;
+import io.kringle.common.Bytes;
+import io.kringle.common.Failure;
 import io.kringle.replication.ItemCollections;
 import io.kringle.replication.Suspension;
 import io.kringle.replication.internal.consensus.LeaderLease;
@@ -16,8 +18,6 @@ import io.kringle.replication.messages.LedgerMessage;
 import io.kringle.replication.messages.OpId;
 import io.kringle.replication.messages.RecordMessage;
 import io.kringle.replication.messages.WatchMessage;
-import io.kringle.ring.Bytes;
-import io.kringle.ring.Failure;
 import io.kringle.ring.Id;
 import java.time.Duration;
 import java.util.List;

@@ -1,5 +1,6 @@
 package io.kringle.replication.internal.leading;
 
+import io.kringle.common.Timer;
 import io.kringle.replication.ArcStorage;
 import io.kringle.replication.internal.ReplicationContext;
 import io.kringle.replication.internal.consensus.Leadership;
@@ -11,7 +12,6 @@ import io.kringle.replication.messages.RecordChecksum;
 import io.kringle.replication.messages.Stored;
 import io.kringle.replication.messages.StoredState;
 import io.kringle.ring.Id;
-import io.kringle.ring.Timer;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;

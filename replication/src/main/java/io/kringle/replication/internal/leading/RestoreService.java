@@ -1,6 +1,8 @@
 package io.kringle.replication.internal.leading;
 
 import io.kringle.Names;
+import io.kringle.common.Bytes;
+import io.kringle.common.Failure;
 import io.kringle.replication.ArcStorage;
 import io.kringle.replication.ItemCollections;
 import io.kringle.replication.Records;
@@ -19,8 +21,6 @@ import io.kringle.replication.messages.StorageKeys;
 import io.kringle.replication.messages.Stored;
 import io.kringle.replication.messages.StoredState;
 import io.kringle.ring.Arc;
-import io.kringle.ring.Bytes;
-import io.kringle.ring.Failure;
 import io.kringle.spi.RestorePlan;
 import java.util.List;
 import java.util.Optional;

@@ -1,13 +1,13 @@
 package io.kringle.replication.internal.leading;
 
+import io.kringle.common.Failure;
+import io.kringle.common.Timer;
 import io.kringle.replication.Suspension;
 import io.kringle.replication.internal.ReplicationContext;
 import io.kringle.replication.internal.consensus.Replica;
 import io.kringle.replication.messages.CollectionMessage.CollectionRejected;
 import io.kringle.ring.Event;
-import io.kringle.ring.Failure;
 import io.kringle.ring.Id;
-import io.kringle.ring.Timer;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;

@@ -1,9 +1,9 @@
 package io.kringle.replication.internal.leading;
 
+import io.kringle.common.Timer;
 import io.kringle.replication.internal.ReplicationContext;
 import io.kringle.replication.internal.consensus.Leadership;
 import io.kringle.ring.Peer;
-import io.kringle.ring.Timer;
 import java.time.Duration;
 import java.util.List;
 

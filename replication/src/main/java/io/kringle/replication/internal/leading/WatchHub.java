@@ -1,11 +1,11 @@
 package io.kringle.replication.internal.leading;
 
+import io.kringle.common.Timer;
 import io.kringle.replication.internal.consensus.Replica;
 import io.kringle.replication.internal.machine.RecordMachine;
 import io.kringle.replication.messages.ClientMessage;
 import io.kringle.replication.messages.WatchMessage;
 import io.kringle.ring.Arc;
-import io.kringle.ring.Timer;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;

@@ -1,12 +1,12 @@
 package io.kringle.replication.internal.operations;
 
+import io.kringle.common.BoundedMap;
+import io.kringle.common.Failure;
+import io.kringle.common.Result;
 import io.kringle.replication.messages.LedgerMessage;
 import io.kringle.ring.Arc;
-import io.kringle.ring.BoundedMap;
-import io.kringle.ring.Failure;
 import io.kringle.ring.Message;
 import io.kringle.ring.Peer;
-import io.kringle.ring.Result;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;

@@ -1,12 +1,12 @@
 package io.kringle.replication.internal.operations;
 
+import io.kringle.common.Bytes;
+import io.kringle.common.Result;
 import io.kringle.replication.messages.ClientMessage;
 import io.kringle.replication.messages.LedgerMessage;
 import io.kringle.replication.messages.OpId;
 import io.kringle.replication.messages.RecordMessage;
-import io.kringle.ring.Bytes;
 import io.kringle.ring.Id;
-import io.kringle.ring.Result;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;

@@ -1,11 +1,11 @@
 package io.kringle.replication.internal.operations;
 
+import io.kringle.common.Bytes;
+import io.kringle.common.Failure;
+import io.kringle.common.Result;
 import io.kringle.replication.messages.ClientMessage;
 import io.kringle.replication.messages.OpId;
-import io.kringle.ring.Bytes;
-import io.kringle.ring.Failure;
 import io.kringle.ring.Id;
-import io.kringle.ring.Result;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;

@@ -1,5 +1,7 @@
 package io.kringle.replication.internal.operations;
 
+import io.kringle.common.Failure;
+import io.kringle.common.Timer;
 import io.kringle.replication.ArcStorage;
 import io.kringle.replication.internal.ReplicationContext;
 import io.kringle.replication.internal.consensus.Replica;
@@ -14,9 +16,7 @@ import io.kringle.replication.messages.RecordChecksum;
 import io.kringle.replication.messages.StorageKeys;
 import io.kringle.replication.messages.Stored;
 import io.kringle.ring.Arc;
-import io.kringle.ring.Failure;
 import io.kringle.ring.Id;
-import io.kringle.ring.Timer;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;

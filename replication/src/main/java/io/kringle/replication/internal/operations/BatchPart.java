@@ -1,12 +1,12 @@
 package io.kringle.replication.internal.operations;
 
+import io.kringle.common.Result;
 import io.kringle.replication.internal.leading.ReadReplies;
 import io.kringle.replication.messages.ClientMessage;
 import io.kringle.replication.messages.RecordMessage;
 import io.kringle.ring.Id;
 import io.kringle.ring.Message;
 import io.kringle.ring.Peer;
-import io.kringle.ring.Result;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collections;

@@ -1,5 +1,8 @@
 package io.kringle.replication.internal.operations;
 
+import io.kringle.common.Failure;
+import io.kringle.common.Ranges;
+import io.kringle.common.Result;
 import io.kringle.replication.ArcHealth;
 import io.kringle.replication.ArcStatus;
 import io.kringle.replication.Epochs;
@@ -7,11 +10,8 @@ import io.kringle.replication.messages.BackupMessage;
 import io.kringle.replication.messages.RecoveryFence;
 import io.kringle.replication.messages.RestoreMark;
 import io.kringle.ring.Arc;
-import io.kringle.ring.Failure;
 import io.kringle.ring.Id;
 import io.kringle.ring.Message;
-import io.kringle.ring.Ranges;
-import io.kringle.ring.Result;
 import io.kringle.routing.AskOptions;
 import io.kringle.spi.RestorePlan;
 import java.time.Duration;

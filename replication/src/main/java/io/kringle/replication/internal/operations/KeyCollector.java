@@ -1,8 +1,8 @@
 package io.kringle.replication.internal.operations;
 
+import io.kringle.common.Bytes;
+import io.kringle.common.Result;
 import io.kringle.replication.KeyScan;
-import io.kringle.ring.Bytes;
-import io.kringle.ring.Result;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;

@@ -1,5 +1,6 @@
 package io.kringle.replication.internal.operations;
 
+import io.kringle.common.Result;
 import io.kringle.replication.Watch;
 import io.kringle.replication.WatchEvent;
 import io.kringle.replication.WatchListener;
@@ -9,7 +10,6 @@ import io.kringle.replication.messages.ClientMessage;
 import io.kringle.replication.messages.WatchMessage;
 import io.kringle.ring.Arc;
 import io.kringle.ring.Id;
-import io.kringle.ring.Result;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;

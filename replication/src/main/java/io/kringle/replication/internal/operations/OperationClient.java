@@ -1,18 +1,18 @@
 package io.kringle.replication.internal.operations;
 
+import io.kringle.common.Deadlines;
+import io.kringle.common.DeferredCalls;
+import io.kringle.common.Failure;
+import io.kringle.common.Result;
 import io.kringle.replication.internal.ReplicationContext;
 import io.kringle.replication.internal.leading.WatchHub;
 import io.kringle.replication.messages.ClientMessage;
 import io.kringle.replication.messages.CollectionMessage;
 import io.kringle.replication.messages.RecordMessage;
 import io.kringle.replication.messages.WatchMessage;
-import io.kringle.ring.Deadlines;
-import io.kringle.ring.DeferredCalls;
-import io.kringle.ring.Failure;
 import io.kringle.ring.Id;
 import io.kringle.ring.Message;
 import io.kringle.ring.Peer;
-import io.kringle.ring.Result;
 import io.kringle.routing.AskOptions;
 import java.time.Duration;
 import java.util.List;

@@ -1,6 +1,9 @@
 package io.kringle.replication.internal.operations;
 
 import io.kringle.Names;
+import io.kringle.common.Bytes;
+import io.kringle.common.Failure;
+import io.kringle.common.Result;
 import io.kringle.replication.ArcStatus;
 import io.kringle.replication.Backups;
 import io.kringle.replication.internal.BackupClock;
@@ -16,11 +19,8 @@ import io.kringle.replication.messages.ClientMessage;
 import io.kringle.replication.messages.RestoreMark.Step;
 import io.kringle.replication.messages.StoredState;
 import io.kringle.ring.Arc;
-import io.kringle.ring.Bytes;
-import io.kringle.ring.Failure;
 import io.kringle.ring.Id;
 import io.kringle.ring.MalformedMessageException;
-import io.kringle.ring.Result;
 import io.kringle.spi.BackupService;
 import io.kringle.spi.RestorePlan;
 import java.time.Duration;

@@ -1,5 +1,9 @@
 package io.kringle.replication.internal.operations;
 
+import io.kringle.common.Bytes;
+import io.kringle.common.DeferredCalls;
+import io.kringle.common.Failure;
+import io.kringle.common.Result;
 import io.kringle.replication.ItemCollections;
 import io.kringle.replication.LeaderMemory;
 import io.kringle.replication.SuspendedCollections;
@@ -9,13 +13,9 @@ import io.kringle.replication.internal.leading.RecordService;
 import io.kringle.replication.messages.ClientMessage;
 import io.kringle.replication.messages.CollectionMessage;
 import io.kringle.replication.messages.OpId;
-import io.kringle.ring.Bytes;
-import io.kringle.ring.DeferredCalls;
-import io.kringle.ring.Failure;
 import io.kringle.ring.Id;
 import io.kringle.ring.MalformedMessageException;
 import io.kringle.ring.Message;
-import io.kringle.ring.Result;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;

@@ -1,6 +1,9 @@
 package io.kringle.replication.internal.operations;
 
 import io.kringle.Retention;
+import io.kringle.common.Bytes;
+import io.kringle.common.Failure;
+import io.kringle.common.Result;
 import io.kringle.replication.Ledgers;
 import io.kringle.replication.ReplicationConfig;
 import io.kringle.replication.internal.ReplicationContext;
@@ -9,11 +12,8 @@ import io.kringle.replication.messages.ClientMessage;
 import io.kringle.replication.messages.LedgerMessage;
 import io.kringle.replication.messages.OpId;
 import io.kringle.replication.messages.RecordMessage;
-import io.kringle.ring.Bytes;
-import io.kringle.ring.Failure;
 import io.kringle.ring.Id;
 import io.kringle.ring.Peer;
-import io.kringle.ring.Result;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;

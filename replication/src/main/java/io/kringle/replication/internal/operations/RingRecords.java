@@ -1,6 +1,8 @@
 package io.kringle.replication.internal.operations;
 
 import io.kringle.Names;
+import io.kringle.common.Failure;
+import io.kringle.common.Result;
 import io.kringle.replication.ArcStatus;
 import io.kringle.replication.KeyScan;
 import io.kringle.replication.Records;
@@ -18,9 +20,7 @@ import io.kringle.replication.internal.group.RaftGroup;
 import io.kringle.replication.messages.ClientMessage;
 import io.kringle.replication.messages.FieldRanges;
 import io.kringle.replication.messages.RecordMessage;
-import io.kringle.ring.Failure;
 import io.kringle.ring.Id;
-import io.kringle.ring.Result;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;

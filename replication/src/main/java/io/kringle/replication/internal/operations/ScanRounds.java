@@ -1,12 +1,12 @@
 package io.kringle.replication.internal.operations;
 
+import io.kringle.common.Failure;
+import io.kringle.common.Result;
 import io.kringle.replication.KeyScan;
 import io.kringle.replication.messages.ClientMessage;
 import io.kringle.replication.messages.RecordMessage;
 import io.kringle.ring.Arc;
-import io.kringle.ring.Failure;
 import io.kringle.ring.Id;
-import io.kringle.ring.Result;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;

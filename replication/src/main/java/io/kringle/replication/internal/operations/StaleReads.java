@@ -1,14 +1,14 @@
 package io.kringle.replication.internal.operations;
 
+import io.kringle.common.Failure;
+import io.kringle.common.Result;
 import io.kringle.replication.Versioned;
 import io.kringle.replication.internal.ReplicationContext;
 import io.kringle.replication.messages.ClientMessage;
 import io.kringle.replication.messages.RecordMessage;
-import io.kringle.ring.Failure;
 import io.kringle.ring.Id;
 import io.kringle.ring.Message;
 import io.kringle.ring.Peer;
-import io.kringle.ring.Result;
 import io.kringle.routing.AskOptions;
 import java.time.Duration;
 import java.util.ArrayDeque;

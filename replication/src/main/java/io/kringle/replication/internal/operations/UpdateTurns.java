@@ -1,14 +1,14 @@
 package io.kringle.replication.internal.operations;
 
+import io.kringle.common.BackOff;
+import io.kringle.common.Timer;
 import io.kringle.replication.UpdateAttempt;
 import io.kringle.replication.WriteOutcome;
 import io.kringle.replication.messages.ClientMessage.Reply;
 import io.kringle.replication.messages.RecordMessage;
 import io.kringle.replication.messages.RecordMessage.WriteReply;
 import io.kringle.replication.messages.RecordMessage.WriteRequest;
-import io.kringle.ring.BackOff;
 import io.kringle.ring.Id;
-import io.kringle.ring.Timer;
 import io.kringle.ring.World;
 import java.time.Duration;
 import java.util.ArrayDeque;

@@ -1,11 +1,11 @@
 package io.kringle.replication.internal.operations;
 
+import io.kringle.common.Failure;
+import io.kringle.common.Result;
 import io.kringle.replication.Watch;
 import io.kringle.replication.WatchListener;
 import io.kringle.replication.WatchTarget;
 import io.kringle.replication.internal.ReplicationContext;
-import io.kringle.ring.Failure;
-import io.kringle.ring.Result;
 
 /** Opens this node's watches (subscriptions to key changes), and limits their number. */
 public final class WatchClient {

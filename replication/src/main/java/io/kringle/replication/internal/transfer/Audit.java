@@ -1,5 +1,6 @@
 package io.kringle.replication.internal.transfer;
 
+import io.kringle.common.Timer;
 import io.kringle.replication.ArcStorage;
 import io.kringle.replication.internal.consensus.RecordConsistency;
 import io.kringle.replication.internal.consensus.Replica;
@@ -8,7 +9,6 @@ import io.kringle.replication.messages.Entry;
 import io.kringle.replication.messages.RepairMessage;
 import io.kringle.ring.Arc;
 import io.kringle.ring.Peer;
-import io.kringle.ring.Timer;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;

@@ -1,5 +1,6 @@
 package io.kringle.replication.internal.transfer;
 
+import io.kringle.common.Timer;
 import io.kringle.replication.ArcStorage;
 import io.kringle.replication.internal.ReplicationContext;
 import io.kringle.replication.internal.consensus.DamagedSplitHalf;
@@ -14,7 +15,6 @@ import io.kringle.replication.messages.SnapshotMessage;
 import io.kringle.replication.messages.StorageKeys;
 import io.kringle.ring.Arc;
 import io.kringle.ring.Peer;
-import io.kringle.ring.Timer;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Arrays;

@@ -5,6 +5,7 @@ import static io.kringle.replication.internal.ReplicaFixture.peer;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kringle.WriteCondition;
+import io.kringle.common.Bytes;
 import io.kringle.replication.SpaceLevel;
 import io.kringle.replication.StorageSpace;
 import io.kringle.replication.Write;
@@ -12,7 +13,6 @@ import io.kringle.replication.internal.ReplicaFixture;
 import io.kringle.replication.messages.Entry;
 import io.kringle.replication.messages.LogMessage;
 import io.kringle.replication.messages.OpId;
-import io.kringle.ring.Bytes;
 import io.kringle.ring.Id;
 import io.kringle.ring.Peer;
 import java.util.List;

@@ -5,13 +5,13 @@ import static io.kringle.replication.internal.ReplicaFixture.peer;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kringle.WriteCondition;
+import io.kringle.common.Bytes;
 import io.kringle.replication.Write;
 import io.kringle.replication.internal.ReplicaFixture;
 import io.kringle.replication.messages.Entry;
 import io.kringle.replication.messages.LogMessage;
 import io.kringle.replication.messages.OpId;
 import io.kringle.replication.messages.SnapshotMessage;
-import io.kringle.ring.Bytes;
 import io.kringle.ring.Peer;
 import java.time.Duration;
 import java.util.List;

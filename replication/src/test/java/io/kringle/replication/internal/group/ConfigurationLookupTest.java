@@ -4,6 +4,7 @@ import static io.kringle.replication.internal.ReplicaFixture.ARC;
 import static io.kringle.replication.internal.ReplicaFixture.peer;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.kringle.common.Result;
 import io.kringle.replication.ReplicationConfig;
 import io.kringle.replication.internal.ReplicaFixture;
 import io.kringle.replication.internal.ReplicationContext;
@@ -16,7 +17,6 @@ import io.kringle.replication.protocol.Disk;
 import io.kringle.ring.Id;
 import io.kringle.ring.Message;
 import io.kringle.ring.Peer;
-import io.kringle.ring.Result;
 import io.kringle.routing.AskOptions;
 import io.kringle.routing.DeliveryHandler;
 import io.kringle.routing.ForwardHook;

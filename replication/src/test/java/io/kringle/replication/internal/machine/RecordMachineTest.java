@@ -3,6 +3,7 @@ package io.kringle.replication.internal.machine;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kringle.WriteCondition;
+import io.kringle.common.Bytes;
 import io.kringle.replication.ArcStorage;
 import io.kringle.replication.Write;
 import io.kringle.replication.internal.ManualWorld;
@@ -14,7 +15,6 @@ import io.kringle.replication.messages.TombstoneWatermark;
 import io.kringle.replication.protocol.Cluster;
 import io.kringle.replication.protocol.Disk;
 import io.kringle.ring.Arc;
-import io.kringle.ring.Bytes;
 import io.kringle.ring.Endpoint;
 import io.kringle.ring.Id;
 import io.kringle.ring.Peer;

@@ -1,6 +1,7 @@
 package io.kringle.blobs.protocol;
 
 import io.kringle.blobs.messages.BlobMessage;
+import io.kringle.common.Result;
 import io.kringle.node.spi.HealthReport;
 import io.kringle.node.spi.Layer;
 import io.kringle.node.spi.LayerContext;
@@ -8,7 +9,6 @@ import io.kringle.node.spi.MetricsSnapshot;
 import io.kringle.replication.ItemCollections;
 import io.kringle.ring.Message;
 import io.kringle.ring.Peer;
-import io.kringle.ring.Result;
 import io.kringle.ring.RingListener;
 import java.time.Duration;
 import java.util.Optional;

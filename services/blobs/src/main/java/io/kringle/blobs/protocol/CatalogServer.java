@@ -2,6 +2,8 @@ package io.kringle.blobs.protocol;
 
 import io.kringle.blobs.messages.BlobMessage;
 import io.kringle.blobs.messages.CatalogItem;
+import io.kringle.common.Bytes;
+import io.kringle.common.Failure;
 import io.kringle.node.spi.HealthReport;
 import io.kringle.node.spi.LayerContext;
 import io.kringle.node.spi.MetricsSnapshot;
@@ -9,8 +11,6 @@ import io.kringle.replication.ItemCollections;
 import io.kringle.replication.collection.CollectionContext;
 import io.kringle.replication.collection.LedCollections;
 import io.kringle.ring.Arc;
-import io.kringle.ring.Bytes;
-import io.kringle.ring.Failure;
 import io.kringle.ring.Id;
 import io.kringle.ring.MalformedMessageException;
 import io.kringle.ring.Message;

@@ -2,7 +2,7 @@ package io.kringle.blobs.protocol;
 
 import io.kringle.blobs.content.BlobId;
 import io.kringle.blobs.content.Manifest;
-import io.kringle.ring.Result;
+import io.kringle.common.Result;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;

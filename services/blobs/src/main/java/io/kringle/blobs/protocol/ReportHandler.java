@@ -11,7 +11,7 @@ import io.kringle.blobs.messages.BlobMessage.Reliance;
 import io.kringle.blobs.messages.CatalogItem;
 import io.kringle.blobs.messages.CatalogItem.Entry;
 import io.kringle.blobs.messages.CatalogItem.Holder;
-import io.kringle.ring.BoundedMap;
+import io.kringle.common.BoundedMap;
 import io.kringle.ring.Peer;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;

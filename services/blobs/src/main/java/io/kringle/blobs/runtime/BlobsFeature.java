@@ -4,13 +4,13 @@ import io.kringle.blobs.BlobsConfig;
 import io.kringle.blobs.messages.BlobWireNumbers;
 import io.kringle.blobs.protocol.BlobsLayer;
 import io.kringle.blobs.runtime.net.SwarmEngine;
+import io.kringle.common.settings.SettingsReader;
 import io.kringle.node.spi.Feature;
 import io.kringle.node.spi.FeatureRuntime;
 import io.kringle.node.spi.Layer;
 import io.kringle.node.spi.LayerContext;
 import io.kringle.node.spi.NodeContext;
 import io.kringle.ring.Schema;
-import io.kringle.ring.settings.SettingsReader;
 import java.util.List;
 
 /** Installs blobs in a node. */

@@ -1,6 +1,6 @@
 package io.kringle.blobs.sim;
 
-import io.kringle.ring.Timer;
+import io.kringle.common.Timer;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.PriorityQueue;

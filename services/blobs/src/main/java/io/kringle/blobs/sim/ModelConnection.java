@@ -5,7 +5,7 @@ import io.kringle.blobs.content.Manifest;
 import io.kringle.blobs.swarm.PeerConnection;
 import io.kringle.blobs.swarm.PeerSession;
 import io.kringle.blobs.swarm.SwarmMessage;
-import io.kringle.ring.Invariant;
+import io.kringle.common.Invariant;
 import java.util.Objects;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;

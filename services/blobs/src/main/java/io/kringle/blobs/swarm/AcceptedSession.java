@@ -2,8 +2,8 @@ package io.kringle.blobs.swarm;
 
 import io.kringle.blobs.content.BlobId;
 import io.kringle.blobs.swarm.SwarmMessage.Hello;
+import io.kringle.common.Timer;
 import io.kringle.ring.Peer;
-import io.kringle.ring.Timer;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 

@@ -1,8 +1,8 @@
 package io.kringle.blobs.swarm;
 
-import io.kringle.ring.BackOff;
+import io.kringle.common.BackOff;
+import io.kringle.common.Timer;
 import io.kringle.ring.Peer;
-import io.kringle.ring.Timer;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;

@@ -1,7 +1,7 @@
 package io.kringle.blobs.swarm;
 
 import io.kringle.blobs.swarm.SwarmMessage.Offer;
-import io.kringle.ring.Invariant;
+import io.kringle.common.Invariant;
 import java.util.BitSet;
 import java.util.List;
 import java.util.random.RandomGenerator;

@@ -1,9 +1,9 @@
 package io.kringle.blobs.swarm;
 
 import io.kringle.blobs.content.BlobId;
-import io.kringle.ring.BoundedMap;
+import io.kringle.common.BoundedMap;
+import io.kringle.common.Invariant;
 import io.kringle.ring.Id;
-import io.kringle.ring.Invariant;
 import io.kringle.ring.Peer;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -1,6 +1,6 @@
 package io.kringle.blobs.swarm;
 
-import io.kringle.ring.Ranges;
+import io.kringle.common.Ranges;
 import java.time.Duration;
 
 /**

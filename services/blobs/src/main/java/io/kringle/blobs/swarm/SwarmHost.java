@@ -1,8 +1,8 @@
 package io.kringle.blobs.swarm;
 
 import io.kringle.blobs.content.BlobId;
+import io.kringle.common.Timer;
 import io.kringle.ring.Peer;
-import io.kringle.ring.Timer;
 import java.time.Duration;
 import java.util.random.RandomGenerator;
 

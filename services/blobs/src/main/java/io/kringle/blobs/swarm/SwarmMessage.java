@@ -3,8 +3,8 @@ package io.kringle.blobs.swarm;
 import static io.kringle.blobs.content.Manifest.MAX_PIECES;
 
 import io.kringle.blobs.content.BlobId;
-import io.kringle.ring.Bytes;
-import io.kringle.ring.Ranges;
+import io.kringle.common.Bytes;
+import io.kringle.common.Ranges;
 import java.util.List;
 
 /**

@@ -2,11 +2,11 @@ package io.kringle.blobs.swarm;
 
 import io.kringle.blobs.content.BlobId;
 import io.kringle.blobs.content.Manifest;
+import io.kringle.common.Invariant;
+import io.kringle.common.Ranges;
+import io.kringle.common.Timer;
 import io.kringle.ring.Id;
-import io.kringle.ring.Invariant;
 import io.kringle.ring.Peer;
-import io.kringle.ring.Ranges;
-import io.kringle.ring.Timer;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.BitSet;

@@ -1,10 +1,10 @@
 package io.kringle.blobs.swarm;
 
 import io.kringle.blobs.content.BlobId;
+import io.kringle.common.Invariant;
+import io.kringle.common.Ranges;
 import io.kringle.ring.Id;
-import io.kringle.ring.Invariant;
 import io.kringle.ring.Peer;
-import io.kringle.ring.Ranges;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;

@@ -1,7 +1,7 @@
 package io.kringle.blobs.swarm;
 
-import io.kringle.ring.Invariant;
-import io.kringle.ring.Timer;
+import io.kringle.common.Invariant;
+import io.kringle.common.Timer;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

@@ -13,7 +13,7 @@ import io.kringle.blobs.swarm.SwarmMessage.Have;
 import io.kringle.blobs.swarm.SwarmMessage.Hello;
 import io.kringle.blobs.swarm.SwarmMessage.Offer;
 import io.kringle.blobs.swarm.SwarmMessage.Request;
-import io.kringle.ring.Bytes;
+import io.kringle.common.Bytes;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.Collections;

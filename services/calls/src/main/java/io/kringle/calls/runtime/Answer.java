@@ -1,8 +1,8 @@
 package io.kringle.calls.runtime;
 
 import io.kringle.calls.ServiceResponse;
-import io.kringle.ring.Failure;
-import io.kringle.ring.Result;
+import io.kringle.common.Failure;
+import io.kringle.common.Result;
 import io.kringle.routing.Responder;
 import org.jspecify.annotations.Nullable;
 

@@ -1,7 +1,7 @@
 package io.kringle.calls.runtime;
 
+import io.kringle.common.BoundedMap;
 import io.kringle.node.spi.ProtocolStack;
-import io.kringle.ring.BoundedMap;
 import io.kringle.ring.Id;
 import io.kringle.ring.Peer;
 

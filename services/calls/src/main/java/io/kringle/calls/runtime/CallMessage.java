@@ -1,11 +1,11 @@
 package io.kringle.calls.runtime;
 
 import io.kringle.Names;
+import io.kringle.common.Bytes;
+import io.kringle.common.Ranges;
 import io.kringle.ring.Added;
-import io.kringle.ring.Bytes;
 import io.kringle.ring.Message;
 import io.kringle.ring.Peer;
-import io.kringle.ring.Ranges;
 import java.time.Duration;
 import java.util.List;
 

@@ -1,6 +1,6 @@
 package io.kringle.calls.runtime;
 
-import io.kringle.ring.SettingRules;
+import io.kringle.common.SettingRules;
 
 /**
  * Limits of the requests to a node's services.

@@ -2,7 +2,7 @@ package io.kringle.calls.runtime;
 
 import io.kringle.calls.runtime.CallMessage.ServiceRefused;
 import io.kringle.calls.runtime.CallMessage.ServiceRequest;
-import io.kringle.ring.BoundedMap;
+import io.kringle.common.BoundedMap;
 import io.kringle.ring.Id;
 import io.kringle.ring.Peer;
 import java.time.Duration;

@@ -1,6 +1,6 @@
 package io.kringle.calls.runtime;
 
-import io.kringle.ring.BoundedMap;
+import io.kringle.common.BoundedMap;
 import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.MeterRegistry;
 

@@ -4,7 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.kringle.KringleLeases;
 import io.kringle.Names;
-import io.kringle.ring.Ranges;
+import io.kringle.common.Ranges;
 
 /** Validates the fields of lease messages. Each check throws {@link IllegalArgumentException}. */
 public final class LeaseFields {

@@ -1,11 +1,11 @@
 package io.kringle.leases.messages;
 
 import io.kringle.Names;
+import io.kringle.common.Ranges;
 import io.kringle.ring.Added;
 import io.kringle.ring.Id;
 import io.kringle.ring.Message;
 import io.kringle.ring.Peer;
-import io.kringle.ring.Ranges;
 import io.kringle.ring.UnknownFields;
 import java.util.Optional;
 

@@ -2,10 +2,10 @@ package io.kringle.leases.messages;
 
 import io.kringle.KringleLeases;
 import io.kringle.KringleSingletons;
-import io.kringle.ring.Failure;
+import io.kringle.common.Failure;
+import io.kringle.common.Ranges;
 import io.kringle.ring.Message;
 import io.kringle.ring.Peer;
-import io.kringle.ring.Ranges;
 import java.util.List;
 import java.util.Optional;
 

@@ -1,11 +1,11 @@
 package io.kringle.leases.protocol;
 
 import io.kringle.KringleLeases;
+import io.kringle.common.Result;
+import io.kringle.common.Timer;
 import io.kringle.leases.messages.LeaseMessage;
 import io.kringle.leases.messages.LeaseMessage.ShardRenewal;
 import io.kringle.leases.messages.LeaseMessage.ShardTickets;
-import io.kringle.ring.Result;
-import io.kringle.ring.Timer;
 import io.kringle.ring.World;
 import java.time.Duration;
 import java.util.ArrayList;

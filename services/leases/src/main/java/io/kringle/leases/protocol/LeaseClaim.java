@@ -1,8 +1,8 @@
 package io.kringle.leases.protocol;
 
+import io.kringle.common.Result;
+import io.kringle.common.Timer;
 import io.kringle.leases.messages.LeaseMessage;
-import io.kringle.ring.Result;
-import io.kringle.ring.Timer;
 import java.util.Optional;
 import java.util.function.Consumer;
 

@@ -1,13 +1,13 @@
 package io.kringle.leases.protocol;
 
+import io.kringle.common.BoundedMap;
+import io.kringle.common.Failure;
+import io.kringle.common.Invariant;
+import io.kringle.common.Result;
 import io.kringle.leases.messages.LeaseMessage;
 import io.kringle.leases.protocol.LeaseClaim.State;
 import io.kringle.node.spi.MetricsSnapshot;
 import io.kringle.replication.collection.CollectionContext;
-import io.kringle.ring.BoundedMap;
-import io.kringle.ring.Failure;
-import io.kringle.ring.Invariant;
-import io.kringle.ring.Result;
 import io.kringle.ring.World;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -1,9 +1,9 @@
 package io.kringle.leases.protocol;
 
+import io.kringle.common.Invariant;
 import io.kringle.leases.messages.LeaseItem.Ticket;
 import io.kringle.leases.messages.LeaseMessage.Acquire;
 import io.kringle.leases.messages.LeaseMessage.Bid;
-import io.kringle.ring.Invariant;
 import java.util.List;
 import java.util.NavigableMap;
 import java.util.NavigableSet;

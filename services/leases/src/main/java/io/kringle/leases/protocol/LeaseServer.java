@@ -1,5 +1,7 @@
 package io.kringle.leases.protocol;
 
+import io.kringle.common.Bytes;
+import io.kringle.common.Failure;
 import io.kringle.leases.messages.LeaseItem;
 import io.kringle.leases.messages.LeaseItem.Silence;
 import io.kringle.leases.messages.LeaseItem.TokenCounter;
@@ -11,8 +13,6 @@ import io.kringle.replication.collection.CollectionContext;
 import io.kringle.replication.collection.CollectionView;
 import io.kringle.replication.collection.LedCollections;
 import io.kringle.ring.Arc;
-import io.kringle.ring.Bytes;
-import io.kringle.ring.Failure;
 import io.kringle.ring.Id;
 import io.kringle.ring.Message;
 import java.time.Duration;

@@ -1,15 +1,15 @@
 package io.kringle.leases.protocol;
 
+import io.kringle.common.Failure;
+import io.kringle.common.Result;
+import io.kringle.common.Timer;
 import io.kringle.leases.messages.LeaseFields;
 import io.kringle.leases.messages.LeaseMessage;
 import io.kringle.replication.ItemCollections;
 import io.kringle.replication.collection.CollectionContext;
 import io.kringle.replication.collection.Deliveries;
-import io.kringle.ring.Failure;
 import io.kringle.ring.Id;
 import io.kringle.ring.Message;
-import io.kringle.ring.Result;
-import io.kringle.ring.Timer;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;

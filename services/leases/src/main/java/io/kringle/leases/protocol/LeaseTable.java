@@ -1,5 +1,7 @@
 package io.kringle.leases.protocol;
 
+import io.kringle.common.Failure;
+import io.kringle.common.Invariant;
 import io.kringle.leases.messages.LeaseItem;
 import io.kringle.leases.messages.LeaseItem.PoolResource;
 import io.kringle.leases.messages.LeaseItem.Silence;
@@ -7,8 +9,6 @@ import io.kringle.leases.messages.LeaseItem.Ticket;
 import io.kringle.leases.messages.LeaseItem.TokenCounter;
 import io.kringle.leases.protocol.LeaseLine.Kind;
 import io.kringle.replication.collection.CollectionView;
-import io.kringle.ring.Failure;
-import io.kringle.ring.Invariant;
 import java.util.Collection;
 import java.util.EnumMap;
 import java.util.HashMap;

@@ -1,5 +1,7 @@
 package io.kringle.leases.protocol;
 
+import io.kringle.common.Failure;
+import io.kringle.common.Result;
 import io.kringle.leases.LeasesConfig;
 import io.kringle.leases.messages.LeaseFields;
 import io.kringle.leases.messages.LeaseMessage;
@@ -10,10 +12,8 @@ import io.kringle.node.spi.HealthReport;
 import io.kringle.node.spi.Layer;
 import io.kringle.node.spi.MetricsSnapshot;
 import io.kringle.replication.collection.CollectionContext;
-import io.kringle.ring.Failure;
 import io.kringle.ring.Message;
 import io.kringle.ring.Peer;
-import io.kringle.ring.Result;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;

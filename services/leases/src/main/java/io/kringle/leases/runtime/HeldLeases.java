@@ -1,13 +1,13 @@
 package io.kringle.leases.runtime;
 
 import io.kringle.Registration;
+import io.kringle.common.Result;
 import io.kringle.leases.protocol.LeaseClaim;
 import io.kringle.leases.protocol.LeaseClient;
 import io.kringle.leases.protocol.LeasesLayer;
 import io.kringle.node.spi.Handlers;
 import io.kringle.node.spi.NodeContext;
 import io.kringle.node.spi.ProtocolStack;
-import io.kringle.ring.Result;
 import io.kringle.ring.RingListener;
 import java.time.Duration;
 import java.util.Collections;

@@ -1,5 +1,6 @@
 package io.kringle.leases.runtime;
 
+import io.kringle.common.settings.SettingsReader;
 import io.kringle.leases.LeasesConfig;
 import io.kringle.leases.messages.LeaseWireNumbers;
 import io.kringle.leases.protocol.LeasesLayer;
@@ -10,7 +11,6 @@ import io.kringle.node.spi.LayerContext;
 import io.kringle.node.spi.NodeContext;
 import io.kringle.replication.collection.CollectionContext;
 import io.kringle.ring.Schema;
-import io.kringle.ring.settings.SettingsReader;
 import java.util.List;
 
 /** Installs leases, pools and singletons in a node. */

@@ -1,9 +1,9 @@
 package io.kringle.leases.sim;
 
+import io.kringle.common.Result;
 import io.kringle.leases.protocol.LeaseClaim;
 import io.kringle.leases.protocol.LeaseRequest;
 import io.kringle.leases.protocol.LeasesLayer;
-import io.kringle.ring.Result;
 import io.kringle.sim.SeededRandom;
 import io.kringle.sim.SimulatedProcess;
 import io.kringle.sim.stack.StackNode;

@@ -1,13 +1,13 @@
 package io.kringle.leases.sim;
 
 import io.kringle.WriteCondition;
+import io.kringle.common.Bytes;
+import io.kringle.common.Failure;
+import io.kringle.common.Result;
 import io.kringle.replication.Edit;
 import io.kringle.replication.Versioned;
 import io.kringle.replication.Write;
 import io.kringle.replication.WriteOutcome;
-import io.kringle.ring.Bytes;
-import io.kringle.ring.Failure;
-import io.kringle.ring.Result;
 import io.kringle.sim.SeededRandom;
 import io.kringle.sim.stack.StackNode;
 import java.time.Duration;

@@ -1,10 +1,10 @@
 package io.kringle.leases.sim;
 
+import io.kringle.codec.KryoCodec;
 import io.kringle.leases.LeasesConfig;
 import io.kringle.node.Schemas;
 import io.kringle.node.config.StackConfig;
 import io.kringle.ring.Codec;
-import io.kringle.ring.wire.KryoCodec;
 import io.kringle.sim.RunContext;
 import io.kringle.sim.SimulatedCluster;
 import io.kringle.sim.SimulatedProcess;

@@ -1,10 +1,10 @@
 package io.kringle.leases.sim;
 
+import io.kringle.common.Result;
 import io.kringle.leases.messages.LeaseMessage;
 import io.kringle.leases.protocol.LeaseClaim;
 import io.kringle.leases.protocol.LeaseRequest;
 import io.kringle.leases.protocol.LeasesLayer;
-import io.kringle.ring.Result;
 import io.kringle.sim.RunContext;
 import io.kringle.sim.SimulatedCluster;
 import io.kringle.sim.SimulatedProcess;

@@ -1,10 +1,10 @@
 package io.kringle.leases.sim;
 
+import io.kringle.common.Failure;
 import io.kringle.leases.protocol.LeaseClaim;
 import io.kringle.leases.protocol.LeaseRequest;
 import io.kringle.leases.protocol.LeasesLayer;
 import io.kringle.leases.protocol.SingletonCandidate;
-import io.kringle.ring.Failure;
 import io.kringle.sim.RunContext;
 import io.kringle.sim.SimulatedProcess;
 import io.kringle.sim.stack.StackNode;

@@ -1,13 +1,13 @@
 package io.kringle.leases.sim;
 
+import io.kringle.common.Bytes;
+import io.kringle.common.Result;
 import io.kringle.leases.messages.LeaseItem;
 import io.kringle.leases.messages.LeaseMessage;
 import io.kringle.replication.ItemCollections;
-import io.kringle.ring.Bytes;
 import io.kringle.ring.Codec;
 import io.kringle.ring.Id;
 import io.kringle.ring.Message;
-import io.kringle.ring.Result;
 import io.kringle.ring.World;
 import io.kringle.sim.ForwardingCollections;
 import io.kringle.sim.WorldFilter;

@@ -1,9 +1,9 @@
 package io.kringle.peers.protocol;
 
 import io.kringle.KringlePeers;
-import io.kringle.ring.Bytes;
+import io.kringle.common.Bytes;
+import io.kringle.common.Ranges;
 import io.kringle.ring.Links;
-import io.kringle.ring.Ranges;
 
 /**
  * The messages of a channel, which is an ordered stream from a sender to a receiver.

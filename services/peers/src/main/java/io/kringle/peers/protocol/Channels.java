@@ -1,9 +1,9 @@
 package io.kringle.peers.protocol;
 
+import io.kringle.common.Failure;
+import io.kringle.common.Result;
 import io.kringle.node.spi.MetricsSnapshot;
-import io.kringle.ring.Failure;
 import io.kringle.ring.Id;
-import io.kringle.ring.Result;
 import io.kringle.ring.World;
 import java.util.LinkedHashMap;
 import java.util.List;

@@ -4,12 +4,12 @@ import static io.kringle.peers.protocol.ChannelMessage.WINDOW;
 import static io.kringle.peers.protocol.ChannelMessage.WINDOW_BYTES;
 
 import io.kringle.KringlePeers;
+import io.kringle.common.Bytes;
+import io.kringle.common.Invariant;
+import io.kringle.common.Timer;
 import io.kringle.node.spi.MetricsSnapshot;
 import io.kringle.peers.protocol.ChannelMessage.Outcome;
-import io.kringle.ring.Bytes;
 import io.kringle.ring.Id;
-import io.kringle.ring.Invariant;
-import io.kringle.ring.Timer;
 import io.kringle.ring.World;
 import java.time.Duration;
 import java.util.ArrayDeque;

@@ -1,8 +1,8 @@
 package io.kringle.peers.protocol;
 
+import io.kringle.common.Ranges;
 import io.kringle.ring.Endpoint;
 import io.kringle.ring.Links;
-import io.kringle.ring.Ranges;
 import java.util.List;
 
 /**

@@ -3,12 +3,12 @@ package io.kringle.peers.protocol;
 import static io.kringle.peers.protocol.ChannelMessage.WINDOW;
 import static io.kringle.peers.protocol.ChannelMessage.WINDOW_BYTES;
 
-import io.kringle.ring.Bytes;
-import io.kringle.ring.Failure;
-import io.kringle.ring.Failure.Kind;
+import io.kringle.common.Bytes;
+import io.kringle.common.Failure;
+import io.kringle.common.Failure.Kind;
+import io.kringle.common.Result;
+import io.kringle.common.Timer;
 import io.kringle.ring.Id;
-import io.kringle.ring.Result;
-import io.kringle.ring.Timer;
 import io.kringle.ring.World;
 import java.time.Duration;
 import java.util.ArrayDeque;

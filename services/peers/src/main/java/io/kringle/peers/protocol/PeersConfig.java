@@ -1,6 +1,6 @@
 package io.kringle.peers.protocol;
 
-import io.kringle.ring.SettingRules;
+import io.kringle.common.SettingRules;
 import java.time.Duration;
 
 /**

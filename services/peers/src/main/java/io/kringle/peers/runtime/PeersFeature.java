@@ -1,5 +1,6 @@
 package io.kringle.peers.runtime;
 
+import io.kringle.common.settings.SettingsReader;
 import io.kringle.node.spi.Feature;
 import io.kringle.node.spi.FeatureRuntime;
 import io.kringle.node.spi.Layer;
@@ -10,7 +11,6 @@ import io.kringle.peers.protocol.Introduction;
 import io.kringle.peers.protocol.PeersConfig;
 import io.kringle.peers.protocol.PeersLayer;
 import io.kringle.ring.Schema;
-import io.kringle.ring.settings.SettingsReader;
 import java.util.List;
 
 /** Installs messages between peers in a node. Its type numbers are 890 to 899. */

@@ -3,12 +3,12 @@ package io.kringle.peers.protocol;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kringle.KringlePeers;
+import io.kringle.common.Bytes;
+import io.kringle.common.Failure.Kind;
+import io.kringle.common.Result;
 import io.kringle.node.spi.MetricsSnapshot;
 import io.kringle.peers.protocol.ChannelMessage.Outcome;
-import io.kringle.ring.Bytes;
-import io.kringle.ring.Failure.Kind;
 import io.kringle.ring.Peer;
-import io.kringle.ring.Result;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

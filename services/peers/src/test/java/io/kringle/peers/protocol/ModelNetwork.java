@@ -1,13 +1,13 @@
 package io.kringle.peers.protocol;
 
 import io.kringle.KringlePeers;
+import io.kringle.common.Result;
+import io.kringle.common.Timer;
 import io.kringle.ring.Endpoint;
 import io.kringle.ring.Id;
 import io.kringle.ring.Links;
 import io.kringle.ring.Message;
 import io.kringle.ring.Peer;
-import io.kringle.ring.Result;
-import io.kringle.ring.Timer;
 import io.kringle.ring.World;
 import java.time.Duration;
 import java.time.Instant;

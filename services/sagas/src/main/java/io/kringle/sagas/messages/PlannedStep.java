@@ -2,8 +2,8 @@ package io.kringle.sagas.messages;
 
 import io.kringle.Names;
 import io.kringle.TaskOptions;
+import io.kringle.common.Ranges;
 import io.kringle.ring.Added;
-import io.kringle.ring.Ranges;
 import io.kringle.ring.UnknownFields;
 import io.kringle.tasks.messages.TaskItem;
 import java.time.Duration;

@@ -3,10 +3,10 @@ package io.kringle.sagas.messages;
 import io.kringle.KringleSaga;
 import io.kringle.KringleSagas;
 import io.kringle.SagaState;
-import io.kringle.ring.Bytes;
-import io.kringle.ring.Failure;
+import io.kringle.common.Bytes;
+import io.kringle.common.Failure;
+import io.kringle.common.Ranges;
 import io.kringle.ring.Message;
-import io.kringle.ring.Ranges;
 import java.util.List;
 import java.util.Optional;
 

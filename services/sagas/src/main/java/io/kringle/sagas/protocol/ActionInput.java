@@ -1,6 +1,6 @@
 package io.kringle.sagas.protocol;
 
-import io.kringle.ring.Bytes;
+import io.kringle.common.Bytes;
 import io.kringle.ring.Id;
 import io.kringle.sagas.messages.SagaMessage;
 import io.kringle.sagas.messages.SagaRecord;

@@ -1,8 +1,8 @@
 package io.kringle.sagas.protocol;
 
+import io.kringle.common.Result;
 import io.kringle.replication.collection.CollectionContext;
 import io.kringle.ring.MalformedMessageException;
-import io.kringle.ring.Result;
 import io.kringle.sagas.messages.PlannedStep;
 import io.kringle.sagas.messages.SagaMessage;
 import io.kringle.sagas.messages.SagaMessage.SagaPage;

@@ -1,16 +1,16 @@
 package io.kringle.sagas.protocol;
 
 import io.kringle.SagaState;
+import io.kringle.common.Bytes;
+import io.kringle.common.Failure;
+import io.kringle.common.Timer;
 import io.kringle.replication.ItemCollections;
 import io.kringle.replication.collection.CollectionContext;
 import io.kringle.replication.collection.CollectionView;
 import io.kringle.replication.collection.CollectionView.WriteBatch;
 import io.kringle.replication.collection.LedCollections;
-import io.kringle.ring.Bytes;
-import io.kringle.ring.Failure;
 import io.kringle.ring.Id;
 import io.kringle.ring.Message;
-import io.kringle.ring.Timer;
 import io.kringle.sagas.SagasConfig;
 import io.kringle.sagas.messages.SagaMessage;
 import io.kringle.sagas.messages.SagaMessage.SagaAck;

@@ -1,12 +1,12 @@
 package io.kringle.sagas.protocol;
 
 import io.kringle.SagaState;
+import io.kringle.common.Bytes;
+import io.kringle.common.Failure;
 import io.kringle.replication.LeaderMemory;
 import io.kringle.replication.collection.CollectionContext;
 import io.kringle.replication.collection.CollectionView;
 import io.kringle.replication.collection.CollectionView.WriteBatch;
-import io.kringle.ring.Bytes;
-import io.kringle.ring.Failure;
 import io.kringle.ring.Id;
 import io.kringle.sagas.SagasConfig;
 import io.kringle.sagas.messages.SagaMessage;

@@ -1,5 +1,6 @@
 package io.kringle.sagas.runtime;
 
+import io.kringle.common.settings.SettingsReader;
 import io.kringle.node.spi.Feature;
 import io.kringle.node.spi.FeatureRuntime;
 import io.kringle.node.spi.Layer;
@@ -7,7 +8,6 @@ import io.kringle.node.spi.LayerContext;
 import io.kringle.node.spi.NodeContext;
 import io.kringle.replication.collection.CollectionContext;
 import io.kringle.ring.Schema;
-import io.kringle.ring.settings.SettingsReader;
 import io.kringle.sagas.SagasConfig;
 import io.kringle.sagas.messages.SagaWireNumbers;
 import io.kringle.sagas.protocol.Sagas;

@@ -3,7 +3,7 @@ package io.kringle.sagas.sim;
 import io.kringle.SagaState;
 import io.kringle.SagaStatus;
 import io.kringle.SagaStatus.StepState;
-import io.kringle.ring.Bytes;
+import io.kringle.common.Bytes;
 import io.kringle.sagas.protocol.ActionInput;
 import io.kringle.sim.workload.Figure;
 import io.kringle.sim.workload.Measurements;

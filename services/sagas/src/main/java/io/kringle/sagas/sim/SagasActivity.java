@@ -7,7 +7,7 @@ import io.kringle.SagaContext;
 import io.kringle.SagaDefinition;
 import io.kringle.SagaState;
 import io.kringle.SagaStatus;
-import io.kringle.ring.Bytes;
+import io.kringle.common.Bytes;
 import io.kringle.sagas.protocol.ActionInput;
 import io.kringle.sim.lifecycle.Acknowledged;
 import io.kringle.sim.lifecycle.Activity;

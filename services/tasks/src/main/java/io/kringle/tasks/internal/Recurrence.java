@@ -1,8 +1,8 @@
 package io.kringle.tasks.internal;
 
 import io.kringle.DurationText;
-import io.kringle.ring.Failure;
-import io.kringle.ring.Result;
+import io.kringle.common.Failure;
+import io.kringle.common.Result;
 import io.kringle.tasks.messages.TaskFields;
 import java.time.DateTimeException;
 import java.time.Duration;

@@ -4,8 +4,8 @@ import io.kringle.KringleQueue;
 import io.kringle.Names;
 import io.kringle.Schedule;
 import io.kringle.TaskOptions;
-import io.kringle.ring.Bytes;
-import io.kringle.ring.Ranges;
+import io.kringle.common.Bytes;
+import io.kringle.common.Ranges;
 import java.time.Instant;
 
 /**

@@ -2,8 +2,8 @@ package io.kringle.tasks.protocol;
 
 import io.kringle.TaskFilter;
 import io.kringle.TaskStatus;
-import io.kringle.ring.Bytes;
-import io.kringle.ring.Result;
+import io.kringle.common.Bytes;
+import io.kringle.common.Result;
 import io.kringle.tasks.internal.Partitions;
 import io.kringle.tasks.internal.origin.PartitionClient;
 import io.kringle.tasks.messages.TaskMessage;

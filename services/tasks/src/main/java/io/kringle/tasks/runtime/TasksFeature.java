@@ -1,12 +1,12 @@
 package io.kringle.tasks.runtime;
 
+import io.kringle.common.settings.SettingsReader;
 import io.kringle.node.spi.Feature;
 import io.kringle.node.spi.FeatureRuntime;
 import io.kringle.node.spi.Layer;
 import io.kringle.node.spi.LayerContext;
 import io.kringle.node.spi.NodeContext;
 import io.kringle.ring.Schema;
-import io.kringle.ring.settings.SettingsReader;
 import io.kringle.tasks.TasksConfig;
 import io.kringle.tasks.messages.TaskWireNumbers;
 import io.kringle.tasks.protocol.Tasks;

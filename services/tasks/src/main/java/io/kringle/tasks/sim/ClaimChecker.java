@@ -1,9 +1,9 @@
 package io.kringle.tasks.sim;
 
+import io.kringle.common.Bytes;
+import io.kringle.common.Failure;
 import io.kringle.replication.ItemCollections;
-import io.kringle.ring.Bytes;
 import io.kringle.ring.Codec;
-import io.kringle.ring.Failure;
 import io.kringle.ring.Id;
 import io.kringle.ring.Message;
 import io.kringle.ring.World;

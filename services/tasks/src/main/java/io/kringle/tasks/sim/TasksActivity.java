@@ -3,7 +3,7 @@ package io.kringle.tasks.sim;
 import io.kringle.KringleQueue;
 import io.kringle.TaskContext;
 import io.kringle.TaskOptions;
-import io.kringle.ring.Bytes;
+import io.kringle.common.Bytes;
 import io.kringle.sim.lifecycle.Activity;
 import io.kringle.sim.lifecycle.Application;
 import io.kringle.sim.lifecycle.LifecycleContext;

@@ -2,8 +2,8 @@ package io.kringle.tasks.sim;
 
 import io.kringle.EnqueuedTask;
 import io.kringle.TaskOptions;
-import io.kringle.ring.Bytes;
-import io.kringle.ring.Result;
+import io.kringle.common.Bytes;
+import io.kringle.common.Result;
 import io.kringle.sim.RunContext;
 import io.kringle.sim.SeededRandom;
 import io.kringle.sim.SimulatedCluster;

@@ -2,8 +2,8 @@ package io.kringle.tasks.internal;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.kringle.ring.Failure;
-import io.kringle.ring.Result;
+import io.kringle.common.Failure;
+import io.kringle.common.Result;
 import java.time.Instant;
 import java.time.ZoneId;
 import java.util.ArrayList;

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.kringle.EnqueuedTask;
 import io.kringle.TaskOptions;
 import io.kringle.TaskState;
-import io.kringle.ring.Failure;
+import io.kringle.common.Failure;
 import io.kringle.tasks.TaskPerformer.Run;
 import io.kringle.testkit.Simulation;
 import java.time.Duration;

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kringle.KringleQueue;
 import io.kringle.TaskOptions;
-import io.kringle.ring.Bytes;
+import io.kringle.common.Bytes;
 import io.kringle.tasks.TaskPerformer.Outcome;
 import io.kringle.tasks.TaskPerformer.Run;
 import java.time.Duration;

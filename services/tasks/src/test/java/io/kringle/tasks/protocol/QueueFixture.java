@@ -6,7 +6,7 @@ import io.kringle.EnqueuedTask;
 import io.kringle.QueueLimits;
 import io.kringle.TaskOptions;
 import io.kringle.TaskStatus;
-import io.kringle.ring.Result;
+import io.kringle.common.Result;
 import io.kringle.tasks.TaskPerformer;
 import io.kringle.tasks.TaskPerformer.Outcome;
 import io.kringle.tasks.TaskPerformer.Run;

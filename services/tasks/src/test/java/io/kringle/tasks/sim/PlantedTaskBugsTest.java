@@ -2,9 +2,9 @@ package io.kringle.tasks.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.kringle.codec.KryoCodec;
 import io.kringle.node.Schemas;
 import io.kringle.ring.Codec;
-import io.kringle.ring.wire.KryoCodec;
 import io.kringle.sim.WorldFilter;
 import io.kringle.sim.faults.FaultKind;
 import io.kringle.sim.workload.RunConfig;

@@ -1,6 +1,6 @@
 package io.kringle.sim.eclipse;
 
-import io.kringle.ring.Bytes;
+import io.kringle.common.Bytes;
 import io.kringle.ring.Endpoint;
 import io.kringle.ring.Id;
 import io.kringle.ring.Peer;

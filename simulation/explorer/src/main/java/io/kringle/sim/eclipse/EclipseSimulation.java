@@ -1,15 +1,15 @@
 package io.kringle.sim.eclipse;
 
+import io.kringle.codec.KryoCodec;
+import io.kringle.common.Result;
 import io.kringle.ring.Codec;
 import io.kringle.ring.Endpoint;
 import io.kringle.ring.Id;
 import io.kringle.ring.Inbound;
 import io.kringle.ring.Peer;
 import io.kringle.ring.PeerSignatures;
-import io.kringle.ring.Result;
 import io.kringle.ring.World;
 import io.kringle.ring.membership.RememberedPeers;
-import io.kringle.ring.wire.KryoCodec;
 import io.kringle.routing.secure.SecureRoutingConfig;
 import io.kringle.sim.LargeRings;
 import io.kringle.sim.overlay.Lookup;

@@ -1,8 +1,8 @@
 package io.kringle.sim.explore;
 
+import io.kringle.codec.KryoCodec;
 import io.kringle.ring.Codec;
 import io.kringle.ring.Id;
-import io.kringle.ring.wire.KryoCodec;
 import io.kringle.sim.RunContext;
 import io.kringle.sim.SeededRandom;
 import io.kringle.sim.SimulatedCluster;

@@ -1,7 +1,7 @@
 package io.kringle.sim.lifecycle;
 
+import io.kringle.codec.KryoCodec;
 import io.kringle.node.Schemas;
-import io.kringle.ring.wire.KryoCodec;
 import io.kringle.sim.SeededRandom;
 import io.kringle.sim.workload.Figure;
 import io.kringle.sim.workload.RunConfig;

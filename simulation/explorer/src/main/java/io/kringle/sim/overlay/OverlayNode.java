@@ -1,11 +1,12 @@
 package io.kringle.sim.overlay;
 
+import io.kringle.codec.WireMessages;
+import io.kringle.common.Result;
 import io.kringle.ring.Codec;
 import io.kringle.ring.Endpoint;
 import io.kringle.ring.Id;
 import io.kringle.ring.Message;
 import io.kringle.ring.Peer;
-import io.kringle.ring.Result;
 import io.kringle.ring.RingView;
 import io.kringle.ring.Schema;
 import io.kringle.ring.World;
@@ -14,7 +15,6 @@ import io.kringle.ring.membership.Ring;
 import io.kringle.ring.membership.RingConfig;
 import io.kringle.ring.membership.RingMessage;
 import io.kringle.ring.membership.RingWireNumbers;
-import io.kringle.ring.wire.WireMessages;
 import io.kringle.routing.DeliveryHandler;
 import io.kringle.routing.Router;
 import io.kringle.routing.RouterConfig;

@@ -1,12 +1,12 @@
 package io.kringle.sim.overlay;
 
+import io.kringle.codec.KryoCodec;
+import io.kringle.common.Result;
 import io.kringle.ring.Codec;
 import io.kringle.ring.Endpoint;
 import io.kringle.ring.Id;
 import io.kringle.ring.Message;
 import io.kringle.ring.Peer;
-import io.kringle.ring.Result;
-import io.kringle.ring.wire.KryoCodec;
 import io.kringle.routing.Delivery;
 import io.kringle.routing.messages.RoutingMessage;
 import io.kringle.sim.Distribution;

@@ -1,8 +1,8 @@
 package io.kringle.sim.stack;
 
+import io.kringle.common.Result;
 import io.kringle.replication.Recovery;
 import io.kringle.replication.UnavailableArc;
-import io.kringle.ring.Result;
 import io.kringle.sim.RunContext;
 import io.kringle.sim.SimulatedCluster;
 import io.kringle.sim.SimulatedProcess;

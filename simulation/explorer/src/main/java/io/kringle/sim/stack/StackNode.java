@@ -1,6 +1,8 @@
 package io.kringle.sim.stack;
 
 import io.kringle.RecoveryConsent;
+import io.kringle.common.Failure;
+import io.kringle.common.Result;
 import io.kringle.node.NodeStack;
 import io.kringle.node.config.StackConfig;
 import io.kringle.node.spi.Layer;
@@ -12,12 +14,10 @@ import io.kringle.replication.UnavailableArc;
 import io.kringle.ring.Arc;
 import io.kringle.ring.Codec;
 import io.kringle.ring.Endpoint;
-import io.kringle.ring.Failure;
 import io.kringle.ring.Id;
 import io.kringle.ring.Message;
 import io.kringle.ring.OtherRing;
 import io.kringle.ring.Peer;
-import io.kringle.ring.Result;
 import io.kringle.ring.RingView;
 import io.kringle.ring.World;
 import io.kringle.ring.membership.RememberedPeers;

@@ -2,10 +2,10 @@ package io.kringle.sim.stack;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.kringle.codec.KryoCodec;
 import io.kringle.node.Schemas;
 import io.kringle.node.config.StackConfig;
 import io.kringle.ring.Codec;
-import io.kringle.ring.wire.KryoCodec;
 import io.kringle.sim.DirectoryCopy;
 import io.kringle.sim.RunContext;
 import io.kringle.sim.SeededRandom;

@@ -1,5 +1,7 @@
 package io.kringle.testing.example;
 
+import io.kringle.common.Result;
+import io.kringle.common.settings.SettingsReader;
 import io.kringle.node.spi.Feature;
 import io.kringle.node.spi.FeatureRuntime;
 import io.kringle.node.spi.HealthReport;
@@ -9,9 +11,7 @@ import io.kringle.node.spi.MetricsSnapshot;
 import io.kringle.node.spi.NodeContext;
 import io.kringle.ring.Id;
 import io.kringle.ring.Message;
-import io.kringle.ring.Result;
 import io.kringle.ring.Schema;
-import io.kringle.ring.settings.SettingsReader;
 import io.kringle.routing.AskOptions;
 import io.kringle.routing.Routing;
 import java.time.Duration;

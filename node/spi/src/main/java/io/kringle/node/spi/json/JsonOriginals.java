@@ -2,7 +2,7 @@ package io.kringle.node.spi.json;
 
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
-import io.kringle.ring.Bytes;
+import io.kringle.common.Bytes;
 
 /**
  * Remembers the original JSON of values that were read with unknown fields, so that forwarding a

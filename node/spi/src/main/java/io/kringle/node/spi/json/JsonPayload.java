@@ -1,6 +1,6 @@
 package io.kringle.node.spi.json;
 
-import io.kringle.ring.Bytes;
+import io.kringle.common.Bytes;
 import java.util.Objects;
 import java.util.Optional;
 

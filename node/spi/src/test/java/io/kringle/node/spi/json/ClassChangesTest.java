@@ -7,7 +7,7 @@ import com.fasterxml.jackson.annotation.JsonAlias;
 import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonProperty;
-import io.kringle.ring.Bytes;
+import io.kringle.common.Bytes;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;

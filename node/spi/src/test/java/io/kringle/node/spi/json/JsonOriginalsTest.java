@@ -6,7 +6,7 @@ import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.annotation.JsonSubTypes;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import com.fasterxml.jackson.databind.annotation.JsonDeserialize;
-import io.kringle.ring.Bytes;
+import io.kringle.common.Bytes;
 import java.util.List;
 import java.util.Set;
 import java.util.function.UnaryOperator;

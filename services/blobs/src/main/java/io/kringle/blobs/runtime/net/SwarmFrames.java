@@ -3,7 +3,7 @@ package io.kringle.blobs.runtime.net;
 import io.kringle.blobs.content.BlobId;
 import io.kringle.blobs.content.Manifest;
 import io.kringle.blobs.swarm.SwarmMessage;
-import io.kringle.ring.Bytes;
+import io.kringle.common.Bytes;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import java.util.ArrayList;

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kringle.blobs.content.BlobId;
 import io.kringle.blobs.swarm.SwarmMessage;
-import io.kringle.ring.Bytes;
+import io.kringle.common.Bytes;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;

@@ -1,8 +1,8 @@
 package io.kringle.tasks.internal.origin;
 
+import io.kringle.common.Failure;
+import io.kringle.common.Result;
 import io.kringle.replication.collection.CollectionContext;
-import io.kringle.ring.Failure;
-import io.kringle.ring.Result;
 import io.kringle.tasks.BulkAction;
 import io.kringle.tasks.messages.TaskItem;
 import io.kringle.tasks.messages.TaskMessage;

@@ -1,10 +1,10 @@
 package io.kringle.tasks.internal.origin;
 
 import io.kringle.EnqueuedTask;
+import io.kringle.common.Result;
 import io.kringle.replication.collection.CollectionContext;
 import io.kringle.ring.Id;
 import io.kringle.ring.Message;
-import io.kringle.ring.Result;
 import io.kringle.tasks.internal.Partitions;
 import io.kringle.tasks.internal.origin.QueueProducer.Pending;
 import io.kringle.tasks.messages.TaskMessage;

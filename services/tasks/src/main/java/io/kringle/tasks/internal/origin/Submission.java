@@ -1,6 +1,6 @@
 package io.kringle.tasks.internal.origin;
 
-import io.kringle.ring.Failure;
+import io.kringle.common.Failure;
 import java.util.Optional;
 
 /**

@@ -1,7 +1,7 @@
 package io.kringle.tasks.internal.partition;
 
+import io.kringle.common.Failure;
 import io.kringle.replication.collection.CollectionView;
-import io.kringle.ring.Failure;
 import io.kringle.ring.Message;
 import io.kringle.tasks.BulkAction;
 import io.kringle.tasks.messages.TaskItem;

@@ -2,9 +2,9 @@ package io.kringle.tasks.internal.partition;
 
 import io.kringle.RetryPolicy;
 import io.kringle.TaskState;
+import io.kringle.common.Bytes;
+import io.kringle.common.Failure;
 import io.kringle.replication.collection.CollectionView;
-import io.kringle.ring.Bytes;
-import io.kringle.ring.Failure;
 import io.kringle.tasks.internal.partition.PartitionState.Attempt;
 import io.kringle.tasks.messages.TaskItem;
 import io.kringle.tasks.messages.TaskItem.OpenTask;

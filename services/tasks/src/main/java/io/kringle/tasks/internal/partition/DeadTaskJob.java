@@ -1,6 +1,6 @@
 package io.kringle.tasks.internal.partition;
 
-import io.kringle.ring.Failure;
+import io.kringle.common.Failure;
 import io.kringle.tasks.BulkAction;
 import io.kringle.tasks.messages.TaskItem;
 import java.util.List;

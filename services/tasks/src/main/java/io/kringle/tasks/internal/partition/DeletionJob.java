@@ -1,10 +1,10 @@
 package io.kringle.tasks.internal.partition;
 
+import io.kringle.common.Failure;
+import io.kringle.common.Result;
 import io.kringle.replication.ItemCollections;
 import io.kringle.replication.collection.CollectionView;
-import io.kringle.ring.Failure;
 import io.kringle.ring.Message;
-import io.kringle.ring.Result;
 import io.kringle.tasks.internal.Partitions;
 import io.kringle.tasks.messages.TaskItem;
 import io.kringle.tasks.messages.TaskMessage;

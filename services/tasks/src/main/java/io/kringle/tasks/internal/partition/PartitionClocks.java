@@ -1,7 +1,7 @@
 package io.kringle.tasks.internal.partition;
 
+import io.kringle.common.BoundedMap;
 import io.kringle.replication.ItemCollections;
-import io.kringle.ring.BoundedMap;
 import io.kringle.ring.Id;
 import io.kringle.tasks.messages.TaskItem;
 import java.util.Map;

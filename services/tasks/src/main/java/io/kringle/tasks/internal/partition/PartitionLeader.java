@@ -1,13 +1,13 @@
 package io.kringle.tasks.internal.partition;
 
+import io.kringle.common.Failure;
+import io.kringle.common.Timer;
 import io.kringle.replication.ItemCollections;
 import io.kringle.replication.collection.CollectionContext;
 import io.kringle.replication.collection.CollectionView;
 import io.kringle.replication.collection.LedCollections;
-import io.kringle.ring.Failure;
 import io.kringle.ring.Id;
 import io.kringle.ring.Message;
-import io.kringle.ring.Timer;
 import io.kringle.tasks.BulkAction;
 import io.kringle.tasks.TasksConfig;
 import io.kringle.tasks.internal.Partitions;

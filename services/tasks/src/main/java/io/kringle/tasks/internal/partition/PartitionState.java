@@ -1,8 +1,8 @@
 package io.kringle.tasks.internal.partition;
 
+import io.kringle.common.Failure;
 import io.kringle.replication.collection.CollectionContext;
 import io.kringle.replication.collection.CollectionView;
-import io.kringle.ring.Failure;
 import io.kringle.ring.Id;
 import io.kringle.ring.Message;
 import io.kringle.tasks.BulkAction;

@@ -1,12 +1,12 @@
 package io.kringle.tasks.internal.partition;
 
 import io.kringle.Names;
+import io.kringle.common.Bytes;
+import io.kringle.common.Failure;
+import io.kringle.common.Result;
 import io.kringle.replication.collection.CollectionView.WriteBatch;
-import io.kringle.ring.Bytes;
-import io.kringle.ring.Failure;
 import io.kringle.ring.Id;
 import io.kringle.ring.Message;
-import io.kringle.ring.Result;
 import io.kringle.ring.UnknownFields;
 import io.kringle.tasks.internal.Recurrence;
 import io.kringle.tasks.messages.TaskItem.OpenTask;

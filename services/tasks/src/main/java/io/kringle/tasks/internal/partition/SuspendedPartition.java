@@ -1,10 +1,10 @@
 package io.kringle.tasks.internal.partition;
 
 import io.kringle.Names;
+import io.kringle.common.Bytes;
 import io.kringle.replication.ItemCollections;
 import io.kringle.replication.collection.CollectionContext;
 import io.kringle.replication.collection.CollectionView;
-import io.kringle.ring.Bytes;
 import io.kringle.ring.Id;
 import io.kringle.tasks.internal.Partitions;
 import io.kringle.tasks.messages.TaskItem;

@@ -1,7 +1,7 @@
 package io.kringle.tasks.internal.partition;
 
 import io.kringle.TaskState;
-import io.kringle.ring.Failure;
+import io.kringle.common.Failure;
 import io.kringle.ring.Message;
 import io.kringle.tasks.messages.TaskItem;
 import io.kringle.tasks.messages.TaskMessage;

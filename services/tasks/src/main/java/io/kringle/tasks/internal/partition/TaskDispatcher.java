@@ -2,9 +2,9 @@ package io.kringle.tasks.internal.partition;
 
 import static java.util.Objects.requireNonNull;
 
+import io.kringle.common.Failure;
 import io.kringle.replication.collection.CollectionContext;
 import io.kringle.replication.collection.CollectionView;
-import io.kringle.ring.Failure;
 import io.kringle.ring.Id;
 import io.kringle.ring.Message;
 import io.kringle.tasks.messages.TaskItem;

@@ -2,8 +2,8 @@ package io.kringle.tasks.internal.partition;
 
 import io.kringle.KringleQueue;
 import io.kringle.TaskState;
+import io.kringle.common.Bytes;
 import io.kringle.replication.collection.CollectionView;
-import io.kringle.ring.Bytes;
 import io.kringle.tasks.internal.Partitions;
 import io.kringle.tasks.messages.TaskItem;
 import io.kringle.tasks.messages.TaskMessage;

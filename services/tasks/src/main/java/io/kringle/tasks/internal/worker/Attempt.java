@@ -1,6 +1,6 @@
 package io.kringle.tasks.internal.worker;
 
-import io.kringle.ring.Timer;
+import io.kringle.common.Timer;
 import io.kringle.ring.World;
 import io.kringle.tasks.TaskPerformer;
 import io.kringle.tasks.TaskPerformer.Outcome;

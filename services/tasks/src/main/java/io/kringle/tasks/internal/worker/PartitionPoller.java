@@ -1,11 +1,11 @@
 package io.kringle.tasks.internal.worker;
 
 import io.kringle.TaskOptions;
+import io.kringle.common.Result;
+import io.kringle.common.Timer;
 import io.kringle.replication.collection.CollectionContext;
 import io.kringle.ring.Id;
 import io.kringle.ring.Message;
-import io.kringle.ring.Result;
-import io.kringle.ring.Timer;
 import io.kringle.tasks.TaskPerformer;
 import io.kringle.tasks.internal.Partitions;
 import io.kringle.tasks.messages.TaskMessage;

@@ -1,7 +1,7 @@
 package io.kringle.tasks.internal.worker;
 
+import io.kringle.common.Timer;
 import io.kringle.replication.collection.CollectionContext;
-import io.kringle.ring.Timer;
 import io.kringle.tasks.TaskPerformer;
 import io.kringle.tasks.messages.TaskMessage;
 import java.time.Duration;

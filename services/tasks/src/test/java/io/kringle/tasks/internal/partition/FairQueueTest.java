@@ -2,8 +2,8 @@ package io.kringle.tasks.internal.partition;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.kringle.common.Bytes;
 import io.kringle.replication.collection.CollectionView;
-import io.kringle.ring.Bytes;
 import io.kringle.ring.UnknownFields;
 import io.kringle.tasks.messages.TaskItem;
 import io.kringle.tasks.messages.TaskMessage;

@@ -1,0 +1,274 @@
+package io.kringle.transport.identity;
+
+import static java.nio.charset.StandardCharsets.US_ASCII;
+
+import io.kringle.ring.Id;
+import java.io.ByteArrayInputStream;
+import java.math.BigInteger;
+import java.net.InetAddress;
+import java.net.UnknownHostException;
+import java.security.GeneralSecurityException;
+import java.security.MessageDigest;
+import java.security.PublicKey;
+import java.security.SecureRandom;
+import java.security.cert.CertificateException;
+import java.security.cert.CertificateFactory;
+import java.security.cert.CertificateParsingException;
+import java.security.cert.X509Certificate;
+import java.time.Instant;
+import java.util.Collection;
+import java.util.List;
+import java.util.Optional;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/**
+ * Creates and reads X.509 certificates (RFC 5280) with Ed25519 keys (RFC 8410). A node's id is a
+ * subject alternative name: the URI {@code kringle:node:} followed by the id in hexadecimal.
+ */
+final class Certificates {
+  static final String NODE = "kringle:node:";
+
+  /**
+   * Marks a client; a colon and the id may follow. Releases without roles read it as a malformed
+   * node id and reject the certificate. Under another prefix they would derive an id from a DNS
+   * name instead, and admit a member.
+   */
+  static final String CLIENT = NODE + "client";
+
+  static final String TAG = "kringle:tag:";
+
+  /** "No well-defined expiration date" (RFC 5280, section 4.1.2.5). */
+  static final Instant NEVER = Instant.parse("9999-12-31T23:59:59Z");
+
+  private static final byte[] ED25519 = Der.sequence(Der.object("1.3.101.112"));
+  private static final String COMMON_NAME = "2.5.4.3";
+  private static final String BASIC_CONSTRAINTS = "2.5.29.19";
+  private static final String KEY_USAGE = "2.5.29.15";
+  private static final String ALTERNATIVE_NAMES = "2.5.29.17";
+  private static final String SUBJECT_KEY_ID = "2.5.29.14";
+  private static final String AUTHORITY_KEY_ID = "2.5.29.35";
+  private static final byte DIGITAL_SIGNATURE = (byte) 0x80;
+  private static final byte SIGN_CERTIFICATES = 0x04;
+  private static final int URI = 6;
+  private static final int DNS = 2;
+  private static final int IP = 7;
+
+  /** Matches IP addresses, which are never resolved. */
+  private static final Pattern ADDRESS = Pattern.compile("[0-9.]+|.*:.*");
+
+  private static final int SERIAL_BITS = 127;
+  private static final SecureRandom RANDOM = new SecureRandom();
+
+  private Certificates() {}
+
+  /**
+   * The fields of a certificate.
+   *
+   * @param isIssuer whether its key signs certificates; false for a node
+   * @param uris alternative names
+   * @param hosts further alternative names for HTTP clients: IP addresses and DNS names
+   */
+  record Content(
+      String issuer,
+      String subject,
+      PublicKey key,
+      Instant from,
+      Instant until,
+      boolean isIssuer,
+      List<String> uris,
+      List<String> hosts) {}
+
+  static X509Certificate sign(Content content, SigningKey issuer) {
+    return sign(randomSerial(), content, issuer);
+  }
+
+  /** Creates a self-signed certificate. */
+  static X509Certificate selfSigned(SigningKey key, Id id, BigInteger serial) {
+    String name = id.toString();
+    Content content =
+        new Content(
+            name, name, key.publicHalf(), Instant.EPOCH, NEVER, false, List.of(), List.of());
+    return sign(serial, content, key);
+  }
+
+  static BigInteger randomSerial() {
+    return new BigInteger(SERIAL_BITS, RANDOM).add(BigInteger.ONE);
+  }
+
+  private static X509Certificate sign(BigInteger serial, Content content, SigningKey issuer) {
+    byte[] statement =
+        Der.sequence(
+            Der.explicit(0, Der.integer(BigInteger.TWO)),
+            Der.integer(serial),
+            ED25519,
+            name(content.issuer()),
+            Der.sequence(Der.time(content.from()), Der.time(content.until())),
+            name(content.subject()),
+            content.key().getEncoded(),
+            Der.explicit(3, extensions(content, issuer.publicHalf())));
+    byte[] signed = Der.sequence(statement, ED25519, Der.bits(0, issuer.sign(statement)));
+    try {
+      return parse(signed);
+    } catch (CertificateException impossible) {
+      throw new IllegalStateException("cannot parse a generated certificate", impossible);
+    }
+  }
+
+  private static byte[] name(String common) {
+    return Der.sequence(Der.set(Der.sequence(Der.object(COMMON_NAME), Der.text(common))));
+  }
+
+  private static byte[] extensions(Content content, PublicKey issuer) {
+    byte[] constraints = content.isIssuer() ? Der.sequence(Der.truth()) : Der.sequence();
+    byte[] usage =
+        content.isIssuer() ? Der.bits(2, SIGN_CERTIFICATES) : Der.bits(7, DIGITAL_SIGNATURE);
+    // RFC 5280 requires both identifiers (sections 4.2.1.1 and 4.2.1.2), as do strict verifiers.
+    byte[] subjectId = Der.octets(idOf(content.key()).toBytes());
+    byte[] authorityId = Der.sequence(Der.implicit(0, idOf(issuer).toBytes()));
+    Stream<byte[]> required =
+        Stream.of(
+            extension(BASIC_CONSTRAINTS, Der.truth(), constraints),
+            extension(KEY_USAGE, Der.truth(), usage),
+            extension(SUBJECT_KEY_ID, new byte[0], subjectId),
+            extension(AUTHORITY_KEY_ID, new byte[0], authorityId));
+    byte[][] names =
+        Stream.concat(
+                content.uris().stream().map(uri -> Der.implicit(URI, uri.getBytes(US_ASCII))),
+                content.hosts().stream().map(Certificates::host))
+            .toArray(byte[][]::new);
+    Stream<byte[]> alternative =
+        Stream.of(extension(ALTERNATIVE_NAMES, new byte[0], Der.sequence(names)))
+            .filter(any -> names.length > 0);
+    return Der.sequence(Stream.concat(required, alternative).toArray(byte[][]::new));
+  }
+
+  private static byte[] host(String host) {
+    if (!ADDRESS.matcher(host).matches()) {
+      return Der.implicit(DNS, host.getBytes(US_ASCII));
+    }
+    try {
+      return Der.implicit(IP, InetAddress.getByName(host).getAddress());
+    } catch (UnknownHostException malformed) {
+      throw new IllegalArgumentException("'" + host + "' is not a valid IP address", malformed);
+    }
+  }
+
+  private static byte[] extension(String object, byte[] critical, byte[] value) {
+    return Der.sequence(Der.object(object), critical, Der.octets(value));
+  }
+
+  private static X509Certificate parse(byte[] bytes) throws CertificateException {
+    return (X509Certificate)
+        CertificateFactory.getInstance("X.509")
+            .generateCertificate(new ByteArrayInputStream(bytes));
+  }
+
+  /** Parses all certificates; throws an {@link IllegalArgumentException} if none or malformed. */
+  static List<X509Certificate> ofPem(String pem) {
+    List<X509Certificate> found =
+        Pem.read(pem).stream()
+            .filter(block -> block.label().equals(Pem.CERTIFICATE))
+            .map(block -> ofBytes(block.bytes()))
+            .toList();
+    if (found.isEmpty()) {
+      throw new IllegalArgumentException("it contains no certificate");
+    }
+    return found;
+  }
+
+  private static X509Certificate ofBytes(byte[] bytes) {
+    try {
+      return parse(bytes);
+    } catch (CertificateException malformed) {
+      throw new IllegalArgumentException(
+          "malformed certificate: " + malformed.getMessage(), malformed);
+    }
+  }
+
+  static String toPem(Collection<X509Certificate> certificates) {
+    StringBuilder text = new StringBuilder();
+    for (X509Certificate certificate : certificates) {
+      try {
+        text.append(Pem.write(Pem.CERTIFICATE, certificate.getEncoded()));
+      } catch (CertificateException impossible) {
+        throw new IllegalStateException("cannot encode a certificate", impossible);
+      }
+    }
+    return text.toString();
+  }
+
+  /** The first 160 bits of SHA-256 over a public key, as it stands in a certificate. */
+  static Id idOf(PublicKey key) {
+    return idOf(key.getEncoded());
+  }
+
+  private static Id idOf(byte[] bytes) {
+    return Id.fromBytes(sha256().digest(bytes), 0);
+  }
+
+  static MessageDigest sha256() {
+    try {
+      return MessageDigest.getInstance("SHA-256");
+    } catch (GeneralSecurityException impossible) {
+      throw new IllegalStateException("SHA-256 is not available", impossible);
+    }
+  }
+
+  /**
+   * Returns the node id that a certificate names, or else the first 160 bits of SHA-256 over its
+   * first DNS name. An external authority may be unable to name ids, and a DNS name survives key
+   * renewal.
+   */
+  static Optional<Id> admittedId(X509Certificate certificate) {
+    List<String> uris = names(certificate, URI).filter(uri -> uri.startsWith(NODE)).toList();
+    boolean isClient = isClient(certificate);
+    try {
+      if (isClient && uris.size() > 1) {
+        return Optional.empty();
+      } else if (uris.isEmpty() || uris.get(0).equals(CLIENT)) {
+        return names(certificate, DNS).findFirst().map(dns -> idOf(dns.getBytes(US_ASCII)));
+      }
+      return Optional.of(
+          Id.ofHex(uris.get(0).substring((isClient ? CLIENT + ":" : NODE).length())));
+    } catch (IllegalArgumentException malformed) {
+      return Optional.empty();
+    }
+  }
+
+  /** Whether a certificate admits its holder as a client only. */
+  static boolean isClient(X509Certificate certificate) {
+    return names(certificate, URI).anyMatch(uri -> uri.startsWith(CLIENT));
+  }
+
+  static List<String> tags(X509Certificate certificate) {
+    return names(certificate, URI)
+        .filter(uri -> uri.startsWith(TAG))
+        .map(uri -> uri.substring(TAG.length()))
+        .toList();
+  }
+
+  static List<String> hosts(X509Certificate certificate) {
+    return Stream.concat(names(certificate, DNS), names(certificate, IP)).toList();
+  }
+
+  private static Stream<String> names(X509Certificate certificate, int kind) {
+    try {
+      Collection<List<?>> names = certificate.getSubjectAlternativeNames();
+      return names == null
+          ? Stream.empty()
+          : names.stream()
+              .filter(name -> name.get(0).equals(kind))
+              .map(name -> String.valueOf(name.get(1)));
+    } catch (CertificateParsingException malformed) {
+      return Stream.empty();
+    }
+  }
+
+  /** Returns the subject's name, sanitized for logs. */
+  static String subject(X509Certificate certificate) {
+    String name = certificate.getSubjectX500Principal().getName();
+    String common = name.startsWith("CN=") ? name.substring("CN=".length()) : name;
+    return common.replaceAll("\\p{Cntrl}", "?");
+  }
+}

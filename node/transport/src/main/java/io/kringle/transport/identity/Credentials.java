@@ -1,0 +1,229 @@
+package io.kringle.transport.identity;
+
+import io.kringle.ring.Id;
+import java.math.BigInteger;
+import java.security.GeneralSecurityException;
+import java.security.KeyFactory;
+import java.security.PrivateKey;
+import java.security.PublicKey;
+import java.security.Signature;
+import java.security.cert.X509Certificate;
+import java.security.spec.PKCS8EncodedKeySpec;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * A node's private key, certificate chain and trusted issuers. Immutable.
+ *
+ * <p>There are four kinds: a bare key, whose hash is the id; a key with proof of work; a
+ * certificate from the ring key, which assigns the id; and a certificate from the operator's own
+ * authority. The holder of a ring key is not a node, and presents the ring's certificate.
+ */
+public final class Credentials {
+  private static final Map<String, String> SIGNATURES =
+      Map.of(
+          "EdDSA", "Ed25519",
+          "Ed25519", "Ed25519",
+          "RSA", "SHA256withRSA",
+          "EC", "SHA256withECDSA");
+
+  private final PrivateKey key;
+  private final List<X509Certificate> chain;
+  private final Id id;
+  private final Issuers issuers;
+  private final Optional<ProofOfWork> requiredWork;
+
+  private Credentials(
+      PrivateKey key,
+      List<X509Certificate> chain,
+      Id id,
+      Issuers issuers,
+      Optional<ProofOfWork> requiredWork) {
+    this.key = key;
+    this.chain = chain;
+    this.id = id;
+    this.issuers = issuers;
+    this.requiredWork = requiredWork;
+  }
+
+  /** Creates self-signed credentials; the id is derived from the key. */
+  public static Credentials of(SigningKey key) {
+    X509Certificate own = Certificates.selfSigned(key, key.id(), Certificates.randomSerial());
+    return new Credentials(
+        key.privateKey(), List.of(own), key.id(), Issuers.NONE, Optional.empty());
+  }
+
+  /**
+   * Creates credentials for a public ring; the id is derived from the key and the nonce.
+   *
+   * @param nonce the result of {@link ProofOfWork#search}; becomes the certificate's serial number
+   * @param requiredWork the proof of work that peers need
+   */
+  public static Credentials withProofOfWork(SigningKey key, long nonce, ProofOfWork requiredWork) {
+    Id id = ProofOfWork.id(key, nonce);
+    X509Certificate own = Certificates.selfSigned(key, id, BigInteger.valueOf(nonce));
+    return new Credentials(
+        key.privateKey(), List.of(own), id, Issuers.NONE, Optional.of(requiredWork));
+  }
+
+  /**
+   * Creates credentials from a certificate that a ring key has issued.
+   *
+   * @param admission the result of {@link RingKey#admit}: the node's certificate, then the ring's
+   * @throws IllegalArgumentException if it is malformed, or belongs to another node; the message
+   *     continues a sentence that names the file
+   */
+  public static Credentials admitted(SigningKey key, String admission) {
+    List<X509Certificate> chain = Certificates.ofPem(admission);
+    if (chain.size() < 2) {
+      throw new IllegalArgumentException(
+          "the credentials lack the certificate of the ring key that issued them");
+    }
+    List<X509Certificate> issuer = chain.subList(chain.size() - 1, chain.size());
+    return checked(key.privateKey(), chain, new Issuers(issuer));
+  }
+
+  /**
+   * Returns the same credentials, trusting further ring keys as well.
+   *
+   * @param pem certificates of ring keys; certificates of nodes among them are skipped
+   * @throws IllegalArgumentException if it is malformed, or has no certificate of a ring key
+   */
+  public Credentials trusting(String pem) {
+    List<X509Certificate> ringKeys =
+        Certificates.ofPem(pem).stream().filter(each -> each.getBasicConstraints() >= 0).toList();
+    if (ringKeys.isEmpty()) {
+      throw new IllegalArgumentException(
+          "it contains no certificate of a ring key (the ring's certificate authority)");
+    }
+    return new Credentials(key, chain, id, issuers.with(ringKeys), requiredWork);
+  }
+
+  /**
+   * Returns the credentials with another certificate for the same key.
+   *
+   * @throws IllegalArgumentException unless it is a member's valid certificate of the same ring key
+   */
+  public Credentials reissued(String admission, Instant now) {
+    List<X509Certificate> next = Certificates.ofPem(admission);
+    boolean isValid =
+        next.subList(1, next.size()).equals(chain.subList(1, chain.size()))
+            && issuers.check(next, new Revocations(), now) instanceof CertificateVerdict.Proven
+            && !Certificates.isClient(next.get(0));
+    if (!isValid) {
+      throw new IllegalArgumentException(
+          "the new certificate is not a member's valid certificate of the same ring key");
+    }
+    return checked(key, next, issuers);
+  }
+
+  /** Returns the certificates, which are public. */
+  public String chainPem() {
+    return Certificates.toPem(chain);
+  }
+
+  public List<String> issuerNames() {
+    return issuers.names();
+  }
+
+  /** Creates the credentials of a ring key's holder, which accept any peer. */
+  static Credentials ofRing(SigningKey key, X509Certificate ring) {
+    return new Credentials(
+        key.privateKey(), List.of(ring), key.id(), Issuers.NONE, Optional.empty());
+  }
+
+  /**
+   * Creates credentials from a certificate that an external authority has issued.
+   *
+   * @param key an RSA, EC or Ed25519 private key (PKCS #8), as PEM
+   * @param chain the node's certificate, then any intermediates, as PEM
+   * @param authorities the trusted authorities, as PEM
+   * @throws IllegalArgumentException if an argument is malformed, or key and chain do not match
+   */
+  public static Credentials issued(String key, String chain, String authorities) {
+    List<X509Certificate> own = Certificates.ofPem(chain);
+    PublicKey publicKey = own.get(0).getPublicKey();
+    try {
+      PrivateKey secret =
+          KeyFactory.getInstance(publicKey.getAlgorithm())
+              .generatePrivate(new PKCS8EncodedKeySpec(Pem.first(Pem.PRIVATE_KEY, key)));
+      return checked(secret, own, new Issuers(Certificates.ofPem(authorities)));
+    } catch (GeneralSecurityException malformed) {
+      throw new IllegalArgumentException(
+          "its private key does not match the certificate's algorithm, " + publicKey.getAlgorithm(),
+          malformed);
+    }
+  }
+
+  private static Credentials checked(PrivateKey key, List<X509Certificate> chain, Issuers issuers) {
+    X509Certificate node = chain.get(0);
+    if (!belongTogether(key, node.getPublicKey())) {
+      throw new IllegalArgumentException("its certificate belongs to another key");
+    }
+    Id id =
+        Certificates.admittedId(node)
+            .orElseThrow(
+                () ->
+                    new IllegalArgumentException(
+                        "its certificate names neither a node nor a host (%s… or a DNS name)"
+                            .formatted(Certificates.NODE)));
+    return new Credentials(key, List.copyOf(chain), id, issuers, Optional.empty());
+  }
+
+  private static boolean belongTogether(PrivateKey secret, PublicKey shown) {
+    try {
+      Signature signature =
+          Signature.getInstance(
+              SIGNATURES.getOrDefault(shown.getAlgorithm(), shown.getAlgorithm()));
+      signature.initSign(secret);
+      signature.update((byte) 1);
+      byte[] signed = signature.sign();
+      signature.initVerify(shown);
+      signature.update((byte) 1);
+      return signature.verify(signed);
+    } catch (GeneralSecurityException differentKinds) {
+      return false;
+    }
+  }
+
+  public Id id() {
+    return id;
+  }
+
+  /** Whether the certificate admits this node as a client only. */
+  public boolean isClient() {
+    return Certificates.isClient(chain.get(0));
+  }
+
+  /** Returns when the certificate expires; a self-signed one never does. */
+  public Instant until() {
+    return chain.get(0).getNotAfter().toInstant();
+  }
+
+  /** Returns the total validity period of the certificate. */
+  public Duration validity() {
+    return Duration.between(chain.get(0).getNotBefore().toInstant(), until());
+  }
+
+  /** Verifies the chain of a peer that has proven to hold the first certificate's key. */
+  CertificateVerdict check(List<X509Certificate> shown, Revocations revocations, Instant now) {
+    return requiredWork
+        .map(work -> work.check(shown.get(0)))
+        .orElseGet(() -> issuers.check(shown, revocations, now));
+  }
+
+  PrivateKey key() {
+    return key;
+  }
+
+  List<X509Certificate> chain() {
+    return chain;
+  }
+
+  Issuers issuers() {
+    return issuers;
+  }
+}

@@ -1,0 +1,134 @@
+package io.kringle.transport.identity;
+
+import io.kringle.ring.Id;
+import io.kringle.transport.identity.CertificateVerdict.Proven;
+import io.kringle.transport.identity.CertificateVerdict.Unproven;
+import java.security.GeneralSecurityException;
+import java.security.cert.CertPath;
+import java.security.cert.CertPathValidator;
+import java.security.cert.CertPathValidatorException;
+import java.security.cert.CertPathValidatorException.BasicReason;
+import java.security.cert.CertificateFactory;
+import java.security.cert.PKIXCertPathValidatorResult;
+import java.security.cert.PKIXParameters;
+import java.security.cert.PKIXReason;
+import java.security.cert.TrustAnchor;
+import java.security.cert.X509Certificate;
+import java.time.Instant;
+import java.util.Collection;
+import java.util.Date;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * The trust anchors that admit nodes to a ring: ring keys, or the operator's own certificate
+ * authorities. Without any, a node is identified by its key alone. Immutable.
+ */
+final class Issuers {
+  static final Issuers NONE = new Issuers(List.of());
+
+  private final Set<X509Certificate> certificates;
+  private final Set<TrustAnchor> anchors;
+
+  Issuers(Collection<X509Certificate> certificates) {
+    this.certificates = Set.copyOf(certificates);
+    this.anchors =
+        this.certificates.stream()
+            .map(certificate -> new TrustAnchor(certificate, null))
+            .collect(Collectors.toUnmodifiableSet());
+  }
+
+  /** The issuer that has signed a message, if any. */
+  Optional<X509Certificate> signer(byte[] message, byte[] signature) {
+    return certificates.stream()
+        .filter(issuer -> SigningKey.isSigned(issuer.getPublicKey(), message, signature))
+        .findFirst();
+  }
+
+  /** Compares keys, since an authority may renew its own certificate. */
+  boolean contains(X509Certificate issuer) {
+    return certificates.stream().anyMatch(own -> own.getPublicKey().equals(issuer.getPublicKey()));
+  }
+
+  Issuers with(Collection<X509Certificate> more) {
+    return new Issuers(Stream.concat(certificates.stream(), more.stream()).toList());
+  }
+
+  List<String> names() {
+    return certificates.stream().map(Certificates::subject).sorted().toList();
+  }
+
+  /** Verifies the chain of a peer that has proven to hold the first certificate's key. */
+  CertificateVerdict check(List<X509Certificate> chain, Revocations revocations, Instant now) {
+    X509Certificate node = chain.get(0);
+    if (anchors.isEmpty()) {
+      return proven(Certificates.idOf(node.getPublicKey()), node, Optional.empty());
+    }
+    List<X509Certificate> path =
+        chain.stream().filter(certificate -> !certificates.contains(certificate)).toList();
+    if (certificates.contains(node)) {
+      return new Unproven(
+          "the certificate of a ring key (the issuer) cannot be used as a node certificate");
+    }
+    try {
+      X509Certificate issuer = validate(path, now);
+      if (revocations.isRevoked(SigningKey.text(node.getPublicKey()), issuer)) {
+        return unproven(node, "was revoked");
+      }
+      return Certificates.admittedId(node)
+          .<CertificateVerdict>map(id -> proven(id, node, Optional.of(issuer)))
+          .orElseGet(() -> unproven(node, "contains no node id"));
+    } catch (CertPathValidatorException refused) {
+      return unproven(node, describe(refused, node));
+    } catch (GeneralSecurityException malformed) {
+      return unproven(node, "cannot be checked: " + malformed.getMessage());
+    }
+  }
+
+  private static Proven proven(Id id, X509Certificate node, Optional<X509Certificate> issuer) {
+    return new Proven(
+        id,
+        Certificates.subject(node),
+        SigningKey.text(node.getPublicKey()),
+        issuer,
+        node.getNotAfter().toInstant(),
+        Certificates.isClient(node));
+  }
+
+  private static Unproven unproven(X509Certificate node, String problem) {
+    return new Unproven(
+        "the certificate of '%s' %s".formatted(Certificates.subject(node), problem));
+  }
+
+  private X509Certificate validate(List<X509Certificate> path, Instant now)
+      throws GeneralSecurityException {
+    PKIXParameters parameters = new PKIXParameters(anchors);
+    parameters.setRevocationEnabled(false);
+    parameters.setDate(Date.from(now));
+    CertPath certPath = CertificateFactory.getInstance("X.509").generateCertPath(path);
+    PKIXCertPathValidatorResult result =
+        (PKIXCertPathValidatorResult)
+            CertPathValidator.getInstance("PKIX").validate(certPath, parameters);
+    return result.getTrustAnchor().getTrustedCert();
+  }
+
+  private static String describe(CertPathValidatorException refused, X509Certificate node) {
+    CertPathValidatorException.Reason reason = refused.getReason();
+    if (reason == BasicReason.EXPIRED) {
+      return "expired at " + node.getNotAfter().toInstant();
+    } else if (reason == BasicReason.NOT_YET_VALID) {
+      return "is not valid before " + node.getNotBefore().toInstant();
+    } else if (reason == PKIXReason.NO_TRUST_ANCHOR
+        && node.getIssuerX500Principal().equals(node.getSubjectX500Principal())) {
+      return "is self-signed: admit the node with 'kringle ring-key admit'";
+    } else if (reason == PKIXReason.NO_TRUST_ANCHOR) {
+      return "belongs to another ring: its issuer is " + node.getIssuerX500Principal().getName();
+    } else if (reason == BasicReason.INVALID_SIGNATURE) {
+      return "has an invalid signature";
+    }
+    return "is invalid: " + refused.getMessage();
+  }
+}

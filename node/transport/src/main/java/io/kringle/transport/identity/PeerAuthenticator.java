@@ -1,0 +1,245 @@
+package io.kringle.transport.identity;
+
+import io.kringle.ring.Id;
+import io.kringle.ring.placement.EvenIds;
+import io.kringle.transport.identity.CertificateVerdict.Unproven;
+import java.net.Socket;
+import java.security.GeneralSecurityException;
+import java.security.cert.X509Certificate;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.Arrays;
+import java.util.Collection;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Supplier;
+import javax.net.ssl.KeyManager;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLEngine;
+import javax.net.ssl.SSLParameters;
+import javax.net.ssl.SSLPeerUnverifiedException;
+import javax.net.ssl.SSLSession;
+import javax.net.ssl.TrustManager;
+import javax.net.ssl.X509ExtendedTrustManager;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Authenticates a node and its peers by mutual TLS 1.3 (RFC 8446). Thread-safe.
+ *
+ * <p>TLS proves only that a peer holds the key of its certificate; {@link #check} then validates
+ * the certificate. So a rejected peer receives a readable reason over the encrypted connection,
+ * instead of a TLS alert code.
+ */
+public final class PeerAuthenticator {
+
+  /** The security mode: which connections a node makes and accepts. */
+  public enum Mode {
+    /** Dials without encryption; accepts both, and any identity. */
+    OPEN,
+    /** Dials with encryption; accepts both, and any identity. */
+    PREFER,
+    /** Dials and accepts with encryption only, and only peers that prove their id. */
+    REQUIRE,
+    /**
+     * Like {@code REQUIRE}, for a ring that any machine may join: both sides need {@linkplain
+     * Credentials#withProofOfWork proof of work}, and must connect from their advertised address.
+     */
+    PUBLIC;
+
+    public boolean requiresProof() {
+      return this == REQUIRE || this == PUBLIC;
+    }
+  }
+
+  private static final String PROTOCOL = "TLSv1.3";
+
+  /** AES first, as processors have instructions for it. */
+  private static final String[] CIPHERS = {
+    "TLS_AES_128_GCM_SHA256", "TLS_AES_256_GCM_SHA384", "TLS_CHACHA20_POLY1305_SHA256"
+  };
+
+  private final Mode mode;
+  private final InstantSource clock;
+  private final Revocations revocations = new Revocations();
+  private final Supplier<Credentials> source;
+  private final AtomicReference<@Nullable TlsState> shown = new AtomicReference<>();
+  private final AtomicInteger generation = new AtomicInteger();
+
+  /** Credentials and their TLS context, which caches the resumable sessions. */
+  private record TlsState(Credentials credentials, SSLContext context) {}
+
+  /**
+   * Creates the authenticator of one node.
+   *
+   * @param source supplies the credentials on first use
+   * @param clock decides which certificates are valid
+   */
+  public PeerAuthenticator(Mode mode, Supplier<Credentials> source, InstantSource clock) {
+    this.mode = mode;
+    this.source = source;
+    this.clock = clock;
+  }
+
+  public Mode mode() {
+    return mode;
+  }
+
+  /** Replaces the credentials. A transport then reopens its connections. */
+  public void renew(Credentials renewed) {
+    shown.set(new TlsState(renewed, context(renewed)));
+    revocations.retain(renewed.issuers());
+    generation.incrementAndGet();
+  }
+
+  /** The number of times that the credentials were {@linkplain #renew renewed}. */
+  public int generation() {
+    return generation.get();
+  }
+
+  public Credentials credentials() {
+    return shown().credentials();
+  }
+
+  /** If two threads race on first use, both may read the credentials. */
+  private TlsState shown() {
+    return shown.updateAndGet(present -> present == null ? firstShown() : present);
+  }
+
+  private TlsState firstShown() {
+    Credentials credentials = source.get();
+    return new TlsState(credentials, context(credentials));
+  }
+
+  private static SSLContext context(Credentials credentials) {
+    try {
+      SSLContext context = SSLContext.getInstance(PROTOCOL);
+      context.init(
+          new KeyManager[] {new NodeKeyManager(credentials)},
+          new TrustManager[] {new ProofOfPossession()},
+          null);
+      return context;
+    } catch (GeneralSecurityException missing) {
+      throw new IllegalStateException("this JVM does not support " + PROTOCOL, missing);
+    }
+  }
+
+  /** Returns the TLS context. {@link #check} must follow each handshake. */
+  public SSLContext tls() {
+    return shown().context();
+  }
+
+  /**
+   * Creates a client engine. A later connection to the same address resumes the session, which
+   * saves both sides the signatures.
+   */
+  public SSLEngine dialling(String host, int port) {
+    SSLEngine engine = shown().context().createSSLEngine(host, port);
+    engine.setUseClientMode(true);
+    return restricted(engine);
+  }
+
+  public SSLEngine accepting() {
+    SSLEngine engine = shown().context().createSSLEngine();
+    engine.setUseClientMode(false);
+    return restricted(engine);
+  }
+
+  private static SSLEngine restricted(SSLEngine engine) {
+    SSLParameters parameters = engine.getSSLParameters();
+    parameters.setProtocols(new String[] {PROTOCOL});
+    parameters.setCipherSuites(CIPHERS);
+    parameters.setNeedClientAuth(true);
+    engine.setSSLParameters(parameters);
+    return engine;
+  }
+
+  /** Verifies the certificate of a session's peer, at the current time. */
+  public CertificateVerdict check(SSLSession session) {
+    try {
+      List<X509Certificate> chain =
+          Arrays.stream(session.getPeerCertificates()).map(X509Certificate.class::cast).toList();
+      return credentials().check(chain, revocations, clock.instant());
+    } catch (SSLPeerUnverifiedException missing) {
+      return new Unproven("the peer presented no certificate");
+    }
+  }
+
+  /**
+   * Whether a verified certificate proves an id. In an open ring, which assigns positions itself, a
+   * bare key proves its id at {@linkplain EvenIds any position}.
+   */
+  public boolean proves(CertificateVerdict.Proven proof, Id id) {
+    return proves(proof.id(), proof.issuer().isEmpty(), id);
+  }
+
+  /** Whether this node's own credentials prove an id to its peers. */
+  public boolean provesOwn(Id id) {
+    return proves(credentials().id(), credentials().issuerNames().isEmpty(), id);
+  }
+
+  private boolean proves(Id certified, boolean isBareKey, Id id) {
+    return isBareKey && !mode.requiresProof()
+        ? EvenIds.haveSameKey(certified, id)
+        : certified.equals(id);
+  }
+
+  /** Whether a verified certificate has since expired, been revoked, or lost its issuer. */
+  public boolean isInvalid(CertificateVerdict.Proven proof) {
+    return clock.instant().isAfter(proof.until())
+        || proof
+            .issuer()
+            .filter(
+                issuer ->
+                    !credentials().issuers().contains(issuer)
+                        || revocations.isRevoked(proof.key(), issuer))
+            .isPresent();
+  }
+
+  /** Adds the revocations that an issuer of this ring has signed, and returns the new ones. */
+  public List<Revocation> revoke(Collection<Revocation> received) {
+    return revocations.add(received, credentials().issuers());
+  }
+
+  /** Whether {@link #revoke} has accepted this revocation, or an equivalent one. */
+  public boolean isInForce(Revocation revocation) {
+    return revocations.isInForce(revocation, credentials().issuers());
+  }
+
+  public List<Revocation> revocations() {
+    return revocations.all();
+  }
+
+  /** Returns the time against which certificates are validated. */
+  public Instant now() {
+    return clock.instant();
+  }
+
+  /** Accepts every certificate; TLS still makes the peer prove that it holds the key. */
+  private static final class ProofOfPossession extends X509ExtendedTrustManager {
+    private static final X509Certificate[] ANY = {};
+
+    @Override
+    public void checkClientTrusted(X509Certificate[] chain, String type, Socket socket) {}
+
+    @Override
+    public void checkServerTrusted(X509Certificate[] chain, String type, Socket socket) {}
+
+    @Override
+    public void checkClientTrusted(X509Certificate[] chain, String type, SSLEngine engine) {}
+
+    @Override
+    public void checkServerTrusted(X509Certificate[] chain, String type, SSLEngine engine) {}
+
+    @Override
+    public void checkClientTrusted(X509Certificate[] chain, String type) {}
+
+    @Override
+    public void checkServerTrusted(X509Certificate[] chain, String type) {}
+
+    @Override
+    public X509Certificate[] getAcceptedIssuers() {
+      return ANY;
+    }
+  }
+}

@@ -1,0 +1,212 @@
+package io.kringle.transport.identity;
+
+import io.kringle.ring.Id;
+import java.math.BigInteger;
+import java.security.PublicKey;
+import java.security.SecureRandom;
+import java.security.cert.X509Certificate;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/**
+ * The certificate authority of a ring. Its holder, a person rather than a node, admits nodes and
+ * assigns their ids. Immutable.
+ */
+public final class RingKey {
+  private static final Pattern WORD = Pattern.compile("[A-Za-z0-9._=:-]{1,64}");
+
+  /** Certificates are backdated by this much, to allow for clock skew. */
+  private static final Duration SKEW = Duration.ofMinutes(5);
+
+  private final SigningKey key;
+  private final X509Certificate certificate;
+
+  private RingKey(SigningKey key, X509Certificate certificate) {
+    this.key = key;
+    this.certificate = certificate;
+  }
+
+  /**
+   * Generates the key of a new ring.
+   *
+   * @param name a display name of letters, digits and {@code . _ = : -}
+   * @throws IllegalArgumentException if the name has other characters
+   */
+  public static RingKey create(String name, Instant now) {
+    SigningKey key = SigningKey.create();
+    // The key id distinguishes the certificates of two rings with the same name.
+    String subject = word("name", name) + " ring " + key.id().brief();
+    return new RingKey(
+        key,
+        Certificates.sign(
+            new Certificates.Content(
+                subject,
+                subject,
+                key.publicHalf(),
+                now.minus(SKEW),
+                Certificates.NEVER,
+                true,
+                List.of(),
+                List.of()),
+            key));
+  }
+
+  /**
+   * Parses the output of {@link #toPem}.
+   *
+   * @throws IllegalArgumentException if the text is malformed
+   */
+  public static RingKey ofPem(String pem) {
+    return new RingKey(SigningKey.ofPem(pem), Certificates.ofPem(pem).get(0));
+  }
+
+  /**
+   * Returns the private key and its certificate. Only the holder may be able to read the result.
+   */
+  public String toPem() {
+    return key.toPem() + certificatePem();
+  }
+
+  X509Certificate certificate() {
+    return certificate;
+  }
+
+  /** Returns the ring's certificate, which is public. */
+  public String certificatePem() {
+    return Certificates.toPem(List.of(certificate));
+  }
+
+  /**
+   * Returns the credentials that the holder presents to {@linkplain Invitation invited} machines.
+   */
+  public Credentials credentials() {
+    return Credentials.ofRing(key, certificate);
+  }
+
+  public String name() {
+    return Certificates.subject(certificate);
+  }
+
+  /**
+   * The content of a node certificate. Name, tags and hosts follow the rule for ring names.
+   *
+   * @param node the node's public key
+   * @param keptId the id to certify; if empty, the id is random
+   * @param validity at least a minute
+   * @param tags for people and programs that read the certificate
+   * @param hosts the names and addresses that clients use, so that the certificate also serves
+   *     HTTPS
+   */
+  public record Admission(
+      PublicKey node,
+      Optional<Id> keptId,
+      String name,
+      Duration validity,
+      List<String> tags,
+      List<String> hosts) {
+    public static Admission of(
+        PublicKey node, Optional<Id> keptId, String name, Duration validity) {
+      return new Admission(node, keptId, name, validity, List.of(), List.of());
+    }
+
+    public Admission {
+      // Nodes are listed and revoked by the text of their key, which is unique for Ed25519 only.
+      if (!SigningKey.isStrong(node)) {
+        throw new IllegalArgumentException("the key of a node must be a valid Ed25519 key");
+      }
+      word("name", name);
+      tags = List.copyOf(tags);
+      tags.forEach(tag -> word("tag", tag));
+      hosts = List.copyOf(hosts);
+      hosts.forEach(host -> word("host", host));
+      if (validity.compareTo(Duration.ofMinutes(1)) < 0) {
+        throw new IllegalArgumentException("a certificate must be valid for at least a minute");
+      }
+    }
+  }
+
+  /**
+   * An issued node certificate.
+   *
+   * @param until when it expires
+   * @param pem the node's certificate, then the ring's: the file that the node needs
+   */
+  public record Admitted(
+      Id id, String name, BigInteger serial, Instant until, boolean isClient, String pem) {}
+
+  /** Issues the certificate of a member, which may also run as a client. */
+  public Admitted admit(Admission admission, Instant now) {
+    return issue(Certificates.NODE, admission, now);
+  }
+
+  /**
+   * Returns the content of a member's certificate with another id and lifetime.
+   *
+   * @throws IllegalArgumentException unless this key has issued it to a member, and it is valid
+   */
+  public Admission moved(String pem, Id id, Duration validity, Instant now) {
+    List<X509Certificate> chain = Certificates.ofPem(pem);
+    X509Certificate node = chain.get(0);
+    if (Certificates.isClient(node)
+        || !(new Issuers(List.of(certificate)).check(chain, new Revocations(), now)
+            instanceof CertificateVerdict.Proven)) {
+      throw new IllegalArgumentException(
+          "'%s' has no valid member's certificate of this ring key: select its key with --key"
+              .formatted(Certificates.subject(node)));
+    }
+    return new Admission(
+        node.getPublicKey(),
+        Optional.of(id),
+        Certificates.subject(node),
+        validity,
+        Certificates.tags(node),
+        Certificates.hosts(node));
+  }
+
+  /** Issues a certificate with which a node can only be a client. */
+  public Admitted admitClient(Admission admission, Instant now) {
+    return issue(Certificates.CLIENT + ":", admission, now);
+  }
+
+  private Admitted issue(String idPrefix, Admission admission, Instant now) {
+    Id id = admission.keptId().orElseGet(() -> Id.random(new SecureRandom()));
+    Instant until = now.plus(admission.validity());
+    Stream<String> tags = admission.tags().stream().map(tag -> Certificates.TAG + tag);
+    X509Certificate node =
+        Certificates.sign(
+            new Certificates.Content(
+                name(),
+                admission.name(),
+                admission.node(),
+                now.minus(SKEW),
+                until,
+                false,
+                Stream.concat(Stream.of(idPrefix + id), tags).toList(),
+                admission.hosts()),
+            key);
+    return new Admitted(
+        id,
+        admission.name(),
+        node.getSerialNumber(),
+        until,
+        Certificates.isClient(node),
+        Certificates.toPem(List.of(node, certificate)));
+  }
+
+  /** Revokes all certificates of a node key, including any that are issued later. */
+  public Revocation revoke(PublicKey node, Instant now) {
+    return Revocation.sign(SigningKey.text(node), now, key);
+  }
+
+  private static String word(String what, String text) {
+    if (!WORD.matcher(text).matches()) {
+      throw new IllegalArgumentException(
+          "the %s must have 1 to 64 letters, digits or . _ = : -, was '%s'".formatted(what, text));
+    }
+    return text;
+  }
+}

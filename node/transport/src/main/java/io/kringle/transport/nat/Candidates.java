@@ -1,0 +1,42 @@
+package io.kringle.transport.nat;
+
+import io.kringle.common.BoundedMap;
+import io.kringle.common.RateLimit;
+import io.kringle.ring.Endpoint;
+import io.kringle.ring.Id;
+import io.kringle.ring.Peer;
+import io.kringle.ring.World;
+import java.util.List;
+
+/**
+ * Selects which of a peer's claimed addresses this node dials, so that no peer can use it to scan a
+ * network. Only IP addresses pass: 32 at once for each peer, and then one a second.
+ */
+final class Candidates {
+  private static final int MAX_PEERS = 4096;
+  private static final int BURST = 32;
+
+  private final World world;
+  private final BoundedMap<Id, RateLimit> limits = BoundedMap.lru(MAX_PEERS);
+
+  Candidates(World world) {
+    this.world = world;
+  }
+
+  static boolean isUsable(Endpoint address) {
+    return address.isAddress() && address.unreachableReason().isEmpty();
+  }
+
+  List<Endpoint> admit(Id peer, List<Endpoint> claimed) {
+    return claimed.stream().distinct().filter(each -> isUsable(each) && mayDial(peer)).toList();
+  }
+
+  /** Admits a member's advertised address, which may be a host name. */
+  List<Endpoint> admitAdvertised(Peer member) {
+    return mayDial(member.id()) ? List.of(member.endpoint()) : List.of();
+  }
+
+  private boolean mayDial(Id peer) {
+    return limits.computeIfAbsent(peer, id -> new RateLimit(1, BURST)).tryTake(1, world.now());
+  }
+}

@@ -1,0 +1,41 @@
+package io.kringle.transport.nat;
+
+import io.kringle.common.RateLimit;
+import io.kringle.ring.Id;
+import java.time.Duration;
+
+/**
+ * A relay's permission to splice two connections. Both tickets of a circuit yield the same object.
+ * {@link #pauseNanos} is confined to the thread that copies the bytes.
+ */
+public final class Circuit {
+  /** The lifetime of a ticket, and the timeout for the second end to connect. */
+  public static final Duration TICKET_LIFETIME = Duration.ofSeconds(5);
+
+  final Id caller;
+  final Id target;
+  private final int bufferBytes;
+  private final RateLimit rate;
+
+  Circuit(Id caller, Id target, RelayConfig config) {
+    this.caller = caller;
+    this.target = target;
+    this.bufferBytes = config.bufferBytes();
+    this.rate = new RateLimit(config.rateBytes(), config.rateBytes() / 4);
+  }
+
+  /** Returns how many bytes may wait in each direction before the relay stops reading. */
+  public int bufferBytes() {
+    return bufferBytes;
+  }
+
+  /**
+   * Accounts for bytes that were read from either end.
+   *
+   * @param now monotonic time in nanoseconds
+   * @return how long to stop reading from that end, or 0
+   */
+  public long pauseNanos(int bytes, long now) {
+    return rate.take(bytes, now);
+  }
+}

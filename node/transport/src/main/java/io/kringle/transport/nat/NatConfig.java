@@ -1,0 +1,47 @@
+package io.kringle.transport.nat;
+
+import static io.kringle.common.SettingRules.require;
+import static io.kringle.common.SettingRules.requireTime;
+
+import io.kringle.common.settings.SettingsReader;
+import java.time.Duration;
+
+/**
+ * Settings for reaching nodes that cannot be dialled.
+ *
+ * @param renewal the interval at which such a node renews its reservations
+ * @param requestTimeout how long a node waits for a member's response
+ * @param connectTimeout how long a node looks for a path to a peer
+ * @param pathTimeout the silence after which a connection of such a node is given up
+ * @param whenUnreachable what a node does if the members cannot dial its address
+ * @param punchAttempts the attempts to replace a relayed path; 0 to 10
+ */
+public record NatConfig(
+    Duration renewal,
+    Duration requestTimeout,
+    Duration connectTimeout,
+    Duration pathTimeout,
+    String whenUnreachable,
+    int punchAttempts) {
+
+  /** The defaults of {@code reference.conf}. */
+  public static final NatConfig DEFAULT = SettingsReader.defaults("nat.", NatConfig.class);
+
+  public NatConfig {
+    requireTime("renewal", renewal);
+    requireTime("path-timeout", pathTimeout);
+
+    require(
+        whenUnreachable.matches("auto|client|member|fail"),
+        "when-unreachable",
+        "must be auto, client, member or fail",
+        whenUnreachable);
+    requireTime("request-timeout", requestTimeout);
+    requireTime("connect-timeout", connectTimeout);
+    require(
+        punchAttempts >= 0 && punchAttempts <= 10,
+        "punch-attempts",
+        "must be between 0 and 10",
+        punchAttempts);
+  }
+}

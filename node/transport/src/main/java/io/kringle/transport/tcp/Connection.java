@@ -1,0 +1,498 @@
+package io.kringle.transport.tcp;
+
+import io.kringle.codec.GoAway;
+import io.kringle.codec.LivenessReply;
+import io.kringle.ring.Endpoint;
+import io.kringle.ring.Id;
+import io.kringle.ring.Links.SecureMessage;
+import io.kringle.ring.MalformedMessageException;
+import io.kringle.ring.Message;
+import io.kringle.ring.Peer;
+import io.kringle.transport.tcp.Greeting.Hello;
+import io.kringle.transport.tcp.path.PathMonitor;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelOption;
+import io.netty.channel.socket.DuplexChannel;
+import io.netty.handler.codec.ByteToMessageDecoder;
+import io.netty.handler.ssl.SslHandshakeCompletionEvent;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** One TCP connection to a peer: a handshake ({@link HandshakeHandler}), then frames. */
+// Justification: a failed write or close closes the channel, and the close is handled.
+@SuppressWarnings("FutureReturnValueIgnored")
+final class Connection extends ByteToMessageDecoder {
+  private static final Logger log = LoggerFactory.getLogger(Connection.class);
+
+  /** The state of a connection; it only moves down this list. */
+  private enum Phase {
+    GREETING,
+    /** The peer's hello has arrived; the dial-back or the duplicate check is running. */
+    VERIFYING,
+    OPEN,
+    RETIRING,
+    /** An open side connection: its bytes are left for the handler that replaces this one. */
+    HANDED_OVER,
+    FAILED
+  }
+
+  private final TransportContext context;
+
+  private final Optional<Endpoint> dialled;
+  private final HandshakeHandler handshake;
+  private final long begun = System.nanoTime();
+  private final ConnectionActivity activity = new ConnectionActivity(begun);
+
+  private final PathMonitor path = new PathMonitor();
+
+  private ConnectionListener listener;
+  private Phase phase = Phase.GREETING;
+  private @Nullable Channel channel;
+  private @Nullable Hello remote;
+  private @Nullable Peer peer;
+  private int dial;
+  private int answererDials;
+  private boolean reported;
+  private ConnectionEnd end = new ConnectionEnd.Broken("connection closed by the other side");
+  private boolean closedGracefully;
+  private long retiredAt;
+
+  private Connection(
+      TransportContext context,
+      ConnectionListener listener,
+      Optional<Endpoint> dialled,
+      Optional<Id> wanted,
+      int dial) {
+    this.context = context;
+    this.listener = listener;
+    this.dialled = dialled;
+    this.handshake = new HandshakeHandler(context, this, wanted, dial);
+    this.dial = dial;
+  }
+
+  static Connection accepted(TransportContext context, ConnectionListener listener) {
+    return new Connection(context, listener, Optional.empty(), Optional.empty(), 0);
+  }
+
+  static Connection dialled(
+      TransportContext context,
+      ConnectionListener listener,
+      Endpoint to,
+      Optional<Id> wanted,
+      int dial) {
+    return new Connection(context, listener, Optional.of(to), wanted, dial);
+  }
+
+  boolean isGreeting() {
+    return phase == Phase.GREETING || phase == Phase.VERIFYING;
+  }
+
+  /** Whether this connection is closing gracefully. */
+  boolean isRetiring() {
+    return phase == Phase.RETIRING;
+  }
+
+  boolean isOpen() {
+    return phase == Phase.OPEN;
+  }
+
+  boolean isDialled() {
+    return dialled.isPresent();
+  }
+
+  Optional<Endpoint> dialledEndpoint() {
+    return dialled;
+  }
+
+  /** Returns why this connection has ended, or is about to. */
+  ConnectionEnd end() {
+    return end;
+  }
+
+  /** Whether the peer's hello named this node's ring. */
+  boolean isOfOwnRing() {
+    return hello().ring().equals(context.ring().ringId());
+  }
+
+  /** Whether this node needs relays, but its hello named no ring, so the peer would refuse it. */
+  boolean hidesRing() {
+    return !context.self().endpoint().isDialable() && !handshake().hasNamedRing();
+  }
+
+  /** Whether both sides have sent a {@link GoAway}, so that no message was lost. */
+  boolean closedGracefully() {
+    return closedGracefully;
+  }
+
+  /** Returns the remote node; only after the handshake. */
+  Peer peer() {
+    if (peer == null) {
+      peer = hello().peer();
+    }
+    return peer;
+  }
+
+  /** The address of the dialling node; empty if that is this node, is hidden, or is gone. */
+  Optional<InetAddress> remote() {
+    return isDialled() || path.isRelayed() ? Optional.empty() : otherEnd();
+  }
+
+  /** Returns the remote address; empty if the channel is closed. */
+  Optional<InetAddress> otherEnd() {
+    return channel().remoteAddress() instanceof InetSocketAddress end
+        ? Optional.of(end.getAddress())
+        : Optional.empty();
+  }
+
+  long session() {
+    return hello().session();
+  }
+
+  Hello hello() {
+    if (remote == null) {
+      throw new IllegalStateException("the peer's handshake has not arrived yet");
+    }
+    return remote;
+  }
+
+  Channel channel() {
+    if (channel == null) {
+      throw new IllegalStateException("not connected yet");
+    }
+    return channel;
+  }
+
+  boolean isHandshakeComplete() {
+    return remote != null;
+  }
+
+  ConnectionActivity activity() {
+    return activity;
+  }
+
+  /**
+   * Whether to keep this connection rather than {@code other} between the same two nodes. Both
+   * nodes decide alike. A relayed one loses. Of two connections dialled by the same node, the newer
+   * wins. Of two that crossed, the one dialled by the lower id wins, unless the other node dialled
+   * after accepting it, and so must have lost it.
+   */
+  boolean isPreferredTo(Connection other) {
+    if (path.isRelayed() != other.path.isRelayed()) {
+      return !path.isRelayed();
+    } else if (isDialledByLower() == other.isDialledByLower()) {
+      return dial - other.dial > 0;
+    }
+    return isDialledByLower() ? !other.wasBegunAfter(this) : wasBegunAfter(other);
+  }
+
+  private boolean wasBegunAfter(Connection accepted) {
+    return dial - accepted.answererDials > 0;
+  }
+
+  /** Returns true on the first call only, so that a loss is reported once. */
+  boolean reportOnce() {
+    boolean first = !reported;
+    reported = true;
+    return first;
+  }
+
+  private boolean isDialledByLower() {
+    return isDialled() == context.self().id().compareTo(hello().id()) < 0;
+  }
+
+  ConnectionListener listener() {
+    return listener;
+  }
+
+  void divertToSide() {
+    listener = listener.divertToSide(this);
+  }
+
+  PathMonitor path() {
+    return path;
+  }
+
+  /** Whether {@link SecureMessage}s may use this connection. */
+  boolean isSecure() {
+    return handshake.hasProved(hello().id());
+  }
+
+  HandshakeHandler handshake() {
+    return handshake;
+  }
+
+  @Override
+  public void handlerAdded(ChannelHandlerContext ctx) {
+    channel = ctx.channel();
+  }
+
+  @Override
+  public void channelActive(ChannelHandlerContext ctx) {
+    if (phase == Phase.FAILED) {
+      ctx.close();
+    } else {
+      handshake.begin();
+    }
+  }
+
+  @Override
+  public void userEventTriggered(ChannelHandlerContext ctx, Object event) throws Exception {
+    if (event instanceof SslHandshakeCompletionEvent secured && phase == Phase.GREETING) {
+      handshake.secured(secured);
+    }
+    super.userEventTriggered(ctx, event);
+  }
+
+  /** Suspends reading until the peer is verified. */
+  void beginVerification() {
+    phase = Phase.VERIFYING;
+    channel().config().setAutoRead(false);
+  }
+
+  boolean isVerifying() {
+    return phase == Phase.VERIFYING && channel().isActive();
+  }
+
+  /**
+   * Completes the handshake. Frames may have arrived during the verification.
+   *
+   * @param dialling this connection's number among the dials of the node that dialled it
+   * @param answering the number of connections that the other node had dialled before it answered
+   */
+  void open(Hello hello, int dialling, int answering) {
+    boolean wasVerifying = phase == Phase.VERIFYING;
+    remote = hello;
+    dial = dialling;
+    answererDials = answering;
+    phase = handshake.side().isPresent() ? Phase.HANDED_OVER : Phase.OPEN;
+    activity.opened();
+    if (isOpen()
+        && context.mayCrossNat(peer())
+        && (hello.features() & Handshake.KEEPS_ALIVE) != 0) {
+      path.watch();
+    }
+    listener.opened(this);
+    if (wasVerifying) {
+      channel().config().setAutoRead(true);
+      Encryption.readAgain(channel());
+    }
+  }
+
+  /** Stops reading. The channel closes by itself, or at the handshake timeout. */
+  void markEnded(ConnectionEnd cause) {
+    phase = Phase.FAILED;
+    end = cause;
+  }
+
+  String remoteAddress() {
+    return dialled
+        .map(Endpoint::toString)
+        .orElseGet(() -> String.valueOf(channel().remoteAddress()));
+  }
+
+  @Override
+  protected void decode(ChannelHandlerContext ctx, ByteBuf in, List<Object> none) {
+    if (phase == Phase.GREETING && !handshake.read(in)) {
+      return;
+    }
+    while (in.readableBytes() >= FrameQueue.HEADER
+        && (phase == Phase.OPEN || phase == Phase.RETIRING)) {
+      int length = in.getInt(in.readerIndex());
+      if (length < 0 || length > context.config().limits().maxFrameBytes()) {
+        fail("the peer's message is too large: " + Integer.toUnsignedString(length) + " bytes");
+      } else if (in.readableBytes() - FrameQueue.HEADER < length) {
+        return;
+      } else {
+        in.skipBytes(FrameQueue.HEADER);
+        frame(in, length);
+      }
+    }
+    if (phase == Phase.FAILED) {
+      in.skipBytes(in.readableBytes());
+    }
+  }
+
+  private void frame(ByteBuf in, int length) {
+    context.counters().bytesIn += FrameQueue.HEADER + length;
+    activity.frameRead(length > 0);
+    if (length == 0) {
+      return;
+    }
+    context.counters().framesIn++;
+    byte[] bytes = context.scratch().ofLength(length);
+    in.readBytes(bytes, 0, length);
+    Message message;
+    try {
+      message = context.codec().decodeSent(bytes, 0, length);
+    } catch (MalformedMessageException malformed) {
+      context.counters().malformed++;
+      fail("the peer sent a malformed message: " + malformed.getMessage());
+      return;
+    }
+    received(message);
+  }
+
+  private void received(Message message) {
+    if (message instanceof GoAway) {
+      onGoAway();
+    } else if (!(message instanceof SecureMessage) || isSecure()) {
+      if (message instanceof LivenessReply) {
+        path.probeAnswered(System.nanoTime());
+      } else if (message instanceof SecureMessage) {
+        path.measure();
+      }
+      listener.received(peer(), message);
+    }
+  }
+
+  @Override
+  public void channelReadComplete(ChannelHandlerContext ctx) throws Exception {
+    path.read();
+    activity.readComplete(actualReadableBytes(), System.nanoTime());
+    super.channelReadComplete(ctx);
+  }
+
+  /** Writes all of {@code queue}; {@code done} runs when the bytes are written or lost. */
+  void write(FrameQueue queue, Runnable done) {
+    activity.writing(queue.bytes(), System.nanoTime());
+    queue.writeTo(
+        channel(),
+        () -> {
+          activity.written();
+          done.run();
+        });
+  }
+
+  private void ping() {
+    activity.pinging();
+    channel()
+        .writeAndFlush(Unpooled.buffer(FrameQueue.HEADER).writeInt(0), channel().voidPromise());
+  }
+
+  /** Sends a {@link GoAway} as the last message, and reads until the peer's arrives. */
+  void retire() {
+    if (phase == Phase.OPEN) {
+      phase = Phase.RETIRING;
+      retiredAt = System.nanoTime();
+      channel().writeAndFlush(goAwayFrame(), channel().voidPromise());
+    }
+  }
+
+  /**
+   * The side that sent its GoAway first closes, since it has now read everything. When a watched
+   * path is replaced, both send at once, so each confirms with a second GoAway that it has read
+   * all.
+   */
+  private void onGoAway() {
+    boolean isFirst = !closedGracefully;
+    closedGracefully = true;
+    if (phase == Phase.OPEN) {
+      listener.goAwayReceived(this);
+    } else if (!isFirst || !path.isWatched()) {
+      fail("closed gracefully");
+    }
+    if (isFirst && path.isWatched()) {
+      channel().writeAndFlush(goAwayFrame(), channel().voidPromise());
+    }
+  }
+
+  private ByteBuf goAwayFrame() {
+    byte[] goAway = context.codec().encode(new GoAway());
+    return Unpooled.buffer().writeInt(goAway.length).writeBytes(goAway);
+  }
+
+  void fail(String cause) {
+    if (phase != Phase.FAILED) {
+      phase = Phase.FAILED;
+      end = new ConnectionEnd.Broken(cause);
+    }
+    if (channel != null) {
+      if (path.isWatched() && channel.isOpen()) {
+        // A reset frees the four-tuple at once, for the next dial from the listening port.
+        channel.config().setOption(ChannelOption.SO_LINGER, 0);
+      }
+      channel.close();
+    }
+  }
+
+  /** Closes after all written data has been sent. */
+  void finish() {
+    if (isGreeting()) {
+      fail("shutting down");
+    } else {
+      phase = Phase.FAILED;
+      channel()
+          .writeAndFlush(Unpooled.EMPTY_BUFFER)
+          .addListener(written -> ((DuplexChannel) channel()).shutdownOutput());
+    }
+  }
+
+  @Override
+  public void channelInactive(ChannelHandlerContext ctx) throws Exception {
+    super.channelInactive(ctx);
+    if (isGreeting()) {
+      end = new ConnectionEnd.Broken("connection closed during the handshake");
+    }
+    phase = Phase.FAILED;
+    listener.closed(this);
+  }
+
+  @Override
+  public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
+    log.debug("connection with {} failed", remoteAddress(), cause);
+    fail("connection failed: " + cause.getMessage());
+  }
+
+  /** Checks the timeouts; called several times within the shortest one. */
+  void tick(long now) {
+    TcpConfig.Timeouts timeouts = context.config().timeouts();
+    if (channel == null) {
+      return;
+    }
+    if (phase == Phase.FAILED && ConnectionActivity.isOver(begun, timeouts.handshake(), now)) {
+      channel.close();
+    } else if (isGreeting() && ConnectionActivity.isOver(begun, timeouts.handshake(), now)) {
+      handshake.refuse("no handshake within " + timeouts.handshake().toMillis() + " ms");
+      fail(end.reason());
+    } else if (phase == Phase.RETIRING
+        && !activity.mayBeDraining(retiredAt, now)
+        && ConnectionActivity.isOver(
+            retiredAt, path.isWatched() ? timeouts.stalled() : timeouts.handshake(), now)) {
+      fail("the connection did not close gracefully in time");
+    } else if (isOpen() || (isRetiring() && activity.mayBeDraining(retiredAt, now))) {
+      tickOpen(timeouts, now);
+    }
+  }
+
+  private void tickOpen(TcpConfig.Timeouts timeouts, long now) {
+    Optional<String> failure = activity.failure(channel(), timeouts, now);
+    if (handshake.isCertificateInvalid()) {
+      fail("its certificate has expired, was revoked, or is no longer trusted");
+    } else if (failure.isPresent()) {
+      fail(failure.get());
+    } else if (activity.needsPing(timeouts.ping(), now)) {
+      ping();
+    }
+  }
+
+  /** Keeps a watched path alive, or gives it up; called every {@link PathMonitor#TICK}. */
+  void watchPath(Duration timeout, long now) {
+    if (!path.isWatched() || phase == Phase.FAILED) {
+      return;
+    }
+    if (path.isSilentAfterTick(timeout)) {
+      fail("the path is dead: nothing has arrived for " + timeout.toMillis() + " ms");
+    } else if (activity.needsPing(PathMonitor.PING, now)) {
+      ping();
+    }
+  }
+}

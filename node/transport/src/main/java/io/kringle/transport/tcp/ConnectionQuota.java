@@ -1,0 +1,204 @@
+package io.kringle.transport.tcp;
+
+import static java.util.stream.Collectors.groupingBy;
+import static java.util.stream.Collectors.toList;
+
+import io.kringle.ring.Endpoint;
+import io.kringle.ring.Id;
+import io.kringle.ring.Peer;
+import java.net.InetAddress;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Predicate;
+
+/**
+ * Limits the number of connections. Leaves and members of common arcs are <em>pinned</em>: a
+ * quarter of the connections is reserved for them, and theirs are never closed for an unpinned
+ * peer. Among unpinned peers the longest idle connection is evicted; if none is idle, the new one
+ * is refused. A gracefully closing connection counts until it is closed, and is aborted if its slot
+ * is needed. Connections in their handshake have a separate limit, and so have those of clients:
+ * members and clients never displace each other.
+ */
+final class ConnectionQuota {
+  private static final int RESERVED_PART = 4;
+
+  private final TcpConfig config;
+  private final Collection<Connection> connections;
+  private final Closing closing;
+  private final HandshakeRate rate = new HandshakeRate();
+  private Map<Id, Peer> pinned = new LinkedHashMap<>();
+
+  /** Closes connections on behalf of the quota. */
+  interface Closing {
+    /** Whether nothing is queued for the connection. */
+    boolean isIdle(Connection connection);
+
+    /** Closes the connection gracefully. */
+    void retire(Connection connection);
+  }
+
+  ConnectionQuota(TcpConfig config, Collection<Connection> connections, Closing closing) {
+    this.config = config;
+    this.connections = connections;
+    this.closing = closing;
+  }
+
+  void pin(Collection<Peer> peers) {
+    Map<Id, Peer> next = new LinkedHashMap<>();
+    peers.forEach(peer -> next.put(peer.id(), peer));
+    pinned = next;
+  }
+
+  boolean isUnpinned(Id id) {
+    return !pinned.containsKey(id);
+  }
+
+  Optional<Peer> pinned(Id id) {
+    return Optional.ofNullable(pinned.get(id));
+  }
+
+  boolean mayBeginHandshake(InetAddress from) {
+    return isExempt(from) || rate.mayBegin(from, System.nanoTime());
+  }
+
+  /**
+   * Frees a slot for a handshake if necessary, by refusing the oldest handshake of the address that
+   * has the most. So a flooding address displaces only itself.
+   */
+  void beginHandshake() {
+    Map<Optional<InetAddress>, List<Connection>> greeting =
+        connections.stream()
+            .filter(ConnectionQuota::isHalfOpen)
+            .collect(groupingBy(Connection::remote, LinkedHashMap::new, toList()));
+    int all = greeting.values().stream().mapToInt(List::size).sum();
+    if (all >= config.limits().maxHandshakes()) {
+      greeting.values().stream()
+          .max(Comparator.comparing(List::size))
+          .ifPresent(
+              max ->
+                  max.get(0)
+                      .handshake()
+                      .refuse(
+                          "connection closed to make room: too many handshakes are pending, and"
+                              + " this one was the oldest"));
+    }
+  }
+
+  /**
+   * Returns why there is no capacity for another connection, after trying to evict one.
+   *
+   * @param id the peer's id; empty if it is unknown before the handshake
+   * @param from the remote address of an accepted connection
+   */
+  Optional<String> refusal(Optional<Id> id, Optional<InetAddress> from) {
+    boolean isUnpinned = id.map(this::isUnpinned).orElse(true);
+    TcpConfig.Limits limits = config.limits();
+    if (isUnpinned && from.filter(this::isCrowded).isPresent()) {
+      return Optional.of("limit of " + limits.maxPerAddress() + " connections per address reached");
+    }
+    if (count(ConnectionQuota::isOfMember) >= limits.maxConnections()) {
+      abortOldestRetiring(ConnectionQuota::isOfMember);
+    }
+    int max = limits.maxConnections();
+    max -= isUnpinned ? max / RESERVED_PART : 0;
+    boolean isFull = count(ConnectionQuota::isOfMember) >= max;
+    if (isFull && !closeIdle(unpinned()) && (isUnpinned || !closeAny())) {
+      return Optional.of("connection limit reached");
+    }
+    return Optional.empty();
+  }
+
+  /**
+   * Like {@link #refusal}, for a client. There is no limit per address, since many clients share
+   * the address of a NAT.
+   */
+  Optional<String> clientRefusal() {
+    int max = config.limits().maxClients();
+    if (count(ConnectionQuota::isOfClient) >= max) {
+      abortOldestRetiring(ConnectionQuota::isOfClient);
+    }
+    return count(ConnectionQuota::isOfClient) < max || closeIdle(ConnectionQuota::isOfClient)
+        ? Optional.empty()
+        : Optional.of("limit of " + max + " clients reached (kringle.transport.max-clients)");
+  }
+
+  private static boolean isOfClient(Connection connection) {
+    return connection.isHandshakeComplete()
+        ? connection.peer().isClient()
+        : connection.dialledEndpoint().filter(Endpoint::isClient).isPresent();
+  }
+
+  /** An accepted connection that is in its handshake, or has failed it, is of neither kind. */
+  private static boolean isOfMember(Connection connection) {
+    return (connection.isHandshakeComplete() || connection.isDialled()) && !isOfClient(connection);
+  }
+
+  /** Aborts the oldest gracefully closing connection, so that a slow peer cannot hold its slot. */
+  private void abortOldestRetiring(Predicate<Connection> which) {
+    for (Connection connection : connections) {
+      if (connection.isRetiring() && which.test(connection)) {
+        connection.fail("too many connections: closed a connection that was still shutting down");
+        return;
+      }
+    }
+  }
+
+  private static boolean isHalfOpen(Connection connection) {
+    return connection.isGreeting() && !connection.isDialled();
+  }
+
+  private boolean isExempt(InetAddress from) {
+    return config.limits().exemptsLoopback() && from.isLoopbackAddress();
+  }
+
+  private boolean isCrowded(InetAddress from) {
+    Predicate<Connection> fromThere =
+        unpinned().and(other -> other.remote().equals(Optional.of(from)));
+    return !isExempt(from)
+        && count(fromThere) >= config.limits().maxPerAddress()
+        && !closeIdle(fromThere);
+  }
+
+  private Predicate<Connection> unpinned() {
+    return connection ->
+        connection.isOpen() && isOfMember(connection) && isUnpinned(connection.peer().id());
+  }
+
+  private int count(Predicate<Connection> which) {
+    return (int) connections.stream().filter(which).count();
+  }
+
+  /** Closes the longest idle connection, if any has been idle for a ping interval. */
+  private boolean closeIdle(Predicate<Connection> which) {
+    Connection idlest = null;
+    long before = System.nanoTime() - config.timeouts().ping().toNanos();
+    for (Connection connection : connections) {
+      if (connection.isOpen()
+          && which.test(connection)
+          && closing.isIdle(connection)
+          && connection.activity().lastUse() - before < 0) {
+        before = connection.activity().lastUse();
+        idlest = connection;
+      }
+    }
+    if (idlest != null) {
+      closing.retire(idlest);
+    }
+    return idlest != null;
+  }
+
+  /** Frees a slot for a pinned peer: closes a busy unpinned peer, or else an idle pinned one. */
+  private boolean closeAny() {
+    for (Connection connection : connections) {
+      if (unpinned().test(connection)) {
+        closing.retire(connection);
+        return true;
+      }
+    }
+    return closeIdle(ConnectionQuota::isOfMember);
+  }
+}

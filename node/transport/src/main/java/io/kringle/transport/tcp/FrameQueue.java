@@ -1,0 +1,89 @@
+package io.kringle.transport.tcp;
+
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufAllocator;
+import io.netty.buffer.PooledByteBufAllocator;
+import io.netty.channel.Channel;
+import java.util.ArrayDeque;
+import java.util.Deque;
+
+/**
+ * Packs outgoing frames into a few large buffers, so that one write carries many messages. Bytes
+ * count against the {@link SendBudget} until they are written or dropped.
+ */
+// Justification: a failed write or close closes the channel, and the close is handled.
+@SuppressWarnings("FutureReturnValueIgnored")
+final class FrameQueue {
+  /** The size of the length prefix of each frame, in bytes. */
+  static final int HEADER = 4;
+
+  /** Small enough for the pool's thread-local cache, large enough for a hundred small messages. */
+  private static final int CHUNK = 16 * 1024;
+
+  private static final ByteBufAllocator ALLOCATOR = PooledByteBufAllocator.DEFAULT;
+
+  private final SendBudget budget;
+  private final Deque<ByteBuf> chunks = new ArrayDeque<>();
+  private long bytes;
+
+  FrameQueue(SendBudget budget) {
+    this.budget = budget;
+  }
+
+  /** Returns the queued bytes, including frame headers. */
+  long bytes() {
+    return bytes;
+  }
+
+  boolean isEmpty() {
+    return bytes == 0;
+  }
+
+  void add(byte[] message, int length) {
+    ByteBuf chunk = writableChunk(HEADER + length);
+    chunk.writeInt(length);
+    chunk.writeBytes(message, 0, length);
+    bytes += HEADER + length;
+    budget.take(HEADER + length);
+  }
+
+  private ByteBuf writableChunk(int needed) {
+    ByteBuf last = chunks.peekLast();
+    if (last == null || last.writableBytes() < needed) {
+      last = ALLOCATOR.directBuffer(Math.max(needed, CHUNK));
+      chunks.addLast(last);
+    }
+    return last;
+  }
+
+  /** Moves all frames of another queue to the end of this one. */
+  void takeAll(FrameQueue other) {
+    chunks.addAll(other.chunks);
+    bytes += other.bytes;
+    other.chunks.clear();
+    other.bytes = 0;
+  }
+
+  /** Writes and flushes all frames. {@code done} runs when they are written or lost. */
+  void writeTo(Channel channel, Runnable done) {
+    long written = bytes;
+    bytes = 0;
+    while (chunks.size() > 1) {
+      channel.write(chunks.removeFirst(), channel.voidPromise());
+    }
+    channel
+        .writeAndFlush(chunks.removeFirst())
+        .addListener(
+            ended -> {
+              budget.giveBack(written);
+              done.run();
+            });
+  }
+
+  void clear() {
+    chunks.forEach(ByteBuf::release);
+    chunks.clear();
+    budget.giveBack(bytes);
+    bytes = 0;
+  }
+}

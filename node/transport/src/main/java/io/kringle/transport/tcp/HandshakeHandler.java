@@ -1,0 +1,312 @@
+package io.kringle.transport.tcp;
+
+import io.kringle.ring.Endpoint;
+import io.kringle.ring.Id;
+import io.kringle.transport.identity.PeerAuthenticator.Mode;
+import io.kringle.transport.tcp.Greeting.Hello;
+import io.kringle.transport.tcp.Greeting.Refusal;
+import io.netty.buffer.ByteBuf;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelFuture;
+import io.netty.channel.ChannelFutureListener;
+import io.netty.handler.ssl.SslHandshakeCompletionEvent;
+import java.util.Optional;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Performs the handshake of a connection. The dialling node sends a hello, after TLS if that is
+ * used. The accepting node verifies the peer if necessary, and answers. Either side may refuse
+ * instead, with a reason.
+ *
+ * <p>Invariant: a failed handshake can stop a node, or make it leave its ring, only if the node
+ * dialled the connection and, with TLS, the peer is an authenticated member ({@link #fail}). The
+ * one exception is the claim of an authenticated member ({@link #isClaim}).
+ */
+// Justification: a failed write or close closes the channel, and the close is handled.
+@SuppressWarnings("FutureReturnValueIgnored")
+final class HandshakeHandler {
+  private static final Logger log = LoggerFactory.getLogger(HandshakeHandler.class);
+
+  private final TransportContext context;
+
+  private final Connection connection;
+  private final Optional<Id> wanted;
+  private final int dial;
+  private final PeerProof proof;
+  private Optional<String> side = Optional.empty();
+  private boolean hasGreeted;
+  private boolean hasNamedRing;
+
+  HandshakeHandler(TransportContext context, Connection connection, Optional<Id> wanted, int dial) {
+    this.context = context;
+
+    this.connection = connection;
+    this.wanted = wanted;
+    this.dial = dial;
+    this.proof = new PeerProof(context.authenticator());
+  }
+
+  private Channel channel() {
+    return connection.channel();
+  }
+
+  /** Makes this dial ask for a side connection of the named protocol. */
+  void requestSide(String protocol) {
+    side = Optional.of(protocol);
+  }
+
+  /** Returns the name of the protocol, if this is a side connection. */
+  Optional<String> side() {
+    return side;
+  }
+
+  void begin() {
+    if (!connection.isDialled()) {
+      connection.listener().accepted(connection);
+    } else if (!Encryption.isOn(channel())) {
+      sendHello();
+    }
+  }
+
+  /** Continues after the TLS handshake, in which the peer has presented its certificate. */
+  void secured(SslHandshakeCompletionEvent event) {
+    if (!event.isSuccess()) {
+      fail(new ConnectionEnd.Broken("cannot encrypt the connection: " + reason(event.cause())));
+      channel().close();
+      return;
+    }
+    proof.verify(channel());
+    Optional<String> objection = proof.objection();
+    if (objection.isPresent()) {
+      refuse(new Refusal(true, objection.get()));
+    } else if (connection.isDialled()) {
+      sendHello();
+    }
+  }
+
+  private void sendHello() {
+    Hello hello = context.hello(dial, wanted);
+    greet(side.isPresent() ? new Greeting.SideHello(hello, side.get()) : hello);
+  }
+
+  private void greet(Greeting greeting) {
+    hasGreeted = true;
+    hasNamedRing = context.ring().ringId().isPresent();
+    ByteBuf bytes = channel().alloc().buffer(Handshake.MAX_BYTES);
+    Handshake.write(bytes, greeting);
+    channel().writeAndFlush(bytes, channel().voidPromise());
+  }
+
+  /** Reads the peer's greeting; returns whether it was complete. */
+  boolean read(ByteBuf in) {
+    try {
+      Optional<Greeting> greeting = Handshake.read(in);
+      greeting.ifPresent(this::greeted);
+      return greeting.isPresent();
+    } catch (HandshakeException refused) {
+      refuse(new Refusal(refused.isPermanent(), reason(refused)));
+      return false;
+    }
+  }
+
+  private void greeted(Greeting greeting) {
+    if (greeting instanceof Hello hello) {
+      introduced(hello);
+    } else if (greeting instanceof Greeting.SideHello request && connection.isDialled()) {
+      refuse("unexpected greeting: a side connection of '" + request.protocol() + "'");
+    } else if (greeting instanceof Greeting.SideHello request) {
+      side = Optional.of(request.protocol());
+      connection.divertToSide();
+      introduced(request.hello());
+    } else {
+      fail(
+          proof
+              .objection()
+              .<ConnectionEnd>map(ConnectionEnd.Untrusted::new)
+              .orElseGet(() -> ConnectionEnd.refusedBy(greeting)));
+      channel().close();
+    }
+  }
+
+  private void introduced(Hello hello) {
+    Optional<String> objection = proof.objection();
+    if (objection.isPresent()) {
+      refuse(new Refusal(true, objection.get()));
+    } else if (!connection.isDialled() && context.isOwn(hello)) {
+      sendRefusal(new Refusal(false, TransportContext.ITSELF));
+      connection.markEnded(new ConnectionEnd.Broken("this node has connected to itself"));
+    } else if (!connection.isDialled() && context.isDuplicate(hello)) {
+      refuseDuplicate(hello, context.self().endpoint());
+    } else {
+      consider(hello);
+    }
+  }
+
+  private void consider(Hello hello) {
+    try {
+      if (hello.answer() != connection.isDialled()) {
+        throw new HandshakeException("unexpected greeting");
+      }
+      context.check(hello);
+      proof.check(hello, connection.otherEnd());
+      if (side.isPresent() && (hello.ring().isEmpty() || context.ring().ringId().isEmpty())) {
+        throw new HandshakeException("a side connection needs both nodes to have joined the ring");
+      }
+      if (wanted.isPresent() && !wanted.get().equals(hello.id())) {
+        throw new HandshakeException("a different node answers at this address: " + hello.id());
+      }
+    } catch (HandshakeException refused) {
+      if (refused.ring().isPresent() && isClaim(hello)) {
+        context.inbound().claimed(hello.advertised(), reason(refused));
+      }
+      refuse(new Refusal(refused.isPermanent(), refused.ring(), reason(refused)));
+      return;
+    }
+    if (connection.listener().beginVerification(connection, hello)) {
+      connection.beginVerification();
+    } else {
+      open(hello);
+    }
+  }
+
+  /** Any program can authenticate in a public ring, so no claim counts there. */
+  private boolean isClaim(Hello hello) {
+    Mode mode = context.authenticator().mode();
+    return (hello.features() & Handshake.CLAIMS_ADDRESS) != 0
+        && !connection.isDialled()
+        && hello.advertised().isDialable()
+        && !proof.isClient()
+        && (mode == Mode.OPEN || (mode != Mode.PUBLIC && proof.provenId().isPresent()));
+  }
+
+  /** Accepts the peer after its verification. */
+  void admit(Hello hello) {
+    if (connection.isVerifying()) {
+      open(hello);
+    }
+  }
+
+  private void open(Hello hello) {
+    // Any other dial has passed the quota before it began.
+    boolean isUncounted = !connection.isDialled() || (isTraversal() && side.isEmpty());
+    Optional<String> full =
+        isUncounted ? connection.listener().refusal(connection, hello.peer()) : Optional.empty();
+    if (full.isPresent()) {
+      refuse(full.get());
+    } else if (connection.isDialled()) {
+      connection.open(hello, dial, hello.dial());
+    } else {
+      int dials = connection.listener().dials();
+      greet(context.answer(dials));
+      connection.open(hello, hello.dial(), dials);
+    }
+  }
+
+  /** Refuses a duplicate of the live node at {@code original}. */
+  void refuseDuplicate(Hello hello, Endpoint original) {
+    if (connection.isGreeting()) {
+      String text =
+          "node %s is running at %s; the process at %s uses a copy of its data directory and must stop"
+              .formatted(hello.id(), original, hello.advertised());
+      sendRefusal(new Greeting.InUse(text));
+      fail(new ConnectionEnd.Refused(text));
+    }
+  }
+
+  void refuseUnreachable(Greeting.Unreachable verdict) {
+    if (connection.isVerifying()) {
+      sendRefusal(verdict);
+      fail(new ConnectionEnd.Broken(verdict.reason()));
+    }
+  }
+
+  /** Refuses the peer temporarily. */
+  void refuse(String text) {
+    refuse(new Refusal(false, text));
+  }
+
+  private static String reason(Throwable refused) {
+    String message = refused.getMessage();
+    return message == null ? refused.getClass().getSimpleName() : Handshake.printable(message);
+  }
+
+  private void refuse(Refusal refusal) {
+    sendRefusal(refusal);
+    fail(
+        refusal.permanent()
+            ? new ConnectionEnd.Refused(refusal.reason())
+            : new ConnectionEnd.Broken(refusal.reason()));
+  }
+
+  /** Every failed handshake ends here, whichever side has refused. */
+  private void fail(ConnectionEnd end) {
+    boolean counts = end instanceof ConnectionEnd.Broken || isTrusted(end);
+    ConnectionEnd cause = counts ? end : new ConnectionEnd.Untrusted(end.reason());
+    String line = "handshake with " + connection.remoteAddress() + " failed: " + cause.reason();
+    // A permanent refusal is usually a configuration error.
+    if (cause.isPermanent() || cause instanceof ConnectionEnd.Untrusted) {
+      context.warnings().log(System.nanoTime(), line);
+    } else {
+      log.debug(line);
+    }
+    context.counters().refused(cause.reason());
+    context.inbound().connectionRejected(connection.remoteAddress(), cause.reason());
+    connection.markEnded(cause);
+  }
+
+  /** Whether this node has dialled a peer that advertises no address. */
+  private boolean isTraversal() {
+    return connection.dialledEndpoint().filter(to -> !to.isDialable()).isPresent();
+  }
+
+  private boolean isTrusted(ConnectionEnd end) {
+    // An address that another node has supplied is as little trusted as an accepted connection.
+    if (!connection.isDialled() || isTraversal() || proof.isClient()) {
+      return false;
+    }
+    Mode mode = context.authenticator().mode();
+    if (mode == Mode.PUBLIC && end instanceof ConnectionEnd.Duplicate) {
+      // Any program can authenticate in a public ring, so only the original may stop its copy.
+      return proof.provenId().equals(Optional.of(context.self().id()));
+    }
+    return mode == Mode.OPEN || proof.provenId().isPresent();
+  }
+
+  /**
+   * Sends a refusal if the peer still waits for a greeting; otherwise just closes. The accepting
+   * node always closes first, since it may still be verifying signatures when a refusal arrives.
+   */
+  private void sendRefusal(Greeting refusal) {
+    if (hasGreeted) {
+      channel().close();
+    } else if (connection.isGreeting()) {
+      ByteBuf bytes = channel().alloc().buffer(Handshake.MAX_BYTES);
+      Handshake.write(bytes, refusal);
+      ChannelFuture written = channel().writeAndFlush(bytes);
+      if (!connection.isDialled()) {
+        written.addListener(ChannelFutureListener.CLOSE);
+      }
+    }
+  }
+
+  /** Whether the peer's certificate has expired or been revoked since the handshake. */
+  boolean isCertificateInvalid() {
+    return proof.isInvalid();
+  }
+
+  /** Whether the handshake has to be repeated, so that the peer sees a renewed certificate. */
+  boolean isOutdated() {
+    return proof.isOutdated();
+  }
+
+  /** Whether the connection is encrypted, and the peer has proved this id. */
+  boolean hasProved(Id id) {
+    return proof.proves(id);
+  }
+
+  /** Whether this node's greeting named a ring. */
+  boolean hasNamedRing() {
+    return hasNamedRing;
+  }
+}

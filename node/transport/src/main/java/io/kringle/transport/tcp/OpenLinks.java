@@ -1,0 +1,88 @@
+package io.kringle.transport.tcp;
+
+import io.kringle.common.BoundedMap;
+import io.kringle.ring.Endpoint;
+import io.kringle.ring.Id;
+import io.kringle.ring.Links;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Supplier;
+
+/**
+ * Shows the connections of a TCP transport to the protocols. Keeps the hints for the {@value
+ * #MAX_HINTED} peers that were most recently used.
+ */
+final class OpenLinks implements Links {
+  private static final int MAX_HINTED = 4_096;
+  private static final int MAX_HINTS = 8;
+  private static final String UNPROVED =
+      "%s cannot prove its id, which neither derives from its key nor is in a trusted certificate:"
+          + " admit it with 'kringle ring-key admit --keep-id', or start it with a new data"
+          + " directory and without kringle.id";
+
+  private final TransportContext context;
+  private final PeerLinks links;
+  private final BoundedMap<Id, List<Endpoint>> hints = BoundedMap.lru(MAX_HINTED);
+  private Supplier<List<Endpoint>> ownAddresses = List::of;
+
+  OpenLinks(TransportContext context, PeerLinks links) {
+    this.context = context;
+    this.links = links;
+  }
+
+  void setOwnAddresses(Supplier<List<Endpoint>> source) {
+    ownAddresses = source;
+  }
+
+  List<Endpoint> hints(Id peer) {
+    return hints.getOrDefault(peer, List.of());
+  }
+
+  @Override
+  public Optional<Link> to(Id peer) {
+    return links.current(peer).map(OpenLinks::describe);
+  }
+
+  @Override
+  public List<Link> all() {
+    return links.current().stream().map(OpenLinks::describe).toList();
+  }
+
+  @Override
+  public boolean isHeldUp(Id peer) {
+    return links.link(peer).filter(PeerLink::isHeldUp).isPresent();
+  }
+
+  /** A node without an address dials from its listening port, so the socket shows that port. */
+  private static Link describe(Connection open) {
+    Endpoint advertised = open.peer().endpoint();
+    Optional<Endpoint> address =
+        advertised.isDialable()
+            ? Optional.of(advertised)
+            : Sockets.remote(open.channel()).filter(any -> !open.path().isRelayed());
+    Path path = Path.valueOf(open.path().kind().name());
+    return new Link(open.peer(), path, address.stream().toList(), open.path().roundTrip());
+  }
+
+  @Override
+  public void hint(Id peer, List<Endpoint> addresses) {
+    hints.put(peer, addresses.stream().limit(MAX_HINTS).toList());
+  }
+
+  @Override
+  public List<Endpoint> ownAddresses() {
+    Endpoint advertised = context.self().endpoint();
+    return advertised.isDialable() ? List.of(advertised) : ownAddresses.get();
+  }
+
+  @Override
+  public Optional<String> insecureReason(Id peer) {
+    if (!context.authenticator().provesOwn(context.self().id())) {
+      return Optional.of(UNPROVED.formatted("this node"));
+    }
+    return links
+        .current(peer)
+        .filter(open -> Encryption.isOn(open.channel()) && !open.isSecure())
+        .map(open -> UNPROVED.formatted("node " + peer));
+  }
+}

@@ -1,0 +1,138 @@
+package io.kringle.transport.tcp;
+
+import io.kringle.codec.KryoCodec;
+import io.kringle.common.LogThrottle;
+import io.kringle.ring.Endpoint;
+import io.kringle.ring.Id;
+import io.kringle.ring.Inbound;
+import io.kringle.ring.OtherRing;
+import io.kringle.ring.Peer;
+import io.kringle.transport.identity.PeerAuthenticator;
+import io.kringle.transport.tcp.Greeting.Hello;
+import io.netty.channel.EventLoop;
+import java.util.Optional;
+
+/**
+ * The state that all parts of one node's TCP transport share.
+ *
+ * @param session random, chosen when the transport is created
+ * @param warnings throttles all warnings that remote programs can cause
+ */
+record TransportContext(
+    EventLoop loop,
+    TcpConfig config,
+    Peer self,
+    PeerAuthenticator authenticator,
+    long session,
+    RingIdSource ring,
+    KryoCodec codec,
+    ScratchBuffer scratch,
+    Inbound inbound,
+    TransportCounters counters,
+    SendBudget budget,
+    LogThrottle warnings) {
+
+  /** The refusal of a connection to oneself. Part of the protocol: the dialler compares it. */
+  static final String ITSELF = "that is this node";
+
+  /** The prefix of the refusal of a hello that is meant for another node. Part of the protocol. */
+  static final String NOT_MEANT = "this is node ";
+
+  Hello hello(int dial, Optional<Id> wanted) {
+    return greeting(false, dial, wanted, wanted.isEmpty() ? featuresOfContact() : 0);
+  }
+
+  /** A member dials a bare address only to look for its ring: at a seed, or a remembered peer. */
+  private long featuresOfContact() {
+    if (!self.endpoint().isDialable()) {
+      return 0;
+    } else if (ring.isJoining()) {
+      return Handshake.WANTS_DIAL_BACK;
+    }
+    return ring.isProvisional() ? 0 : Handshake.CLAIMS_ADDRESS;
+  }
+
+  Hello answer(int dials) {
+    return greeting(true, dials, Optional.empty(), 0);
+  }
+
+  private Hello greeting(boolean answer, int dial, Optional<Id> wanted, long features) {
+    return new Hello(
+        answer,
+        Handshake.VERSION,
+        Handshake.VERSION,
+        features | Handshake.KEEPS_ALIVE,
+        self.id(),
+        self.incarnation(),
+        session,
+        dial,
+        ring.ringId(),
+        wanted,
+        self.endpoint());
+  }
+
+  /** Whether this node has dialled itself. */
+  boolean isOwn(Hello hello) {
+    return hello.id().equals(self.id()) && hello.session() == session;
+  }
+
+  /** Whether the hello is from another process with this node's id and incarnation. */
+  boolean isDuplicate(Hello hello) {
+    return hello.id().equals(self.id())
+        && hello.incarnation() == self.incarnation()
+        && hello.session() != session;
+  }
+
+  /** Throws if the sender of {@code hello} must be refused. */
+  void check(Hello hello) throws HandshakeException {
+    if (hello.id().equals(self.id())) {
+      throw isOwn(hello)
+          ? new HandshakeException(ITSELF)
+          : HandshakeException.permanent("same node id as the other side: " + self.id());
+    }
+    if (hello.wanted().isPresent() && !hello.wanted().get().equals(self.id())) {
+      throw new HandshakeException(NOT_MEANT + self.id() + ", not " + hello.wanted().get());
+    }
+    Optional<String> unreachable = hello.advertised().unreachableReason();
+    if (unreachable.isPresent()) {
+      throw HandshakeException.permanent(
+          "node %s advertises the unreachable address %s: %s"
+              .formatted(hello.id().brief(), hello.advertised(), unreachable.get()));
+    }
+    Endpoint at = hello.advertised();
+    if (!at.isDialable()
+        && !at.equals(Endpoint.ofClient(hello.id()))
+        && !at.equals(Endpoint.ofUnreachableMember(hello.id()))) {
+      throw HandshakeException.permanent(
+          "node %s advertises the placeholder of another node, %s"
+              .formatted(hello.id().brief(), at));
+    }
+    Optional<Id> own = ring.ringId();
+    if (own.isPresent() && hello.ring().isPresent() && !own.equals(hello.ring())) {
+      throw HandshakeException.otherRing(
+          new OtherRing(own.get(), ring.isProvisional()),
+          "ring id mismatch: %s is in ring %s, but %s is in ring %s"
+              .formatted(self.endpoint(), own.get(), hello.advertised(), hello.ring().get()));
+    }
+  }
+
+  /** Whether a connection to this peer may cross a NAT. */
+  boolean mayCrossNat(Peer peer) {
+    return !self.endpoint().isDialable() || !peer.endpoint().isDialable();
+  }
+
+  /** A reusable array into which all connections of a transport copy frames for decoding. */
+  static final class ScratchBuffer {
+    private static final int FIRST_BYTES = 4 * 1024;
+
+    private byte[] bytes = new byte[FIRST_BYTES];
+
+    /** An array of at least {@code length} bytes, valid until the next call. */
+    byte[] ofLength(int length) {
+      if (bytes.length < length) {
+        bytes = new byte[Math.max(length, 2 * bytes.length)];
+      }
+      return bytes;
+    }
+  }
+}

@@ -1,6 +1,0 @@
-package io.kringle.ring.wire;
-
-import io.kringle.ring.Message;
-
-/** Checks that a peer is still alive when another process claims its identity. */
-public record LivenessProbe() implements Message {}

@@ -1,6 +1,0 @@
-package io.kringle.ring.wire;
-
-import io.kringle.ring.Message;
-
-/** Confirms that a node is still alive, when another process claims its identity. */
-public record LivenessReply() implements Message {}
