@@ -68,6 +68,7 @@
     <module>node/runtime</module>
     <module>simulation/testing</module>
     <module>simulation/explorer</module>
+    <module>simulation/workloads</module>
     <module>node/bundle</module>
     <module>gateways/spring-boot-starter</module>
     <module>bom</module>
@@ -177,6 +178,11 @@
       <dependency>
         <groupId>io.kringle</groupId>
         <artifactId>kringle-transport</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.kringle</groupId>
+        <artifactId>kringle-workloads</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>
@@ -835,6 +841,7 @@
                 <exclude>io/kringle/checks/process/**</exclude>
                 <exclude>io/kringle/dist/**</exclude>
                 <exclude>**/sim/**</exclude>
+                <exclude>io/kringle/workloads/**</exclude>
                 <exclude>**/CopiedDirectoryTest.java</exclude>
                 <exclude>**/ReadmeTest.java</exclude>
               </excludes>

@@ -110,6 +110,11 @@
       </dependency>
       <dependency>
         <groupId>io.kringle</groupId>
+        <artifactId>kringle-workloads</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.kringle</groupId>
         <artifactId>kringle-ring</artifactId>
         <version>${project.version}</version>
       </dependency>

@@ -33,11 +33,10 @@
       <groupId>org.slf4j</groupId>
       <artifactId>slf4j-api</artifactId>
     </dependency>
-    <!-- For the package sim only. -->
     <dependency>
       <groupId>io.kringle</groupId>
-      <artifactId>kringle-explorer</artifactId>
-      <optional>true</optional>
+      <artifactId>kringle-testing</artifactId>
+      <scope>test</scope>
     </dependency>
   </dependencies>
 </project>

@@ -87,7 +87,7 @@
     </dependency>
     <dependency>
       <groupId>io.kringle</groupId>
-      <artifactId>kringle-explorer</artifactId>
+      <artifactId>kringle-workloads</artifactId>
       <scope>test</scope>
     </dependency>
     <dependency>

@@ -30,11 +30,10 @@
       <groupId>io.kringle</groupId>
       <artifactId>kringle-node-spi</artifactId>
     </dependency>
-    <!-- For the package sim only. -->
     <dependency>
       <groupId>io.kringle</groupId>
-      <artifactId>kringle-explorer</artifactId>
-      <optional>true</optional>
+      <artifactId>kringle-testing</artifactId>
+      <scope>test</scope>
     </dependency>
   </dependencies>
 </project>

@@ -31,11 +31,10 @@
       <artifactId>kringle-http</artifactId>
       <optional>true</optional>
     </dependency>
-    <!-- For the package sim only. -->
     <dependency>
       <groupId>io.kringle</groupId>
-      <artifactId>kringle-explorer</artifactId>
-      <optional>true</optional>
+      <artifactId>kringle-testing</artifactId>
+      <scope>test</scope>
     </dependency>
   </dependencies>
 </project>

@@ -34,21 +34,9 @@
       <groupId>io.kringle</groupId>
       <artifactId>kringle-tasks</artifactId>
     </dependency>
-    <!-- For the package sim only. -->
     <dependency>
       <groupId>io.kringle</groupId>
-      <artifactId>kringle-explorer</artifactId>
-      <optional>true</optional>
-    </dependency>
-    <!-- Their layers draw random numbers: with them, a seed is the same run in tests as in kringle sim. -->
-    <dependency>
-      <groupId>io.kringle</groupId>
-      <artifactId>kringle-calls</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>io.kringle</groupId>
-      <artifactId>kringle-pubsub</artifactId>
+      <artifactId>kringle-testing</artifactId>
       <scope>test</scope>
     </dependency>
   </dependencies>

@@ -39,21 +39,14 @@
       <groupId>org.slf4j</groupId>
       <artifactId>slf4j-api</artifactId>
     </dependency>
-    <!-- For the package sim only. -->
     <dependency>
       <groupId>io.kringle</groupId>
-      <artifactId>kringle-explorer</artifactId>
-      <optional>true</optional>
+      <artifactId>kringle-testing</artifactId>
+      <scope>test</scope>
     </dependency>
     <dependency>
       <groupId>io.kringle</groupId>
       <artifactId>kringle-calls</artifactId>
-      <optional>true</optional>
-    </dependency>
-    <!-- Its layers draw random numbers: with it, a seed is the same run in tests as in kringle sim. -->
-    <dependency>
-      <groupId>io.kringle</groupId>
-      <artifactId>kringle-pubsub</artifactId>
       <scope>test</scope>
     </dependency>
   </dependencies>

@@ -1,8 +1,8 @@
 package io.kringle.cli.sim;
 
-import io.kringle.pubsub.sim.trees.TreesPlan;
-import io.kringle.pubsub.sim.trees.TreesReport;
-import io.kringle.pubsub.sim.trees.TreesSimulation;
+import io.kringle.workloads.pubsub.trees.TreesPlan;
+import io.kringle.workloads.pubsub.trees.TreesReport;
+import io.kringle.workloads.pubsub.trees.TreesSimulation;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;

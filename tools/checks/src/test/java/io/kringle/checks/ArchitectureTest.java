@@ -1,7 +1,5 @@
 package io.kringle.checks;
 
-import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAPackage;
-import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyPackage;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.Architectures.layeredArchitecture;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -45,9 +43,6 @@ final class ArchitectureTest {
 
   /** More classes of one package than this, each of which needs each other, are a knot. */
   private static final int MAX_IN_A_CYCLE = 5;
-
-  /** The workloads of the features, and the commands that run them. */
-  private static final String WORKLOADS = "io.kringle.*.sim..";
 
   private static final ArchRule DOWNWARDS = downwards();
 
@@ -130,11 +125,12 @@ final class ArchitectureTest {
         allBut(
             layers, "auth", "http", "console", "store", "pubsub", "calls", "tasks", "leases",
             "sagas", "peers", "blobs", "grpc", "webrtc"));
+    layers.put("workloads", allBut(layers, "auth", "http", "console", "grpc", "webrtc"));
     layers.put(
         "cli",
         List.of(
             "api", "transport", "common", "ring", "http", "node.spi", "node", "sim", "testkit"));
-    layers.put("bench", allBut(layers, "sim", "cli"));
+    layers.put("bench", allBut(layers, "sim", "workloads", "cli"));
     layers.put("actors", List.of("api"));
     layers.put("samples", List.of("api", "actors"));
     return layers;
@@ -159,19 +155,7 @@ final class ArchitectureTest {
               ? rule.whereLayer(layer.getKey()).mayNotAccessAnyLayer()
               : rule.whereLayer(layer.getKey()).mayOnlyAccessLayers(known);
     }
-    // Workloads also know the simulator, and the layers that they drive.
-    return rule.ignoreDependency(
-        resideInAPackage(WORKLOADS),
-        resideInAnyPackage(
-            WORKLOADS,
-            "io.kringle.sim..",
-            "io.kringle.testing",
-            "io.kringle.testkit..",
-            "io.kringle.storage",
-            "io.kringle.codec",
-            "io.kringle.node",
-            "io.kringle.node.config",
-            "io.kringle.calls.."));
+    return rule;
   }
 
   private static String[] packages(String layer) {
@@ -238,17 +222,6 @@ final class ArchitectureTest {
   @Test
   void layersDependDownwardsOnly() {
     DOWNWARDS.check(KRINGLE);
-  }
-
-  @Test
-  void onlyWorkloadsKnowWorkloads() {
-    noClasses()
-        .that()
-        .resideOutsideOfPackages(WORKLOADS, "io.kringle.cli")
-        .should()
-        .dependOnClassesThat()
-        .resideInAPackage(WORKLOADS)
-        .check(KRINGLE);
   }
 
   /** The gateway is an optional dependency of a feature, and routes use only the Java API. */

@@ -1,8 +1,0 @@
-/**
- * The workload of {@code kringle sim store}, which checks linearizability and durability under
- * faults.
- */
-@NullMarked
-package io.kringle.store.sim;
-
-import org.jspecify.annotations.NullMarked;

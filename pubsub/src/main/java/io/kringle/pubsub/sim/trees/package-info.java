@@ -1,5 +1,0 @@
-/** Measures the multicast trees of topics in a large ring, for {@code kringle sim trees}. */
-@NullMarked
-package io.kringle.pubsub.sim.trees;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** The workload of {@code kringle sim blobs}, which runs the piece exchange on modelled links. */
-@NullMarked
-package io.kringle.blobs.sim;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,8 +1,0 @@
-/**
- * The workload of {@code kringle sim services}, which checks task queues and admission under
- * faults.
- */
-@NullMarked
-package io.kringle.tasks.sim;
-
-import org.jspecify.annotations.NullMarked;

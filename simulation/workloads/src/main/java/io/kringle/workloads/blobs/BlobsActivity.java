@@ -1,0 +1,218 @@
+package io.kringle.workloads.blobs;
+
+import io.kringle.BlobInfo;
+import io.kringle.BlobOptions;
+import io.kringle.BlobPage;
+import io.kringle.KringleBlobs;
+import io.kringle.blobs.content.BlobId;
+import io.kringle.blobs.runtime.MemoryEngine;
+import io.kringle.blobs.runtime.MemoryEngine.Disk;
+import io.kringle.sim.lifecycle.Acknowledged;
+import io.kringle.sim.lifecycle.Activity;
+import io.kringle.sim.lifecycle.Application;
+import io.kringle.sim.lifecycle.LifecycleContext;
+import io.kringle.sim.lifecycle.Volume;
+import io.kringle.sim.workload.Figure;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Predicate;
+
+/**
+ * Stores and deletes blobs in a lifecycle simulation, and looks at the nodes' disks. A put must
+ * make the copies that it promises, a blob must always have a copy, and it must have two whenever
+ * {@code status} says ok. The name of a blob is also its content.
+ */
+final class BlobsActivity implements Activity {
+  private static final Figure FIGURE = Figure.total("blobs", "acknowledged blobs");
+  private static final int COPIES = 3;
+  private static final Duration TRANSFER_TIME = Duration.ofMillis(200);
+
+  /** The oldest blobs stay through all procedures, and the others make room for new ones. */
+  private static final int PERMANENT = 6;
+
+  private static final int MAX_BLOBS = 12;
+
+  private final LifecycleContext context;
+  private final Acknowledged blobs;
+  private final Map<String, BlobId> ids = new HashMap<>();
+  private final Map<Volume, Disk> disks = new LinkedHashMap<>();
+  private final List<Application> nodes = new ArrayList<>();
+
+  /** The content in the latest backup, by id. */
+  private final Map<String, String> saved = new HashMap<>();
+
+  /** The ids of the files that the new ring has inherited, and must adopt without a put. */
+  private final Set<String> inherited = new HashSet<>();
+
+  /** The ids that the restored catalog lists and that have no content yet, once they are known. */
+  private Optional<Set<String>> unrestored = Optional.empty();
+
+  private boolean isRestoring;
+  private int puts;
+
+  private BlobsActivity(LifecycleContext context) {
+    this.context = context;
+    blobs = new Acknowledged(context, "blobs cannot be read");
+  }
+
+  private BlobId id(String name) {
+    return ids.computeIfAbsent(name, content -> MemoryEngine.manifest(content).id());
+  }
+
+  private Disk disk(Application node) {
+    return disks.computeIfAbsent(node.volume(), empty -> new Disk());
+  }
+
+  @Override
+  public void install(Application node) {
+    nodes.add(node);
+    MemoryEngine.install(
+        node.kringle(),
+        disk(node),
+        TRANSFER_TIME,
+        id ->
+            nodes.stream()
+                .filter(
+                    other -> context.areConnected(node, other) && other.kringle().id().equals(id))
+                .findFirst()
+                .map(this::disk));
+  }
+
+  @Override
+  public void act(Application node) {
+    if (!context.random().chance(0.3)) {
+      return;
+    }
+    List<String> names = blobs.all();
+    if (names.size() >= MAX_BLOBS) {
+      String name = context.random().pick(names.subList(PERMANENT, names.size()));
+      blobs.remove(name);
+      context.onSuccess(node.kringle().blobs().delete(name), deleted -> {});
+    }
+    String name = "blob-" + ++puts;
+    long began = context.now();
+    context.onSuccess(
+        node.kringle().blobs().put(Path.of(name), BlobOptions.DEFAULT.name(name).copies(COPIES)),
+        info -> stored(name, info, began));
+  }
+
+  /** The copies on erased disks count, because they may have been erased during the put. */
+  private void stored(String name, BlobInfo info, long beganNanos) {
+    long copies = disks.values().stream().filter(disk -> disk.hasDurable(id(name))).count();
+    int members = context.fewestMembersSince(beganNanos);
+    if (copies < Math.max(info.copies(), Math.min(COPIES, members))) {
+      context.fail(
+          "the put of '%s' with %d copies in a ring of %d succeeded with %d, and reported %d"
+              .formatted(name, COPIES, members, copies, info.copies()));
+    }
+    blobs.add(name);
+    context.measured().add(FIGURE, 1);
+  }
+
+  private long copies(Predicate<Disk> hasCopy) {
+    return disks.entrySet().stream()
+        .filter(each -> each.getKey().exists() && hasCopy.test(each.getValue()))
+        .count();
+  }
+
+  private Optional<String> anyWithFewerThan(int copies) {
+    return blobs.all().stream()
+        .filter(name -> !isRestoring && copies(disk -> disk.has(id(name))) < copies)
+        .findFirst();
+  }
+
+  @Override
+  public Optional<String> violation() {
+    return anyWithFewerThan(1).map("no disk has a copy of the acknowledged '%s'"::formatted);
+  }
+
+  @Override
+  public void statusIsOk() {
+    anyWithFewerThan(2)
+        .map("status says ok, but the loss of one node would lose '%s'"::formatted)
+        .ifPresent(context::fail);
+  }
+
+  @Override
+  public Optional<String> backUpFiles(Application node, long backupNanos) {
+    List<String> missing =
+        blobs.before(backupNanos).stream()
+            .filter(name -> !saved.containsKey(id(name).hex()))
+            .toList();
+    missing.forEach(name -> read(node, name, () -> saved.put(id(name).hex(), name)));
+    return missing.stream().findFirst().map(name -> "'" + name + "' cannot be read");
+  }
+
+  private void read(Application node, String name, Runnable done) {
+    context.onSuccess(
+        node.kringle().blobs().get(name, Path.of(name)),
+        info -> {
+          if (info.id().equals(id(name).hex())) {
+            done.run();
+          } else {
+            context.fail("the name '%s' holds another blob, %s".formatted(name, info.id()));
+          }
+        });
+  }
+
+  @Override
+  public void ringDestroyed(long backupNanos) {
+    blobs.keepUntil(backupNanos);
+    inherited.clear();
+    ids.values().stream()
+        .filter(id -> copies(disk -> disk.has(id)) > 0)
+        .forEach(id -> inherited.add(id.hex()));
+    unrestored = Optional.empty();
+    isRestoring = true;
+  }
+
+  /** Deletes the blobs that the catalog lists without saved content, as the guide says. */
+  @Override
+  public Optional<String> restoreFiles(Application node) {
+    KringleBlobs api = node.kringle().blobs();
+    if (unrestored.isEmpty()) {
+      context.onSuccess(api.list("", KringleBlobs.MAX_PAGE_SIZE), this::listed);
+      return Optional.of("the blobs cannot be listed");
+    }
+    Set<String> open = unrestored.get();
+    for (String id : List.copyOf(open)) {
+      String content = saved.get(id);
+      if (content == null) {
+        context.onSuccess(api.delete(id), deleted -> open.remove(id));
+      } else {
+        context.onSuccess(api.put(Path.of(content)), stored -> open.remove(id));
+      }
+    }
+    isRestoring = !open.isEmpty();
+    return open.stream().findFirst().map(id -> "the blob " + id + " cannot be stored");
+  }
+
+  private void listed(BlobPage page) {
+    List<String> listed =
+        page.blobs().stream().map(BlobInfo::id).filter(id -> !inherited.contains(id)).toList();
+    unrestored = unrestored.or(() -> Optional.of(new LinkedHashSet<>(listed)));
+  }
+
+  @Override
+  public Optional<String> audit(Application node) {
+    blobs.unconfirmed().forEach(name -> read(node, name, () -> blobs.confirm(name)));
+    return blobs.pending();
+  }
+
+  /** Adds blobs to {@code kringle sim lifecycle}. */
+  public static final class Provider extends Activity.Provider {
+    /** Called by {@link java.util.ServiceLoader}. */
+    public Provider() {
+      super(FIGURE, BlobsActivity::new);
+    }
+  }
+}

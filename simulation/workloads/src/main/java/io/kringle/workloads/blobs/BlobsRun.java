@@ -1,0 +1,261 @@
+package io.kringle.workloads.blobs;
+
+import io.kringle.blobs.content.BlobId;
+import io.kringle.blobs.content.Manifest;
+import io.kringle.blobs.swarm.Tracker;
+import io.kringle.common.Invariant;
+import io.kringle.ring.Endpoint;
+import io.kringle.ring.Id;
+import io.kringle.ring.Peer;
+import io.kringle.sim.workload.Figure;
+import io.kringle.sim.workload.Measurements;
+import io.kringle.sim.workload.RunConfig;
+import io.kringle.sim.workload.RunResult;
+import io.kringle.workloads.blobs.ModelNode.Copy;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.SplittableRandom;
+
+/** Runs one simulated distribution of blobs, injects its faults and checks its outcome. */
+final class BlobsRun {
+  private static final int TRACKER_ENTRIES = 1_000_000;
+  private static final int PEER_BYTES = 60;
+
+  /** The hops of an announcement through the ring, besides the last. */
+  private static final int ROUTING_HOPS = 2;
+
+  /** The time that the ring needs to replace a dead tracker. */
+  private static final Duration TRACKER_OUTAGE = Duration.ofSeconds(3);
+
+  /** The number of events for each piece between two checks of a node's invariants. */
+  private static final int CHECK_INTERVAL = 8;
+
+  final LinkModel network = new LinkModel();
+  final Measurements measurements = new Measurements();
+  final SplittableRandom random;
+
+  private final long seed;
+  private final BlobsPlan plan;
+  private final int receivers;
+
+  /** The receivers, then the sources. A peer's incarnation is its index. */
+  private final List<ModelNode> nodes = new ArrayList<>();
+
+  private final List<String> log = new ArrayList<>();
+  private final LinkModel.Port trackerPort;
+  private Tracker tracker = new Tracker(TRACKER_ENTRIES);
+  private long trackerUpNanos;
+
+  /** The downloads of honest nodes that have not ended, unless the node is dead for good. */
+  private int pending;
+
+  private long lastFinishNanos;
+
+  BlobsRun(RunConfig config) {
+    seed = config.seed();
+    random = new SplittableRandom(seed).split();
+    plan = BlobsPlan.of(config);
+    receivers = config.get(BlobsWorkload.NODES);
+    trackerPort = network.new Port(plan.rate());
+  }
+
+  RunResult run() {
+    log.add(plan.toString());
+    createNodes();
+    scheduleFaults();
+    Optional<String> violation = Optional.empty();
+    try {
+      long limitNanos = 100 * plan.copyNanos() + Duration.ofMinutes(10).toNanos();
+      network.after(limitNanos, () -> Invariant.holds(false, pending + " downloads never end"));
+      int checkInterval =
+          CHECK_INTERVAL * plan.lengths().stream().mapToInt(Manifest::piecesFor).sum();
+      for (long events = 1; pending > 0; events++) {
+        network.step();
+        if (events % checkInterval == 0) {
+          check(anyNode());
+        }
+      }
+      nodes.forEach(this::check);
+      tracker.checkInvariants();
+    } catch (IllegalStateException broken) {
+      violation = Optional.of(String.valueOf(broken.getMessage()));
+    }
+    measure();
+    return new RunResult(seed, violation, measurements, network.traceHash(), log, List.of());
+  }
+
+  private void createNodes() {
+    for (int i = 0; i < receivers + plan.lengths().size(); i++) {
+      Peer peer = new Peer(Id.random(random), new Endpoint("node-" + i, 1), i);
+      boolean slow = i < receivers && i % 8 == 0 && i / 8 < plan.slow();
+      LinkModel.Port port = network.new Port(plan.rate() / (slow ? 10 : 1));
+      ModelNode node = new ModelNode(this, peer, port, i < plan.poisoners(), plan.limits());
+      nodes.add(node);
+      for (int blob = 0; blob < plan.lengths().size(); blob++) {
+        Copy copy = new Copy(plan.lengths().get(blob));
+        if (i < receivers) {
+          downloadBegan(node, copy);
+        } else if (i - receivers == blob) {
+          copy.verified.set(0, copy.pieces());
+          copy.delivered = true;
+        } else {
+          continue;
+        }
+        node.copies.put(new BlobId("%064x".formatted(blob)), copy);
+      }
+      // The receivers learn of the blobs within a millisecond, in random order.
+      node.after(Duration.ofNanos(i < receivers ? random.nextLong(1_000_000) : 0), node::start);
+    }
+  }
+
+  private void scheduleFaults() {
+    if (plan.dying() > 0) {
+      network.after(plan.copyNanos() / 2, this::killTracker);
+    }
+    for (int i = 0; i < plan.dying(); i++) {
+      int index = receivers - 1 - i;
+      network.after(plan.copyNanos() / 2, () -> kill(nodes.get(index)));
+    }
+    for (int i = 0; i < plan.restarts(); i++) {
+      atRandomTime(() -> restart(anyNode()));
+    }
+    for (int i = 0; i < plan.rotting(); i++) {
+      atRandomTime(() -> rot(anyNode()));
+    }
+    for (int i = receivers; plan.sourcesDie() && i < nodes.size(); i++) {
+      int index = i;
+      atRandomTime(() -> kill(nodes.get(index)));
+    }
+  }
+
+  private void atRandomTime(Runnable fault) {
+    network.after(1_000_000 + random.nextLong(2 * plan.copyNanos()), fault);
+  }
+
+  private ModelNode anyNode() {
+    return nodes.get(random.nextInt(nodes.size()));
+  }
+
+  private void killTracker() {
+    log.add(time() + " the tracker dies");
+    tracker = new Tracker(TRACKER_ENTRIES);
+    trackerUpNanos = network.now() + TRACKER_OUTAGE.toNanos();
+  }
+
+  private void kill(ModelNode node) {
+    boolean silently = random.nextBoolean();
+    log(node, silently ? "loses power" : "is killed");
+    node.kill(silently);
+    if (!node.poisoner) {
+      pending -= (int) node.copies.values().stream().filter(copy -> copy.downloading).count();
+    }
+  }
+
+  private void restart(ModelNode old) {
+    if (old.isUp()) {
+      log(old, "restarts");
+      old.kill(random.nextBoolean());
+      ModelNode node = new ModelNode(this, old.peer, old.port, old.poisoner, plan.limits());
+      node.copies.putAll(old.copies);
+      nodes.set((int) old.peer.incarnation(), node);
+      node.start();
+    }
+  }
+
+  private void rot(ModelNode node) {
+    for (Copy copy : node.copies.values()) {
+      int piece = copy.verified.nextSetBit(random.nextInt(copy.pieces()));
+      if (piece >= 0) {
+        copy.rotten.set(piece);
+      }
+    }
+  }
+
+  ModelNode node(Peer peer) {
+    return nodes.get((int) peer.incarnation());
+  }
+
+  void announce(ModelNode node, BlobId blob, boolean complete) {
+    Runnable respond =
+        () -> {
+          if (network.now() >= trackerUpNanos) {
+            List<Peer> peers =
+                tracker.announce(blob, node.peer, complete, true, network.now(), random);
+            Runnable response = node.whileUp(() -> node.swarms.addPeers(blob, peers));
+            network.send(trackerPort, node.port, PEER_BYTES * peers.size(), response);
+          }
+        };
+    network.after(
+        ROUTING_HOPS * LinkModel.LATENCY_NANOS,
+        () -> network.send(node.port, trackerPort, BlobId.BYTES + PEER_BYTES, respond));
+  }
+
+  void downloadBegan(ModelNode node, Copy copy) {
+    pending += copy.downloading || node.poisoner ? 0 : 1;
+    copy.downloading = true;
+  }
+
+  void downloadEnded(ModelNode node, Copy copy, boolean complete) {
+    Invariant.holds(copy.downloading, "a download ends twice");
+    copy.downloading = false;
+    copy.failed = !complete;
+    if (!node.poisoner) {
+      pending--;
+      lastFinishNanos = complete && !copy.delivered ? network.now() : lastFinishNanos;
+    }
+    copy.delivered |= complete;
+  }
+
+  /** Checks that a download stalls only if no honest node can supply any of its missing pieces. */
+  void checkStall(ModelNode stalled, BlobId blob, String reason) {
+    log(stalled, "gives up: " + reason);
+    for (ModelNode node : nodes) {
+      Copy copy = node.copies.get(blob);
+      if (copy != null && node.isUp() && !node.poisoner && !copy.failed && !stalled.poisoner) {
+        BitSet useful = (BitSet) copy.verified.clone();
+        useful.andNot(copy.rotten);
+        useful.andNot(stalled.copy(blob).verified);
+        Invariant.holds(
+            useful.isEmpty(),
+            stalled.peer + " stalls although " + node.peer + " has a missing piece: " + reason);
+      }
+    }
+  }
+
+  private void check(ModelNode node) {
+    if (node.isUp()) {
+      node.swarms.checkInvariants();
+    }
+  }
+
+  private void measure() {
+    for (ModelNode node : nodes) {
+      for (Copy copy : node.copies.values()) {
+        if (node.peer.incarnation() >= receivers) {
+          record(BlobsWorkload.SOURCE_COPIES, (double) copy.sentBytes / copy.length);
+        } else if (node.isUp() && !node.poisoner) {
+          measurements.add(copy.delivered ? BlobsWorkload.COMPLETED : BlobsWorkload.STALLED, 1);
+        }
+      }
+    }
+    record(BlobsWorkload.TIME_RATIO, (double) lastFinishNanos / plan.copyNanos());
+    record(BlobsWorkload.SECONDS, lastFinishNanos / 1e9);
+    measurements.add(Figure.MESSAGES, network.messages());
+  }
+
+  private void record(Figure figure, double value) {
+    measurements.max(figure, Math.round(value * BlobsWorkload.PARTS));
+  }
+
+  void log(ModelNode node, String event) {
+    log.add(time() + " " + node.peer.endpoint().host() + " " + event);
+  }
+
+  private String time() {
+    return String.format(Locale.ROOT, "%10.4f s", network.now() / 1e9);
+  }
+}

@@ -1,0 +1,137 @@
+package io.kringle.workloads.leases;
+
+import io.kringle.common.Result;
+import io.kringle.leases.protocol.LeaseClaim;
+import io.kringle.leases.protocol.LeaseRequest;
+import io.kringle.leases.protocol.LeasesLayer;
+import io.kringle.sim.SeededRandom;
+import io.kringle.sim.SimulatedProcess;
+import io.kringle.sim.stack.StackNode;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.BooleanSupplier;
+
+/**
+ * A simulated client that repeatedly acquires a lease or a pool's resource and holds it for a
+ * while. It then releases, abandons or revokes the lease. It lives as long as one instance of a
+ * node.
+ */
+final class Contender {
+
+  private static final String POOL = "pool";
+  private static final List<String> NAMES = List.of("lease a", "lease b", "lease c", POOL, POOL);
+  private static final List<String> RESOURCES = List.of("x", "y", "z");
+  private static final List<Duration> TTLS =
+      List.of(Duration.ofSeconds(3), Duration.ofSeconds(5), Duration.ofSeconds(8));
+  private static final List<Duration> WAITS =
+      List.of(Duration.ZERO, Duration.ofSeconds(3), Duration.ofSeconds(30), Duration.ofSeconds(30));
+
+  private final SimulatedProcess<StackNode> process;
+  private final StackNode node;
+  private final LeasesLayer layer;
+  private final SeededRandom random;
+  private final LeaseChecker checker;
+  private final HolderFaults faults;
+  private final GuardedWriter writer;
+  private final BooleanSupplier isStopped;
+
+  Contender(
+      SimulatedProcess<StackNode> process,
+      SeededRandom random,
+      LeaseChecker checker,
+      FenceChecker fences,
+      HolderFaults faults,
+      BooleanSupplier isStopped) {
+    this.process = process;
+    this.random = random;
+    this.checker = checker;
+    this.faults = faults;
+    this.isStopped = isStopped;
+    node = process.runningNode();
+    layer = node.layer(LeasesLayer.class);
+    writer = new GuardedWriter(node, random, fences, isStopped);
+  }
+
+  /** Schedules the next attempt. */
+  void rest() {
+    if (!isStopped.getAsBoolean()) {
+      node.after(random.about(Duration.ofSeconds(1)), this::acquire);
+    }
+  }
+
+  private void acquire() {
+    String name = random.pick(NAMES);
+    if (name.equals(POOL) && random.chance(0.3)) {
+      layer.changePool(POOL, random.pick(RESOURCES), random.chance(0.7), result -> {});
+    }
+    Optional<String> detached = Optional.of("a client").filter(holder -> random.chance(0.25));
+    LeaseRequest request =
+        new LeaseRequest(name, name.equals(POOL), random.pick(TTLS), random.pick(WAITS), detached);
+    LeaseChecker.Wait wait = checker.requested(request);
+    layer
+        .client()
+        .acquire(
+            request,
+            result -> {
+              if (result instanceof Result.Ok<Optional<LeaseClaim>> ok && ok.value().isPresent()) {
+                Belief belief = new Belief(process, ok.value().get());
+                checker.granted(wait, belief);
+                writer.start(belief.claim.grant().resource(), belief.token());
+                hold(belief);
+              } else {
+                checker.notGranted(wait);
+                rest();
+              }
+            });
+  }
+
+  private void hold(Belief belief) {
+    LeaseRequest request = belief.claim.request();
+    if (request.detachedHolder().isPresent()) {
+      renew(belief);
+    }
+    Duration time =
+        faults.maybeStrand(process, request.ttl())
+            ? request.ttl().multipliedBy(2)
+            : random.between(Duration.ofMillis(100), Duration.ofSeconds(15));
+    boolean isRevoked = random.chance(0.1);
+    if (isRevoked) {
+      layer.revoke(request.name(), belief.token(), result -> checker.revoked());
+    }
+    node.after(time, () -> finish(belief, isRevoked));
+  }
+
+  /** Renews a detached lease as an HTTP client would. */
+  private void renew(Belief belief) {
+    LeaseRequest request = belief.claim.request();
+    if (belief.isValid()) {
+      long validUntil = layer.clock().getAsLong() + LeaseRequest.validity(request.ttl()).toNanos();
+      layer.renew(
+          request.name(),
+          belief.token(),
+          result -> {
+            if (result.isOk()) {
+              belief.extended(validUntil);
+            }
+          });
+      node.after(request.ttl().dividedBy(3), () -> renew(belief));
+    }
+  }
+
+  private void finish(Belief belief, boolean isRevoked) {
+    if (!belief.isValid()) {
+      checker.lost(belief, isRevoked);
+    }
+    belief.end();
+    LeaseRequest request = belief.claim.request();
+    if (random.chance(0.9)) {
+      if (request.detachedHolder().isPresent()) {
+        layer.release(request.name(), belief.token(), result -> {});
+      } else {
+        layer.client().release(belief.claim, result -> {});
+      }
+    }
+    rest();
+  }
+}

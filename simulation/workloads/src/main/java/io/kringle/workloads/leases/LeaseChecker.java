@@ -1,0 +1,131 @@
+package io.kringle.workloads.leases;
+
+import io.kringle.leases.protocol.LeaseRequest;
+import io.kringle.sim.RunContext;
+import io.kringle.sim.workload.Figure;
+import io.kringle.sim.workload.Measurements;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * Checks in a simulation that no lease has two holders at once, and that fencing tokens increase. A
+ * belief never resumes once it has ended, so two beliefs overlap exactly if the earlier one is
+ * still valid when the later one begins.
+ */
+final class LeaseChecker {
+
+  static final Figure GRANTS = Figure.total("grants", "leases granted");
+  static final Figure LOST =
+      Figure.total("lost", "leases that were lost before their holder released them");
+  static final Figure REVOKED = Figure.total("revoked", "leases revoked");
+  static final Figure RECLAIMED =
+      Figure.total("reclaimed", "leases whose handover from a dead holder was measured");
+  static final Figure INSTANCES = Figure.total("instances", "singleton instances started");
+  static final Figure MAX_RECLAIM_DELAY =
+      Figure.maximum(
+          "max_reclaim_delay_ms", "longest wait for a dead holder's lease after its time to live");
+  static final List<Figure> FIGURES =
+      List.of(
+          GRANTS,
+          LOST,
+          REVOKED,
+          RECLAIMED,
+          INSTANCES,
+          MAX_RECLAIM_DELAY,
+          FenceChecker.GUARDED,
+          FenceChecker.FENCED,
+          Figure.MESSAGES);
+
+  /** Without faults, a request is in line after this time. */
+  private static final long IN_LINE_NANOS = Duration.ofSeconds(2).toNanos();
+
+  private final RunContext context;
+  private final Measurements measured;
+  private final boolean isFaultless;
+  private final Map<String, Holder> latest = new HashMap<>();
+  private final List<Wait> waits = new ArrayList<>();
+  private long calls;
+  private Optional<String> violation = Optional.empty();
+
+  /** The holder of one grant. */
+  interface Holder {
+    /** Returns whether the holder believes, at this moment of true time, that it has the lease. */
+    boolean isValid();
+
+    long token();
+  }
+
+  /** A call that has not completed, and its true start time. */
+  record Wait(long number, LeaseRequest request, long since) {}
+
+  LeaseChecker(RunContext context, Measurements measured, boolean isFaultless) {
+    this.context = context;
+    this.measured = measured;
+    this.isFaultless = isFaultless;
+  }
+
+  Wait requested(LeaseRequest request) {
+    Wait wait = new Wait(calls++, request, context.simulation().now());
+    waits.add(wait);
+    return wait;
+  }
+
+  void notGranted(Wait wait) {
+    waits.remove(wait);
+  }
+
+  void granted(Wait wait, Belief belief) {
+    waits.remove(wait);
+    measured.add(GRANTS, 1);
+    String name = wait.request().name();
+    String resource = belief.claim.grant().resource();
+    String what = wait.request().isPool() ? resource + " of " + name : name;
+    follows(what, belief);
+    // Grants of several resources can overtake each other on their way to the waiters.
+    if (isFaultless
+        && !wait.request().isPool()
+        && waits.stream()
+            .anyMatch(
+                other ->
+                    other.request().name().equals(name)
+                        && wait.since() - other.since() > IN_LINE_NANOS)) {
+      fail("%s is granted to %s, ahead of an earlier waiter".formatted(what, belief));
+    }
+  }
+
+  /** Checks a grant against the previous holder of the same lease, resource or slot. */
+  void follows(String what, Holder belief) {
+    context.log(what + " is granted to " + belief);
+    Holder previous = latest.put(what, belief);
+    if (previous != null && previous.isValid()) {
+      fail("%s has two holders: %s and %s".formatted(what, previous, belief));
+    } else if (previous != null && previous.token() >= belief.token()) {
+      fail("the fencing token of %s does not rise: %s after %s".formatted(what, belief, previous));
+    }
+  }
+
+  /** Records that a holder finds its lease gone when it wants to release it. */
+  void lost(Belief belief, boolean mayBeRevoked) {
+    measured.add(LOST, 1);
+    if (isFaultless && !mayBeRevoked) {
+      fail(belief + " lost its lease without any fault");
+    }
+  }
+
+  void revoked() {
+    measured.add(REVOKED, 1);
+  }
+
+  void fail(String reason) {
+    context.log(reason);
+    violation = violation.or(() -> Optional.of(reason));
+  }
+
+  Optional<String> violation() {
+    return violation;
+  }
+}

@@ -1,0 +1,99 @@
+package io.kringle.workloads.leases;
+
+import io.kringle.Lease;
+import io.kringle.sim.lifecycle.Activity;
+import io.kringle.sim.lifecycle.Application;
+import io.kringle.sim.lifecycle.LifecycleContext;
+import java.time.Duration;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * Competes for leases in a lifecycle simulation. No lease may have two holders, its tokens must
+ * rise even across a restore, and it must be available at the end.
+ */
+final class LeasesActivity implements Activity {
+  private static final List<String> NAMES = List.of("north", "south", "west");
+  private static final Duration TIME_TO_LIVE = Duration.ofSeconds(15);
+  private static final Duration WAIT = Duration.ofSeconds(5);
+  private static final Duration MIN_HOLD = Duration.ofSeconds(1);
+  private static final Duration MAX_HOLD = Duration.ofSeconds(40);
+
+  private final LifecycleContext context;
+  private final LeaseChecker checker;
+  private final Set<String> ungranted = new LinkedHashSet<>(NAMES);
+
+  private record Held(Application node, Lease lease) implements LeaseChecker.Holder {
+    @Override
+    public boolean isValid() {
+      return node.isRunning() && lease.isValid();
+    }
+
+    @Override
+    public long token() {
+      return lease.token();
+    }
+
+    @Override
+    public String toString() {
+      return node + " with token " + token();
+    }
+  }
+
+  private LeasesActivity(LifecycleContext context) {
+    this.context = context;
+    checker = new LeaseChecker(context.run(), context.measured(), false);
+  }
+
+  @Override
+  public void act(Application node) {
+    if (context.random().chance(0.3)) {
+      acquire(
+          node,
+          context.random().pick(NAMES),
+          context.random().between(MIN_HOLD, MAX_HOLD),
+          () -> {});
+    }
+  }
+
+  private void acquire(Application node, String name, Duration hold, Runnable granted) {
+    context.onSuccess(
+        node.kringle().leases().acquire(name, TIME_TO_LIVE, WAIT),
+        lease -> {
+          // A paused node may learn of a grant when the lease has long passed on.
+          if (lease.isValid()) {
+            checker.follows("the lease " + name, new Held(node, lease));
+            context.measured().add(LeaseChecker.GRANTS, 1);
+            granted.run();
+          }
+          var unused = node.kringle().clock().after(hold, lease::close);
+        });
+  }
+
+  @Override
+  public void ringDestroyed(long backupNanos) {
+    // The tokens of the restored ring must exceed all earlier ones.
+  }
+
+  @Override
+  public Optional<String> audit(Application node) {
+    List.copyOf(ungranted)
+        .forEach(name -> acquire(node, name, MIN_HOLD, () -> ungranted.remove(name)));
+    return ungranted.stream().findFirst().map(name -> "the lease " + name + " cannot be acquired");
+  }
+
+  @Override
+  public Optional<String> violation() {
+    return checker.violation();
+  }
+
+  /** Adds leases to {@code kringle sim lifecycle}. */
+  public static final class Provider extends Activity.Provider {
+    /** Called by {@link java.util.ServiceLoader}. */
+    public Provider() {
+      super(LeaseChecker.GRANTS, LeasesActivity::new);
+    }
+  }
+}

@@ -1,0 +1,321 @@
+package io.kringle.workloads.pubsub;
+
+import io.kringle.sim.workload.Figure;
+import io.kringle.sim.workload.Measurements;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.LongSupplier;
+
+/**
+ * Records the publishes, deliveries and anycasts of a simulation, and checks the guarantees of
+ * topics.
+ *
+ * <p>Every message has a unique text. A sequence number must always map to the same text, on every
+ * node. A text must have one number, however often it is published with the same key.
+ */
+final class TopicsChecker {
+  private static final String DELIVERY = "delivery";
+
+  static final Figure PUBLISHED = Figure.total("published", "acknowledged publishes");
+  static final Figure DELIVERED = Figure.total("delivered", "deliveries to subscribers");
+  static final Figure LOST =
+      Figure.total("lost", "messages that a subscriber or group never received");
+  static final Figure DUPLICATED =
+      Figure.total("duplicated", "duplicate messages: delivered twice, or stored twice in a topic");
+  static final Figure REORDERED = Figure.total("reordered", "messages delivered out of order");
+  static final Figure BEYOND_RETENTION =
+      Figure.total("beyond_retention", "messages kept beyond the retention limit");
+  static final Figure ANYCASTS = Figure.total("anycasts", "anycasts sent");
+  static final Figure HANDLED_TWICE =
+      Figure.total(
+          "handled_twice",
+          "non-idempotent anycasts that more subscribers handled than the sender allowed");
+  static final Figure NO_ACCEPTOR =
+      Figure.total("no_acceptor", "anycasts that no subscriber accepted");
+  static final Figure HANDLED =
+      Figure.total("group_handled", "messages acknowledged by members of consumer groups");
+  static final Figure HANDLED_AGAIN =
+      Figure.total(
+          "group_handled_again",
+          "messages that a consumer group acknowledged again after a redelivery");
+  static final Figure DEAD_LETTERS =
+      Figure.total("group_dead_letters", "messages that consumer groups gave up on (dead letters)");
+  static final Figure DELIVERY_P50 =
+      new Figure(
+          "delivery_ms_p50",
+          "median time from publish to delivery",
+          all -> all.percentile(DELIVERY, 50) / 1e6);
+  static final Figure DELIVERY_P99 =
+      new Figure(
+          "delivery_ms_p99",
+          "99th percentile of the time from publish to delivery",
+          all -> all.percentile(DELIVERY, 99) / 1e6);
+  static final Figure MAX_DEPTH =
+      Figure.maximum("tree_depth_max", "maximum depth of a topic's delivery tree");
+  static final Figure MAX_FAN_OUT =
+      Figure.maximum(
+          "fanout_max", "maximum number of nodes to which one node forwards a topic's messages");
+  static final List<Figure> FIGURES =
+      List.of(
+          PUBLISHED,
+          DELIVERED,
+          LOST,
+          DUPLICATED,
+          REORDERED,
+          BEYOND_RETENTION,
+          ANYCASTS,
+          HANDLED_TWICE,
+          NO_ACCEPTOR,
+          HANDLED,
+          HANDLED_AGAIN,
+          DEAD_LETTERS,
+          DELIVERY_P50,
+          DELIVERY_P99,
+          MAX_DEPTH,
+          MAX_FAN_OUT);
+
+  private final LongSupplier now;
+  private final Measurements measured;
+  private final Map<String, TreeMap<Long, String>> topics = new HashMap<>();
+  private final Map<String, Long> numbers = new HashMap<>();
+  private final List<Publication> publications = new ArrayList<>();
+  private final Map<String, Publication> byText = new HashMap<>();
+  private final Set<String> isAcknowledged = new HashSet<>();
+
+  /** By text, the number of publish attempts that did not definitely fail. */
+  private final Map<String, Integer> mayBePublished = new HashMap<>();
+
+  private final List<Offered> offers = new ArrayList<>();
+  private final Map<String, Offered> offersByText = new HashMap<>();
+
+  private Optional<String> violation = Optional.empty();
+
+  TopicsChecker(LongSupplier now, Measurements measured) {
+    this.now = now;
+    this.measured = measured;
+  }
+
+  record Publication(String topic, String text, long at) {}
+
+  /** Returns whether a message fails at every group member in runs with poison. */
+  static boolean isPoison(String text) {
+    return text.endsWith("7");
+  }
+
+  long now() {
+    return now.getAsLong();
+  }
+
+  Publication publish(String topic) {
+    Publication publication =
+        new Publication(topic, "message %d".formatted(publications.size()), now());
+    publications.add(publication);
+    byText.put(publication.text(), publication);
+    mayBePublished.put(publication.text(), 0);
+    return publication;
+  }
+
+  void tried(Publication publication) {
+    mayBePublished.merge(publication.text(), 1, Integer::sum);
+  }
+
+  void unpublished(Publication publication) {
+    mayBePublished.merge(publication.text(), -1, Integer::sum);
+  }
+
+  void acknowledged(Publication publication, long number) {
+    measured.add(PUBLISHED, isAcknowledged.add(publication.text()) ? 1 : 0);
+    seen(publication.topic(), number, publication.text());
+  }
+
+  /** Forgets all sequence numbers, because a restored ring uses the latest of them again. */
+  void forgetNumbers() {
+    topics.clear();
+    numbers.clear();
+  }
+
+  long last(String topic) {
+    TreeMap<Long, String> known = topics.getOrDefault(topic, new TreeMap<>());
+    return known.isEmpty() ? 0 : known.lastKey();
+  }
+
+  private void seen(String topic, long number, String text) {
+    String before = topics.computeIfAbsent(topic, any -> new TreeMap<>()).put(number, text);
+    if (before != null && !before.equals(text)) {
+      measured.add(DUPLICATED, 1);
+      violation(
+          "topic %s assigned two different messages, '%s' and '%s', the same sequence number %d"
+              .formatted(topic, before, text, number));
+    }
+    Long other = numbers.put(text, number);
+    if (other != null && other != number) {
+      measured.add(DUPLICATED, 1);
+      violation(
+          "topic %s stored the message '%s' twice, with the sequence numbers %d and %d"
+              .formatted(topic, text, other, number));
+    }
+    if (!byText.containsKey(text)) {
+      violation("topic %s has the message '%s', which was never published".formatted(topic, text));
+    }
+  }
+
+  void delivered(String topic, long number, String text, long confirmedAt) {
+    measured.add(DELIVERED, 1);
+    seen(topic, number, text);
+    Publication publication = byText.get(text);
+    if (publication != null && publication.at() >= confirmedAt) {
+      measured.latency(DELIVERY, now() - publication.at());
+    }
+  }
+
+  void lost(long count, String subscriber) {
+    if (count > 0) {
+      measured.add(LOST, count);
+      violation(count + " messages were never delivered to " + subscriber);
+    }
+  }
+
+  void duplicated(long number, String subscriber) {
+    measured.add(DUPLICATED, 1);
+    violation("message " + number + " was delivered twice to " + subscriber);
+  }
+
+  void reordered(long number, String subscriber) {
+    measured.add(REORDERED, 1);
+    violation("message " + number + " was delivered out of order to " + subscriber);
+  }
+
+  void beyond(long count, String topic) {
+    if (count > 0) {
+      measured.add(BEYOND_RETENTION, count);
+      violation("%s exceeds its retention limit by %d messages".formatted(topic, count));
+    }
+  }
+
+  /**
+   * Checks that a subscription starts before every message that was published after its
+   * confirmation.
+   */
+  void checkBegin(String topic, long first, long confirmedAt, String subscriber) {
+    long early =
+        publications.stream()
+            .filter(each -> each.topic().equals(topic) && each.at() > confirmedAt)
+            .filter(each -> numbers.getOrDefault(each.text(), first) < first)
+            .count();
+    lost(
+        early,
+        subscriber + ", which missed messages published after its subscription was confirmed");
+  }
+
+  void handed(String topic, long number, String text) {
+    seen(topic, number, text);
+  }
+
+  void acknowledgedByMember(boolean again) {
+    measured.add(HANDLED, 1);
+    measured.add(HANDLED_AGAIN, again ? 1 : 0);
+  }
+
+  /** Records a dead letter, and returns its number in the original topic. */
+  long deadLettered(String text, String group) {
+    measured.add(DEAD_LETTERS, 1);
+    Long number = numbers.get(text);
+    if (number == null || !isPoison(text)) {
+      violation(
+          "consumer group %s moved the message '%s' to its dead-letter topic, although the simulation did not make that message fail"
+              .formatted(group, text));
+    }
+    return number == null ? 0 : number;
+  }
+
+  /** Counts the messages published after {@code since} whose numbers are not in the set. */
+  long unseen(String topic, long since, Set<Long> numbersSeen) {
+    return topics.getOrDefault(topic, new TreeMap<>()).entrySet().stream()
+        .filter(each -> !numbersSeen.contains(each.getKey()))
+        .map(each -> byText.get(each.getValue()))
+        .filter(publication -> publication != null && publication.at() > since)
+        .count();
+  }
+
+  static final class Offered {
+    private final String text;
+    private final int acceptors;
+    private final boolean idempotent;
+    private int handled;
+    private boolean isUnhandled;
+    private boolean answered;
+
+    private Offered(String text, int acceptors, boolean idempotent) {
+      this.text = text;
+      this.acceptors = acceptors;
+      this.idempotent = idempotent;
+    }
+
+    String text() {
+      return text;
+    }
+  }
+
+  Offered offer(int acceptors, boolean idempotent) {
+    Offered offered = new Offered("offer %d".formatted(offers.size()), acceptors, idempotent);
+    offers.add(offered);
+    measured.add(ANYCASTS, 1);
+    offersByText.put(offered.text, offered);
+    return offered;
+  }
+
+  void handled(String text) {
+    Offered offered = offersByText.get(text);
+    if (offered == null) {
+      violation("a subscriber received the anycast '" + text + "', which was never sent");
+    } else {
+      offered.handled++;
+      measured.add(
+          HANDLED_TWICE, !offered.idempotent && offered.handled == offered.acceptors + 1 ? 1 : 0);
+    }
+  }
+
+  /** Records the response to an anycast. {@code isUnhandled} means that it definitely failed. */
+  void anycastCompleted(Offered offered, boolean isUnhandled, boolean wasRefused) {
+    if (offered.answered) {
+      violation(
+          "the sender of the anycast '" + offered.text + "' got two responses instead of one");
+    }
+    offered.answered = true;
+    offered.isUnhandled = isUnhandled;
+    measured.add(NO_ACCEPTOR, wasRefused ? 1 : 0);
+  }
+
+  void violation(String what) {
+    violation = violation.or(() -> Optional.of(what));
+  }
+
+  Optional<String> violation() {
+    for (Offered each : offers) {
+      if (!each.idempotent && each.handled > each.acceptors) {
+        violation(
+            "the anycast '%s' was handled %d times, more often than its sender allowed"
+                .formatted(each.text, each.handled));
+      }
+      if (!each.idempotent && each.isUnhandled && each.handled > 0) {
+        violation(
+            "the anycast '%s' was handled, although its sender was told that no subscriber had handled it"
+                .formatted(each.text));
+      }
+    }
+    for (Publication each : publications) {
+      if (mayBePublished.getOrDefault(each.text(), 0) == 0 && numbers.containsKey(each.text())) {
+        violation(
+            "the message '%s' was published, although its publisher was told that it had not been"
+                .formatted(each.text()));
+      }
+    }
+    return violation;
+  }
+}

@@ -1,0 +1,273 @@
+package io.kringle.workloads.sagas;
+
+import io.kringle.KringleSaga;
+import io.kringle.RetryPolicy;
+import io.kringle.SagaState;
+import io.kringle.SagaStatus;
+import io.kringle.TaskOptions;
+import io.kringle.codec.KryoCodec;
+import io.kringle.common.Bytes;
+import io.kringle.common.Result;
+import io.kringle.node.Schemas;
+import io.kringle.ring.Codec;
+import io.kringle.sagas.messages.PlannedStep;
+import io.kringle.sagas.messages.SagaMessage;
+import io.kringle.sagas.messages.SagaQueues;
+import io.kringle.sagas.protocol.ActionInput;
+import io.kringle.sagas.protocol.SagaClient;
+import io.kringle.sagas.protocol.Sagas;
+import io.kringle.sim.RunContext;
+import io.kringle.sim.SeededRandom;
+import io.kringle.sim.SimulatedCluster;
+import io.kringle.sim.SimulatedProcess;
+import io.kringle.sim.stack.StackHarness;
+import io.kringle.sim.stack.StackNode;
+import io.kringle.sim.stack.StackNodeFactory;
+import io.kringle.sim.stack.StackSettings;
+import io.kringle.sim.workload.Measurements;
+import io.kringle.sim.workload.RunConfig;
+import io.kringle.sim.workload.RunResult;
+import io.kringle.sim.workload.WorkloadOption;
+import io.kringle.tasks.TaskPerformer;
+import io.kringle.testkit.Simulation;
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Consumer;
+
+/**
+ * Runs one simulation of sagas under faults, determined by a random seed. Random nodes start sagas,
+ * some twice and some without their plan. Handlers fail or time out, before or after their effect,
+ * and an operator retries or skips some stuck sagas. After healing, every saga must reach an end
+ * that {@link SagaChecker} accepts.
+ */
+final class SagasRun {
+  static final WorkloadOption SAGAS =
+      new WorkloadOption("--sagas", "The approximate number of sagas per run", 1, 2_000, 60);
+
+  private static final String NAME = "trip";
+  private static final Duration MAX_HEALING = Duration.ofMinutes(3);
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(500);
+  private static final Duration OPERATOR_INTERVAL = Duration.ofSeconds(4);
+  private static final Duration SOONEST = Duration.ofMillis(1);
+  private static final Duration MAX_RUN = Duration.ofMillis(300);
+  private static final Duration TIMEOUT = Duration.ofSeconds(1);
+  private static final Duration MAX_LATENESS = Duration.ofSeconds(8);
+  private static final int CONCURRENCY = 4;
+  private static final double IS_REPEATED = 0.3;
+  private static final double FAILS = 0.2;
+  private static final double FAILS_FOR_GOOD = 0.25;
+  private static final double HANGS = 0.25;
+
+  private static final TaskOptions OPTIONS =
+      TaskOptions.DEFAULT
+          .maxAttempts(SagaChecker.MAX_ATTEMPTS)
+          .timeout(TIMEOUT)
+          .retryPolicy(RetryPolicy.fixed(MAX_RUN));
+  private static final List<PlannedStep> PLAN =
+      SagaChecker.STEPS.stream()
+          .map(
+              step ->
+                  PlannedStep.of(
+                      step,
+                      OPTIONS,
+                      Optional.of(OPTIONS).filter(any -> !step.equals(SagaChecker.IRREVERSIBLE))))
+          .toList();
+
+  private final RunConfig config;
+  private final RunContext context;
+  private final Simulation simulation;
+  private final SeededRandom random;
+  private final StackHarness harness;
+  private final SimulatedCluster<StackNode> ring;
+  private final Measurements measured = new Measurements();
+  private final SagaChecker checker = new SagaChecker(measured);
+  private final Set<StackNode> working = new HashSet<>();
+  private int started;
+  private boolean isQuiet;
+
+  SagasRun(RunConfig config) {
+    this.config = config;
+    Codec codec = new KryoCodec(Schemas.all());
+    context = config.newContext(codec);
+    simulation = context.simulation();
+    random = context.random();
+    StackNodeFactory stack =
+        new StackNodeFactory(
+            codec, StackSettings.draw(random).stack(), config.filter(), node -> {});
+    harness = new StackHarness(context, stack, config.nodes(), POLL_INTERVAL);
+    ring = harness.ring();
+  }
+
+  RunResult run() {
+    return RunResult.of(context, harness.check(this::execute), measured);
+  }
+
+  private Optional<String> execute() {
+    Optional<String> unhealed =
+        harness
+            .grow(config.nodes())
+            .or(this::workUnderFaults)
+            .or(() -> harness.within(MAX_HEALING, this::unfinished));
+    return checker.violation().or(() -> unhealed);
+  }
+
+  private Optional<String> workUnderFaults() {
+    define();
+    repeat(config.duration().dividedBy(config.get(SAGAS)), this::start);
+    repeat(OPERATOR_INTERVAL, this::operate);
+    harness.injectFaults(config.faults(), config.duration());
+    isQuiet = true;
+    // The operator's last requests must end first, or a stuck saga could still move on.
+    return harness.within(MAX_HEALING, harness::unhealed).or(() -> harness.unsettled(MAX_HEALING));
+  }
+
+  private void atAnyNode(Consumer<SagaClient> call) {
+    if (!ring.awake().isEmpty()) {
+      call.accept(ring.anyAwakeNode().layer(Sagas.class).client());
+    }
+  }
+
+  private void repeat(Duration mean, Consumer<SagaClient> call) {
+    simulation.at(
+        random.about(mean),
+        () -> {
+          if (!isQuiet) {
+            atAnyNode(call);
+            repeat(mean, call);
+          }
+        });
+  }
+
+  private static <T> Consumer<Result<T>> ifOk(Consumer<T> next) {
+    return result -> result.<Void>proceed(failure -> {}, next);
+  }
+
+  /** Defines the saga on each new node instance. */
+  private void define() {
+    for (SimulatedProcess<StackNode> process : ring.active()) {
+      StackNode node = process.runningNode();
+      if (working.add(node)) {
+        Sagas sagas = node.layer(Sagas.class);
+        sagas.plan(NAME, PLAN);
+        for (PlannedStep step : PLAN) {
+          sagas.work(
+              SagaQueues.step(NAME, step.name()),
+              CONCURRENCY,
+              new StepHandler(node, step.name(), false));
+          if (step.compensation().isPresent()) {
+            sagas.work(
+                SagaQueues.compensation(NAME, step.name()),
+                CONCURRENCY,
+                new StepHandler(node, step.name(), true));
+          }
+        }
+      }
+    }
+    simulation.at(POLL_INTERVAL, this::define);
+  }
+
+  private void start(SagaClient client) {
+    String id = String.valueOf(started > 0 && random.chance(IS_REPEATED) ? started : ++started);
+    client.start(
+        NAME,
+        id,
+        Bytes.utf8(id),
+        random.chance(0.5) ? PLAN : List.of(),
+        ifOk(isNew -> checker.started(id, isNew)));
+  }
+
+  private void listStuck(SagaClient client, String after, Consumer<SagaStatus> each) {
+    client.list(
+        NAME,
+        new SagaMessage.ListSagas(List.of(SagaState.STUCK), after, KringleSaga.MAX_PAGE_SIZE),
+        ifOk(
+            page -> {
+              page.forEach(each);
+              if (page.size() == KringleSaga.MAX_PAGE_SIZE) {
+                listStuck(client, page.get(page.size() - 1).id(), each);
+              }
+            }));
+  }
+
+  private void operate(SagaClient client) {
+    listStuck(
+        client,
+        "",
+        saga -> {
+          boolean skips = random.chance(0.5);
+          if (skips) {
+            checker.skipping(saga.id());
+          }
+          client.resolve(
+              NAME, saga.id(), skips, ifOk(isKnown -> measured.add(SagaChecker.RESOLVED, 1)));
+        });
+  }
+
+  /** Polls the sagas whose end is not checked yet, and describes one if any remain. */
+  private Optional<String> unfinished() {
+    List<String> open = checker.open();
+    atAnyNode(
+        client -> listStuck(client, "", saga -> checker.check(saga.id(), Optional.of(saga), true)));
+    open.forEach(
+        id ->
+            atAnyNode(
+                client -> client.find(NAME, id, ifOk(found -> checker.check(id, found, false)))));
+    return open.stream()
+        .findFirst()
+        .map(
+            id ->
+                open.size()
+                    + " sagas have no outcome, such as "
+                    + id
+                    + ": "
+                    + checker.progress(id));
+  }
+
+  /** Runs a step or a compensation on one node instance, and ignores interrupts. */
+  private final class StepHandler implements TaskPerformer {
+    private final StackNode node;
+    private final String step;
+    private final boolean compensates;
+
+    StepHandler(StackNode node, String step, boolean compensates) {
+      this.node = node;
+      this.step = step;
+      this.compensates = compensates;
+    }
+
+    @Override
+    public void perform(Run run, Consumer<Outcome> done) {
+      ActionInput input = ActionInput.decode(run.body().array());
+      checker.begun(input, step, compensates);
+      boolean hangs = random.chance(HANGS);
+      boolean fails = random.chance(FAILS);
+      boolean hasEffect = !fails || random.chance(0.5);
+      node.after(
+          random.between(SOONEST, hangs ? MAX_LATENESS : MAX_RUN),
+          () -> {
+            boolean isApplied = hasEffect && affect(input.id());
+            Outcome outcome =
+                isApplied && !fails
+                    ? new Outcome.Done(Optional.of(SagaChecker.result(input.id(), step)))
+                    : new Outcome.Failed(
+                        "bad luck", random.chance(FAILS_FOR_GOOD), Optional.empty());
+            node.after(hangs ? TIMEOUT : SOONEST, () -> done.accept(outcome));
+          });
+    }
+
+    private boolean affect(String id) {
+      if (compensates) {
+        checker.undo(id, step);
+      }
+      return compensates || checker.apply(id, step);
+    }
+
+    @Override
+    public void revoked(Run run) {
+      // Like a call to an external system, the attempt may still have its effect.
+    }
+  }
+}

@@ -1,0 +1,193 @@
+package io.kringle.workloads.store;
+
+import io.kringle.sim.SimulatedProcess;
+import io.kringle.sim.stack.StackNode;
+import io.kringle.sim.workload.Figure;
+import io.kringle.sim.workload.Measurements;
+import io.kringle.testkit.history.Operation;
+import io.kringle.testkit.history.Operation.Call;
+import io.kringle.testkit.history.Operation.Outcome;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.LongSupplier;
+import java.util.function.Predicate;
+
+/**
+ * Records the requests and responses of simulated clients, to be checked later. A client whose node
+ * dies gets no response.
+ */
+final class StoreHistory {
+  /** The expected maximum latency while a majority of every arc is reachable. */
+  static final Duration SOON = Duration.ofSeconds(2);
+
+  static final Figure OPERATIONS = Figure.total("operations", "client operations");
+  static final Figure OK = Figure.total("ok", "reads and writes that succeeded");
+  static final Figure CONFLICT = Figure.total("conflict", "writes whose condition did not hold");
+  static final Figure UNAVAILABLE =
+      Figure.total("unavailable", "operations that failed without effect");
+  static final Figure UNKNOWN = Figure.total("unknown", "operations with an unknown outcome");
+  static final Figure LOST_WRITES =
+      Figure.total("lost_writes", "keys that lost an acknowledged write");
+  static final Figure WITHIN_REACH =
+      Figure.total(
+          "operations_majority_alive", "operations while a majority of every arc was reachable");
+  static final Figure LATE =
+      Figure.total("late", "operations not served within 2 s despite reachable majorities");
+  static final Figure LATE_SHARE =
+      new Figure(
+          "unavailable_share_majority_alive",
+          "share of operations not served within 2 s despite reachable majorities",
+          all -> LATE.of(all) / Math.max(1, WITHIN_REACH.of(all)));
+  static final List<Figure> FIGURES =
+      List.of(
+          OPERATIONS,
+          OK,
+          CONFLICT,
+          UNAVAILABLE,
+          UNKNOWN,
+          LOST_WRITES,
+          WITHIN_REACH,
+          LATE_SHARE,
+          Figure.MESSAGES);
+
+  private final LongSupplier now;
+  private final Measurements measured;
+  private final List<Operation> operations = new ArrayList<>();
+  private final Set<Request> open = new LinkedHashSet<>();
+  private Optional<String> violation = Optional.empty();
+
+  StoreHistory(LongSupplier now, Measurements measured) {
+    this.now = now;
+    this.measured = measured;
+  }
+
+  enum Answer {
+    OK,
+    CONFLICT,
+    UNAVAILABLE,
+    UNKNOWN
+  }
+
+  /**
+   * An operation on one key that a request implies. It takes effect at least {@code notBefore}
+   * after the request.
+   */
+  record Observation(String key, Call call, Outcome outcome, Duration notBefore) {
+    Observation(String key, Call call, Outcome outcome) {
+      this(key, call, outcome, Duration.ZERO);
+    }
+
+    private Operation operation(int client, long asked, long ended) {
+      long invoked = asked + notBefore.toNanos();
+      return new Operation(client, key, call, outcome, invoked, Math.max(invoked, ended));
+    }
+  }
+
+  /** An open request. */
+  final class Request {
+    private final int client;
+    private final SimulatedProcess<StackNode> at;
+    private final StackNode node;
+    private final List<Observation> ifUnanswered;
+    private final long asked = now.getAsLong();
+    private boolean wasWithinReach = true;
+    private boolean isOpen = true;
+
+    private Request(
+        int client,
+        SimulatedProcess<StackNode> at,
+        StackNode node,
+        List<Observation> ifUnanswered) {
+      this.client = client;
+      this.at = at;
+      this.node = node;
+      this.ifUnanswered = ifUnanswered;
+    }
+
+    boolean isOpen() {
+      return isOpen;
+    }
+
+    /** Records the response. A second response is a violation. */
+    void complete(Answer answer, List<Observation> what) {
+      if (!isOpen && !isOrphaned()) {
+        violation("client " + client + " got a second response to a single operation: " + what);
+      }
+      if (isOpen) {
+        end(answer, what);
+      }
+    }
+
+    private void end(Answer answer, List<Observation> what) {
+      isOpen = false;
+      open.remove(this);
+      long ended = now.getAsLong();
+      what.forEach(each -> operations.add(each.operation(client, asked, ended)));
+      measured.add(OPERATIONS, 1);
+      measured.add(
+          switch (answer) {
+            case OK -> OK;
+            case CONFLICT -> CONFLICT;
+            case UNAVAILABLE -> UNAVAILABLE;
+            case UNKNOWN -> UNKNOWN;
+          },
+          1);
+      if (wasWithinReach && !isOrphaned()) {
+        boolean inTime = ended - asked <= SOON.toNanos();
+        boolean served = answer == Answer.OK || answer == Answer.CONFLICT;
+        measured.add(WITHIN_REACH, 1);
+        measured.add(LATE, inTime && served ? 0 : 1);
+      }
+    }
+
+    private boolean isOrphaned() {
+      return !at.runs(node);
+    }
+  }
+
+  /** Opens a request. {@code ifUnanswered} is recorded if its node dies. */
+  Request begin(int client, SimulatedProcess<StackNode> at, List<Observation> ifUnanswered) {
+    Request request = new Request(client, at, at.runningNode(), ifUnanswered);
+    open.add(request);
+    return request;
+  }
+
+  /**
+   * Abandons the requests whose node died, and exempts those without a reachable majority from the
+   * latency bound.
+   */
+  void poll(Predicate<SimulatedProcess<StackNode>> isWithinReach) {
+    for (Request request : List.copyOf(open)) {
+      if (request.isOrphaned()) {
+        request.end(Answer.UNKNOWN, request.ifUnanswered);
+      } else if (request.wasWithinReach && now.getAsLong() - request.asked <= SOON.toNanos()) {
+        request.wasWithinReach = isWithinReach.test(request.at);
+      }
+    }
+  }
+
+  /** Records all open requests with an unknown outcome. */
+  void close() {
+    List.copyOf(open).forEach(request -> request.end(Answer.UNKNOWN, request.ifUnanswered));
+  }
+
+  void violation(String what) {
+    violation = violation.or(() -> Optional.of(what));
+  }
+
+  boolean isAllAnswered() {
+    return open.isEmpty();
+  }
+
+  Optional<String> violation() {
+    return violation;
+  }
+
+  List<Operation> operations() {
+    return List.copyOf(operations);
+  }
+}

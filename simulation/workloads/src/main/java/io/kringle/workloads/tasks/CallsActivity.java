@@ -1,0 +1,97 @@
+package io.kringle.workloads.tasks;
+
+import io.kringle.CallOptions;
+import io.kringle.KringleFuture;
+import io.kringle.KringleService;
+import io.kringle.sim.lifecycle.Acknowledged;
+import io.kringle.sim.lifecycle.Activity;
+import io.kringle.sim.lifecycle.Application;
+import io.kringle.sim.lifecycle.LifecycleContext;
+import io.kringle.sim.workload.Figure;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * Calls a deduplicated service in a lifecycle simulation. Each response is unique, and a repeated
+ * request must get the response that its first caller got.
+ */
+final class CallsActivity implements Activity {
+  private static final Figure FIGURE = Figure.total("calls", "deduplicated calls with a response");
+  private static final Duration WINDOW = Duration.ofDays(1);
+  private static final CallOptions OPTIONS = CallOptions.timeout(Duration.ofSeconds(5));
+  private static final int KEYS = 64;
+
+  private final LifecycleContext context;
+  private final Acknowledged requests;
+  private final Map<String, String> responses = new HashMap<>();
+  private int sent;
+  private int handled;
+
+  private CallsActivity(LifecycleContext context) {
+    this.context = context;
+    requests = new Acknowledged(context, "responses of calls cannot be repeated");
+  }
+
+  private static KringleService<String, String> service(Application node) {
+    return node.kringle().services().service("receipts", String.class, String.class);
+  }
+
+  @Override
+  public void start(Application node) {
+    if (!node.isClient()) {
+      var unused = service(node).deduplicated(WINDOW).handle(request -> "receipt " + ++handled);
+    }
+  }
+
+  @Override
+  public void act(Application node) {
+    if (context.random().chance(0.5)) {
+      String request = "request " + ++sent;
+      context.onSuccess(
+          call(node, request),
+          response -> {
+            responses.put(request, response);
+            requests.add(request);
+            context.measured().add(FIGURE, 1);
+          });
+    }
+  }
+
+  private static KringleFuture<String> call(Application node, String request) {
+    String key = "key " + Math.floorMod(request.hashCode(), KEYS);
+    return service(node).call(key, request, OPTIONS.idempotencyKey(request));
+  }
+
+  @Override
+  public void ringDestroyed(long backupNanos) {
+    requests.keepUntil(backupNanos);
+  }
+
+  @Override
+  public Optional<String> audit(Application node) {
+    for (String request : requests.unconfirmed()) {
+      context.onSuccess(call(node, request), response -> repeated(request, response));
+    }
+    return requests.pending();
+  }
+
+  private void repeated(String request, String response) {
+    if (response.equals(responses.get(request))) {
+      requests.confirm(request);
+    } else {
+      context.fail(
+          "the deduplicated '%s' was handled twice: it got '%s', and then '%s'"
+              .formatted(request, responses.get(request), response));
+    }
+  }
+
+  /** Adds service calls to {@code kringle sim lifecycle}. */
+  public static final class Provider extends Activity.Provider {
+    /** Called by {@link java.util.ServiceLoader}. */
+    public Provider() {
+      super(FIGURE, CallsActivity::new);
+    }
+  }
+}

@@ -1,0 +1,302 @@
+package io.kringle.workloads.tasks;
+
+import io.kringle.EnqueuedTask;
+import io.kringle.TaskOptions;
+import io.kringle.TaskState;
+import io.kringle.TaskStatus;
+import io.kringle.sim.workload.Figure;
+import io.kringle.sim.workload.Measurements;
+import io.kringle.tasks.TaskPerformer.Outcome;
+import io.kringle.tasks.TaskPerformer.Run;
+import io.kringle.testkit.Simulation;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.BooleanSupplier;
+import java.util.function.LongSupplier;
+
+/** Records a simulated queue's tasks and their runs, and checks the queue's guarantees. */
+final class TaskChecker {
+  static final Figure ADDED = Figure.total("added", "acknowledged tasks");
+  static final Figure ATTEMPTS = Figure.total("attempts", "attempts that started");
+  static final Figure OVERLAPPING =
+      Figure.total("overlapping", "attempts that started while an earlier one was running");
+  static final Figure DONE = Figure.total("done", "tasks that succeeded");
+  static final Figure DEAD = Figure.total("dead", "tasks that failed for good");
+  static final Figure LOST = Figure.total("lost", "acknowledged tasks without a valid outcome");
+  static final List<Figure> FIGURES = List.of(ADDED, ATTEMPTS, OVERLAPPING, DONE, DEAD, LOST);
+
+  /** The maximum rate of a clock relative to real time. */
+  static final double FASTEST_CLOCK = 1.1;
+
+  final RetryChecker retries = new RetryChecker();
+
+  private final LongSupplier now;
+  private final Measurements measured;
+  private final Map<String, Added> added = new LinkedHashMap<>();
+  private final Map<String, List<Attempt>> attempts = new HashMap<>();
+  private final Set<String> keysDone = new HashSet<>();
+
+  private Optional<String> violation = Optional.empty();
+  private final Set<Long> running = new HashSet<>();
+  private int maxConcurrency;
+
+  TaskChecker(LongSupplier now, Measurements measured) {
+    this.now = now;
+    this.measured = measured;
+  }
+
+  /** A submitted task. Its body is unique. */
+  static final class Added {
+    final String body;
+    final TaskOptions options;
+    final long at;
+
+    /** The acknowledged id. For a duplicate unique key, this is the id of the existing task. */
+    Optional<String> id = Optional.empty();
+
+    /** Whether the id belongs to that existing task. */
+    boolean isOther;
+
+    Optional<String> ranAs = Optional.empty();
+
+    /** The last status that the queue reported, for messages. */
+    String said = "";
+
+    boolean hasOutcome;
+
+    long acknowledgedAt = Long.MAX_VALUE;
+
+    boolean hasBegun;
+
+    /** Whether a caller tried to cancel the task. */
+    boolean mayBeCancelled;
+
+    boolean isCancelled;
+
+    Added(String body, TaskOptions options, long at) {
+      this.body = body;
+      this.options = options;
+      this.at = at;
+    }
+  }
+
+  static final class Attempt {
+    final Run run;
+    final BooleanSupplier isAtWork;
+    Optional<Outcome> outcome = Optional.empty();
+    boolean isBeforeRestore;
+
+    Attempt(Run run, BooleanSupplier isAtWork) {
+      this.run = run;
+      this.isAtWork = isAtWork;
+    }
+
+    private boolean counts() {
+      return !isBeforeRestore && outcome.filter(Outcome.Returned.class::isInstance).isEmpty();
+    }
+  }
+
+  Added add(TaskOptions options) {
+    Added task = new Added("task " + added.size(), options, now.getAsLong());
+    added.put(task.body, task);
+    return task;
+  }
+
+  void acknowledged(Added task, EnqueuedTask as) {
+    measured.add(ADDED, 1);
+    task.id = Optional.of(as.id());
+    task.isOther = !as.isNew();
+    task.acknowledgedAt = now.getAsLong();
+  }
+
+  /** Expects only the tasks in a backup that began at this time. Their attempts may be repeated. */
+  void restoredFrom(long backupNanos) {
+    added.values().stream()
+        .filter(task -> task.acknowledgedAt >= backupNanos)
+        .forEach(task -> task.id = Optional.empty());
+    attempts.values().forEach(ofTask -> ofTask.forEach(attempt -> attempt.isBeforeRestore = true));
+  }
+
+  void violation(String what) {
+    violation = violation.or(() -> Optional.of(what));
+  }
+
+  Optional<String> violation() {
+    return violation;
+  }
+
+  /**
+   * Records the start of an attempt. {@code isAtWork} is false once it is revoked or its node died.
+   */
+  Attempt begin(Run run, BooleanSupplier isAtWork) {
+    measured.add(ATTEMPTS, 1);
+    running.add(run.token());
+    maxConcurrency = Math.max(maxConcurrency, running.size());
+    Added task = added.get(run.body().toUtf8());
+    if (task == null) {
+      throw new IllegalStateException("a task ran that was never enqueued: " + run);
+    }
+    if (!task.ranAs.orElse(run.id()).equals(run.id())) {
+      violation(task.body + " was added twice, as " + task.ranAs.orElse("") + " and " + run.id());
+    }
+    task.ranAs = Optional.of(run.id());
+    long waited = (long) ((now.getAsLong() - task.at) * FASTEST_CLOCK);
+    if (waited < task.options.delay().toNanos()) {
+      violation("task %s started %d ms too early".formatted(task.body, early(task, waited)));
+    }
+    retries.violation(run, task.options.retryPolicy(), now.getAsLong()).ifPresent(this::violation);
+    if (run.attempt() > task.options.maxAttempts()) {
+      violation(run + " exceeds the maximum number of attempts");
+    }
+    List<Attempt> before = attempts.computeIfAbsent(run.id(), none -> new ArrayList<>());
+    // A paused node may start an attempt long after a later attempt has replaced it.
+    if (before.stream().allMatch(each -> each.run.attempt() <= run.attempt())) {
+      checkLane(task);
+    }
+    if (before.stream().anyMatch(each -> each.counts() && each.run.attempt() == run.attempt())) {
+      violation(run + " repeats the number of an earlier attempt");
+    }
+    if (before.stream().anyMatch(each -> each.outcome.isEmpty() && each.isAtWork.getAsBoolean())) {
+      measured.add(OVERLAPPING, 1);
+    }
+    Attempt attempt = new Attempt(run, isAtWork);
+    before.add(attempt);
+    return attempt;
+  }
+
+  /** Checks that no task starts or restarts after a later task of its lane has started. */
+  private void checkLane(Added task) {
+    task.hasBegun = true;
+    if (task.options.lane().isPresent()) {
+      added.values().stream()
+          .filter(other -> other.hasBegun && other.options.lane().equals(task.options.lane()))
+          .filter(other -> other.at > task.acknowledgedAt)
+          .findFirst()
+          .map(other -> "task " + other.body + " overtook " + task.body + " in their FIFO lane")
+          .ifPresent(this::violation);
+    }
+  }
+
+  /** Checks that a task does not start before its time of day. Requires correct clocks. */
+  void checkTime(Run run) {
+    long now = Simulation.BEGIN.toEpochMilli() + Duration.ofNanos(this.now.getAsLong()).toMillis();
+    if (run.time() > now) {
+      violation("%s started %d ms before it was due".formatted(run, run.time() - now));
+    }
+  }
+
+  private static long early(Added task, long waited) {
+    return Duration.ofNanos(task.options.delay().toNanos() - waited).toMillis();
+  }
+
+  void end(Attempt attempt, Outcome outcome) {
+    attempt.outcome = Optional.of(outcome);
+    if (outcome instanceof Outcome.Failed failed) {
+      retries.failed(attempt.run, failed, now.getAsLong());
+    }
+    over(attempt.run);
+  }
+
+  /** Checks the end of an attempt that was sending heartbeats, in a run without faults. */
+  void interruptedDespiteHeartbeats(Run run) {
+    Added task = added.get(run.body().toUtf8());
+    if (task != null && !task.mayBeCancelled) {
+      violation(run + " was interrupted without any fault, although it was sending heartbeats");
+    }
+  }
+
+  void over(Run run) {
+    running.remove(run.token());
+  }
+
+  void resetMaxConcurrency() {
+    maxConcurrency = running.size();
+  }
+
+  /** Returns the peak number of concurrent attempts. Attempts on dead nodes never end. */
+  int maxConcurrency() {
+    return maxConcurrency;
+  }
+
+  List<Added> open() {
+    return added.values().stream().filter(task -> task.id.isPresent() && !task.hasOutcome).toList();
+  }
+
+  void statusReceived(Added task, Optional<TaskStatus> status) {
+    if (task.hasOutcome) {
+      return;
+    }
+    task.said = status.map(TaskChecker::describe).orElse("no status");
+    if (status.isEmpty()) {
+      measured.add(LOST, 1);
+      task.hasOutcome = true;
+      violation(task.body + " was acknowledged, but the queue has no record of it");
+    } else if (status.get().state() != TaskState.WAITING
+        && status.get().state() != TaskState.RUNNING) {
+      task.hasOutcome = true;
+      check(task, status.get());
+    }
+  }
+
+  private static String describe(TaskStatus status) {
+    return "%s is %s after attempt %d of %d (%s)"
+        .formatted(
+            status.id(), status.state(), status.attempt(), status.maxAttempts(), status.reason());
+  }
+
+  private void check(Added task, TaskStatus status) {
+    if (task.isOther) {
+      return;
+    }
+    if (status.state() == TaskState.CANCELLED ? !task.mayBeCancelled : task.isCancelled) {
+      violation(
+          "the final state of task %s contradicts the responses to the requests to cancel it: %s"
+              .formatted(task.body, task.said));
+    } else if (status.state() == TaskState.EXPIRED) {
+      checkExpiry(task, status);
+    } else if (status.state() != TaskState.CANCELLED) {
+      checkAttempts(task, status);
+    }
+  }
+
+  private void checkExpiry(Added task, TaskStatus status) {
+    boolean hasBegun =
+        attempts.getOrDefault(status.id(), List.of()).stream().anyMatch(Attempt::counts);
+    if (hasBegun || task.options.expireAfter().isEmpty()) {
+      measured.add(LOST, 1);
+      violation(
+          task.body
+              + " was dropped as expired, but only a task that has an expiry and never started may"
+              + " expire");
+    }
+  }
+
+  private void checkAttempts(Added task, TaskStatus status) {
+    boolean isDone = status.state() == TaskState.DONE;
+    boolean hasSucceeded =
+        attempts.getOrDefault(status.id(), List.of()).stream()
+            .filter(each -> each.run.attempt() == status.attempt())
+            .anyMatch(each -> each.outcome.filter(Outcome.Done.class::isInstance).isPresent());
+    if (isDone && !hasSucceeded) {
+      measured.add(LOST, 1);
+      violation(
+          "%s is done, but its last attempt did not succeed: %s".formatted(task.body, task.said));
+    }
+    if (!isDone
+        && status.attempt() != task.options.maxAttempts()
+        && !retries.hasFailedFinally(status.id(), status.attempt())) {
+      violation("%s was dead-lettered with attempts left: %s".formatted(task.body, task.said));
+    }
+    if (isDone && !task.options.unique().map(keysDone::add).orElse(true)) {
+      violation("two tasks with the same unique key both completed; the second is " + task.body);
+    }
+    measured.add(isDone ? DONE : DEAD, 1);
+  }
+}

@@ -1,0 +1,69 @@
+package io.kringle.workloads.blobs;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.kringle.sim.faults.FaultKind;
+import io.kringle.sim.workload.Measurements;
+import io.kringle.sim.workload.RunConfig;
+import io.kringle.sim.workload.RunResult;
+import io.kringle.sim.workload.SeedRuns;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+final class BlobsWorkloadTest {
+  private static final RunConfig DEFAULTS = RunConfig.of(1, FaultKind.parse("all"));
+  private static final RunConfig LARGE =
+      DEFAULTS
+          .with(BlobsWorkload.NODES, 40)
+          .with(BlobsWorkload.SIZE, 5_000_000)
+          .with(BlobsWorkload.RATE, 5_000_000);
+
+  private final BlobsWorkload workload = new BlobsWorkload();
+
+  @Test
+  void allHonestSurvivorsFinishInAboutTheTimeOfOneCopy() {
+    RunResult result =
+        workload.run(LARGE.with(BlobsWorkload.CHURN, 100).with(BlobsWorkload.POISON, 50));
+    Measurements measured = result.measurements();
+
+    assertThat(result.violation()).isEmpty();
+    assertThat(measured.count(BlobsWorkload.COMPLETED)).isEqualTo(34);
+    assertThat(measured.count(BlobsWorkload.CORRUPT)).isPositive();
+    assertThat(BlobsWorkload.TIME_RATIO.of(measured) / BlobsWorkload.PARTS).isBetween(1.0, 1.25);
+    assertThat(BlobsWorkload.SOURCE_COPIES.of(measured) / BlobsWorkload.PARTS).isBetween(1.0, 1.25);
+  }
+
+  @Test
+  void invariantsHoldUnderRandomFaults() {
+    SeedRuns runs =
+        SeedRuns.run(workload::run, DEFAULTS.with(BlobsWorkload.NODES, 10), 15, 1, result -> {});
+    assertThat(runs.violations()).isEmpty();
+    assertThat(runs.measurements().count(BlobsWorkload.COMPLETED)).isPositive();
+    assertThat(runs.measurements().count(BlobsWorkload.STALLED)).isPositive();
+  }
+
+  @Test
+  void aSeedRepeatsItsRun() {
+    RunConfig small = DEFAULTS.with(BlobsWorkload.NODES, 6);
+    assertThat(workload.run(small).traceHash()).isEqualTo(workload.run(small).traceHash());
+  }
+
+  @Test
+  void aPortLimitsItsUplinkAndItsDownlink() {
+    for (boolean fanIn : List.of(true, false)) {
+      LinkModel network = new LinkModel();
+      LinkModel.Port hub = network.new Port(1e6);
+      List<Long> arrivals = new ArrayList<>();
+      for (int i = 0; i < 5; i++) {
+        LinkModel.Port other = network.new Port(1e6);
+        network.new Stream(fanIn ? other : hub, fanIn ? hub : other)
+            .sendPiece(1_000_000, () -> {}, () -> arrivals.add(network.now()));
+      }
+      while (arrivals.size() < 5) {
+        network.step();
+      }
+      assertThat(network.now() / 1e9).isBetween(5.0, 5.01);
+    }
+  }
+}

@@ -1,0 +1,36 @@
+package io.kringle.workloads.pubsub;
+
+import io.kringle.sim.workload.RunConfig;
+import io.kringle.sim.workload.WorkloadOption;
+import io.kringle.workloads.DistortedMessages;
+import io.kringle.workloads.FuzzedRun;
+import io.kringle.workloads.HostileReplies;
+import java.util.Set;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** Nodes that serve topics, and are told what no sound node says. */
+@Tag("long")
+class FuzzedTopicsTest {
+  private static FuzzedRun run() {
+    return (seed, filter) ->
+        new TopicsRun(
+                RunConfig.of(seed, Set.of())
+                    .with(filter)
+                    .with(WorkloadOption.NODES, 4)
+                    .with(WorkloadOption.SECONDS, 60)
+                    .with(TopicsRun.MESSAGES, 600))
+            .run()
+            .violation();
+  }
+
+  @Test
+  void noStepThrowsForADistortedMessage() {
+    DistortedMessages.distort(run());
+  }
+
+  @Test
+  void noStepThrowsForAHostileReply() {
+    HostileReplies.answerAtRandom(run());
+  }
+}

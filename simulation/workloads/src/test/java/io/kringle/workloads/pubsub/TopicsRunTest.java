@@ -1,0 +1,153 @@
+package io.kringle.workloads.pubsub;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.kringle.codec.KryoCodec;
+import io.kringle.node.Schemas;
+import io.kringle.pubsub.messages.TreeMessage;
+import io.kringle.replication.messages.LedgerMessage;
+import io.kringle.ring.Codec;
+import io.kringle.ring.Message;
+import io.kringle.ring.Peer;
+import io.kringle.routing.messages.RoutingMessage.Hop;
+import io.kringle.sim.WorldFilter;
+import io.kringle.sim.faults.FaultKind;
+import io.kringle.sim.workload.Measurements;
+import io.kringle.sim.workload.RunConfig;
+import io.kringle.sim.workload.RunResult;
+import io.kringle.sim.workload.SeedRuns;
+import io.kringle.sim.workload.WorkloadOption;
+import io.kringle.testkit.ForwardingWorld;
+import io.kringle.testkit.TestSize;
+import java.util.EnumSet;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Topics under random faults, one seed each. */
+class TopicsRunTest {
+  private static final Set<FaultKind> ALL = EnumSet.allOf(FaultKind.class);
+
+  /** Seeds that were found before there was poison are the same runs without it. */
+  private static final Set<FaultKind> WITHOUT_POISON =
+      EnumSet.complementOf(EnumSet.of(FaultKind.POISON));
+
+  private static RunResult run(long seed) {
+    return run(RunConfig.of(seed, WITHOUT_POISON).with(WorkloadOption.CLIENT_NODES, 0));
+  }
+
+  private static RunResult run(RunConfig config) {
+    return new TopicsRun(config).run();
+  }
+
+  @Test
+  void aLastingSubscriberGetsEachMessageOnceAndInOrder() {
+    int seeds = TestSize.of(8, 20);
+    SeedRuns report =
+        SeedRuns.run(new TopicsWorkload()::run, RunConfig.of(1, ALL), seeds, 2, result -> {});
+    assertThat(report.violations()).isEmpty();
+    Measurements counts = report.measurements();
+    assertThat(counts.count(TopicsChecker.PUBLISHED)).isGreaterThan(50L * seeds);
+    assertThat(counts.count(TopicsChecker.DELIVERED))
+        .isGreaterThan(4 * counts.count(TopicsChecker.PUBLISHED));
+    assertThat(counts.count(TopicsChecker.ANYCASTS)).isGreaterThan(15L * seeds);
+    assertThat(counts.count(TopicsChecker.NO_ACCEPTOR)).isPositive();
+    assertThat(counts.count(TopicsChecker.HANDLED))
+        .isGreaterThan(counts.count(TopicsChecker.PUBLISHED) / 4);
+    assertThat(counts.count(TopicsChecker.HANDLED_AGAIN)).isPositive();
+    assertThat(counts.count(TopicsChecker.DEAD_LETTERS)).isGreaterThan(2L * seeds);
+    assertThat(counts.count(TopicsChecker.MAX_DEPTH)).isGreaterThan(2);
+    assertThat(counts.count(TopicsChecker.MAX_FAN_OUT)).isGreaterThan(2);
+    assertThat(TopicsChecker.DELIVERY_P50.of(report.measurements()))
+        .isPositive()
+        .isLessThan(TopicsChecker.DELIVERY_P99.of(report.measurements()));
+  }
+
+  @Test
+  void everyFourthSeedBundlesAppendsAndDeliveriesOfSeveralTopics() {
+    Codec codec = new KryoCodec(Schemas.all());
+    AtomicInteger bundles = new AtomicInteger();
+    AtomicInteger deliveries = new AtomicInteger();
+    WorldFilter counting =
+        (self, world, node) ->
+            new ForwardingWorld(world) {
+              @Override
+              public boolean send(Peer to, Message message) {
+                if (message instanceof Hop hop
+                    && codec.decode(hop.body().array()) instanceof LedgerMessage.AddAll) {
+                  bundles.incrementAndGet();
+                } else if (message instanceof TreeMessage.MessageBundle) {
+                  deliveries.incrementAndGet();
+                }
+                return super.send(to, message);
+              }
+            };
+    assertThat(run(RunConfig.of(4, EnumSet.noneOf(FaultKind.class)).with(counting)).violation())
+        .isEmpty();
+    assertThat(bundles).hasValueGreaterThan(10);
+    assertThat(deliveries).hasValueGreaterThan(10);
+  }
+
+  /** What each of them has found was mended; without what mended it, it fails. */
+  @Tag("long")
+  @ParameterizedTest(name = "seed {0}: {1}")
+  @CsvSource({
+    "79, an audit waited for minutes for an answer that was lost",
+    "90, a group began anew when a dispatcher that was none any more had buried its place",
+    "1697, a disk rotted under a newcomer that was the last to stay",
+    "2715, a leader went on applying over what its disk had not taken",
+    "4330, a leader went on applying over what its disk had not taken",
+  })
+  void aSeedThatHasFoundABugDoesSoNoMore(long seed, String bug) {
+    assertThat(run(seed).violation()).as(bug).isEmpty();
+  }
+
+  /** The same, found with all kinds of faults. */
+  @Tag("long")
+  @ParameterizedTest(name = "seed {0}: {1}")
+  @CsvSource({
+    "496, a node refused a message and then published a copy of the same request",
+    "1741, a learner waited for an answer about its disk from voters that had left for good",
+    "2294, two late members next to an arc kept each other from believing its leader",
+    "1008054, the rollback of a merge was lost and the arc took no write again",
+    "4000083, a root missed what another node appended between a split and the hand-over",
+    "4000181, a message that each member had once left unacknowledged reached no handler again",
+    "5005086, a new leader offered its arc for ever as it was before a split that the receiver"
+        + " knew",
+    "12008051, a node that was paused for half a minute heard a flood again",
+  })
+  void aSeedThatHasFoundABugUnderAllFaultsDoesSoNoMore(long seed, String bug) {
+    assertThat(run(RunConfig.of(seed, ALL).with(WorkloadOption.CLIENT_NODES, 0)).violation())
+        .as(bug)
+        .isEmpty();
+  }
+
+  /** Its broadcast was to reach a node that the others were just about to miss. */
+  @Test
+  void anAbsentSubscriberIsWaitedForWhenTheFaultsEnd() {
+    Set<FaultKind> faults = EnumSet.of(FaultKind.PAUSE, FaultKind.SUSPENSION);
+    assertThat(run(RunConfig.of(428, faults).with(WorkloadOption.SECONDS, 5)).violation())
+        .isEmpty();
+  }
+
+  @Test
+  void aSeedIsOneRun() {
+    RunResult one = run(5);
+    RunResult same = run(5);
+    assertThat(same.traceHash()).isEqualTo(one.traceHash()).isNotEqualTo(run(6).traceHash());
+    assertThat(new TopicsWorkload().figures())
+        .allMatch(figure -> figure.of(same.measurements()) == figure.of(one.measurements()));
+  }
+
+  @Test
+  void withoutFaultsMessagesComeSoon() {
+    SeedRuns report =
+        SeedRuns.run(new TopicsWorkload()::run, RunConfig.of(1, Set.of()), 2, 2, result -> {});
+    assertThat(report.violations()).isEmpty();
+    assertThat(TopicsChecker.DELIVERY_P99.of(report.measurements())).isLessThan(1_500);
+    assertThat(report.measurements().count(TopicsChecker.HANDLED)).isPositive();
+  }
+}

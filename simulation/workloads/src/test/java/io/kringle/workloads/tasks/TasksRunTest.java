@@ -1,0 +1,66 @@
+package io.kringle.workloads.tasks;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.kringle.sim.faults.FaultKind;
+import io.kringle.sim.workload.Measurements;
+import io.kringle.sim.workload.RunConfig;
+import io.kringle.sim.workload.RunResult;
+import io.kringle.sim.workload.SeedRuns;
+import io.kringle.sim.workload.WorkloadOption;
+import io.kringle.testkit.TestSize;
+import java.util.EnumSet;
+import java.util.Set;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** Tasks under random faults, one seed each. */
+class TasksRunTest {
+  private static final Set<FaultKind> ALL = EnumSet.allOf(FaultKind.class);
+
+  private static RunResult run(long seed) {
+    return new TasksRun(RunConfig.of(seed, ALL).with(WorkloadOption.CLIENT_NODES, 0)).run();
+  }
+
+  @Test
+  @Tag("long")
+  void anAcknowledgedTaskGetsOneOutcome() {
+    int seeds = TestSize.of(6, 14);
+    SeedRuns report =
+        SeedRuns.run(new ServicesWorkload()::run, RunConfig.of(1, ALL), seeds, 2, result -> {});
+    assertThat(report.violations()).isEmpty();
+    Measurements counts = report.measurements();
+    assertThat(counts.count(TaskChecker.ADDED)).isGreaterThan(108L * seeds);
+    assertThat(counts.count(TaskChecker.ATTEMPTS)).isGreaterThan(counts.count(TaskChecker.ADDED));
+    assertThat(counts.count(TaskChecker.DEAD)).isPositive();
+    assertThat(counts.count(TaskChecker.LOST)).isZero();
+  }
+
+  @Test
+  void aSeedIsOneRun() {
+    RunResult one = run(5);
+    RunResult same = run(5);
+    assertThat(same.traceHash()).isEqualTo(one.traceHash()).isNotEqualTo(run(6).traceHash());
+    assertThat(new ServicesWorkload().figures())
+        .allMatch(figure -> figure.of(same.measurements()) == figure.of(one.measurements()));
+  }
+
+  /** Without faults no two attempts of a task are ever under way together. */
+  @Test
+  @Tag("long")
+  void withoutFaultsNoAttemptOverlaps() {
+    int seeds = TestSize.of(2, 5);
+    SeedRuns report =
+        SeedRuns.run(
+            new ServicesWorkload()::run, RunConfig.of(1, Set.of()), seeds, 2, result -> {});
+    assertThat(report.violations()).isEmpty();
+    assertThat(report.measurements().count(TaskChecker.OVERLAPPING)).isZero();
+    assertThat(report.measurements().count(TaskChecker.DONE)).isGreaterThan(100L * seeds);
+  }
+
+  /** A merge set the clock of an arc back, and tasks were due no more. */
+  @Test
+  void aSeedThatHasFoundABugDoesSoNoMore() {
+    assertThat(run(1_000_629).violation()).isEmpty();
+  }
+}
