@@ -1,7 +1,4 @@
-/**
- * The key-value store on top of replicated records: reads, conditional writes, optimistic updates,
- * a near cache and typed JSON values.
- */
+/** The key-value store on top of replicated records. */
 @NullMarked
 package io.kringle.store;
 

@@ -1,11 +1,11 @@
 package io.kringle.cli.backup;
 
+import io.kringle.blobs.http.BlobJson;
 import io.kringle.cli.blobs.BlobClient;
 import io.kringle.cli.client.NodeClient;
 import io.kringle.cli.support.CommandFailure;
 import io.kringle.cli.support.Exit;
 import io.kringle.cli.support.TextTable;
-import io.kringle.http.model.BlobJson;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.ArrayList;

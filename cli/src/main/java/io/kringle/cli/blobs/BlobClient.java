@@ -1,9 +1,9 @@
 package io.kringle.cli.blobs;
 
+import io.kringle.blobs.http.BlobJson;
 import io.kringle.cli.client.NodeClient;
 import io.kringle.cli.support.CommandFailure;
 import io.kringle.cli.support.Exit;
-import io.kringle.http.model.BlobJson;
 import io.kringle.http.model.ProblemJson;
 import java.io.FilterInputStream;
 import java.io.IOException;

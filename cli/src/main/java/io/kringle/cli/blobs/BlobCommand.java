@@ -1,6 +1,7 @@
 package io.kringle.cli.blobs;
 
 import io.kringle.BlobOptions;
+import io.kringle.blobs.http.BlobJson;
 import io.kringle.cli.client.ClientOptions;
 import io.kringle.cli.support.ArgumentChecks;
 import io.kringle.cli.support.AtomicFile;
@@ -8,7 +9,6 @@ import io.kringle.cli.support.CommandFailure;
 import io.kringle.cli.support.ProgressInputStream;
 import io.kringle.cli.support.TerminalEscapes;
 import io.kringle.cli.support.TextTable;
-import io.kringle.http.model.BlobJson;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;

@@ -1,12 +1,12 @@
 package io.kringle.cli.blobs;
 
+import io.kringle.blobs.http.BlobJson;
 import io.kringle.cli.client.ClientOptions;
 import io.kringle.cli.support.CommandFailure;
 import io.kringle.cli.support.Exit;
 import io.kringle.cli.support.Plural;
 import io.kringle.cli.support.Terminal;
 import io.kringle.cli.support.TerminalEscapes;
-import io.kringle.http.model.BlobJson;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;

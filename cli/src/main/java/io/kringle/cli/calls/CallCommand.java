@@ -1,11 +1,11 @@
 package io.kringle.cli.calls;
 
+import io.kringle.calls.http.ServiceErrorJson;
 import io.kringle.cli.client.ClientOptions;
 import io.kringle.cli.client.NodeResponse;
 import io.kringle.cli.support.CommandFailure;
 import io.kringle.cli.support.Exit;
 import io.kringle.cli.support.Payloads;
-import io.kringle.http.model.ServiceErrorJson;
 import java.time.Duration;
 import java.util.Optional;
 import picocli.CommandLine.Command;

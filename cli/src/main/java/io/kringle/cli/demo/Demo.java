@@ -10,7 +10,7 @@ import io.kringle.cli.support.Progress;
 import io.kringle.cli.support.Terminal;
 import io.kringle.common.Bytes;
 import io.kringle.http.model.RingJson;
-import io.kringle.http.model.StoreJson;
+import io.kringle.store.http.StoreJson;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.util.List;

@@ -5,7 +5,7 @@ import io.kringle.cli.client.ClientOptions;
 import io.kringle.cli.client.NodeClient;
 import io.kringle.cli.support.Plural;
 import io.kringle.cli.support.TerminalEscapes;
-import io.kringle.http.model.LeaseJson;
+import io.kringle.leases.http.LeaseJson;
 import java.time.Duration;
 import java.util.Optional;
 import picocli.CommandLine.Command;

@@ -5,7 +5,7 @@ import io.kringle.cli.client.ClientOptions;
 import io.kringle.cli.client.NodeClient;
 import io.kringle.cli.support.CommandFailure;
 import io.kringle.cli.worker.Executables;
-import io.kringle.http.model.LeaseJson;
+import io.kringle.leases.http.LeaseJson;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.time.Duration;

@@ -6,7 +6,7 @@ import io.kringle.cli.process.ProcessTree;
 import io.kringle.cli.process.Watchdog;
 import io.kringle.cli.support.Exit;
 import io.kringle.cli.worker.CommandEnvironment;
-import io.kringle.http.model.LeaseJson;
+import io.kringle.leases.http.LeaseJson;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;

@@ -3,7 +3,7 @@ package io.kringle.cli.leases;
 import io.kringle.cli.client.ClientOptions;
 import io.kringle.cli.client.NodeClient;
 import io.kringle.cli.support.TerminalEscapes;
-import io.kringle.http.model.LeaseJson;
+import io.kringle.leases.http.LeaseJson;
 import java.util.List;
 import java.util.Optional;
 import picocli.CommandLine.Command;

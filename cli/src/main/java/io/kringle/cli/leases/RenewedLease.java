@@ -4,7 +4,7 @@ import io.kringle.cli.client.NodeClient;
 import io.kringle.cli.client.NodeRequest;
 import io.kringle.cli.client.NodeResponse;
 import io.kringle.cli.process.NanoDeadlines;
-import io.kringle.http.model.LeaseJson;
+import io.kringle.leases.http.LeaseJson;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;

@@ -7,7 +7,7 @@ import io.kringle.cli.support.CommandFailure;
 import io.kringle.cli.support.Exit;
 import io.kringle.common.Bytes;
 import io.kringle.http.model.JsonBytes;
-import io.kringle.http.model.StoreJson;
+import io.kringle.store.http.StoreJson;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;

@@ -3,7 +3,7 @@ package io.kringle.cli.peers;
 import io.kringle.cli.client.ClientOptions;
 import io.kringle.cli.support.TerminalEscapes;
 import io.kringle.cli.support.TextTable;
-import io.kringle.http.model.PeerJson;
+import io.kringle.peers.http.PeerJson;
 import java.util.Locale;
 import java.util.Optional;
 import picocli.CommandLine.Command;

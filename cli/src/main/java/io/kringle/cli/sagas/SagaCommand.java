@@ -9,7 +9,7 @@ import io.kringle.cli.client.NodeRequest;
 import io.kringle.cli.support.ArgumentChecks;
 import io.kringle.cli.support.Payloads;
 import io.kringle.cli.support.TerminalEscapes;
-import io.kringle.http.model.SagaJson;
+import io.kringle.sagas.http.SagaJson;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;

@@ -1,7 +1,7 @@
 package io.kringle.cli.store;
 
 import io.kringle.cli.client.ClientOptions;
-import io.kringle.http.model.StoreJson;
+import io.kringle.store.http.StoreJson;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;

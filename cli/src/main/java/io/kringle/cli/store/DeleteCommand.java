@@ -8,7 +8,7 @@ import io.kringle.cli.support.ArgumentChecks;
 import io.kringle.cli.support.CommandFailure;
 import io.kringle.cli.support.Plural;
 import io.kringle.cli.support.Progress;
-import io.kringle.http.model.StoreJson;
+import io.kringle.store.http.StoreJson;
 import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;

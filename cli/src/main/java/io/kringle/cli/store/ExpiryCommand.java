@@ -5,7 +5,7 @@ import io.kringle.cli.client.ClientOptions;
 import io.kringle.cli.client.NodeRequest;
 import io.kringle.cli.client.NodeResponse;
 import io.kringle.cli.support.CommandFailure;
-import io.kringle.http.model.StoreJson;
+import io.kringle.store.http.StoreJson;
 import java.time.Duration;
 import java.util.Optional;
 import picocli.CommandLine.ArgGroup;

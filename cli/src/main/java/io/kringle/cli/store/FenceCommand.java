@@ -5,7 +5,7 @@ import io.kringle.cli.client.ClientOptions;
 import io.kringle.cli.client.NodeResponse;
 import io.kringle.cli.support.ArgumentChecks;
 import io.kringle.cli.support.CommandJson;
-import io.kringle.http.model.StoreJson;
+import io.kringle.store.http.StoreJson;
 import java.util.Optional;
 import picocli.CommandLine.ArgGroup;
 import picocli.CommandLine.Command;

@@ -2,7 +2,7 @@ package io.kringle.cli.store;
 
 import io.kringle.cli.client.NodeRequest;
 import io.kringle.cli.support.ArgumentChecks;
-import io.kringle.http.model.StoreJson;
+import io.kringle.store.http.StoreJson;
 import java.util.Optional;
 import picocli.CommandLine.Option;
 

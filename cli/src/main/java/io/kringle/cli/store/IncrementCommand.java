@@ -2,7 +2,7 @@ package io.kringle.cli.store;
 
 import io.kringle.cli.client.ClientOptions;
 import io.kringle.cli.client.NodeResponse;
-import io.kringle.http.model.StoreJson;
+import io.kringle.store.http.StoreJson;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;

@@ -10,7 +10,7 @@ import io.kringle.cli.support.PartialReads;
 import io.kringle.cli.support.Terminal;
 import io.kringle.cli.support.TerminalEscapes;
 import io.kringle.http.model.RingJson;
-import io.kringle.http.model.StoreJson;
+import io.kringle.store.http.StoreJson;
 import java.util.LinkedHashSet;
 import java.util.Map;
 import java.util.Optional;

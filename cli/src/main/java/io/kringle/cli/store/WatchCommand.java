@@ -10,7 +10,7 @@ import io.kringle.cli.support.CommandJson;
 import io.kringle.cli.support.JsonValues;
 import io.kringle.cli.support.Terminal;
 import io.kringle.cli.support.TerminalEscapes;
-import io.kringle.http.model.StoreJson;
+import io.kringle.store.http.StoreJson;
 import java.nio.charset.StandardCharsets;
 import java.util.Optional;
 import java.util.concurrent.Callable;

@@ -8,7 +8,7 @@ import io.kringle.cli.client.NodeRequest;
 import io.kringle.cli.support.CommandFailure;
 import io.kringle.cli.support.Plural;
 import io.kringle.cli.support.TerminalEscapes;
-import io.kringle.http.model.TaskJson;
+import io.kringle.tasks.http.TaskJson;
 import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;

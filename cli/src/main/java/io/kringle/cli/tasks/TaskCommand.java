@@ -9,7 +9,7 @@ import io.kringle.cli.support.Plural;
 import io.kringle.cli.support.Terminal;
 import io.kringle.cli.support.TerminalEscapes;
 import io.kringle.http.model.JsonBytes;
-import io.kringle.http.model.TaskJson;
+import io.kringle.tasks.http.TaskJson;
 import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;

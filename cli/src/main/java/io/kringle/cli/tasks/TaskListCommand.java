@@ -4,7 +4,7 @@ import io.kringle.cli.client.ClientOptions;
 import io.kringle.cli.client.NodeClient;
 import io.kringle.cli.support.ArgumentChecks;
 import io.kringle.cli.support.TerminalEscapes;
-import io.kringle.http.model.TaskJson;
+import io.kringle.tasks.http.TaskJson;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;

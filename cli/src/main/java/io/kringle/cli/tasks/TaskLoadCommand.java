@@ -11,7 +11,7 @@ import io.kringle.cli.support.ArgumentChecks;
 import io.kringle.cli.support.ProgressInputStream;
 import io.kringle.common.Bytes;
 import io.kringle.http.model.JsonBytes;
-import io.kringle.http.model.TaskJson;
+import io.kringle.tasks.http.TaskJson;
 import java.io.BufferedInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;

@@ -4,7 +4,7 @@ import io.kringle.cli.client.ClientOptions;
 import io.kringle.cli.client.NodeResponse;
 import io.kringle.cli.support.ArgumentChecks;
 import io.kringle.cli.support.Exit;
-import io.kringle.http.model.TopicJson;
+import io.kringle.pubsub.http.TopicJson;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.Callable;

@@ -5,7 +5,7 @@ import io.kringle.cli.client.ClientOptions;
 import io.kringle.cli.client.NodeRequest;
 import io.kringle.cli.support.ArgumentChecks;
 import io.kringle.cli.support.Plural;
-import io.kringle.http.model.TopicJson;
+import io.kringle.pubsub.http.TopicJson;
 import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;

@@ -4,7 +4,7 @@ import io.kringle.cli.client.ClientOptions;
 import io.kringle.cli.client.NodeClient;
 import io.kringle.cli.support.ArgumentChecks;
 import io.kringle.cli.support.TerminalEscapes;
-import io.kringle.http.model.TopicJson;
+import io.kringle.pubsub.http.TopicJson;
 import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;

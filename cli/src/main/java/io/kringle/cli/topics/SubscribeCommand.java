@@ -9,7 +9,7 @@ import io.kringle.cli.client.ReconnectingStream;
 import io.kringle.cli.support.ArgumentChecks;
 import io.kringle.cli.support.CommandFailure;
 import io.kringle.cli.support.Terminal;
-import io.kringle.http.model.TopicJson;
+import io.kringle.pubsub.http.TopicJson;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;

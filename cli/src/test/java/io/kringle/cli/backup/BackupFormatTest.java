@@ -7,9 +7,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.kringle.Kringle;
 import io.kringle.Retention;
-import io.kringle.blobs.content.BlobId;
-import io.kringle.blobs.content.Manifest;
+import io.kringle.blobs.messages.BlobId;
 import io.kringle.blobs.messages.CatalogItem;
+import io.kringle.blobs.messages.Manifest;
 import io.kringle.cli.Golden;
 import io.kringle.cli.support.CommandFailure;
 import io.kringle.codec.KryoCodec;

@@ -12,7 +12,7 @@ import io.kringle.codec.LivenessReply;
 import io.kringle.codec.RevocationsKnown;
 import io.kringle.codec.UnknownType;
 import io.kringle.leases.messages.LeaseMessage;
-import io.kringle.peers.protocol.ChannelMessage;
+import io.kringle.peers.messages.ChannelMessage;
 import io.kringle.peers.protocol.Introduction;
 import io.kringle.pubsub.messages.RingWideMessage;
 import io.kringle.pubsub.messages.TreeMessage;

@@ -15,7 +15,6 @@ import io.kringle.WriteCondition;
 import io.kringle.WriteResult;
 import io.kringle.http.model.JsonBytes;
 import io.kringle.http.model.ProblemJson;
-import io.kringle.http.model.StoreJson;
 import io.kringle.http.route.ProblemException;
 import io.kringle.http.route.Request;
 import io.kringle.http.route.RequestJson;

@@ -6,7 +6,6 @@ import static io.kringle.http.route.Responses.problem;
 
 import io.kringle.KringleStore;
 import io.kringle.Names;
-import io.kringle.http.model.StoreJson;
 import io.kringle.http.route.Request;
 import io.kringle.http.server.Response;
 import java.math.BigInteger;

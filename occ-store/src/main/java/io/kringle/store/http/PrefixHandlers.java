@@ -9,7 +9,6 @@ import io.kringle.ScanOptions;
 import io.kringle.StoreEntry;
 import io.kringle.http.model.JsonBytes;
 import io.kringle.http.model.RingJson;
-import io.kringle.http.model.StoreJson;
 import io.kringle.http.route.Parameters;
 import io.kringle.http.route.Request;
 import io.kringle.http.server.Response;

@@ -10,7 +10,6 @@ import io.kringle.Retention;
 import io.kringle.StoreEntry;
 import io.kringle.WriteCondition;
 import io.kringle.WriteResult;
-import io.kringle.http.model.StoreJson;
 import io.kringle.http.route.ContentType;
 import io.kringle.http.route.EntityTags;
 import io.kringle.http.route.Request;

@@ -12,7 +12,6 @@ import static io.kringle.http.route.RouteBuilder.post;
 import static io.kringle.http.route.RouteBuilder.put;
 
 import io.kringle.http.model.Parameter;
-import io.kringle.http.model.StoreJson;
 import io.kringle.http.route.Body;
 import io.kringle.http.route.Route;
 import io.kringle.http.route.RouteProvider;

@@ -5,7 +5,6 @@ import static io.kringle.http.route.ProblemException.badRequest;
 import io.kringle.StoreChange;
 import io.kringle.auth.ReservedKeys;
 import io.kringle.http.model.JsonBytes;
-import io.kringle.http.model.StoreJson;
 import io.kringle.http.route.Request;
 import io.kringle.http.route.StreamSlots;
 import io.kringle.http.server.Response;

@@ -3,8 +3,8 @@ package io.kringle.store.runtime;
 import io.kringle.NearCacheOptions;
 import io.kringle.node.spi.CallQueue;
 import io.kringle.node.spi.ProtocolStack;
-import io.kringle.store.KeyValues;
-import io.kringle.store.NearCache;
+import io.kringle.store.protocol.KeyValues;
+import io.kringle.store.protocol.NearCache;
 import java.util.Optional;
 import java.util.function.Function;
 

@@ -5,7 +5,7 @@ import io.kringle.ScanOptions;
 import io.kringle.common.Result;
 import io.kringle.node.spi.ProtocolStack;
 import io.kringle.ring.Arc;
-import io.kringle.store.KeyValues;
+import io.kringle.store.protocol.KeyValues;
 import java.util.List;
 import java.util.function.Consumer;
 

@@ -7,8 +7,8 @@ import io.kringle.node.spi.FeatureRuntime;
 import io.kringle.node.spi.Layer;
 import io.kringle.node.spi.LayerContext;
 import io.kringle.node.spi.NodeContext;
-import io.kringle.store.Store;
 import io.kringle.store.StoreConfig;
+import io.kringle.store.protocol.Store;
 import java.util.List;
 import java.util.Map;
 

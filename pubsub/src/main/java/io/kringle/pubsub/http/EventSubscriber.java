@@ -5,7 +5,6 @@ import io.kringle.MissedMessages;
 import io.kringle.TopicHandler;
 import io.kringle.TopicMessage;
 import io.kringle.http.model.HttpJson;
-import io.kringle.http.model.TopicJson;
 import io.kringle.http.stream.EventQueue;
 import io.kringle.http.stream.QueuedEvent;
 import io.kringle.spi.ClientFailureException;

@@ -33,7 +33,6 @@ import io.kringle.TopicPage;
 import io.kringle.TopicStatus;
 import io.kringle.auth.Grant;
 import io.kringle.http.model.JsonBytes;
-import io.kringle.http.model.TopicJson;
 import io.kringle.http.model.Utf8;
 import io.kringle.http.route.Body;
 import io.kringle.http.route.Parameters;

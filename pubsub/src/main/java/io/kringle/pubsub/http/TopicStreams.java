@@ -6,7 +6,6 @@ import static io.kringle.http.route.Responses.json;
 import io.kringle.KringleTopics;
 import io.kringle.auth.Grant;
 import io.kringle.auth.Role;
-import io.kringle.http.model.TopicJson;
 import io.kringle.http.route.Parameters;
 import io.kringle.http.route.ProblemException;
 import io.kringle.http.route.Request;

@@ -15,23 +15,6 @@ import io.kringle.pubsub.GroupName;
 import io.kringle.pubsub.TopicOperations;
 import io.kringle.pubsub.TopicsConfig;
 import io.kringle.pubsub.TopicsStats;
-import io.kringle.pubsub.internal.CachedPayloads;
-import io.kringle.pubsub.internal.ChildSender;
-import io.kringle.pubsub.internal.Manifest;
-import io.kringle.pubsub.internal.MessageChunks;
-import io.kringle.pubsub.internal.PageFetcher;
-import io.kringle.pubsub.internal.TopicsContext;
-import io.kringle.pubsub.internal.TopicsCounters;
-import io.kringle.pubsub.internal.admin.TopicAdmin;
-import io.kringle.pubsub.internal.anycast.Anycast;
-import io.kringle.pubsub.internal.anycast.AnycastOutcome;
-import io.kringle.pubsub.internal.anycast.AnycastRequests;
-import io.kringle.pubsub.internal.cursor.TopicPageReader;
-import io.kringle.pubsub.internal.durable.DurableSubscriptions;
-import io.kringle.pubsub.internal.group.SharedGroups;
-import io.kringle.pubsub.internal.tree.TopicNode;
-import io.kringle.pubsub.internal.tree.TopicTable;
-import io.kringle.pubsub.internal.tree.TreeJoins;
 import io.kringle.pubsub.messages.MessageId;
 import io.kringle.pubsub.messages.TreeMessage;
 import io.kringle.pubsub.messages.TreeMessage.Adopt;
@@ -48,6 +31,23 @@ import io.kringle.pubsub.messages.TreeMessage.ParentHeartbeat;
 import io.kringle.pubsub.messages.TreeMessage.ProbeRequest;
 import io.kringle.pubsub.messages.TreeMessage.Refresh;
 import io.kringle.pubsub.messages.TreeMessage.TakenOver;
+import io.kringle.pubsub.protocol.admin.TopicAdmin;
+import io.kringle.pubsub.protocol.anycast.Anycast;
+import io.kringle.pubsub.protocol.anycast.AnycastOutcome;
+import io.kringle.pubsub.protocol.anycast.AnycastRequests;
+import io.kringle.pubsub.protocol.cursor.TopicPageReader;
+import io.kringle.pubsub.protocol.durable.DurableSubscriptions;
+import io.kringle.pubsub.protocol.group.SharedGroups;
+import io.kringle.pubsub.protocol.support.CachedPayloads;
+import io.kringle.pubsub.protocol.support.ChildSender;
+import io.kringle.pubsub.protocol.support.ChunkManifest;
+import io.kringle.pubsub.protocol.support.MessageChunks;
+import io.kringle.pubsub.protocol.support.PageFetcher;
+import io.kringle.pubsub.protocol.support.TopicsContext;
+import io.kringle.pubsub.protocol.support.TopicsCounters;
+import io.kringle.pubsub.protocol.tree.TopicNode;
+import io.kringle.pubsub.protocol.tree.TopicTable;
+import io.kringle.pubsub.protocol.tree.TreeJoins;
 import io.kringle.replication.ItemCollections;
 import io.kringle.replication.LeaderMemory;
 import io.kringle.replication.Ledgers;
@@ -204,7 +204,7 @@ public final class Topics implements TopicOperations {
     } else {
       Consumer<Result<Ledgers.Appended>> onAppended =
           appended -> acknowledgements.add(() -> done.accept(appended.map(Topics::published)));
-      if (payload.size() > TopicsConfig.MAX_PAYLOAD_BYTES || Manifest.hasMagic(payload)) {
+      if (payload.size() > TopicsConfig.MAX_PAYLOAD_BYTES || ChunkManifest.hasMagic(payload)) {
         context.chunks().append(topic, once, payload, onAppended);
       } else {
         Duration timeout = context.ledgerTimeout();

@@ -6,12 +6,12 @@ import io.kringle.node.spi.ProtocolStack;
 import io.kringle.pubsub.BroadcastStats;
 import io.kringle.pubsub.TopicOperations;
 import io.kringle.pubsub.TopicsStats;
-import io.kringle.pubsub.internal.admin.GroupLags;
-import io.kringle.pubsub.internal.admin.TopicAdmin;
 import io.kringle.pubsub.messages.RingWideMessage;
 import io.kringle.pubsub.messages.TreeMessage;
 import io.kringle.pubsub.protocol.Broadcasts;
 import io.kringle.pubsub.protocol.Topics;
+import io.kringle.pubsub.protocol.admin.GroupLags;
+import io.kringle.pubsub.protocol.admin.TopicAdmin;
 import io.kringle.ring.Message;
 import io.kringle.ring.Peer;
 

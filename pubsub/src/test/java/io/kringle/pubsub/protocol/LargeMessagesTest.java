@@ -12,11 +12,11 @@ import io.kringle.SubscribeOptions.WhenSlow;
 import io.kringle.common.Bytes;
 import io.kringle.common.Failure;
 import io.kringle.pubsub.TopicOperations;
-import io.kringle.pubsub.internal.Manifest;
-import io.kringle.pubsub.internal.MessageChunks;
-import io.kringle.pubsub.internal.durable.DurableSubscriptions;
 import io.kringle.pubsub.protocol.Cluster.Node;
 import io.kringle.pubsub.protocol.Cluster.Outcome;
+import io.kringle.pubsub.protocol.durable.DurableSubscriptions;
+import io.kringle.pubsub.protocol.support.ChunkManifest;
+import io.kringle.pubsub.protocol.support.MessageChunks;
 import io.kringle.ring.Id;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -110,7 +110,7 @@ class LargeMessagesTest {
     List<Bytes> heard = listen(cluster.nodes.get(3));
     cluster.run(2);
     Bytes largest = message(1, TopicOperations.MAX_MESSAGE_BYTES);
-    Bytes sly = new Manifest(5, 0, List.of(1L, 2L)).encode();
+    Bytes sly = new ChunkManifest(5, 0, List.of(1L, 2L)).encode();
     assertThat(publish(largest).value().sequence()).isEqualTo(1);
     cluster.run(5);
     assertThat(publish(sly).value().sequence()).isEqualTo(2);
@@ -120,7 +120,7 @@ class LargeMessagesTest {
 
   @Test
   void aMessageWhoseChunkNumbersWereReusedIsNotDeliveredWithOtherBytes() {
-    Bytes later = message(2, 3 * Manifest.CHUNK_BYTES);
+    Bytes later = message(2, 3 * ChunkManifest.CHUNK_BYTES);
     assertThat(publish(message(1, later.size())).value().sequence()).isEqualTo(1);
     cluster.ledgers.cutTo(MessageChunks.ledger(TOPIC), 0);
     assertThat(publish(later).value().sequence()).isEqualTo(2);
@@ -209,41 +209,41 @@ class LargeMessagesTest {
 
   @Property(tries = 100)
   void chunksMakeUpTheMessageAndManifestsComeBackAsTheyWere(
-      @ForAll @IntRange(max = 4 * Manifest.CHUNK_BYTES) int size,
+      @ForAll @IntRange(max = 4 * ChunkManifest.CHUNK_BYTES) int size,
       @ForAll @LongRange(min = 1, max = 1L << 60) long number) {
     Bytes message = message(size, size);
     int sum = 0;
-    for (int i = 0; i < Manifest.count(size); i++) {
-      Bytes chunk = Manifest.chunk(message, i);
-      assertThat(chunk.size()).isLessThanOrEqualTo(Manifest.CHUNK_BYTES);
+    for (int i = 0; i < ChunkManifest.count(size); i++) {
+      Bytes chunk = ChunkManifest.chunk(message, i);
+      assertThat(chunk.size()).isLessThanOrEqualTo(ChunkManifest.CHUNK_BYTES);
       assertThat(chunk.array())
           .isEqualTo(Arrays.copyOfRange(message.array(), sum, sum + chunk.size()));
       sum += chunk.size();
     }
     assertThat(sum).isEqualTo(size);
-    List<Long> numbers = Collections.nCopies(Manifest.count(size), number);
-    Manifest manifest = new Manifest(size, 0, numbers);
-    assertThat(Manifest.isManifest(manifest.encode())).isTrue();
-    assertThat(Manifest.decode(manifest.encode())).isEqualTo(manifest);
-    assertThat(Manifest.isManifest(message(1, 100))).isFalse();
+    List<Long> numbers = Collections.nCopies(ChunkManifest.count(size), number);
+    ChunkManifest manifest = new ChunkManifest(size, 0, numbers);
+    assertThat(ChunkManifest.isManifest(manifest.encode())).isTrue();
+    assertThat(ChunkManifest.decode(manifest.encode())).isEqualTo(manifest);
+    assertThat(ChunkManifest.isManifest(message(1, 100))).isFalse();
   }
 
   /** As a peer may send it: a message like any other. */
   @Test
   void whatOnlyBeginsAsAManifestIsNone() {
-    for (Manifest other :
+    for (ChunkManifest other :
         List.of(
-            new Manifest(1, 0, List.of()),
-            new Manifest(1, 0, List.of(1L, 2L)),
-            new Manifest(1, 0, List.of(0L)),
-            new Manifest(1, 0, List.of(Long.MAX_VALUE)),
-            new Manifest(-1, 0, List.of(1L)),
-            new Manifest(Integer.MAX_VALUE, 0, Collections.nCopies(4_096, 1L)))) {
-      assertThat(Manifest.hasMagic(other.encode())).isTrue();
-      assertThat(Manifest.isManifest(other.encode())).as("%s", other).isFalse();
+            new ChunkManifest(1, 0, List.of()),
+            new ChunkManifest(1, 0, List.of(1L, 2L)),
+            new ChunkManifest(1, 0, List.of(0L)),
+            new ChunkManifest(1, 0, List.of(Long.MAX_VALUE)),
+            new ChunkManifest(-1, 0, List.of(1L)),
+            new ChunkManifest(Integer.MAX_VALUE, 0, Collections.nCopies(4_096, 1L)))) {
+      assertThat(ChunkManifest.hasMagic(other.encode())).isTrue();
+      assertThat(ChunkManifest.isManifest(other.encode())).as("%s", other).isFalse();
     }
-    byte[] torn = new Manifest(1, 0, List.of(1L)).encode().array();
-    assertThat(Manifest.isManifest(Bytes.of(Arrays.copyOf(torn, torn.length - 1)))).isFalse();
-    assertThat(Manifest.isManifest(Bytes.of(Arrays.copyOf(torn, torn.length - 11)))).isFalse();
+    byte[] torn = new ChunkManifest(1, 0, List.of(1L)).encode().array();
+    assertThat(ChunkManifest.isManifest(Bytes.of(Arrays.copyOf(torn, torn.length - 1)))).isFalse();
+    assertThat(ChunkManifest.isManifest(Bytes.of(Arrays.copyOf(torn, torn.length - 11)))).isFalse();
   }
 }

@@ -8,7 +8,7 @@ import io.kringle.KringleBlobs;
 import io.kringle.bench.measure.Percentiles;
 import io.kringle.bench.measure.ProcessorTime;
 import io.kringle.bench.measure.ResultLine;
-import io.kringle.blobs.content.Manifest;
+import io.kringle.blobs.messages.Manifest;
 import io.kringle.testkit.Pause;
 import java.io.IOException;
 import java.io.InputStream;

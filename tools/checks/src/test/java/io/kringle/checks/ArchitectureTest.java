@@ -1,10 +1,13 @@
 package io.kringle.checks;
 
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyPackage;
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideOutsideOfPackage;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.Architectures.layeredArchitecture;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.tngtech.archunit.core.domain.JavaClasses;
+import com.tngtech.archunit.core.domain.JavaPackage;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.lang.ArchRule;
@@ -23,9 +26,11 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The layers, by package: each knows those below it that it is built on, and no other. */
@@ -34,6 +39,9 @@ final class ArchitectureTest {
       new ClassFileImporter()
           .withImportOption(new ImportOption.DoNotIncludeTests())
           .importPackages("io.kringle");
+
+  private static final List<String> FEATURES =
+      List.of("store", "pubsub", "calls", "tasks", "sagas", "leases", "peers", "blobs");
 
   /**
    * The layers from the bottom up, as in docs/internals/architecture.md, and those that each may
@@ -128,8 +136,16 @@ final class ArchitectureTest {
     layers.put("workloads", allBut(layers, "auth", "http", "console", "grpc", "webrtc"));
     layers.put(
         "cli",
-        List.of(
-            "api", "transport", "common", "ring", "http", "node.spi", "node", "sim", "testkit"));
+        allBut(
+            layers,
+            "auth",
+            "codec",
+            "routing",
+            "replication",
+            "storage",
+            "testing",
+            "workloads",
+            "grpc"));
     layers.put("bench", allBut(layers, "sim", "workloads", "cli"));
     layers.put("actors", List.of("api"));
     layers.put("samples", List.of("api", "actors"));
@@ -227,19 +243,9 @@ final class ArchitectureTest {
   /** The gateway is an optional dependency of a feature, and routes use only the Java API. */
   @Test
   void onlyTheRoutesOfAFeatureKnowTheGateway() {
-    String[] features = {
-      "io.kringle.store..",
-      "io.kringle.pubsub..",
-      "io.kringle.calls..",
-      "io.kringle.tasks..",
-      "io.kringle.sagas..",
-      "io.kringle.leases..",
-      "io.kringle.peers..",
-      "io.kringle.blobs.."
-    };
     noClasses()
         .that()
-        .resideInAnyPackage(features)
+        .resideInAnyPackage(featurePackages())
         .and()
         .resideOutsideOfPackage("..http..")
         .should()
@@ -275,19 +281,49 @@ final class ArchitectureTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"replication", "pubsub", "tasks"})
-  void internalsAreUsedInTheirOwnLayerOnly(String layer) {
-    assertThat(KRINGLE.containPackage("io.kringle." + layer + ".internal")).isTrue();
+  @CsvSource({"replication, internal", "pubsub, protocol.support", "tasks, protocol.support"})
+  void internalsAreUsedInTheirOwnLayerOnly(String layer, String internal) {
+    assertThat(KRINGLE.containPackage("io.kringle." + layer + "." + internal)).isTrue();
     internalsStayIn(layer).check(KRINGLE);
   }
 
+  /** A feature's internals are the packages below {@code protocol}. */
   private static ArchRule internalsStayIn(String layer) {
+    String root = "io.kringle." + layer;
     return noClasses()
         .that()
-        .resideOutsideOfPackage("io.kringle." + layer + "..")
+        .resideOutsideOfPackage(root + "..")
         .should()
         .dependOnClassesThat()
-        .resideInAPackage("io.kringle." + layer + ".internal..");
+        .resideInAnyPackage(root + ".internal..", root + ".protocol.*..");
+  }
+
+  @Test
+  void allFeaturesHaveTheSamePackages() {
+    Pattern standard =
+        Pattern.compile("io\\.kringle\\.\\w+(\\.(messages|protocol|runtime|http)(\\..*)?)?");
+    for (String feature : FEATURES) {
+      String root = "io.kringle." + feature;
+      assertThat(KRINGLE.getPackage(root).getSubpackagesInTree())
+          .extracting(JavaPackage::getName)
+          .contains(root + ".protocol", root + ".runtime", root + ".http")
+          .allMatch(standard.asMatchPredicate());
+    }
+  }
+
+  @Test
+  void theCommandLineKnowsOnlyTheHttpPackageOfAFeature() {
+    noClasses()
+        .that()
+        .resideInAPackage("io.kringle.cli..")
+        .should()
+        .dependOnClassesThat(
+            resideInAnyPackage(featurePackages()).and(resideOutsideOfPackage("..http..")))
+        .check(KRINGLE);
+  }
+
+  private static String[] featurePackages() {
+    return FEATURES.stream().map(feature -> "io.kringle." + feature + "..").toArray(String[]::new);
   }
 
   /**
@@ -300,7 +336,7 @@ final class ArchitectureTest {
         .areNotAssignableTo(World.class)
         .and()
         .haveNameNotMatching(
-            "io.kringle.tasks.internal.partition.(PartitionState|Scheduler)([$].*)?")
+            "io.kringle.tasks.protocol.partition.(PartitionState|Scheduler)([$].*)?")
         .and()
         .haveNameNotMatching("io.kringle.replication.internal.BackupClock")
         .and()

@@ -45,20 +45,7 @@ final class HttpJsonTest {
   }
 
   @Test
-  void unwrappedFieldsAreInlined() throws IOException {
-    assertRoundTrip(
-        "{'schedule':'s','times':'t','paused':true,'added':1,'skipped':2,'reason':'',"
-            + "'next':'2026-12-24T18:00:00Z','queue':'q'}",
-        TaskJson.QueueSchedule.class);
-    assertRoundTrip("{'key':'k','version':1,'value':'text'}", StoreJson.Entry.class);
-    assertRoundTrip("{'key':'k','version':1,'base64':'/w=='}", StoreJson.Entry.class);
-    assertRoundTrip("{'key':'k','version':1}", StoreJson.Entry.class);
-  }
-
-  @Test
   void absentFieldsAreOmitted() throws IOException {
-    assertRoundTrip(
-        "{'operations':[{'get':'k'},{'delete':'l','ifPresent':true}]}", StoreJson.Batch.class);
     assertRoundTrip("{'id':'a','endpoint':'b'}", RingJson.Member.class);
   }
 }

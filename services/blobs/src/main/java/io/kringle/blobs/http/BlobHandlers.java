@@ -8,7 +8,6 @@ import static io.kringle.http.route.Responses.okOr404;
 import static io.kringle.http.route.Responses.problem;
 
 import io.kringle.KringleBlobs;
-import io.kringle.http.model.BlobJson;
 import io.kringle.http.route.ProblemException;
 import io.kringle.http.route.Request;
 import io.kringle.http.server.Response;

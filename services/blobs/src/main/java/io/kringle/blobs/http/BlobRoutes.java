@@ -12,7 +12,6 @@ import static io.kringle.http.route.RouteBuilder.get;
 import static io.kringle.http.route.RouteBuilder.post;
 import static io.kringle.http.route.RouteBuilder.put;
 
-import io.kringle.http.model.BlobJson;
 import io.kringle.http.model.ProblemJson;
 import io.kringle.http.route.Body;
 import io.kringle.http.route.Route;

@@ -10,7 +10,6 @@ import io.kringle.BlobDelivery;
 import io.kringle.BlobInfo;
 import io.kringle.BlobOptions;
 import io.kringle.KringleBlobs;
-import io.kringle.http.model.BlobJson;
 import io.kringle.http.route.EntityTags;
 import io.kringle.http.route.ProblemException;
 import io.kringle.http.route.Request;

@@ -3,8 +3,6 @@ package io.kringle.blobs.messages;
 import io.kringle.BlobInfo;
 import io.kringle.BlobOptions;
 import io.kringle.KringleBlobs;
-import io.kringle.blobs.content.BlobId;
-import io.kringle.blobs.content.Manifest;
 import io.kringle.common.Bytes;
 import io.kringle.common.Failure;
 import io.kringle.common.Ranges;

@@ -1,6 +1,5 @@
 package io.kringle.blobs.messages;
 
-import io.kringle.blobs.content.BlobId;
 import io.kringle.ring.Schema;
 
 /** Assigns the type numbers of the messages and stored items of blobs: 800 to 839. */

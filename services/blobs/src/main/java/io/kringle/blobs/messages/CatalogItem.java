@@ -3,7 +3,6 @@ package io.kringle.blobs.messages;
 import io.kringle.BlobOptions;
 import io.kringle.KringleBlobs;
 import io.kringle.Names;
-import io.kringle.blobs.content.BlobId;
 import io.kringle.common.Bytes;
 import io.kringle.common.Ranges;
 import io.kringle.node.spi.BlobReference;

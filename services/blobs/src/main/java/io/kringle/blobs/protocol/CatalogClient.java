@@ -2,11 +2,11 @@ package io.kringle.blobs.protocol;
 
 import io.kringle.BlobInfo;
 import io.kringle.BlobPage;
-import io.kringle.blobs.content.BlobId;
-import io.kringle.blobs.content.Manifest;
+import io.kringle.blobs.messages.BlobId;
 import io.kringle.blobs.messages.BlobMessage;
 import io.kringle.blobs.messages.BlobMessage.Found;
 import io.kringle.blobs.messages.BlobMessage.Put;
+import io.kringle.blobs.messages.Manifest;
 import io.kringle.common.BoundedMap;
 import io.kringle.common.Bytes;
 import io.kringle.common.Failure;

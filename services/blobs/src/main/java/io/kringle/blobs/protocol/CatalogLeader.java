@@ -1,11 +1,11 @@
 package io.kringle.blobs.protocol;
 
 import io.kringle.Names;
-import io.kringle.blobs.content.BlobId;
-import io.kringle.blobs.content.Manifest;
+import io.kringle.blobs.messages.BlobId;
 import io.kringle.blobs.messages.BlobMessage;
 import io.kringle.blobs.messages.BlobMessage.Put;
 import io.kringle.blobs.messages.CatalogItem.Entry;
+import io.kringle.blobs.messages.Manifest;
 import io.kringle.common.Bytes;
 import io.kringle.common.Failure;
 import io.kringle.node.spi.LayerContext;

@@ -1,12 +1,12 @@
 package io.kringle.blobs.protocol;
 
-import io.kringle.blobs.content.BlobId;
-import io.kringle.blobs.content.Manifest;
+import io.kringle.blobs.messages.BlobId;
 import io.kringle.blobs.messages.CatalogItem;
 import io.kringle.blobs.messages.CatalogItem.AppliedRequests;
 import io.kringle.blobs.messages.CatalogItem.Entry;
 import io.kringle.blobs.messages.CatalogItem.StoredManifest;
 import io.kringle.blobs.messages.CatalogItem.Tombstone;
+import io.kringle.blobs.messages.Manifest;
 import io.kringle.common.Bytes;
 import io.kringle.common.Failure;
 import io.kringle.common.Invariant;

@@ -1,7 +1,7 @@
 package io.kringle.blobs.protocol;
 
 import io.kringle.blobs.BlobsConfig;
-import io.kringle.blobs.content.BlobId;
+import io.kringle.blobs.messages.BlobId;
 import io.kringle.blobs.messages.BlobMessage;
 import io.kringle.blobs.messages.CatalogItem.Entry;
 import io.kringle.blobs.messages.CatalogItem.Holder;

@@ -1,10 +1,10 @@
 package io.kringle.blobs.protocol;
 
-import io.kringle.blobs.content.BlobId;
-import io.kringle.blobs.content.Manifest;
+import io.kringle.blobs.messages.BlobId;
 import io.kringle.blobs.messages.BlobMessage.Assignment;
 import io.kringle.blobs.messages.BlobMessage.Copy;
 import io.kringle.blobs.messages.BlobMessage.CopyState;
+import io.kringle.blobs.messages.Manifest;
 import io.kringle.common.Failure;
 import io.kringle.common.Result;
 import io.kringle.ring.World;

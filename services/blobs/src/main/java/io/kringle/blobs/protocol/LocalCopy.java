@@ -1,6 +1,6 @@
 package io.kringle.blobs.protocol;
 
-import io.kringle.blobs.content.Manifest;
+import io.kringle.blobs.messages.Manifest;
 import java.util.BitSet;
 
 /**

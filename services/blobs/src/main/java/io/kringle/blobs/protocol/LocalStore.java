@@ -1,7 +1,7 @@
 package io.kringle.blobs.protocol;
 
-import io.kringle.blobs.content.BlobId;
-import io.kringle.blobs.content.Manifest;
+import io.kringle.blobs.messages.BlobId;
+import io.kringle.blobs.messages.Manifest;
 import io.kringle.common.Result;
 import java.util.List;
 import java.util.Optional;

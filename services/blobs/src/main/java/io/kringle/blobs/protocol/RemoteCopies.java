@@ -3,7 +3,7 @@ package io.kringle.blobs.protocol;
 import io.kringle.BlobDelivery;
 import io.kringle.BlobStatus;
 import io.kringle.RingMember;
-import io.kringle.blobs.content.BlobId;
+import io.kringle.blobs.messages.BlobId;
 import io.kringle.blobs.messages.BlobMessage;
 import io.kringle.blobs.messages.CatalogItem;
 import io.kringle.common.BoundedMap;

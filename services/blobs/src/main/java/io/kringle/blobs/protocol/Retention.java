@@ -1,6 +1,6 @@
 package io.kringle.blobs.protocol;
 
-import io.kringle.blobs.content.BlobId;
+import io.kringle.blobs.messages.BlobId;
 import io.kringle.blobs.messages.BlobMessage.Notice;
 import io.kringle.node.spi.HealthReport;
 import io.kringle.ring.Event;

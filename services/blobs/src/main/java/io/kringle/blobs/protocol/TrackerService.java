@@ -1,8 +1,8 @@
 package io.kringle.blobs.protocol;
 
-import io.kringle.blobs.content.BlobId;
+import io.kringle.blobs.messages.BlobId;
 import io.kringle.blobs.messages.BlobMessage;
-import io.kringle.blobs.swarm.Tracker;
+import io.kringle.blobs.protocol.swarm.Tracker;
 import io.kringle.common.Result;
 import io.kringle.node.spi.LayerContext;
 import io.kringle.ring.Id;

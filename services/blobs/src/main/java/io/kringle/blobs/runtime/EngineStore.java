@@ -1,8 +1,8 @@
 package io.kringle.blobs.runtime;
 
 import io.kringle.KringleException;
-import io.kringle.blobs.content.BlobId;
-import io.kringle.blobs.content.Manifest;
+import io.kringle.blobs.messages.BlobId;
+import io.kringle.blobs.messages.Manifest;
 import io.kringle.blobs.protocol.LocalCopy;
 import io.kringle.blobs.protocol.LocalStore;
 import io.kringle.blobs.runtime.net.BlobEngine;

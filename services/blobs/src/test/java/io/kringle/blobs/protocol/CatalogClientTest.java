@@ -2,9 +2,9 @@ package io.kringle.blobs.protocol;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.kringle.blobs.content.Manifest;
 import io.kringle.blobs.messages.BlobMessage;
 import io.kringle.blobs.messages.CatalogItem;
+import io.kringle.blobs.messages.Manifest;
 import io.kringle.common.Bytes;
 import io.kringle.common.Failure;
 import io.kringle.common.Result;

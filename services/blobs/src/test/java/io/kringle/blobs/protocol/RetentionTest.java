@@ -2,8 +2,8 @@ package io.kringle.blobs.protocol;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.kringle.blobs.content.Manifest;
 import io.kringle.blobs.messages.BlobMessage.Notice;
+import io.kringle.blobs.messages.Manifest;
 import io.kringle.blobs.protocol.Retention.Action;
 import io.kringle.ring.World;
 import java.lang.reflect.Proxy;

@@ -12,7 +12,7 @@ import io.kringle.BlobOptions;
 import io.kringle.BlobPage;
 import io.kringle.BlobStatus;
 import io.kringle.KringleFuture;
-import io.kringle.blobs.content.BlobId;
+import io.kringle.blobs.messages.BlobId;
 import io.kringle.testing.SimulatedRing;
 import io.kringle.testkit.TestSize;
 import java.nio.file.Path;

@@ -7,7 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.kringle.BlobInfo;
 import io.kringle.BlobOptions;
 import io.kringle.KringleFuture;
-import io.kringle.blobs.content.BlobId;
+import io.kringle.blobs.messages.BlobId;
 import io.kringle.testing.SimulatedRing;
 import io.kringle.testkit.TestSize;
 import java.nio.file.Path;

@@ -8,7 +8,7 @@ import io.kringle.Health;
 import io.kringle.Kringle;
 import io.kringle.KringleBlobs;
 import io.kringle.KringleException;
-import io.kringle.blobs.content.BlobId;
+import io.kringle.blobs.messages.BlobId;
 import io.kringle.blobs.runtime.MemoryEngine.Disk;
 import io.kringle.blobs.runtime.net.BlobEngine;
 import io.kringle.testing.SimulatedRing;

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kringle.BlobOptions;
 import io.kringle.KringleFuture;
-import io.kringle.blobs.content.BlobId;
+import io.kringle.blobs.messages.BlobId;
 import io.kringle.testing.SimulatedRing;
 import java.time.Duration;
 import java.util.List;

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.kringle.BlobInfo;
 import io.kringle.BlobOptions;
-import io.kringle.blobs.content.BlobId;
+import io.kringle.blobs.messages.BlobId;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;

@@ -2,7 +2,7 @@ package io.kringle.blobs.runtime;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.kringle.blobs.content.BlobId;
+import io.kringle.blobs.messages.BlobId;
 import io.kringle.testing.SimulatedRing;
 import java.util.List;
 import java.util.Map;

@@ -4,7 +4,7 @@ import static io.kringle.KringleException.Kind.NO_SPACE;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kringle.BlobOptions;
-import io.kringle.blobs.content.BlobId;
+import io.kringle.blobs.messages.BlobId;
 import io.kringle.blobs.runtime.MemoryEngine.Stored;
 import io.kringle.blobs.runtime.net.BlobEngine.Purpose;
 import java.nio.file.Path;

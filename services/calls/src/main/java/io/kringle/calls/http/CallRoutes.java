@@ -17,7 +17,6 @@ import io.kringle.ServiceException;
 import io.kringle.http.model.HttpJson;
 import io.kringle.http.model.JsonBytes;
 import io.kringle.http.model.ProblemJson;
-import io.kringle.http.model.ServiceErrorJson;
 import io.kringle.http.model.WorkJson;
 import io.kringle.http.route.Body;
 import io.kringle.http.route.ContentType;

@@ -1,6 +1,6 @@
 package io.kringle.calls.runtime;
 
-import io.kringle.calls.ServiceResponse;
+import io.kringle.calls.messages.ServiceResponse;
 import io.kringle.common.Failure;
 import io.kringle.common.Result;
 import io.kringle.routing.Responder;

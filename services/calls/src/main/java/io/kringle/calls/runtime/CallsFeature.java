@@ -2,8 +2,8 @@ package io.kringle.calls.runtime;
 
 import io.kringle.KringleClock;
 import io.kringle.KringleServices;
-import io.kringle.calls.CallWireNumbers;
-import io.kringle.calls.IdempotencyStore;
+import io.kringle.calls.messages.CallWireNumbers;
+import io.kringle.calls.protocol.IdempotencyStore;
 import io.kringle.common.settings.SettingsReader;
 import io.kringle.node.spi.Feature;
 import io.kringle.node.spi.FeatureRuntime;

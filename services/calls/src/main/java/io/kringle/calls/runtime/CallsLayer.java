@@ -1,6 +1,6 @@
 package io.kringle.calls.runtime;
 
-import io.kringle.calls.IdempotencyStore;
+import io.kringle.calls.protocol.IdempotencyStore;
 import io.kringle.node.spi.Layer;
 import io.kringle.node.spi.ProtocolStack;
 

@@ -1,7 +1,7 @@
 package io.kringle.calls.runtime;
 
 import io.kringle.ServiceException;
-import io.kringle.calls.ServiceResponse;
+import io.kringle.calls.messages.ServiceResponse;
 import io.kringle.common.Bytes;
 import io.kringle.common.Failure;
 import io.kringle.common.Result;

@@ -7,7 +7,6 @@ import static io.kringle.http.route.ProblemException.badRequest;
 import io.kringle.DetachedLease;
 import io.kringle.KringleException;
 import io.kringle.KringleFuture;
-import io.kringle.http.model.LeaseJson;
 import io.kringle.http.model.Parameter;
 import io.kringle.http.route.PercentEncoding;
 import io.kringle.http.route.ProblemException;

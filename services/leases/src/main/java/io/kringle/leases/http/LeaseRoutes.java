@@ -15,7 +15,6 @@ import static io.kringle.http.route.RouteBuilder.post;
 import io.kringle.KringleLeases;
 import io.kringle.LeaseStatus;
 import io.kringle.Names;
-import io.kringle.http.model.LeaseJson;
 import io.kringle.http.route.Body;
 import io.kringle.http.route.Parameters;
 import io.kringle.http.route.Request;

@@ -15,7 +15,6 @@ import static io.kringle.http.route.RouteBuilder.put;
 
 import io.kringle.KringlePool;
 import io.kringle.PoolStatus;
-import io.kringle.http.model.LeaseJson;
 import io.kringle.http.route.Body;
 import io.kringle.http.route.Request;
 import io.kringle.http.route.Route;

@@ -8,7 +8,6 @@ import static io.kringle.http.route.RouteBuilder.get;
 
 import io.kringle.KringleSingletons;
 import io.kringle.SingletonStatus;
-import io.kringle.http.model.LeaseJson;
 import io.kringle.http.route.Request;
 import io.kringle.http.route.Route;
 import io.kringle.http.route.RouteProvider;

@@ -13,7 +13,6 @@ import static io.kringle.http.route.RouteBuilder.post;
 import static io.kringle.http.route.RouteBuilder.put;
 
 import io.kringle.KringlePeers;
-import io.kringle.http.model.PeerJson;
 import io.kringle.http.route.Body;
 import io.kringle.http.route.Request;
 import io.kringle.http.route.Responses;

@@ -3,6 +3,8 @@ package io.kringle.peers.protocol;
 import io.kringle.common.Failure;
 import io.kringle.common.Result;
 import io.kringle.node.spi.MetricsSnapshot;
+import io.kringle.peers.PeersConfig;
+import io.kringle.peers.messages.ChannelMessage;
 import io.kringle.ring.Id;
 import io.kringle.ring.World;
 import java.util.LinkedHashMap;

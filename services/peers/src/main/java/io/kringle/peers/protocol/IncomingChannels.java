@@ -1,14 +1,16 @@
 package io.kringle.peers.protocol;
 
-import static io.kringle.peers.protocol.ChannelMessage.WINDOW;
-import static io.kringle.peers.protocol.ChannelMessage.WINDOW_BYTES;
+import static io.kringle.peers.messages.ChannelMessage.WINDOW;
+import static io.kringle.peers.messages.ChannelMessage.WINDOW_BYTES;
 
 import io.kringle.KringlePeers;
 import io.kringle.common.Bytes;
 import io.kringle.common.Invariant;
 import io.kringle.common.Timer;
 import io.kringle.node.spi.MetricsSnapshot;
-import io.kringle.peers.protocol.ChannelMessage.Outcome;
+import io.kringle.peers.PeersConfig;
+import io.kringle.peers.messages.ChannelMessage;
+import io.kringle.peers.messages.ChannelMessage.Outcome;
 import io.kringle.ring.Id;
 import io.kringle.ring.World;
 import java.time.Duration;

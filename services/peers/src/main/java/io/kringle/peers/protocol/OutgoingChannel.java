@@ -1,13 +1,15 @@
 package io.kringle.peers.protocol;
 
-import static io.kringle.peers.protocol.ChannelMessage.WINDOW;
-import static io.kringle.peers.protocol.ChannelMessage.WINDOW_BYTES;
+import static io.kringle.peers.messages.ChannelMessage.WINDOW;
+import static io.kringle.peers.messages.ChannelMessage.WINDOW_BYTES;
 
 import io.kringle.common.Bytes;
 import io.kringle.common.Failure;
 import io.kringle.common.Failure.Kind;
 import io.kringle.common.Result;
 import io.kringle.common.Timer;
+import io.kringle.peers.PeersConfig;
+import io.kringle.peers.messages.ChannelMessage;
 import io.kringle.ring.Id;
 import io.kringle.ring.World;
 import java.time.Duration;

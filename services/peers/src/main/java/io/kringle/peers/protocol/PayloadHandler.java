@@ -1,7 +1,8 @@
 package io.kringle.peers.protocol;
 
+
 import io.kringle.common.Bytes;
-import io.kringle.peers.protocol.ChannelMessage.Outcome;
+import io.kringle.peers.messages.ChannelMessage.Outcome;
 import io.kringle.ring.Id;
 import java.util.function.BiConsumer;
 

@@ -4,6 +4,8 @@ import io.kringle.common.BackOff;
 import io.kringle.common.BoundedMap;
 import io.kringle.common.Result;
 import io.kringle.common.Timer;
+import io.kringle.peers.PeersConfig;
+import io.kringle.peers.messages.ChannelMessage;
 import io.kringle.ring.Endpoint;
 import io.kringle.ring.Id;
 import io.kringle.ring.Links;

@@ -1,5 +1,6 @@
 package io.kringle.peers.protocol;
 
+import io.kringle.peers.PeersConfig;
 import io.kringle.ring.Endpoint;
 import io.kringle.ring.Id;
 import io.kringle.ring.Peer;

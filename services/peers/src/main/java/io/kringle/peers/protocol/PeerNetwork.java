@@ -1,5 +1,6 @@
 package io.kringle.peers.protocol;
 
+import io.kringle.peers.messages.ChannelMessage;
 import io.kringle.ring.Id;
 
 /** Gives channels their connections to other nodes, which are named by id alone. */

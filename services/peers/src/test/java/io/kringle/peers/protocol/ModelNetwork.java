@@ -3,6 +3,8 @@ package io.kringle.peers.protocol;
 import io.kringle.KringlePeers;
 import io.kringle.common.Result;
 import io.kringle.common.Timer;
+import io.kringle.peers.PeersConfig;
+import io.kringle.peers.messages.ChannelMessage;
 import io.kringle.ring.Endpoint;
 import io.kringle.ring.Id;
 import io.kringle.ring.Links;

@@ -21,7 +21,6 @@ import io.kringle.KringleSaga;
 import io.kringle.KringleSagas;
 import io.kringle.SagaState;
 import io.kringle.SagaStatus;
-import io.kringle.http.model.SagaJson;
 import io.kringle.http.route.Body;
 import io.kringle.http.route.Parameters;
 import io.kringle.http.route.Request;

@@ -22,8 +22,6 @@ import io.kringle.QueueLimits;
 import io.kringle.QueueStatus;
 import io.kringle.RetryPolicy;
 import io.kringle.http.model.Parameter;
-import io.kringle.http.model.TaskJson;
-import io.kringle.http.model.TaskParameters;
 import io.kringle.http.route.Request;
 import io.kringle.http.route.Route;
 import io.kringle.http.route.RouteProvider;

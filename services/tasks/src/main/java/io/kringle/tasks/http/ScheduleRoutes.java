@@ -19,8 +19,6 @@ import io.kringle.QueueStatus;
 import io.kringle.Schedule;
 import io.kringle.ScheduleStatus;
 import io.kringle.TaskOptions;
-import io.kringle.http.model.TaskJson;
-import io.kringle.http.model.TaskParameters;
 import io.kringle.http.route.Body;
 import io.kringle.http.route.Parameters;
 import io.kringle.http.route.Request;

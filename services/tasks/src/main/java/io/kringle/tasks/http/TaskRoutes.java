@@ -32,8 +32,6 @@ import io.kringle.TaskRequest;
 import io.kringle.http.model.JsonBytes;
 import io.kringle.http.model.Parameter;
 import io.kringle.http.model.ProblemJson;
-import io.kringle.http.model.TaskJson;
-import io.kringle.http.model.TaskParameters;
 import io.kringle.http.model.WorkJson;
 import io.kringle.http.route.Body;
 import io.kringle.http.route.Parameters;

@@ -2,8 +2,8 @@ package io.kringle.tasks.messages;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.kringle.calls.CallWireNumbers;
-import io.kringle.calls.IdempotencyMessage;
+import io.kringle.calls.messages.CallWireNumbers;
+import io.kringle.calls.messages.IdempotencyMessage;
 import io.kringle.ring.Schema;
 import java.util.LinkedHashSet;
 import java.util.List;

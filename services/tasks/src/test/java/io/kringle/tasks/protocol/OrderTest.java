@@ -7,7 +7,7 @@ import io.kringle.TaskOptions;
 import io.kringle.tasks.TaskPerformer;
 import io.kringle.tasks.TaskPerformer.Outcome;
 import io.kringle.tasks.TaskPerformer.Run;
-import io.kringle.tasks.internal.worker.QueueWorker;
+import io.kringle.tasks.protocol.worker.QueueWorker;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;

@@ -10,7 +10,7 @@ import io.kringle.TaskOptions;
 import io.kringle.TaskStatus;
 import io.kringle.common.Failure;
 import io.kringle.common.Result;
-import io.kringle.tasks.internal.Partitions;
+import io.kringle.tasks.protocol.support.Partitions;
 import java.time.Duration;
 import java.util.List;
 import java.util.stream.IntStream;

@@ -3,9 +3,9 @@ package io.kringle.tasks.protocol;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kringle.TaskOptions;
-import io.kringle.calls.IdempotencyMessage;
-import io.kringle.calls.IdempotencyStore;
-import io.kringle.calls.ServiceResponse;
+import io.kringle.calls.messages.IdempotencyMessage;
+import io.kringle.calls.messages.ServiceResponse;
+import io.kringle.calls.protocol.IdempotencyStore;
 import io.kringle.common.Bytes;
 import io.kringle.common.Failure;
 import io.kringle.common.Result;

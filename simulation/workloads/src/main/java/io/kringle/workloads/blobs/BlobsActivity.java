@@ -4,7 +4,7 @@ import io.kringle.BlobInfo;
 import io.kringle.BlobOptions;
 import io.kringle.BlobPage;
 import io.kringle.KringleBlobs;
-import io.kringle.blobs.content.BlobId;
+import io.kringle.blobs.messages.BlobId;
 import io.kringle.blobs.runtime.MemoryEngine;
 import io.kringle.blobs.runtime.MemoryEngine.Disk;
 import io.kringle.sim.lifecycle.Acknowledged;

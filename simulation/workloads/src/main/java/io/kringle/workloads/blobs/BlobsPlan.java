@@ -1,6 +1,6 @@
 package io.kringle.workloads.blobs;
 
-import io.kringle.blobs.swarm.SwarmConfig;
+import io.kringle.blobs.protocol.swarm.SwarmConfig;
 import io.kringle.sim.SeededRandom;
 import io.kringle.sim.faults.FaultKind;
 import io.kringle.sim.workload.RunConfig;

@@ -1,8 +1,8 @@
 package io.kringle.workloads.blobs;
 
-import io.kringle.blobs.content.BlobId;
-import io.kringle.blobs.content.Manifest;
-import io.kringle.blobs.swarm.Tracker;
+import io.kringle.blobs.messages.BlobId;
+import io.kringle.blobs.messages.Manifest;
+import io.kringle.blobs.protocol.swarm.Tracker;
 import io.kringle.common.Invariant;
 import io.kringle.ring.Endpoint;
 import io.kringle.ring.Id;

@@ -1,10 +1,10 @@
 package io.kringle.workloads.blobs;
 
-import io.kringle.blobs.content.BlobId;
-import io.kringle.blobs.content.Manifest;
-import io.kringle.blobs.swarm.PeerConnection;
-import io.kringle.blobs.swarm.PeerSession;
-import io.kringle.blobs.swarm.SwarmMessage;
+import io.kringle.blobs.messages.BlobId;
+import io.kringle.blobs.messages.Manifest;
+import io.kringle.blobs.protocol.swarm.PeerConnection;
+import io.kringle.blobs.protocol.swarm.PeerSession;
+import io.kringle.blobs.protocol.swarm.SwarmMessage;
 import io.kringle.common.Invariant;
 import java.util.Objects;
 import java.util.function.Consumer;

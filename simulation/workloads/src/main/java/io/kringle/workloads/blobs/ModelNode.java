@@ -1,11 +1,11 @@
 package io.kringle.workloads.blobs;
 
-import io.kringle.blobs.content.BlobId;
-import io.kringle.blobs.content.Manifest;
-import io.kringle.blobs.swarm.PeerSession;
-import io.kringle.blobs.swarm.SwarmConfig;
-import io.kringle.blobs.swarm.SwarmHost;
-import io.kringle.blobs.swarm.Swarms;
+import io.kringle.blobs.messages.BlobId;
+import io.kringle.blobs.messages.Manifest;
+import io.kringle.blobs.protocol.swarm.PeerSession;
+import io.kringle.blobs.protocol.swarm.SwarmConfig;
+import io.kringle.blobs.protocol.swarm.SwarmHost;
+import io.kringle.blobs.protocol.swarm.Swarms;
 import io.kringle.common.Invariant;
 import io.kringle.common.Timer;
 import io.kringle.ring.Peer;

@@ -1,7 +1,7 @@
 package io.kringle.workloads.tasks;
 
-import io.kringle.calls.IdempotencyStore;
-import io.kringle.calls.ServiceResponse;
+import io.kringle.calls.messages.ServiceResponse;
+import io.kringle.calls.protocol.IdempotencyStore;
 import io.kringle.calls.runtime.CallsLayer;
 import io.kringle.common.Bytes;
 import io.kringle.common.Result;

@@ -1,6 +1,6 @@
 package io.kringle.workloads.tasks;
 
-import io.kringle.calls.IdempotencyMessage;
+import io.kringle.calls.messages.IdempotencyMessage;
 import io.kringle.common.Bytes;
 import io.kringle.common.Failure;
 import io.kringle.replication.ItemCollections;

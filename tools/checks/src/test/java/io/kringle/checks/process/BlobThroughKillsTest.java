@@ -2,7 +2,7 @@ package io.kringle.checks.process;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.kringle.blobs.content.Manifest;
+import io.kringle.blobs.messages.Manifest;
 import io.kringle.testkit.Await;
 import io.kringle.testkit.JvmNode;
 import java.io.IOException;

@@ -7,7 +7,7 @@ import static io.kringle.blobs.runtime.disk.StateFile.SYNCED;
 
 import io.kringle.KringleException;
 import io.kringle.KringleException.Kind;
-import io.kringle.blobs.content.Manifest;
+import io.kringle.blobs.messages.Manifest;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;

@@ -1,8 +1,8 @@
 package io.kringle.blobs.runtime.disk;
 
 import io.kringle.KringleException;
-import io.kringle.blobs.content.BlobId;
-import io.kringle.blobs.content.Manifest;
+import io.kringle.blobs.messages.BlobId;
+import io.kringle.blobs.messages.Manifest;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -3,7 +3,7 @@ package io.kringle.blobs.runtime.disk;
 import io.kringle.KringleBlobs;
 import io.kringle.KringleException;
 import io.kringle.KringleException.Kind;
-import io.kringle.blobs.content.Manifest;
+import io.kringle.blobs.messages.Manifest;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;

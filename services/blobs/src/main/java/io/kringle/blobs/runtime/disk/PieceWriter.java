@@ -1,7 +1,7 @@
 package io.kringle.blobs.runtime.disk;
 
 import io.kringle.KringleException;
-import io.kringle.blobs.content.Manifest;
+import io.kringle.blobs.messages.Manifest;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.security.MessageDigest;

@@ -1,6 +1,6 @@
 package io.kringle.blobs.runtime.disk;
 
-import io.kringle.blobs.content.BlobId;
+import io.kringle.blobs.messages.BlobId;
 import java.time.Duration;
 import java.util.Map;
 import java.util.NavigableMap;

@@ -2,7 +2,7 @@ package io.kringle.blobs.runtime.disk;
 
 import io.kringle.KringleException;
 import io.kringle.KringleException.Kind;
-import io.kringle.blobs.content.Manifest;
+import io.kringle.blobs.messages.Manifest;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;

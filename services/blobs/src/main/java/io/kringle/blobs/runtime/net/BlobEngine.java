@@ -1,7 +1,7 @@
 package io.kringle.blobs.runtime.net;
 
-import io.kringle.blobs.content.BlobId;
-import io.kringle.blobs.content.Manifest;
+import io.kringle.blobs.messages.BlobId;
+import io.kringle.blobs.messages.Manifest;
 import io.kringle.blobs.protocol.LocalCopy;
 import io.kringle.node.spi.MetricsSnapshot;
 import java.io.InputStream;

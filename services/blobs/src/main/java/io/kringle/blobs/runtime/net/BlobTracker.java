@@ -1,6 +1,6 @@
 package io.kringle.blobs.runtime.net;
 
-import io.kringle.blobs.content.BlobId;
+import io.kringle.blobs.messages.BlobId;
 import io.kringle.ring.Peer;
 import java.util.List;
 import java.util.concurrent.CompletionStage;

@@ -1,8 +1,8 @@
 package io.kringle.blobs.runtime.net;
 
+import io.kringle.blobs.protocol.swarm.PeerSession;
 import io.kringle.blobs.runtime.disk.BlobFile;
 import io.kringle.blobs.runtime.disk.PieceRegion;
-import io.kringle.blobs.swarm.PeerSession;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
 import io.netty.channel.DefaultFileRegion;

@@ -1,10 +1,10 @@
 package io.kringle.blobs.runtime.net;
 
-import io.kringle.blobs.content.BlobId;
+import io.kringle.blobs.messages.BlobId;
+import io.kringle.blobs.protocol.swarm.PeerConnection;
+import io.kringle.blobs.protocol.swarm.PeerSession;
+import io.kringle.blobs.protocol.swarm.SwarmMessage;
 import io.kringle.blobs.runtime.disk.BlobFile;
-import io.kringle.blobs.swarm.PeerConnection;
-import io.kringle.blobs.swarm.PeerSession;
-import io.kringle.blobs.swarm.SwarmMessage;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;

@@ -1,8 +1,8 @@
 package io.kringle.blobs.runtime.net;
 
-import io.kringle.blobs.content.BlobId;
-import io.kringle.blobs.content.Manifest;
-import io.kringle.blobs.swarm.SwarmMessage;
+import io.kringle.blobs.messages.BlobId;
+import io.kringle.blobs.messages.Manifest;
+import io.kringle.blobs.protocol.swarm.SwarmMessage;
 import io.kringle.common.Bytes;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;

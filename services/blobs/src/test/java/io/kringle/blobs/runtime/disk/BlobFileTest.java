@@ -3,8 +3,8 @@ package io.kringle.blobs.runtime.disk;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kringle.KringleException.Kind;
-import io.kringle.blobs.content.BlobId;
-import io.kringle.blobs.content.Manifest;
+import io.kringle.blobs.messages.BlobId;
+import io.kringle.blobs.messages.Manifest;
 import io.kringle.blobs.runtime.disk.PieceWriter.Outcome;
 import io.kringle.testkit.Await;
 import java.io.IOException;

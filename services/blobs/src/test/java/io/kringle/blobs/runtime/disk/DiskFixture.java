@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.kringle.KringleException;
 import io.kringle.KringleException.Kind;
-import io.kringle.blobs.content.BlobId;
-import io.kringle.blobs.content.Manifest;
+import io.kringle.blobs.messages.BlobId;
+import io.kringle.blobs.messages.Manifest;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.RandomAccessFile;

@@ -1,0 +1,86 @@
+package io.kringle.store.http;
+
+import com.fasterxml.jackson.annotation.JsonInclude;
+import com.fasterxml.jackson.annotation.JsonProperty;
+import com.fasterxml.jackson.annotation.JsonUnwrapped;
+import io.kringle.http.model.JsonBytes;
+import io.kringle.http.model.RingJson;
+import java.util.List;
+import java.util.Optional;
+
+/** The JSON documents of the key-value store. */
+public final class StoreJson {
+  /** The header with the fencing token of a write, or with the fence of a record that was read. */
+  public static final String FENCE_HEADER = "Kringle-Fence";
+
+  private StoreJson() {}
+
+  /**
+   * A record in a scan, or the data of a {@code put} or {@code deleted} event of a watch. Events
+   * have no {@code fence} and no {@code ttlMillis}.
+   */
+  public record Entry(
+      String key,
+      long version,
+      Optional<String> contentType,
+      @JsonUnwrapped JsonBytes content,
+      Optional<Long> fence,
+      Optional<Long> ttlMillis) {}
+
+  /** The response of {@code GET /v1/kv}; {@code next} is the cursor of the next page. */
+  public record Page(
+      List<Entry> records, Optional<String> next, Optional<List<RingJson.Range>> missing) {}
+
+  /** The response of {@code GET /v1/kv:keys}; {@code next} is the cursor of the next page. */
+  public record Keys(
+      List<String> keys, Optional<String> next, Optional<List<RingJson.Range>> missing) {}
+
+  /** The response of {@code GET /v1/kv:count}. */
+  public record Count(long count) {}
+
+  /** The response of {@code DELETE /v1/kv}; {@code next} is the cursor of the next page. */
+  public record Deleted(long deleted, Optional<String> next) {}
+
+  /** The response of {@code POST /v1/counters/{key}}. */
+  public record Counter(String key, long value) {}
+
+  /**
+   * The response of {@code GET /v1/expiry/{key}}; the time is absent if the value does not expire.
+   */
+  public record Expiry(String key, long version, Optional<Long> ttlMillis) {}
+
+  /** The response of {@code GET /v1/fences/{key}}. */
+  public record Fence(String key, long fence) {}
+
+  /** The request of {@code POST /v1/kv:batch}. */
+  public record Batch(@JsonProperty(required = true) List<Operation> operations) {}
+
+  /** An operation of a batch. One of {@code get}, {@code put} and {@code delete} holds the key. */
+  public record Operation(
+      Optional<String> get,
+      Optional<String> put,
+      Optional<String> delete,
+      Optional<String> value,
+      Optional<String> base64,
+      Optional<String> ttl,
+      Optional<String> contentType,
+      Optional<Long> ifVersion,
+      @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean ifAbsent,
+      @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean ifPresent) {}
+
+  /** The response of {@code POST /v1/kv:batch}, in the order of the operations. */
+  public record Results(List<Result> results) {}
+
+  /** The result of an operation; {@code type} and {@code detail} describe a failure. */
+  public record Result(
+      String key,
+      int status,
+      Optional<Long> version,
+      Optional<String> contentType,
+      @JsonUnwrapped JsonBytes content,
+      Optional<String> type,
+      Optional<String> detail) {}
+
+  /** The data of the events {@code current} and {@code reset} of a watch. */
+  public record Marker() {}
+}

@@ -1,0 +1,47 @@
+package io.kringle.pubsub.http;
+
+import com.fasterxml.jackson.annotation.JsonUnwrapped;
+import io.kringle.http.model.JsonBytes;
+import java.util.List;
+import java.util.Optional;
+
+/** The JSON documents of topics and broadcasts. */
+public final class TopicJson {
+  private TopicJson() {}
+
+  /**
+   * The data of the first event of a stream; {@code acknowledge} is the path for acknowledgements.
+   */
+  public record Subscribed(
+      Optional<Long> after, Optional<String> group, Optional<String> acknowledge) {}
+
+  /**
+   * The data of a {@code missed} event: the count and the first of the messages no longer retained.
+   */
+  public record Missed(long missed, long from) {}
+
+  /** The data of an {@code ended} event. */
+  public record Ended(String reason) {}
+
+  /** The response to an acknowledgement: the number of messages that it covered. */
+  public record Acknowledged(int acknowledged) {}
+
+  /** The reply of an event stream that accepts an anycast. */
+  public record Accepted(String acceptedBy, long subscriber) {}
+
+  /** The response to an anycast with several acceptors. */
+  public record Manycast(
+      int requested, List<JsonBytes> replies, int refused, int unknown, boolean exhausted) {}
+
+  /** A page of dead letters, with the name of the topic that stores them. */
+  public record DeadLetterPage(String topic, List<DeadLetter> messages) {}
+
+  /** A dead letter and its sequence number. */
+  public record DeadLetter(long message, @JsonUnwrapped JsonBytes content) {}
+
+  /** The response to republishing a dead letter. */
+  public record Republished(long sequence) {}
+
+  /** The response to a flood. */
+  public record Flooded(int neighbours) {}
+}

@@ -1,9 +1,0 @@
-package io.kringle.pubsub.internal;
-
-import io.kringle.pubsub.TopicOperations;
-
-/**
- * A subscriber that relays messages to other nodes. It receives the {@link Manifest} of a chunked
- * message instead of the message, because only the manifest fits into a network message.
- */
-public interface RelaySubscriber extends TopicOperations.Subscriber {}

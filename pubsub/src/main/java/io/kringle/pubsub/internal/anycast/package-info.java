@@ -1,5 +1,0 @@
-/** Anycast and manycast: the origin's search of a topic's tree, and offers to local subscribers. */
-@NullMarked
-package io.kringle.pubsub.internal.anycast;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** Broadcasts to every node of the ring, along a tree that divides the circle of ids. */
-@NullMarked
-package io.kringle.pubsub.internal.broadcast;
-
-import org.jspecify.annotations.NullMarked;

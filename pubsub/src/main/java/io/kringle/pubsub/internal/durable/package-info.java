@@ -1,5 +1,0 @@
-/** Durable subscriptions, each with one holder and a committed offset in its own ledger. */
-@NullMarked
-package io.kringle.pubsub.internal.durable;
-
-import org.jspecify.annotations.NullMarked;

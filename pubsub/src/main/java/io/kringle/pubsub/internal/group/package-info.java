@@ -1,7 +1,0 @@
-/**
- * Consumer groups: the dispatcher, which runs on the leader of the group's ledger, and the members.
- */
-@NullMarked
-package io.kringle.pubsub.internal.group;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** Components shared by the topic packages: ledger reads, chunking and duplicate detection. */
-@NullMarked
-package io.kringle.pubsub.internal;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,96 @@
+package io.kringle.pubsub.protocol.admin;
+
+import io.kringle.TopicStatus;
+import io.kringle.common.Result;
+import io.kringle.pubsub.GroupName;
+import io.kringle.pubsub.messages.IndexMessage.IndexEntry;
+import io.kringle.pubsub.messages.IndexMessage.Kind;
+import io.kringle.pubsub.protocol.support.TopicsContext;
+import io.kringle.ring.Id;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+
+/**
+ * Measures the lag of consumer groups for the metrics. The node that leads the index of consumers
+ * does so for the whole ring, so a group without members is included, and each group has one
+ * series. It measures only while metrics are requested, and serves the previous measurement
+ * meanwhile.
+ */
+public final class GroupLags {
+  /** The number of series: the groups with the largest lag. */
+  private static final int MAX_REPORTED = 100;
+
+  private static final int MAX_INDEX_PAGES = 20;
+  private static final Duration MIN_INTERVAL = Duration.ofSeconds(5);
+
+  private final TopicsContext context;
+  private final TopicIndex index;
+  private final TopicInspector inspector;
+  private List<GroupLag> latest = List.of();
+  private boolean isMeasuring;
+
+  /** The number of retained messages that a group has not acknowledged. */
+  public record GroupLag(GroupName name, long messages) {}
+
+  GroupLags(TopicsContext context, TopicIndex index, TopicInspector inspector) {
+    this.context = context;
+    this.index = index;
+    this.inspector = inspector;
+  }
+
+  /** Returns the latest measurement, and starts the next one if it is due. */
+  public List<GroupLag> poll() {
+    if (!index.leadsConsumers()) {
+      latest = List.of();
+    } else if (!isMeasuring) {
+      isMeasuring = true;
+      collect("", MAX_INDEX_PAGES, new ArrayList<>());
+    }
+    return latest;
+  }
+
+  private void collect(String after, int pages, List<IndexEntry> groups) {
+    index.allConsumers(
+        after,
+        read ->
+            read.proceed(
+                this::finish,
+                page -> {
+                  groups.addAll(TopicInspector.ofKind(Kind.GROUP, page));
+                  if (page.next().isEmpty() || pages == 1) {
+                    FanOut.run(groups, this::measure, this::finish);
+                  } else {
+                    collect(page.next(), pages - 1, groups);
+                  }
+                }));
+  }
+
+  /** A group that cannot be measured is left out, so that it does not hide the others. */
+  private void measure(IndexEntry entry, Consumer<Result<Optional<GroupLag>>> done) {
+    GroupName name = new GroupName(entry.topic(), entry.name());
+    Consumer<Result<Optional<TopicStatus.Group>>> measured =
+        result ->
+            done.accept(
+                Result.ok(
+                    result.<Optional<GroupLag>>fold(
+                        group -> group.map(found -> new GroupLag(name, found.lag())),
+                        failure -> Optional.empty())));
+    inspector.summary(
+        Id.ofKey(name.topic()), measured, messages -> inspector.group(name, messages, measured));
+  }
+
+  private void finish(Result<List<Optional<GroupLag>>> result) {
+    List<Optional<GroupLag>> all = result.fold(found -> found, failure -> List.of());
+    latest =
+        all.stream()
+            .flatMap(Optional::stream)
+            .sorted(Comparator.comparingLong(GroupLag::messages).reversed())
+            .limit(MAX_REPORTED)
+            .toList();
+    context.after(MIN_INTERVAL, () -> isMeasuring = false);
+  }
+}

@@ -1,0 +1,5 @@
+/** Lists, describes and deletes topics. */
+@NullMarked
+package io.kringle.pubsub.protocol.admin;
+
+import org.jspecify.annotations.NullMarked;

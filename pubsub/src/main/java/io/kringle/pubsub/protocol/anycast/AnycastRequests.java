@@ -1,0 +1,118 @@
+package io.kringle.pubsub.protocol.anycast;
+
+import io.kringle.common.Failure;
+import io.kringle.common.Result;
+import io.kringle.pubsub.messages.TreeMessage;
+import io.kringle.pubsub.messages.TreeMessage.AskClient;
+import io.kringle.pubsub.messages.TreeMessage.Offer;
+import io.kringle.pubsub.messages.TreeMessage.ProbeRequest;
+import io.kringle.pubsub.protocol.support.TopicsContext;
+import io.kringle.pubsub.protocol.tree.TopicNode;
+import io.kringle.pubsub.protocol.tree.TopicTable;
+import io.kringle.ring.Id;
+import io.kringle.ring.Message;
+import io.kringle.ring.Peer;
+import io.kringle.routing.AskOptions;
+import io.kringle.routing.Delivery;
+import io.kringle.routing.Responder;
+import io.kringle.routing.Routing;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+
+/** Answers a node that is looking for a subscriber to accept its anycast message. */
+public final class AnycastRequests {
+  private final TopicsContext context;
+  private final TopicTable topics;
+  private final AnycastOffers offers;
+
+  public AnycastRequests(TopicsContext context, TopicTable topics) {
+    this.context = context;
+    this.topics = topics;
+    this.offers = new AnycastOffers(context);
+  }
+
+  public void serve(Routing routing) {
+    routing.onDeliver(ProbeRequest.class, this::probe);
+    routing.onDeliver(
+        Offer.class,
+        (delivery, offer, responder) -> offer(offer, result -> answer(responder, result)));
+    routing.onDeliver(
+        AskClient.class, (delivery, request, responder) -> askClient(request, responder));
+  }
+
+  private void askClient(AskClient request, Responder responder) {
+    Optional<Peer> client =
+        Optional.ofNullable(topics.find(request.topic()))
+            .flatMap(topic -> topic.children().client(request.client()));
+    if (client.isEmpty()) {
+      responder.fail(
+          Failure.of(
+              Failure.Kind.UNAVAILABLE,
+              "the subscribing client is no longer attached to " + context.self()));
+      return;
+    }
+    Message body =
+        request.offer().map(Message.class::cast).orElseGet(() -> new ProbeRequest(request.topic()));
+    Duration timeout =
+        request
+            .offer()
+            .map(offer -> Duration.ofMillis(Math.max(1, offer.timeoutMillis())))
+            .orElse(context.config().timeouts().offer());
+    context
+        .routing()
+        .ask(client.get(), body, AskOptions.within(timeout), result -> answer(responder, result));
+  }
+
+  /**
+   * A routed probe is meant for the root. Any other node redirects it, or fails it if no root is
+   * known, because the number of subscribers is then unknown.
+   */
+  private void probe(Delivery delivery, ProbeRequest probe, Responder responder) {
+    Id key = Id.ofKey(probe.topic());
+    Optional<Peer> root = context.ledgers().leader(key).filter(peer -> !context.isSelf(peer.id()));
+    boolean isRouted = delivery.key().equals(key);
+    if (!isRouted || context.ledgers().leads(key)) {
+      responder.reply(probeLocal(probe));
+    } else if (root.isPresent()) {
+      responder.reply(new TreeMessage.RootRedirect(probe.topic(), root.get()));
+    } else {
+      responder.fail(
+          Failure.of(
+              Failure.Kind.UNAVAILABLE,
+              context.self()
+                  + " does not know which node leads topic "
+                  + probe.topic()
+                  + "; try again"));
+    }
+  }
+
+  public Message probeLocal(ProbeRequest probe) {
+    TopicNode topic = topics.find(probe.topic());
+    return topic == null ? nothing(probe) : topic.probe(offers.bootId());
+  }
+
+  private TreeMessage.ProbeResponse nothing(ProbeRequest probe) {
+    long rootMillis = context.ledgers().ledFor(Id.ofKey(probe.topic())).toMillis();
+    return new TreeMessage.ProbeResponse(
+        probe.topic(), context.self(), offers.bootId(), 0, 0, 0, rootMillis, List.of());
+  }
+
+  public void offer(Offer offer, Consumer<Result<Message>> answer) {
+    TopicNode topic = topics.find(offer.topic());
+    offers.offer(offer, topic == null ? List.of() : topic.subscribers().active(), answer);
+  }
+
+  public void checkInvariants() {
+    offers.checkInvariants();
+  }
+
+  private static void answer(Responder responder, Result<Message> result) {
+    if (result instanceof Result.Ok<Message> ok) {
+      responder.reply(ok.value());
+    } else {
+      responder.fail(((Result.Failed<Message>) result).failure());
+    }
+  }
+}

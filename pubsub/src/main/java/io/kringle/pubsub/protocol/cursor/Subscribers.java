@@ -1,0 +1,289 @@
+package io.kringle.pubsub.protocol.cursor;
+
+import io.kringle.SubscribeOptions;
+import io.kringle.SubscribeOptions.Start;
+import io.kringle.common.Failure;
+import io.kringle.common.Result;
+import io.kringle.common.Timer;
+import io.kringle.pubsub.TopicOperations.Subscriber;
+import io.kringle.pubsub.TopicOperations.Subscription;
+import io.kringle.pubsub.messages.NumberedMessage;
+import io.kringle.pubsub.protocol.durable.DurableState;
+import io.kringle.pubsub.protocol.durable.DurableSubscription;
+import io.kringle.pubsub.protocol.durable.DurableSubscriptions;
+import io.kringle.pubsub.protocol.support.TopicsContext;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.OptionalInt;
+import java.util.Queue;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The local subscribers of one topic. A subscriber is confirmed once the node is connected to the
+ * root and the start position is known. From then on, its {@link TopicCursor} misses nothing.
+ */
+public final class Subscribers {
+  private static final Logger LOG = LoggerFactory.getLogger(Subscribers.class);
+
+  private final TopicSource source;
+  private final TopicsContext context;
+  private final DurableSubscriptions durables;
+  private final Runnable emptied;
+  private final List<Local> all = new ArrayList<>();
+  private final Queue<NumberedMessage> deliveries = new ArrayDeque<>();
+  private boolean delivering;
+
+  /** Creates an empty set; {@code emptied} runs when the last subscriber is removed. */
+  public Subscribers(TopicSource source, DurableSubscriptions durables, Runnable emptied) {
+    this.source = source;
+    this.durables = durables;
+    this.context = source.context();
+    this.emptied = emptied;
+  }
+
+  public boolean isEmpty() {
+    return all.isEmpty();
+  }
+
+  public int size() {
+    return all.size();
+  }
+
+  /** Returns the confirmed subscribers. */
+  public List<Local> active() {
+    return all.stream().filter(Local::isActive).toList();
+  }
+
+  public void add(
+      Subscriber subscriber, SubscribeOptions options, Consumer<Result<Subscription>> done) {
+    if (all.size() >= context.config().limits().subscribers()) {
+      context.later(
+          () ->
+              done.accept(
+                  Result.failed(
+                      Failure.Kind.OVERLOADED,
+                      "too many subscribers of " + source.topic() + " on this node")));
+      return;
+    }
+    Local local = new Local(subscriber, options, done);
+    all.add(local);
+    local.waitToBeConfirmed();
+  }
+
+  /** Confirms waiting subscribers. All messages after {@code last} will reach this node. */
+  public void connected(long last) {
+    for (Local local : List.copyOf(all)) {
+      local.connected(last);
+    }
+  }
+
+  private void remove(Local local) {
+    if (all.remove(local) && all.isEmpty()) {
+      emptied.run();
+    }
+  }
+
+  /** Delivers a message to all subscribers. Reentrant calls are queued, so all see one order. */
+  public void deliver(NumberedMessage message) {
+    deliveries.add(message);
+    if (delivering) {
+      return;
+    }
+    delivering = true;
+    for (NumberedMessage next = deliveries.poll(); next != null; next = deliveries.poll()) {
+      for (Local local : List.copyOf(all)) {
+        local.cursor.onMessage(next);
+      }
+    }
+    delivering = false;
+  }
+
+  /** Lets cursors read from the ledger the messages that will not arrive through the tree. */
+  public void advance() {
+    List.copyOf(all).forEach(local -> local.cursor.advance());
+  }
+
+  public void checkInvariants() {
+    all.forEach(local -> local.cursor.checkInvariants());
+  }
+
+  /** One local subscriber. */
+  public final class Local implements Subscription {
+    private final Subscriber subscriber;
+    private final SubscribeOptions options;
+    private final TopicCursor cursor;
+    private final @Nullable DurableSubscription durable;
+    private @Nullable Waiting waiting;
+    private boolean cancelled;
+    private int inFlight;
+
+    private Local(
+        Subscriber subscriber, SubscribeOptions options, Consumer<Result<Subscription>> done) {
+      this.subscriber = subscriber;
+      this.options = options;
+      this.durable = options.durable().map(this::durable).orElse(null);
+      Runnable settled = durable == null ? () -> {} : durable::progress;
+      this.cursor = new TopicCursor(source, subscriber, options, settled, this::cutOff);
+      this.waiting = new Waiting(done);
+    }
+
+    private DurableSubscription durable(String name) {
+      return new DurableSubscription(
+          context, durables, source.topic(), name, this::settled, this::epoch, this::cutOff);
+    }
+
+    public Subscriber subscriber() {
+      return subscriber;
+    }
+
+    public boolean isCancelled() {
+      return cancelled;
+    }
+
+    public int inFlight() {
+      return inFlight;
+    }
+
+    /** Adjusts the number of anycast offers that the subscriber has not decided. */
+    public void inFlight(int change) {
+      inFlight += change;
+    }
+
+    private boolean isActive() {
+      return waiting == null;
+    }
+
+    private void waitToBeConfirmed() {
+      Waiting now = waiting;
+      if (now != null) {
+        now.timeout = context.after(context.config().timeouts().subscribe(), this::giveUp);
+      }
+    }
+
+    private void giveUp() {
+      Waiting ending = waiting;
+      if (ending != null) {
+        end(() -> {});
+        ending.done.accept(
+            Result.failed(
+                Failure.Kind.TIMEOUT,
+                "timed out connecting to the leader of topic " + source.topic()));
+      }
+    }
+
+    private void connected(long last) {
+      Waiting now = waiting;
+      if (now != null && !now.isBeginning) {
+        now.isBeginning = true;
+        begin(last, now);
+      }
+    }
+
+    private void begin(long last, Waiting now) {
+      DurableSubscription taking = durable;
+      Start from = options.from();
+      if (taking == null) {
+        cursor.seek(from, subscriber.epoch(), last, () -> positioned(now));
+      } else {
+        Runnable take = () -> taking.take(() -> positioned(now));
+        taking.find(
+            stored -> {
+              if (from instanceof Start.Resume || stored.offset().isEmpty()) {
+                cursor.seek(from, epochOfStart(stored), last, take);
+              } else {
+                Start after = new Start.After(stored.offset().get());
+                cursor.seek(after, OptionalInt.of(stored.epoch()), last, take);
+              }
+            });
+      }
+    }
+
+    /** A subscriber that resumes by number alone was last connected in the stored epoch. */
+    private OptionalInt epochOfStart(DurableState stored) {
+      return subscriber.epoch().isEmpty() && stored.offset().isPresent()
+          ? OptionalInt.of(stored.epoch())
+          : subscriber.epoch();
+    }
+
+    private int epoch() {
+      return cursor.epoch();
+    }
+
+    private void positioned(Waiting now) {
+      now.stop();
+      waiting = null;
+      context.later(() -> confirm(now.done));
+    }
+
+    private void confirm(Consumer<Result<Subscription>> done) {
+      done.accept(Result.ok(this));
+      cursor.open();
+    }
+
+    private void cutOff(Failure reason) {
+      end(() -> {});
+      context.later(() -> notifyEnded(reason));
+    }
+
+    private void notifyEnded(Failure reason) {
+      try {
+        subscriber.ended(reason);
+      } catch (RuntimeException thrown) {
+        context.counters().failing++;
+        LOG.warn("a subscriber of {} threw an exception in ended()", source.topic(), thrown);
+      }
+    }
+
+    private void end(Runnable ended) {
+      if (durable == null || cancelled) {
+        context.later(ended);
+      } else {
+        durable.close(ended);
+      }
+      cancelled = true;
+      cursor.close();
+      if (waiting != null) {
+        waiting.stop();
+        waiting = null;
+      }
+      remove(this);
+    }
+
+    @Override
+    public long next() {
+      return cursor.next();
+    }
+
+    @Override
+    public long settled() {
+      return cursor.doneUpTo();
+    }
+
+    @Override
+    public void cancel(Runnable ended) {
+      end(ended);
+    }
+  }
+
+  /** The state of a subscriber that is not confirmed yet. */
+  private static final class Waiting {
+    private final Consumer<Result<Subscription>> done;
+    private @Nullable Timer timeout;
+    private boolean isBeginning;
+
+    private Waiting(Consumer<Result<Subscription>> done) {
+      this.done = done;
+    }
+
+    private void stop() {
+      if (timeout != null) {
+        timeout.cancel();
+        timeout = null;
+      }
+    }
+  }
+}

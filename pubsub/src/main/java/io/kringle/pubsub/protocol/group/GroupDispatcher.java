@@ -1,0 +1,423 @@
+package io.kringle.pubsub.protocol.group;
+
+import io.kringle.MissedMessages;
+import io.kringle.SubscribeOptions;
+import io.kringle.SubscribeOptions.Start;
+import io.kringle.common.Bytes;
+import io.kringle.common.Failure;
+import io.kringle.common.Result;
+import io.kringle.pubsub.GroupName;
+import io.kringle.pubsub.TopicOperations;
+import io.kringle.pubsub.TopicOperations.Event;
+import io.kringle.pubsub.TopicOperations.Subscription;
+import io.kringle.pubsub.messages.GroupMessage.Deliver;
+import io.kringle.pubsub.messages.GroupMessage.DeliverAck;
+import io.kringle.pubsub.messages.GroupMessage.MemberReport;
+import io.kringle.pubsub.messages.GroupMessage.ReportAck;
+import io.kringle.pubsub.messages.NumberedMessage;
+import io.kringle.pubsub.protocol.group.GroupMembers.Member;
+import io.kringle.pubsub.protocol.group.PendingMessages.Pending;
+import io.kringle.pubsub.protocol.support.RelaySubscriber;
+import io.kringle.pubsub.protocol.support.TopicsContext;
+import io.kringle.replication.LedgerEpochs;
+import io.kringle.ring.Message;
+import io.kringle.routing.AskOptions;
+import io.kringle.routing.Responder;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Delivers each message of a topic to one member of a consumer group. It runs on the leader of the
+ * group's ledger, and receives the messages as a subscriber of the topic.
+ *
+ * <p>Invariants:
+ *
+ * <ul>
+ *   <li>A message that has failed too often is dead-lettered before it counts as acknowledged.
+ *   <li>One member holds a message at a time. The message is redelivered only after that member has
+ *       rejected it, left, died, fallen silent or timed out.
+ *   <li>First deliveries follow the order of the topic.
+ *   <li>A new dispatcher delivers nothing until the members have had time to report their messages,
+ *       unless the committed offset says that none is in flight.
+ *   <li>An acknowledgement is confirmed only after it is committed; until then the member repeats
+ *       it.
+ * </ul>
+ */
+final class GroupDispatcher implements RelaySubscriber {
+  private static final Logger LOG = LoggerFactory.getLogger(GroupDispatcher.class);
+
+  /** The delay before a failed read or dead-letter publish is retried. */
+  private static final Duration RETRY_DELAY = Duration.ofSeconds(2);
+
+  private final TopicsContext context;
+  private final TopicOperations topics;
+  private final GroupName name;
+  private final GroupLedger ledger;
+  private final GroupMembers members;
+  private final PendingMessages pending;
+  private final DeadLetterTopic deadLetters;
+
+  /** The reports that arrived before the group's offset was known. */
+  private final List<Runnable> early = new ArrayList<>();
+
+  private @Nullable Subscription subscription;
+
+  /** The epoch of the committed offset; empty for a new group. */
+  private OptionalInt storedEpoch = OptionalInt.empty();
+
+  private LedgerEpochs epochs = LedgerEpochs.NONE;
+  private boolean isOpen;
+  private boolean hasEnded;
+  private long dispatchFrom;
+
+  GroupDispatcher(TopicsContext context, TopicOperations topics, GroupName name) {
+    this.context = context;
+    this.topics = topics;
+    this.name = name;
+    this.ledger = new GroupLedger(context, name);
+    this.members = new GroupMembers(context);
+    this.pending = new PendingMessages(ledger, members, context.payloads());
+    this.deadLetters = new DeadLetterTopic(context, topics, name);
+    this.dispatchFrom = context.world().now();
+  }
+
+  /** Resumes from the committed offset, or creates the group with the given one. */
+  void begin(long startAfter) {
+    if (!(ledger.read() instanceof Result.Ok<Optional<CommittedOffset>> read)) {
+      end();
+    } else if (read.value().isEmpty()) {
+      ledger.create(created -> subscribe(created, startAfter, true));
+    } else {
+      Duration grace = read.value().get().isQuiet() ? Duration.ZERO : lease();
+      dispatchFrom = context.world().now() + grace.toNanos();
+      storedEpoch = OptionalInt.of(ledger.epoch());
+      subscribe(read, ledger.low(), false);
+    }
+  }
+
+  private void subscribe(Result<?> prepared, long after, boolean isNew) {
+    if (!prepared.isOk() || hasEnded) {
+      end();
+      return;
+    }
+    Start start = after == MemberReport.FROM_NOW ? new Start.Now() : new Start.After(after);
+    SubscribeOptions options =
+        SubscribeOptions.DEFAULT
+            .from(start)
+            .buffer(CommittedOffset.WINDOW, PendingMessages.MAX_BYTES);
+    topics.subscribe(name.topic(), this, options, result -> subscribed(result, isNew));
+  }
+
+  private void subscribed(Result<Subscription> result, boolean isNew) {
+    if (!(result instanceof Result.Ok<Subscription> ok)) {
+      end();
+    } else if (hasEnded) {
+      ok.value().cancel(() -> {});
+    } else {
+      subscription = ok.value();
+      if (isNew) {
+        ledger.begin(ok.value().next() - 1);
+      }
+      ledger.aside().headMap(ledger.low() + 1).forEach(pending::restore);
+      ledger.reopen();
+      ledger.write(false, this::opened);
+    }
+  }
+
+  private void opened(Result<Long> written) {
+    if (!written.isOk()) {
+      end();
+    } else if (!hasEnded) {
+      isOpen = true;
+      replayEarlyReports();
+      long wait = Math.max(0, dispatchFrom - context.world().now());
+      context.after(Duration.ofNanos(wait), this::dispatch);
+    }
+  }
+
+  private void replayEarlyReports() {
+    List<Runnable> reports = List.copyOf(early);
+    early.clear();
+    reports.forEach(Runnable::run);
+  }
+
+  @Override
+  public OptionalInt epoch() {
+    return storedEpoch;
+  }
+
+  /** An epoch that starts later ends this dispatcher; the next one starts from the offset. */
+  @Override
+  public void entered(LedgerEpochs latest) {
+    if (subscription == null) {
+      epochs = latest;
+      ledger.enter(latest);
+    } else {
+      end();
+    }
+  }
+
+  @Override
+  public void received(Event event) {
+    throw new IllegalStateException(
+        "a consumer group received a message through the auto-acknowledging callback, but groups"
+            + " must acknowledge explicitly");
+  }
+
+  @Override
+  public void received(Event event, Runnable done) {
+    if (hasEnded || ledger.isDone(event.sequence())) {
+      done.run();
+    } else {
+      pending.add(event.sequence(), event.payload(), done);
+      dispatch();
+    }
+  }
+
+  @Override
+  public void missed(MissedMessages missed) {
+    ledger.skip(missed.from(), missed.from() + missed.count() - 1);
+  }
+
+  @Override
+  public void ended(Failure reason) {
+    end();
+  }
+
+  /** Applies a member's report, and responds once the result is committed. */
+  void report(MemberReport report, Responder responder) {
+    if (hasEnded || !isOpen && early.size() >= context.config().limits().pending()) {
+      reject(responder);
+    } else if (!isOpen) {
+      early.add(() -> report(report, responder));
+    } else if (members.isFullFor(report)) {
+      responder.fail(
+          Failure.of(
+              Failure.Kind.OVERLOADED,
+              name + " already has the maximum number of members for a consumer group"));
+    } else {
+      apply(report, members.heard(report));
+      ledger.write(false, written -> confirm(written, responder));
+      dispatch();
+    }
+  }
+
+  private void reject(Responder responder) {
+    String reason = context.self() + " does not lead consumer group " + name + " now; try again";
+    responder.fail(Failure.of(Failure.Kind.UNAVAILABLE, reason));
+  }
+
+  private void apply(MemberReport report, Member member) {
+    for (long sequence : stillValid(report.done(), report)) {
+      member.inFlight().remove(sequence);
+      if (ledger.done(sequence)) {
+        pending.remove(sequence);
+      }
+    }
+    for (long sequence : stillValid(report.returned(), report)) {
+      if (report.leaving()) {
+        pending.revoke(sequence, member);
+      } else {
+        failed(member, sequence);
+      }
+    }
+    stillValid(report.inFlight(), report)
+        .forEach(sequence -> pending.claim(sequence, member, context.world().now()));
+    stillValid(report.delayed(), report)
+        .forEach(sequence -> member.inFlight().replace(sequence, context.world().now()));
+    if (report.leaving()) {
+      members.remove(member);
+      List.copyOf(member.inFlight().keySet()).forEach(sequence -> pending.revoke(sequence, member));
+    }
+  }
+
+  /** Leaves out the numbers that have referred to other messages since the member got them. */
+  private List<Long> stillValid(List<Long> sequences, MemberReport report) {
+    long kept = epochs.lastKeptOf(report.epoch());
+    return sequences.stream().filter(sequence -> sequence <= kept).toList();
+  }
+
+  private void confirm(Result<Long> written, Responder responder) {
+    if (written.isOk()) {
+      responder.reply(new ReportAck(context.self()));
+      dispatch();
+    } else {
+      reject(responder);
+    }
+  }
+
+  /** Counts a failed delivery, and schedules a retry with jitter while other messages proceed. */
+  private void failed(Member member, long sequence) {
+    Pending message = pending.revoke(sequence, member).orElse(null);
+    if (message != null) {
+      if (ledger.setAside(sequence, ++message.failures)) {
+        pending.setAside(message);
+      }
+      long mean = member.pauseMillis(message.failures);
+      delay(message, Duration.ofMillis(mean / 2 + context.world().random().nextLong(mean + 1)));
+    }
+  }
+
+  private void delay(Pending message, Duration delay) {
+    message.notBefore = context.world().now() + delay.toNanos();
+    context.after(delay, this::dispatch);
+  }
+
+  /** Removes a lost member. Its messages count as failed, because one may have been the cause. */
+  private void remove(Member member) {
+    members.remove(member);
+    List.copyOf(member.inFlight().keySet()).forEach(sequence -> failed(member, sequence));
+  }
+
+  /** Delivers messages in the order of the topic, while members have capacity. */
+  private void dispatch() {
+    long now = context.world().now();
+    if (!isOpen || hasEnded || now - dispatchFrom < 0 || ledger.isStale()) {
+      return;
+    }
+    for (Pending message : pending.all()) {
+      if (!ledger.isInWindow(message.sequence)) {
+        return;
+      }
+      if (message.holder == null && !message.isBusy && now - message.notBefore >= 0) {
+        Optional<Member> member = members.next(message.lastHolder);
+        if (member.isEmpty()) {
+          return;
+        }
+        dispatch(message, member.get());
+      }
+      if (message.payload.isEmpty() && message.holder == null && message.failures == 0) {
+        // A first delivery waits for its payload, and later ones must not overtake it.
+        return;
+      }
+    }
+  }
+
+  private void dispatch(Pending message, Member member) {
+    if (message.payload.isEmpty()) {
+      message.isBusy = true;
+      deadLetters.read(message.sequence, whenCurrent(message, payload -> loaded(message, payload)));
+      return;
+    }
+    NumberedMessage numbered = new NumberedMessage(message.sequence, message.payload.get());
+    if (message.failures >= member.attempts()) {
+      message.isBusy = true;
+      deadLetters.add(numbered, epochs, whenCurrent(message, published -> deadLettered(message)));
+      return;
+    }
+    message.holder = member;
+    member.inFlight().put(message.sequence, context.world().now());
+    context
+        .routing()
+        .ask(
+            member.node(),
+            new Deliver(name, member.number(), numbered, epochs, message.failures + 1),
+            AskOptions.within(lease()),
+            response -> delivered(message.sequence, member, response));
+  }
+
+  /** Returns a callback that retries after a failure, and ignores a message that has gone. */
+  private <T> Consumer<Result<T>> whenCurrent(Pending message, Consumer<T> then) {
+    return result -> {
+      message.isBusy = false;
+      if (hasEnded || !pending.contains(message)) {
+        return;
+      }
+      if (result instanceof Result.Ok<T> ok) {
+        then.accept(ok.value());
+      } else {
+        delay(message, RETRY_DELAY);
+      }
+    };
+  }
+
+  /** Skips the message if the topic no longer retains it. */
+  private void loaded(Pending message, Optional<Bytes> payload) {
+    if (payload.isPresent()) {
+      pending.setPayload(message, payload.get());
+      dispatch();
+    } else {
+      skip(message);
+    }
+  }
+
+  private void deadLettered(Pending message) {
+    LOG.warn(
+        "message {} of {} failed {} times, and was moved to the dead-letter topic '{}'",
+        message.sequence,
+        name,
+        message.failures,
+        name.deadLetters());
+    skip(message);
+  }
+
+  private void skip(Pending message) {
+    ledger.done(message.sequence);
+    pending.remove(message.sequence);
+    ledger.write(false, written -> dispatch());
+  }
+
+  /** Removes a member that is unreachable or does not know that it is a member. */
+  private void delivered(long sequence, Member member, Result<Message> response) {
+    boolean isHeld = response instanceof Result.Ok<Message> ok && ok.value() instanceof DeliverAck;
+    if (!isHeld && !hasEnded && member.inFlight().containsKey(sequence)) {
+      pending.revoke(sequence, member);
+      remove(member);
+      dispatch();
+    }
+  }
+
+  void shrinkCache() {
+    pending.shrinkCache();
+  }
+
+  int memberCount() {
+    return hasEnded ? 0 : members.size() + early.size();
+  }
+
+  private Duration lease() {
+    return context.config().tree().beat().multipliedBy(4);
+  }
+
+  /** Checks all timeouts. Returns false if this dispatcher has ended. */
+  boolean tick() {
+    if (!hasEnded && ledger.isStale()) {
+      end();
+    }
+    if (!hasEnded && isOpen) {
+      members.silent(lease()).forEach(this::remove);
+      members.overdue(this::failed);
+      if (members.isEmpty()) {
+        ledger.write(true, written -> {});
+        end();
+      } else {
+        dispatch();
+      }
+    }
+    return !hasEnded;
+  }
+
+  /** Stops dispatching. The members then look for the next dispatcher. */
+  private void end() {
+    hasEnded = true;
+    Subscription ending = subscription;
+    subscription = null;
+    if (ending != null) {
+      ending.cancel(() -> {});
+    }
+    pending.clear();
+    replayEarlyReports();
+  }
+
+  void checkInvariants() {
+    ledger.checkInvariants();
+    pending.checkInvariants();
+  }
+}

@@ -1,0 +1,419 @@
+package io.kringle.pubsub.protocol.group;
+
+import io.kringle.GroupOptions;
+import io.kringle.SubscribeOptions;
+import io.kringle.common.BoundedMap;
+import io.kringle.common.Bytes;
+import io.kringle.common.Failure;
+import io.kringle.common.Result;
+import io.kringle.common.Timer;
+import io.kringle.pubsub.GroupName;
+import io.kringle.pubsub.TopicOperations.Event;
+import io.kringle.pubsub.TopicOperations.Member;
+import io.kringle.pubsub.TopicOperations.Membership;
+import io.kringle.pubsub.messages.GroupMessage;
+import io.kringle.pubsub.messages.GroupMessage.MemberReport;
+import io.kringle.pubsub.messages.GroupMessage.Redirect;
+import io.kringle.pubsub.messages.GroupMessage.ReportAck;
+import io.kringle.pubsub.messages.NumberedMessage;
+import io.kringle.pubsub.protocol.support.ChunkManifest;
+import io.kringle.pubsub.protocol.support.TopicsContext;
+import io.kringle.replication.LedgerEpochs;
+import io.kringle.ring.Message;
+import io.kringle.ring.Peer;
+import io.kringle.routing.AskOptions;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Iterator;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Runs one consumer of a consumer group, and reports its results to the group's dispatching node.
+ *
+ * <p>Invariants:
+ *
+ * <ul>
+ *   <li>A delivered message is in flight until it is acknowledged or rejected. The result is then
+ *       reported to the current dispatcher until that has committed it.
+ *   <li>The member does not handle a message that is in flight, acknowledged, or among the last
+ *       {@value #RECENT} committed. As an exception, a timed-out message is handled again on
+ *       redelivery, because the group may have no other member.
+ *   <li>One report is in flight at a time. An idle member reports once per heartbeat.
+ * </ul>
+ */
+final class GroupMember implements Membership {
+  private static final Logger LOG = LoggerFactory.getLogger(GroupMember.class);
+  private static final int RECENT = 1_024;
+  private static final int MAX_IN_FLIGHT = 2 * GroupOptions.MAX_CONCURRENCY;
+  private static final Duration TIMEOUT = Duration.ofSeconds(3);
+  private static final Duration RETRY_DELAY = Duration.ofMillis(200);
+
+  private final TopicsContext context;
+  private final GroupName name;
+  private final long number;
+  private final Member handler;
+  private final GroupOptions options;
+  private final Consumer<GroupMember> gone;
+
+  private final BoundedMap<Long, Delivery> inFlight = new BoundedMap<>(MAX_IN_FLIGHT);
+
+  /** The attempt number, from 1, and the start time of a delivery. */
+  private record Delivery(int number, long since) {}
+
+  private final Set<Long> done = new LinkedHashSet<>();
+  private final Set<Long> returned = new LinkedHashSet<>();
+
+  /** The rejections in the report in flight, except for messages redelivered here since. */
+  private final Set<Long> reportedFailures = new LinkedHashSet<>();
+
+  private final Set<Long> recent = new LinkedHashSet<>();
+
+  /** The topic's epochs. All numbers above refer to the latest. */
+  private LedgerEpochs epochs = LedgerEpochs.NONE;
+
+  private Optional<Peer> dispatcher = Optional.empty();
+  private @Nullable Consumer<Result<Membership>> confirmed;
+  private @Nullable Timer timeout;
+  private @Nullable Timer next;
+  private @Nullable Runnable left;
+  private boolean isReporting;
+  private boolean isNews;
+  private boolean isLeaving;
+  private boolean hasEnded;
+
+  GroupMember(
+      TopicsContext context,
+      GroupName name,
+      long number,
+      Member handler,
+      GroupOptions options,
+      Consumer<GroupMember> gone,
+      Consumer<Result<Membership>> confirmed) {
+    this.context = context;
+    this.name = name;
+    this.number = number;
+    this.handler = handler;
+    this.options = options;
+    this.gone = gone;
+    this.confirmed = confirmed;
+  }
+
+  GroupName name() {
+    return name;
+  }
+
+  long number() {
+    return number;
+  }
+
+  void begin() {
+    timeout = context.after(context.config().timeouts().subscribe(), this::giveUp);
+    report();
+  }
+
+  private void giveUp() {
+    Consumer<Result<Membership>> waiting = confirmed;
+    if (waiting != null) {
+      end();
+      waiting.accept(
+          Result.failed(Failure.Kind.TIMEOUT, "timed out finding the leader of group " + name));
+    }
+  }
+
+  private void confirm() {
+    Consumer<Result<Membership>> waiting = confirmed;
+    confirmed = null;
+    stop(timeout);
+    if (waiting != null) {
+      waiting.accept(Result.ok(this));
+    }
+  }
+
+  private static void stop(@Nullable Timer timer) {
+    if (timer != null) {
+      timer.cancel();
+    }
+  }
+
+  /**
+   * Accepts a message unless the member is leaving; returns whether it has or had the message. A
+   * delivery also confirms the membership, because the response to a report may be late or lost.
+   */
+  boolean onDeliver(GroupMessage.Deliver request) {
+    if (request.epochs().current() < epochs.current()) {
+      return false;
+    }
+    enter(request.epochs());
+    NumberedMessage message = request.message();
+    long sequence = message.sequence();
+    boolean isKnown = isHandling(request) || done.contains(sequence) || recent.contains(sequence);
+    if (isKnown) {
+      again(sequence);
+    } else if (isLeaving || hasEnded) {
+      return false;
+    } else {
+      confirm();
+      returned.remove(sequence);
+      reportedFailures.remove(sequence);
+      inFlight.putNewest(
+          sequence, new Delivery(Math.max(1, request.delivery()), context.world().now()));
+      context.later(() -> handle(message, request.epochs().current()));
+    }
+    return true;
+  }
+
+  /** Forgets the messages whose numbers the topic has used again. */
+  private void enter(LedgerEpochs latest) {
+    if (latest.current() > epochs.current()) {
+      long kept = latest.lastKeptOf(epochs.current());
+      for (Set<Long> numbers : List.of(inFlight.keySet(), done, returned, recent)) {
+        numbers.removeIf(sequence -> sequence > kept);
+      }
+      epochs = latest;
+    }
+  }
+
+  /** Returns whether a number still refers to the message that had it in an epoch. */
+  private boolean isValid(long sequence, int epoch) {
+    return sequence <= epochs.lastKeptOf(epoch);
+  }
+
+  private boolean isHandling(GroupMessage.Deliver request) {
+    Delivery last = inFlight.get(request.message().sequence());
+    return last != null
+        && (request.delivery() <= last.number()
+            || context.world().now() - last.since() < options.ackTimeout().toNanos());
+  }
+
+  /** Reports an acknowledgement again, because only a former dispatcher has seen it. */
+  private void again(long sequence) {
+    if (recent.remove(sequence)) {
+      done.add(sequence);
+    }
+    if (!inFlight.containsKey(sequence)) {
+      reportSoon();
+    }
+  }
+
+  private void handle(NumberedMessage message, int epoch) {
+    long sequence = message.sequence();
+    if (ChunkManifest.isManifest(message.payload())) {
+      ChunkManifest manifest = ChunkManifest.decode(message.payload());
+      context.chunks().read(name.topic(), manifest, result -> handle(sequence, epoch, result));
+    } else {
+      invokeHandler(sequence, epoch, message.payload());
+    }
+  }
+
+  /** Drops a message that is no longer retained, and rejects one that cannot be read now. */
+  private void handle(long sequence, int epoch, Result<Optional<Bytes>> message) {
+    Optional<Bytes> whole = message.fold(found -> found, failure -> Optional.empty());
+    if (whole.isPresent()) {
+      invokeHandler(sequence, epoch, whole.get());
+    } else if (isValid(sequence, epoch)) {
+      settle(sequence, message.isOk());
+    }
+  }
+
+  private void invokeHandler(long sequence, int epoch, Bytes payload) {
+    Delivery delivery = inFlight.get(sequence);
+    if (hasEnded || delivery == null || !isValid(sequence, epoch)) {
+      return;
+    }
+    context.counters().delivered++;
+    try {
+      handler.deliver(
+          new Event(name.topic(), sequence, payload, delivery.number()),
+          isHandled -> {
+            // The failure of an earlier delivery was counted when it timed out.
+            if (isValid(sequence, epoch) && (isHandled || isCurrent(sequence, delivery))) {
+              settle(sequence, isHandled);
+            }
+          });
+    } catch (RuntimeException thrown) {
+      context.counters().failing++;
+      LOG.warn(
+          "a member of consumer group {} threw an exception for message {}, which will be"
+              + " redelivered",
+          name,
+          sequence,
+          thrown);
+      settle(sequence, false);
+    }
+  }
+
+  private boolean isCurrent(long sequence, Delivery delivery) {
+    Delivery current = inFlight.get(sequence);
+    return current != null && current.number() == delivery.number();
+  }
+
+  private void settle(long sequence, boolean isHandled) {
+    if (inFlight.remove(sequence) != null) {
+      (isHandled ? done : returned).add(sequence);
+      reportSoon();
+    }
+  }
+
+  /** Batches the acknowledgements of one step. */
+  private void reportSoon() {
+    if (!isNews) {
+      isNews = true;
+      context.later(this::report);
+    }
+  }
+
+  private void report() {
+    stop(next);
+    if (isReporting || hasEnded) {
+      return;
+    }
+    isReporting = true;
+    isNews = false;
+    reportedFailures.clear();
+    reportedFailures.addAll(returned);
+    MemberReport report =
+        new MemberReport(
+            name,
+            context.self(),
+            number,
+            startAfter(),
+            options.concurrency(),
+            options.ackTimeout().toMillis(),
+            isLeaving,
+            epochs.current(),
+            List.copyOf(inFlight.keySet()),
+            restartDelayed(),
+            List.copyOf(done),
+            List.copyOf(returned),
+            options.maxAttempts(),
+            options.retryDelay().toMillis());
+    AskOptions within = new AskOptions(TIMEOUT, Duration.ofSeconds(1));
+    Consumer<Result<Message>> answered = answer -> answered(report, answer);
+    if (dispatcher.isPresent()) {
+      context.routing().ask(dispatcher.get(), report, within, answered);
+    } else {
+      context.routing().ask(name.ledger(), report, within, answered);
+    }
+  }
+
+  private List<Long> restartDelayed() {
+    List<Long> delayed = handler.delayed().stream().filter(inFlight.keySet()::contains).toList();
+    for (long sequence : delayed) {
+      int attempt = Objects.requireNonNull(inFlight.get(sequence)).number();
+      inFlight.putNewest(sequence, new Delivery(attempt, context.world().now()));
+    }
+    return delayed;
+  }
+
+  private long startAfter() {
+    SubscribeOptions.Start start = options.from();
+    if (start instanceof SubscribeOptions.Start.After after) {
+      return after.sequence();
+    } else if (start instanceof SubscribeOptions.Start.Resume resume) {
+      return resume.sequence();
+    }
+    return start instanceof SubscribeOptions.Start.Oldest ? 0 : MemberReport.FROM_NOW;
+  }
+
+  private void answered(MemberReport report, Result<Message> answer) {
+    isReporting = false;
+    if (hasEnded) {
+      return;
+    }
+    Duration pause = RETRY_DELAY;
+    if (answer instanceof Result.Ok<Message> ok && ok.value() instanceof ReportAck reported) {
+      dispatcher = Optional.of(reported.dispatcher());
+      recorded(report);
+      pause = isNews ? Duration.ZERO : context.config().tree().beat();
+    } else if (answer instanceof Result.Ok<Message> ok && ok.value() instanceof Redirect other) {
+      boolean isNew = !dispatcher.equals(Optional.of(other.dispatcher()));
+      dispatcher = isNew ? Optional.of(other.dispatcher()) : Optional.empty();
+      pause = isNew ? Duration.ZERO : RETRY_DELAY;
+    } else {
+      dispatcher = Optional.empty();
+    }
+    if (!hasEnded) {
+      next = context.after(pause, this::report);
+    }
+  }
+
+  private void recorded(MemberReport report) {
+    returned.removeAll(reportedFailures);
+    for (long sequence : report.done()) {
+      if (done.remove(sequence)) {
+        recent.add(sequence);
+      }
+    }
+    Iterator<Long> oldest = recent.iterator();
+    while (recent.size() > RECENT) {
+      oldest.next();
+      oldest.remove();
+    }
+    confirm();
+    if (report.leaving() && done.isEmpty()) {
+      end();
+    }
+  }
+
+  /** Returns the messages in flight, and reports the acknowledgements if time permits. */
+  @Override
+  public void leave(Runnable ended) {
+    Runnable before = left;
+    left =
+        () -> {
+          if (before != null) {
+            before.run();
+          }
+          ended.run();
+        };
+    if (hasEnded) {
+      context.later(this::notifyLeft);
+    } else if (!isLeaving) {
+      isLeaving = true;
+      returned.addAll(inFlight.keySet());
+      inFlight.clear();
+      reportSoon();
+      context.after(context.config().timeouts().subscribe(), this::end);
+    }
+  }
+
+  private void end() {
+    if (!hasEnded) {
+      hasEnded = true;
+      stop(next);
+      stop(timeout);
+      inFlight.clear();
+      gone.accept(this);
+      notifyLeft();
+    }
+  }
+
+  private void notifyLeft() {
+    Runnable callback = left;
+    left = null;
+    if (callback != null) {
+      callback.run();
+    }
+  }
+
+  void checkInvariants() {
+    List<Long> all = new ArrayList<>(inFlight.keySet());
+    all.addAll(done);
+    all.addAll(recent);
+    if (new LinkedHashSet<>(all).size() != all.size() || recent.size() > RECENT) {
+      throw new IllegalStateException(
+          name
+              + " has inconsistent lists of in-flight, finished and recent messages (each must be"
+              + " bounded and free of duplicates): "
+              + List.of(inFlight, done, recent));
+    }
+  }
+}

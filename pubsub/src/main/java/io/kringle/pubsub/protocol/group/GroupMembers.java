@@ -1,0 +1,157 @@
+package io.kringle.pubsub.protocol.group;
+
+import io.kringle.GroupOptions;
+import io.kringle.pubsub.messages.GroupMessage.MemberReport;
+import io.kringle.pubsub.protocol.support.TopicsContext;
+import io.kringle.ring.Id;
+import io.kringle.ring.Peer;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.BiConsumer;
+import org.jspecify.annotations.Nullable;
+
+/** Tracks a consumer group's members and their unacknowledged messages, for dispatching. */
+final class GroupMembers {
+  private final TopicsContext context;
+
+  /** Ordered from least to most recently served. */
+  private final Map<Key, Member> members = new LinkedHashMap<>();
+
+  private record Key(Id node, long number) {}
+
+  GroupMembers(TopicsContext context) {
+    this.context = context;
+  }
+
+  boolean isEmpty() {
+    return members.isEmpty();
+  }
+
+  int size() {
+    return members.size();
+  }
+
+  boolean isFullFor(MemberReport report) {
+    return members.size() >= context.config().limits().subscribers()
+        && !members.containsKey(key(report));
+  }
+
+  private static Key key(MemberReport report) {
+    return new Key(report.node().id(), report.member());
+  }
+
+  Member heard(MemberReport report) {
+    Key key = key(report);
+    Member member = members.computeIfAbsent(key, unused -> new Member(key));
+    member.node = report.node();
+    member.concurrency = report.concurrency();
+    member.ackTimeoutNanos = report.ackTimeoutMillis() * 1_000_000;
+    GroupOptions defaults = GroupOptions.DEFAULT;
+    member.attempts = report.attempts() == 0 ? defaults.maxAttempts() : report.attempts();
+    member.pauseMillis =
+        report.pauseMillis() == 0 ? defaults.retryDelay().toMillis() : report.pauseMillis();
+    member.lastSeen = context.world().now();
+    return member;
+  }
+
+  void remove(Member member) {
+    members.remove(member.key, member);
+  }
+
+  /** Returns the least recently served member with capacity; {@code avoided} only as a fallback. */
+  Optional<Member> next(@Nullable Member avoided) {
+    Member found = null;
+    Iterator<Member> each = members.values().iterator();
+    while (each.hasNext() && (found == null || found.equals(avoided))) {
+      Member member = each.next();
+      if (member.inFlight.size() < member.concurrency) {
+        found = found == null || !member.equals(avoided) ? member : found;
+      }
+    }
+    if (found != null) {
+      members.remove(found.key);
+      members.put(found.key, found);
+    }
+    return Optional.ofNullable(found);
+  }
+
+  @Nullable Member holderOf(long sequence) {
+    for (Member member : members.values()) {
+      if (member.inFlight.containsKey(sequence)) {
+        return member;
+      }
+    }
+    return null;
+  }
+
+  /** Returns the members that are dead or have been silent for longer than the lease. */
+  List<Member> silent(Duration lease) {
+    List<Member> silent = new ArrayList<>();
+    for (Member member : members.values()) {
+      boolean isLate = context.world().now() - member.lastSeen > lease.toNanos();
+      if (isLate || context.ring().isFailed(member.node().id())) {
+        silent.add(member);
+      }
+    }
+    return silent;
+  }
+
+  void overdue(BiConsumer<Member, Long> action) {
+    long now = context.world().now();
+    for (Member member : List.copyOf(members.values())) {
+      for (Map.Entry<Long, Long> each : List.copyOf(member.inFlight.entrySet())) {
+        if (now - each.getValue() > member.ackTimeoutNanos) {
+          action.accept(member, each.getKey());
+        }
+      }
+    }
+  }
+
+  static final class Member {
+    private final Key key;
+
+    /** The delivery times of the messages in flight. */
+    private final TreeMap<Long, Long> inFlight = new TreeMap<>();
+
+    private @Nullable Peer node;
+    private int concurrency;
+    private long ackTimeoutNanos;
+    private int attempts;
+    private long pauseMillis;
+    private long lastSeen;
+
+    private Member(Key key) {
+      this.key = key;
+    }
+
+    Peer node() {
+      return Objects.requireNonNull(node);
+    }
+
+    long number() {
+      return key.number();
+    }
+
+    int attempts() {
+      return attempts;
+    }
+
+    /** Returns the mean retry delay after this many failures, in milliseconds. */
+    long pauseMillis(int failures) {
+      int doublings =
+          Math.min(failures - 1, Integer.numberOfTrailingZeros(GroupOptions.MAX_BACKOFF));
+      return pauseMillis << Math.max(0, doublings);
+    }
+
+    Map<Long, Long> inFlight() {
+      return inFlight;
+    }
+  }
+}

@@ -1,0 +1,181 @@
+package io.kringle.pubsub.protocol.group;
+
+import io.kringle.common.Bytes;
+import io.kringle.pubsub.protocol.group.GroupMembers.Member;
+import io.kringle.pubsub.protocol.support.CachedPayloads;
+import java.util.List;
+import java.util.Optional;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Tracks the unacknowledged messages of a consumer group, and the member that holds each.
+ *
+ * <p>Invariant: it has every received, unacknowledged message above {@link GroupLedger#low}, and
+ * every message that is set aside. The former are at most {@link CommittedOffset#WINDOW} messages
+ * and {@value #MAX_BYTES} bytes, or a single message. The latter are at most {@link
+ * CommittedOffset#MAX_ASIDE} messages and as many bytes.
+ */
+final class PendingMessages {
+  static final int MAX_BYTES = 4 << 20;
+
+  private final GroupLedger ledger;
+  private final GroupMembers members;
+  private final CachedPayloads payloads;
+  private final TreeMap<Long, Pending> messages = new TreeMap<>();
+  private int asideBytes;
+
+  /** An unacknowledged message. */
+  static final class Pending {
+    final long sequence;
+
+    /** Lets the topic's cursor advance past this message. */
+    private final Runnable release;
+
+    /** Empty if the payload has to be read from the topic. */
+    Optional<Bytes> payload = Optional.empty();
+
+    int failures;
+    long notBefore;
+
+    /** Whether the message is being read or dead-lettered. */
+    boolean isBusy;
+
+    @Nullable Member holder;
+
+    /** The member that last returned the message; another member is preferred. */
+    @Nullable Member lastHolder;
+
+    private int asideBytes;
+
+    private Pending(long sequence, Runnable release, int failures) {
+      this.sequence = sequence;
+
+      this.release = release;
+      this.failures = failures;
+    }
+  }
+
+  PendingMessages(GroupLedger ledger, GroupMembers members, CachedPayloads payloads) {
+    this.payloads = payloads;
+    this.ledger = ledger;
+    this.members = members;
+  }
+
+  List<Pending> all() {
+    return List.copyOf(messages.values());
+  }
+
+  boolean contains(Pending message) {
+    return messages.get(message.sequence) == message;
+  }
+
+  /** Adds a failed message below the offset, which the subscription will not deliver again. */
+  void restore(long sequence, int failures) {
+    put(new Pending(sequence, () -> {}, failures));
+  }
+
+  private void put(Pending message) {
+    Optional.ofNullable(messages.put(message.sequence, message)).ifPresent(this::dropPayload);
+  }
+
+  void setPayload(Pending message, Bytes payload) {
+    dropPayload(message);
+    message.payload = Optional.of(payload);
+    payloads.add(payload.size() + CachedPayloads.OVERHEAD_BYTES);
+  }
+
+  private void dropPayload(Pending message) {
+    message.payload.ifPresent(
+        payload -> payloads.add(-payload.size() - CachedPayloads.OVERHEAD_BYTES));
+    message.payload = Optional.empty();
+  }
+
+  /** Drops the later half of the payloads, or the only one. */
+  void shrinkCache() {
+    List<Pending> loaded =
+        messages.values().stream().filter(each -> each.payload.isPresent()).toList();
+    loaded.subList(loaded.size() / 2, loaded.size()).forEach(this::dropPayload);
+  }
+
+  void add(long sequence, Bytes payload, Runnable release) {
+    int failures = ledger.aside().getOrDefault(sequence, 0);
+    Pending message = new Pending(sequence, release, failures);
+    message.holder = members.holderOf(sequence);
+    put(message);
+    setPayload(message, payload);
+    if (failures > 0) {
+      setAside(message);
+    }
+  }
+
+  /** Removes a message that is acknowledged, dead-lettered or no longer retained. */
+  void remove(long sequence) {
+    Pending message = messages.remove(sequence);
+    if (message != null) {
+      if (message.holder != null) {
+        message.holder.inFlight().remove(sequence);
+      }
+      asideBytes -= message.asideBytes;
+      dropPayload(message);
+      message.release.run();
+    }
+  }
+
+  /**
+   * Accepts a member's claim to a message from the previous dispatcher. A message that this
+   * dispatcher has revoked cannot be claimed, or stuck members would hold it in turn forever.
+   */
+  void claim(long sequence, Member member, long now) {
+    Pending message = messages.get(sequence);
+    boolean isFree = message == null || message.holder == null && message.lastHolder == null;
+    if (isFree && !ledger.isDone(sequence) && members.holderOf(sequence) == null) {
+      member.inFlight().put(sequence, now);
+      if (message != null) {
+        message.holder = member;
+      }
+    }
+  }
+
+  /** Takes a message back from a member. Returns empty if the member did not hold it. */
+  Optional<Pending> revoke(long sequence, Member member) {
+    Pending message = member.inFlight().remove(sequence) == null ? null : messages.get(sequence);
+    if (message != null) {
+      message.holder = null;
+      message.lastHolder = member;
+    }
+    return Optional.ofNullable(message);
+  }
+
+  /** Lets the cursor pass a failed message, and drops its payload if memory is short. */
+  void setAside(Pending message) {
+    if (message.asideBytes == 0 && message.payload.isPresent()) {
+      int size = message.payload.get().size();
+      if (asideBytes + size > MAX_BYTES) {
+        dropPayload(message);
+      } else {
+        message.asideBytes = size;
+        asideBytes += size;
+      }
+    }
+    message.release.run();
+  }
+
+  void clear() {
+    messages.values().forEach(this::dropPayload);
+    messages.clear();
+    asideBytes = 0;
+  }
+
+  void checkInvariants() {
+    for (Pending message : messages.values()) {
+      if (ledger.isDone(message.sequence)
+          || message.holder != null && !message.holder.inFlight().containsKey(message.sequence)) {
+        throw new IllegalStateException(
+            "the consumer group's record of pending message "
+                + message.sequence
+                + " is inconsistent: its acknowledgement state or its assigned consumer is wrong");
+      }
+    }
+  }
+}

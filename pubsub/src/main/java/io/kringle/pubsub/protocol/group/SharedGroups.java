@@ -1,0 +1,152 @@
+package io.kringle.pubsub.protocol.group;
+
+import io.kringle.GroupOptions;
+import io.kringle.common.Failure;
+import io.kringle.common.Result;
+import io.kringle.pubsub.GroupName;
+import io.kringle.pubsub.TopicOperations;
+import io.kringle.pubsub.TopicOperations.Member;
+import io.kringle.pubsub.TopicOperations.Membership;
+import io.kringle.pubsub.TopicsConfig;
+import io.kringle.pubsub.messages.GroupMessage.Deliver;
+import io.kringle.pubsub.messages.GroupMessage.DeliverAck;
+import io.kringle.pubsub.messages.GroupMessage.MemberReport;
+import io.kringle.pubsub.messages.GroupMessage.Redirect;
+import io.kringle.pubsub.protocol.support.TopicsContext;
+import io.kringle.ring.Id;
+import io.kringle.ring.Peer;
+import io.kringle.routing.Delivery;
+import io.kringle.routing.Responder;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Consumer;
+
+/**
+ * Manages one node's part in consumer groups: its local consumers, and the dispatchers of the
+ * groups that it leads. {@link TopicsConfig.Limits} bounds both.
+ *
+ * <p>Invariant: exactly one timer runs while there are dispatchers.
+ */
+public final class SharedGroups {
+  private final TopicsContext context;
+  private final TopicOperations topics;
+  private final Map<GroupName, GroupDispatcher> dispatchers = new LinkedHashMap<>();
+  private final Map<Long, GroupMember> members = new LinkedHashMap<>();
+  private long numbers;
+  private boolean ticking;
+
+  public SharedGroups(TopicsContext context, TopicOperations topics) {
+    this.context = context;
+    this.topics = topics;
+    this.numbers = context.world().random().nextLong() >>> 2;
+    context.routing().onDeliver(MemberReport.class, this::onReport);
+    context
+        .routing()
+        .onDeliver(Deliver.class, (delivery, request, responder) -> onDeliver(request, responder));
+  }
+
+  public void join(
+      GroupName name, Member handler, GroupOptions options, Consumer<Result<Membership>> done) {
+    if (members.size() >= context.config().limits().subscribers()) {
+      Result<Membership> full =
+          Result.failed(
+              Failure.Kind.OVERLOADED,
+              members.size()
+                  + " consumer group members are already on this node, which is the maximum");
+      context.later(() -> done.accept(full));
+      return;
+    }
+    long number = numbers++;
+    GroupMember member =
+        new GroupMember(
+            context, name, number, handler, options, gone -> members.remove(gone.number()), done);
+    members.put(number, member);
+    member.begin();
+  }
+
+  /** Returns the number of members of a group; 0 unless this node dispatches to them. */
+  public int memberCount(GroupName name) {
+    GroupDispatcher dispatcher = dispatchers.get(name);
+    return dispatcher == null ? 0 : dispatcher.memberCount();
+  }
+
+  private void onDeliver(Deliver request, Responder responder) {
+    GroupMember member = members.get(request.member());
+    if (member != null && member.name().equals(request.name()) && member.onDeliver(request)) {
+      responder.reply(new DeliverAck(request.message().sequence()));
+    } else {
+      responder.fail(
+          Failure.of(Failure.Kind.REFUSED, "the consumer group member is not on this node"));
+    }
+  }
+
+  private void onReport(Delivery delivery, MemberReport report, Responder responder) {
+    Id ledger = report.name().ledger();
+    if (context.ledgers().leads(ledger)) {
+      dispatch(report, responder);
+      return;
+    }
+    Optional<Peer> leader =
+        context.ledgers().leader(ledger).filter(peer -> !context.isSelf(peer.id()));
+    if (leader.isPresent()) {
+      responder.reply(new Redirect(leader.get()));
+    } else {
+      responder.fail(
+          Failure.of(
+              Failure.Kind.UNAVAILABLE,
+              context.self() + " does not know which node leads consumer group " + report.name()));
+    }
+  }
+
+  private void dispatch(MemberReport report, Responder responder) {
+    GroupDispatcher known = dispatchers.get(report.name());
+    if (known != null) {
+      known.report(report, responder);
+    } else if (dispatchers.size() >= context.config().limits().topics()) {
+      responder.fail(
+          Failure.of(
+              Failure.Kind.OVERLOADED,
+              context.self() + " already leads the maximum number of consumer groups"));
+    } else {
+      GroupDispatcher dispatcher = new GroupDispatcher(context, topics, report.name());
+      dispatchers.put(report.name(), dispatcher);
+      dispatcher.report(report, responder);
+      dispatcher.begin(report.startAfter());
+      tickLater();
+    }
+  }
+
+  public void shrinkCaches() {
+    dispatchers.values().forEach(GroupDispatcher::shrinkCache);
+  }
+
+  private void tickLater() {
+    if (!ticking) {
+      ticking = true;
+      context.after(context.config().tree().beat(), this::tick);
+    }
+  }
+
+  private void tick() {
+    for (GroupName name : List.copyOf(dispatchers.keySet())) {
+      GroupDispatcher dispatcher = dispatchers.get(name);
+      if (dispatcher != null && !dispatcher.tick()) {
+        dispatchers.remove(name);
+      }
+    }
+    ticking = false;
+    if (!dispatchers.isEmpty()) {
+      tickLater();
+    }
+  }
+
+  public void checkInvariants() {
+    dispatchers.values().forEach(GroupDispatcher::checkInvariants);
+    members.values().forEach(GroupMember::checkInvariants);
+    if (ticking == dispatchers.isEmpty()) {
+      throw new IllegalStateException(dispatchers.size() + " dispatchers, ticking: " + ticking);
+    }
+  }
+}

@@ -1,0 +1,81 @@
+package io.kringle.pubsub.protocol.support;
+
+import io.kringle.common.Result;
+import io.kringle.replication.Ledgers;
+import io.kringle.ring.Id;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
+
+/**
+ * Reads pages of stored messages for local subscribers that lag. It reads at most {@link
+ * #MAX_IN_FLIGHT} pages at a time. Requests for the same page share a read that has not started
+ * yet, so a page is never older than the request for it.
+ *
+ * <p>Invariant: partly delivered pages hold at most {@value #MAX_BUFFERED_BYTES} bytes of payload.
+ */
+public final class PageFetcher {
+  private static final int MAX_IN_FLIGHT = 16;
+  private static final long MAX_BUFFERED_BYTES = 16L << 20;
+
+  private final Ledgers ledgers;
+  private final Duration timeout;
+  private final Map<PageKey, List<Consumer<Result<Ledgers.Page>>>> waiting = new LinkedHashMap<>();
+  private int inFlight;
+  private long kept;
+
+  private record PageKey(Id ledger, long after) {}
+
+  public PageFetcher(Ledgers ledgers, Duration timeout) {
+    this.ledgers = ledgers;
+    this.timeout = timeout;
+  }
+
+  /** Reads the page after a sequence number; {@code done} runs in a later step. */
+  public void read(Id ledger, long after, Consumer<Result<Ledgers.Page>> done) {
+    waiting.computeIfAbsent(new PageKey(ledger, after), key -> new ArrayList<>()).add(done);
+    next();
+  }
+
+  private void next() {
+    while (inFlight < MAX_IN_FLIGHT && !waiting.isEmpty()) {
+      var first = waiting.entrySet().iterator().next();
+      PageKey key = first.getKey();
+      List<Consumer<Result<Ledgers.Page>>> readers = first.getValue();
+      waiting.remove(key);
+      inFlight++;
+      ledgers.read(key.ledger(), key.after(), timeout, page -> onPage(page, readers));
+    }
+  }
+
+  private void onPage(Result<Ledgers.Page> page, List<Consumer<Result<Ledgers.Page>>> readers) {
+    inFlight--;
+    readers.forEach(reader -> reader.accept(page));
+    next();
+  }
+
+  /** Reserves buffer space for a page if available. The caller must {@link #release} it. */
+  public boolean tryReserve(long bytes) {
+    boolean fits = kept + bytes <= MAX_BUFFERED_BYTES;
+    kept += fits ? bytes : 0;
+    return fits;
+  }
+
+  public void release(long bytes) {
+    kept -= bytes;
+  }
+
+  public void checkInvariants() {
+    if (kept < 0 || kept > MAX_BUFFERED_BYTES || inFlight > MAX_IN_FLIGHT) {
+      throw new IllegalStateException(
+          "the counters for reads of stored topic messages are out of bounds: "
+              + kept
+              + " bytes are buffered and "
+              + inFlight
+              + " reads are in flight");
+    }
+  }
+}

@@ -1,0 +1,134 @@
+package io.kringle.pubsub.protocol.tree;
+
+import io.kringle.pubsub.TopicsConfig;
+import io.kringle.pubsub.messages.TreeMessage;
+import io.kringle.pubsub.protocol.support.TopicsContext;
+import io.kringle.ring.Id;
+import io.kringle.ring.Peer;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * The child nodes to which this node forwards a topic's messages, with their subscriber counts. At
+ * most {@link TopicsConfig.Tree#fanOut} children are members of the ring. Clients are leaves of the
+ * tree, and cannot relieve a full parent, so they have a limit of their own.
+ */
+public final class Children {
+  private static final int SILENT_REFRESHES = 3;
+  private static final int STRIKES = 3;
+
+  /** Keeps a {@link TreeMessage.ProbeResponse}, which lists all children, within one message. */
+  private static final int MAX_CLIENTS = 4_096;
+
+  private final TopicsContext context;
+  private final Map<Id, Child> children = new LinkedHashMap<>();
+
+  Children(TopicsContext context) {
+    this.context = context;
+  }
+
+  boolean isEmpty() {
+    return children.isEmpty();
+  }
+
+  public int size() {
+    return children.size();
+  }
+
+  boolean contains(Id id) {
+    return children.containsKey(id);
+  }
+
+  boolean hasRoomFor(Peer peer) {
+    int members = members().size();
+    return contains(peer.id())
+        || (peer.isClient()
+            ? size() - members < MAX_CLIENTS
+            : members < context.config().tree().fanOut());
+  }
+
+  /** Returns the children that are not clients. */
+  public List<Peer> members() {
+    return peers().stream().filter(peer -> !peer.isClient()).toList();
+  }
+
+  /** Returns the child with this id, if it is a client. */
+  public Optional<Peer> client(Id id) {
+    return Optional.ofNullable(children.get(id)).map(child -> child.peer).filter(Peer::isClient);
+  }
+
+  List<Peer> peers() {
+    return children.values().stream().map(child -> child.peer).toList();
+  }
+
+  /** Returns the reported number of subscribers in all subtrees. */
+  int below() {
+    int sum = 0;
+    for (Child child : children.values()) {
+      sum += child.below;
+    }
+    return sum;
+  }
+
+  void heard(Peer peer, int below) {
+    Child child = children.computeIfAbsent(peer.id(), id -> new Child(peer));
+    child.peer = peer;
+    child.below = Math.max(0, below);
+    child.lastSeen = context.world().now();
+    child.strikes = 0;
+  }
+
+  void remove(Id id) {
+    children.remove(id);
+  }
+
+  /** Counts a broken connection. The child may be alive, so only repeated failures remove it. */
+  void unreachable(Id id) {
+    Child child = children.get(id);
+    if (child != null && ++child.strikes >= STRIKES) {
+      children.remove(id);
+    }
+  }
+
+  void dropLost() {
+    long limit = SILENT_REFRESHES * context.config().tree().refresh().toNanos();
+    long now = context.world().now();
+    children
+        .values()
+        .removeIf(
+            child -> now - child.lastSeen > limit || context.ring().isFailed(child.peer.id()));
+  }
+
+  List<TreeMessage.Branch> branches() {
+    return children.values().stream()
+        .map(child -> new TreeMessage.Branch(child.peer, child.below))
+        .toList();
+  }
+
+  void checkInvariants() {
+    if (members().size() > context.config().tree().fanOut() || contains(context.self().id())) {
+      throw new IllegalStateException(
+          "this node's children in a topic's delivery tree must be within the fan-out limit and"
+              + " exclude the node itself, but are "
+              + children.keySet());
+    }
+  }
+
+  private static final class Child {
+    private Peer peer;
+    private int below;
+    private long lastSeen;
+    private int strikes;
+
+    private Child(Peer peer) {
+      this.peer = peer;
+    }
+
+    @Override
+    public String toString() {
+      return peer + " with " + below;
+    }
+  }
+}

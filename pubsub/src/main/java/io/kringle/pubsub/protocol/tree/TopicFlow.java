@@ -1,0 +1,225 @@
+package io.kringle.pubsub.protocol.tree;
+
+import io.kringle.common.Result;
+import io.kringle.pubsub.messages.NumberedMessage;
+import io.kringle.pubsub.messages.TreeMessage.FetchRequest;
+import io.kringle.pubsub.messages.TreeMessage.FetchResponse;
+import io.kringle.pubsub.protocol.cursor.RecentMessages;
+import io.kringle.pubsub.protocol.cursor.Subscribers;
+import io.kringle.pubsub.protocol.cursor.TopicLog;
+import io.kringle.pubsub.protocol.support.TopicsContext;
+import io.kringle.replication.LedgerEpochs;
+import io.kringle.replication.Ledgers;
+import io.kringle.ring.Id;
+import io.kringle.ring.Peer;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Passes a topic's messages to local subscribers and to child nodes in the multicast tree, in order
+ * and once. They come from the parent or, at the root, from the ledger. Missing messages are
+ * fetched from the ancestors; the root has every retained message.
+ */
+final class TopicFlow {
+  /** The maximum payload of a fetch response with more than one message. */
+  private static final int PULL_BYTES = 256 << 10;
+
+  /** The maximum number of hops of a fetch request; it is then dropped and retried. */
+  private static final int MAX_HOPS = 64;
+
+  /** The number of heartbeats after its last message for which a topic counts as busy. */
+  private static final int BUSY_BEATS = 5;
+
+  private static final Duration PULL_PAUSE = Duration.ofMillis(200);
+
+  private final TopicsContext context;
+  private final String name;
+  private final Id key;
+  private final TopicLog log;
+  private final ForwardQueue down;
+  private final Subscribers subscribers;
+  private final ParentLink up;
+  private long usedAt;
+  private long pulledAt;
+  private boolean isReadingLedger;
+
+  /** The last sequence number that the parent is known to have. */
+  private long target;
+
+  TopicFlow(
+      TopicsContext context,
+      String name,
+      Id key,
+      TopicLog log,
+      Children children,
+      Subscribers subscribers,
+      ParentLink up) {
+    this.context = context;
+    this.name = name;
+    this.key = key;
+    this.log = log;
+    this.down = new ForwardQueue(context, name, children);
+    this.subscribers = subscribers;
+    this.up = up;
+    this.usedAt = context.world().now();
+    this.pulledAt = usedAt - PULL_PAUSE.toNanos();
+  }
+
+  void used() {
+    usedAt = context.world().now();
+  }
+
+  /**
+   * Returns whether messages arrived recently, so that children need heartbeats to detect a loss.
+   */
+  boolean isBusy() {
+    return context.world().now() - usedAt <= BUSY_BEATS * context.config().tree().beat().toNanos();
+  }
+
+  /** Catches up with the local ledger as the root. Returns whether it was read to its end. */
+  boolean readLedger() {
+    Optional<Ledgers.Page> page = context.ledgers().readLocal(key, log.last());
+    page.ifPresent(some -> enter(some.epochs()));
+    page.filter(some -> !log.hasBegun()).ifPresent(some -> log.begin(some.last()));
+    while (page.filter(some -> log.last() < some.last()).isPresent()) {
+      skipTo(page.get().first() - 1);
+      page.get().items().forEach(item -> log.offer(numbered(item)));
+      page = context.ledgers().readLocal(key, log.last());
+    }
+    down.send();
+    return page.isPresent();
+  }
+
+  /**
+   * Skips messages that no ancestor has in memory. Subscribers can still read them from the ledger.
+   */
+  private void skipTo(long sequence) {
+    log.skipTo(sequence);
+    subscribers.advance();
+  }
+
+  /** Forgets the messages that the topic has lost, and returns whether the epoch is a new one. */
+  boolean enter(LedgerEpochs epochs) {
+    int former = log.epochs().current();
+    if (epochs.current() <= former) {
+      return false;
+    }
+    target = Math.min(target, epochs.lastKeptOf(former));
+    log.enter(epochs);
+    subscribers.advance();
+    return true;
+  }
+
+  private static NumberedMessage numbered(Ledgers.Item item) {
+    return new NumberedMessage(item.sequence(), item.payload());
+  }
+
+  /** Forwards committed ledger items as the root. */
+  void appended(List<Ledgers.Item> items) {
+    items.forEach(item -> log.offer(numbered(item)));
+    down.send();
+  }
+
+  /** Forwards messages from the parent. */
+  void carried(List<NumberedMessage> messages) {
+    messages.forEach(log::offer);
+    down.send();
+    pullIfBehind();
+  }
+
+  /** Records that the parent has all messages up to {@code last}. */
+  void setTarget(long last, boolean newParent) {
+    target = newParent ? last : Math.max(target, last);
+    if (!log.hasBegun()) {
+      log.begin(last);
+      down.send();
+    }
+  }
+
+  long target() {
+    return target;
+  }
+
+  /** Delivers an accepted message locally, and queues it for the children. */
+  void taken(NumberedMessage message) {
+    usedAt = context.world().now();
+    down.add(message);
+    subscribers.deliver(message);
+  }
+
+  void checkInvariants() {
+    down.checkInvariants();
+  }
+
+  /** Fetches missing messages, at a limited rate. */
+  void pullIfBehind() {
+    Peer parent = up.parent();
+    boolean behind = log.hasGap() || log.hasBegun() && log.last() < target;
+    if (parent != null && behind && context.world().now() - pulledAt >= PULL_PAUSE.toNanos()) {
+      pull(parent);
+    }
+  }
+
+  private void pull(Peer parent) {
+    pulledAt = context.world().now();
+    if (!context.self().isClient()) {
+      context.counters().pulled++;
+      context.world().send(parent, new FetchRequest(name, log.last(), context.self(), 0));
+    } else if (log.hasBegun() && !isReadingLedger) {
+      // An ancestor would have to dial the client to respond, so the client asks the root itself.
+      context.counters().pulled++;
+      isReadingLedger = true;
+      context.pages().read(key, log.last(), this::onPage);
+    }
+  }
+
+  private void onPage(Result<Ledgers.Page> result) {
+    isReadingLedger = false;
+    if (result instanceof Result.Ok<Ledgers.Page> page
+        && page.value().epochs().current() == log.epochs().current()) {
+      caughtUp(toResponse(page.value()));
+    }
+  }
+
+  /** Serves a fetch request from memory or, at the root, from the ledger; otherwise forwards it. */
+  void pulled(FetchRequest pull, boolean isRoot) {
+    RecentMessages history = log.history();
+    Peer parent = up.parent();
+    boolean remembers =
+        log.hasBegun() && pull.after() >= history.base() && pull.after() < log.last();
+    if (remembers) {
+      List<NumberedMessage> found = history.after(pull.after(), PULL_BYTES);
+      boolean more = found.get(found.size() - 1).sequence() < log.last();
+      context.world().send(pull.requester(), new FetchResponse(name, pull.after(), found, more));
+    } else if (isRoot) {
+      context
+          .ledgers()
+          .readLocal(key, pull.after())
+          .ifPresent(page -> context.world().send(pull.requester(), toResponse(page)));
+    } else if (parent != null && pull.hops() < MAX_HOPS) {
+      context
+          .world()
+          .send(parent, new FetchRequest(name, pull.after(), pull.requester(), pull.hops() + 1));
+    }
+  }
+
+  private FetchResponse toResponse(Ledgers.Page page) {
+    List<NumberedMessage> found = page.items().stream().map(TopicFlow::numbered).toList();
+    boolean more = !found.isEmpty() && found.get(found.size() - 1).sequence() < page.last();
+    return new FetchResponse(name, page.first() - 1, found, more);
+  }
+
+  void caughtUp(FetchResponse pulled) {
+    if (!log.hasBegun()) {
+      return;
+    }
+    skipTo(pulled.base());
+    pulled.messages().forEach(log::offer);
+    down.send();
+    Peer parent = up.parent();
+    if (pulled.more() && parent != null) {
+      pull(parent);
+    }
+  }
+}

@@ -1,0 +1,362 @@
+package io.kringle.pubsub.protocol.tree;
+
+import io.kringle.pubsub.messages.NumberedMessage;
+import io.kringle.pubsub.messages.TreeMessage;
+import io.kringle.pubsub.messages.TreeMessage.FetchRequest;
+import io.kringle.pubsub.messages.TreeMessage.FetchResponse;
+import io.kringle.pubsub.messages.TreeMessage.Invite;
+import io.kringle.pubsub.messages.TreeMessage.Invited;
+import io.kringle.pubsub.messages.TreeMessage.JoinTree;
+import io.kringle.pubsub.messages.TreeMessage.Leave;
+import io.kringle.pubsub.messages.TreeMessage.NotParent;
+import io.kringle.pubsub.messages.TreeMessage.ParentHeartbeat;
+import io.kringle.pubsub.messages.TreeMessage.ProbeResponse;
+import io.kringle.pubsub.messages.TreeMessage.Refresh;
+import io.kringle.pubsub.protocol.cursor.Subscribers;
+import io.kringle.pubsub.protocol.cursor.TopicLog;
+import io.kringle.pubsub.protocol.cursor.TopicSource;
+import io.kringle.pubsub.protocol.durable.DurableSubscriptions;
+import io.kringle.pubsub.protocol.support.TopicsContext;
+import io.kringle.replication.Ledgers;
+import io.kringle.ring.Id;
+import io.kringle.ring.Peer;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * This node's membership in the multicast tree of one topic. The node is the root while it leads
+ * the topic's ledger, and otherwise has a parent. {@link TopicFlow} moves the messages.
+ */
+public final class TopicNode {
+  /** The maximum number of times that a join is pushed down; it is then dropped and retried. */
+  private static final int MAX_DEPTH = 64;
+
+  private final TopicsContext context;
+  private final String name;
+  private final Id key;
+  private final TopicLog log;
+  private final Children children;
+  private final Subscribers subscribers;
+  private final ParentLink up;
+  private final TopicFlow flow;
+  private boolean isRoot;
+  private int turn;
+
+  TopicNode(TopicsContext context, DurableSubscriptions durables, String name) {
+    this.context = context;
+    this.name = name;
+    this.key = Id.ofKey(name);
+    this.log = new TopicLog(context, message -> flow().taken(message));
+    this.children = new Children(context);
+    this.subscribers =
+        new Subscribers(new TopicSource(context, name, key, log), durables, this::leaveIfUnneeded);
+    this.up = new ParentLink(context, name, key, this::below);
+    this.flow = new TopicFlow(context, name, key, log, children, subscribers, up);
+    this.turn = context.world().random().nextInt(1 << 16);
+  }
+
+  String name() {
+    return name;
+  }
+
+  public Subscribers subscribers() {
+    return subscribers;
+  }
+
+  public Children children() {
+    return children;
+  }
+
+  Id key() {
+    return key;
+  }
+
+  boolean isUnneeded() {
+    return subscribers.isEmpty() && children.isEmpty();
+  }
+
+  public boolean isConnected() {
+    return isRoot || up.isConnected();
+  }
+
+  /** Returns the known number of subscribers in this node's subtree. */
+  int below() {
+    return Math.min(TreeMessage.MAX_SUBSCRIBERS, subscribers.size() + children.below());
+  }
+
+  private TopicFlow flow() {
+    return flow;
+  }
+
+  /** Returns the number of ancestors; 0 at the root and while disconnected. */
+  public int depth() {
+    return up.path().size();
+  }
+
+  /** Returns the nodes from the root to this node; empty while disconnected. */
+  private List<Id> path() {
+    if (!isConnected()) {
+      return List.of();
+    }
+    List<Id> path = new ArrayList<>(up.path());
+    path.add(context.self().id());
+    return path;
+  }
+
+  /**
+   * Makes this node the root if it leads the ledger; otherwise ensures that it has or seeks a
+   * parent.
+   */
+  public void updateRole() {
+    if (context.ledgers().leads(key)) {
+      if (!isRoot) {
+        up.leave();
+        isRoot = true;
+        beginAsRoot();
+      }
+    } else if (isRoot) {
+      isRoot = false;
+      seekParent(false);
+    } else if (!up.isConnected() && !up.isJoining()) {
+      seekParent(false);
+    }
+  }
+
+  /** If the ledger is damaged, no subscriber is confirmed until another node leads it. */
+  private void beginAsRoot() {
+    if (!flow.readLedger()) {
+      isRoot = false;
+    } else if (isRoot) {
+      nowConnected();
+    }
+  }
+
+  /** Forwards committed items as the root, and returns the number of subscribers. */
+  int appended(List<Ledgers.Item> items) {
+    updateRole();
+    if (isRoot) {
+      flow.appended(items);
+    }
+    return below();
+  }
+
+  private void seekParent(boolean rootOnly) {
+    if (isUnneeded()) {
+      up.forget();
+    } else {
+      if (up.isConnected()) {
+        context.counters().rejoined++;
+      }
+      up.join(rootOnly);
+    }
+  }
+
+  private void leaveIfUnneeded() {
+    if (isUnneeded() && !isRoot) {
+      up.leave();
+    }
+  }
+
+  private void nowConnected() {
+    confirm();
+    children.peers().forEach(this::beatTo);
+  }
+
+  /** Confirms waiting subscribers, which start after the latest known message. */
+  public void confirm() {
+    subscribers.connected(Math.max(log.last(), flow.target()));
+  }
+
+  private void beatTo(Peer child) {
+    context
+        .world()
+        .send(child, new ParentHeartbeat(name, Math.max(0, log.last()), path(), log.epochs()));
+  }
+
+  /** Returns whether the peer is an ancestor, and so must not become a child. */
+  boolean hangsBelow(Peer peer) {
+    return up.isParent(peer) || up.path().contains(peer.id());
+  }
+
+  /**
+   * Adds a child. A full node pushes the join down instead: all its children send an invitation,
+   * and the joining node takes the first to arrive, which marks the path of lowest latency.
+   */
+  void adopt(JoinTree join, int depth) {
+    Peer child = join.child();
+    if (!children.hasRoomFor(child)) {
+      if (depth < MAX_DEPTH) {
+        Invite invite = new Invite(join, depth + 1);
+        children.members().forEach(peer -> context.world().send(peer, invite));
+      }
+      return;
+    }
+    children.heard(child, join.below());
+    if (isConnected()) {
+      beatTo(child);
+    }
+  }
+
+  /** Invites a joining node on behalf of a full parent. */
+  public void invite(Invite invite) {
+    Peer child = invite.join().child();
+    if (!isUnneeded() && !context.isSelf(child.id()) && !hangsBelow(child)) {
+      context.world().send(child, new Invited(name, invite.depth()));
+    }
+  }
+
+  public void invited(Peer by, Invited invited) {
+    if (!children.contains(by.id())) {
+      up.invited(by, invited.depth());
+    }
+  }
+
+  public void beat(Peer from, ParentHeartbeat beat) {
+    boolean tooLong = beat.path().size() >= TreeMessage.MAX_PATH;
+    boolean cycle = tooLong || beat.path().contains(context.self().id());
+    boolean other = up.isConnected() && !up.isParent(from);
+    if (isRoot || cycle || other || isUnneeded()) {
+      context.world().send(from, new Leave(name));
+      if (cycle && up.isParent(from)) {
+        seekParent(true);
+      }
+    } else if (beat.path().isEmpty() || beat.epochs().current() < log.epochs().current()) {
+      up.heard(from);
+    } else if (!context.ring().isFailed(from.id())) {
+      connected(from, beat);
+    }
+  }
+
+  private void connected(Peer parent, ParentHeartbeat beat) {
+    children.remove(parent.id());
+    boolean changed = up.connected(parent, beat.path());
+    boolean isNewEpoch = flow.enter(beat.epochs());
+    flow.setTarget(beat.last(), changed);
+    confirm();
+    if (changed || isNewEpoch) {
+      children.peers().forEach(this::beatTo);
+    }
+    flow.pullIfBehind();
+  }
+
+  public void refreshed(Peer from, Refresh refresh) {
+    if (children.contains(from.id())) {
+      children.heard(from, refresh.below());
+      context.children().refreshed(from, refresh.readsBundles());
+      beatTo(from);
+    } else {
+      context.world().send(from, new NotParent(name));
+    }
+  }
+
+  public void notParent(Peer from) {
+    if (up.isParent(from)) {
+      seekParent(false);
+    }
+  }
+
+  public void left(Peer child) {
+    children.remove(child.id());
+    leaveIfUnneeded();
+  }
+
+  public void unreachable(Peer peer) {
+    children.unreachable(peer.id());
+    if (children.contains(peer.id())) {
+      flow.used();
+    }
+    if (up.isParent(peer)) {
+      seekParent(false);
+    }
+    leaveIfUnneeded();
+  }
+
+  void departed(Peer peer) {
+    children.remove(peer.id());
+    if (up.isParent(peer)) {
+      seekParent(false);
+    }
+    leaveIfUnneeded();
+  }
+
+  void tick() {
+    log.history().age();
+    children.dropLost();
+    if (!isRoot && isUnneeded()) {
+      up.leave();
+      return;
+    }
+    if (up.isLost()) {
+      seekParent(false);
+    }
+    updateRole();
+    up.refreshIfDue();
+    if (isConnected() && flow.isBusy()) {
+      children.peers().forEach(this::beatTo);
+    }
+    flow.pullIfBehind();
+  }
+
+  void shrinkHistory() {
+    log.history().shrink();
+  }
+
+  void end() {
+    up.leave();
+    log.history().clear();
+  }
+
+  public void carried(Peer from, List<NumberedMessage> messages) {
+    if (isRoot || isUnneeded() || up.isConnected() && !up.isParent(from)) {
+      context.world().send(from, new Leave(name));
+    }
+    if (!isRoot && !isUnneeded()) {
+      up.heard(from);
+      flow.carried(messages);
+    }
+  }
+
+  public void pulled(FetchRequest pull) {
+    flow.pulled(pull, isRoot);
+  }
+
+  public void caughtUp(FetchResponse pulled) {
+    if (!isRoot) {
+      flow.caughtUp(pulled);
+    }
+  }
+
+  /** Describes this node's subscribers and children to an anycast. */
+  public ProbeResponse probe(long bootId) {
+    int active = 0;
+    int inFlight = 0;
+    for (Subscribers.Local local : subscribers.active()) {
+      active++;
+      inFlight += local.inFlight();
+    }
+    long rootMillis = context.ledgers().ledFor(key).toMillis();
+    return new ProbeResponse(
+        name, context.self(), bootId, active, inFlight, turn++, rootMillis, children.branches());
+  }
+
+  void checkInvariants() {
+    log.checkInvariants();
+    children.checkInvariants();
+    subscribers.checkInvariants();
+    up.checkInvariants();
+    flow.checkInvariants();
+    if (isRoot && (up.isConnected() || up.isJoining())) {
+      throw new IllegalStateException(
+          name
+              + ": this node is the root of the topic's delivery tree, but is also attached to a"
+              + " parent");
+    }
+    Peer parent = up.parent();
+    if (parent != null && children.contains(parent.id())) {
+      throw new IllegalStateException(
+          parent
+              + " is both the parent and a child of this node in the delivery tree of topic "
+              + name);
+    }
+  }
+}

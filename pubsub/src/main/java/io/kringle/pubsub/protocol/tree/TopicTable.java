@@ -1,0 +1,119 @@
+package io.kringle.pubsub.protocol.tree;
+
+import io.kringle.pubsub.TopicsConfig;
+import io.kringle.pubsub.protocol.durable.DurableSubscriptions;
+import io.kringle.pubsub.protocol.support.TopicsContext;
+import io.kringle.replication.Ledgers;
+import io.kringle.ring.Id;
+import io.kringle.ring.Peer;
+import io.kringle.ring.RingListener;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Holds the topics that this node takes part in, and notifies them when the ring or their stored
+ * messages change. There are at most {@link TopicsConfig.Limits#topics} topics.
+ *
+ * <p>Invariant: exactly one timer runs while there are topics.
+ */
+public final class TopicTable implements RingListener, Ledgers.Listener {
+  private final TopicsContext context;
+  private final DurableSubscriptions durables;
+  private final Map<String, TopicNode> topics = new LinkedHashMap<>();
+  private final Map<Id, TopicNode> byKey = new HashMap<>();
+  private boolean ticking;
+
+  public TopicTable(TopicsContext context, DurableSubscriptions durables) {
+    this.durables = durables;
+    this.context = context;
+  }
+
+  public @Nullable TopicNode find(String name) {
+    return topics.get(name);
+  }
+
+  /** Returns a copy, so that topics may be removed during iteration. */
+  public List<TopicNode> all() {
+    return List.copyOf(topics.values());
+  }
+
+  public int size() {
+    return topics.size();
+  }
+
+  /** Returns null if the topic is new and the table is full. */
+  public @Nullable TopicNode findOrCreate(String name) {
+    TopicNode known = topics.get(name);
+    if (known != null || topics.size() >= context.config().limits().topics()) {
+      return known;
+    }
+    TopicNode topic = new TopicNode(context, durables, name);
+    topics.put(name, topic);
+    byKey.put(topic.key(), topic);
+    tickLater();
+    return topic;
+  }
+
+  public void shrinkCaches() {
+    topics.values().forEach(TopicNode::shrinkHistory);
+  }
+
+  private void tickLater() {
+    if (!ticking) {
+      ticking = true;
+      context.after(context.config().tree().beat(), this::tick);
+    }
+  }
+
+  private void tick() {
+    for (TopicNode topic : all()) {
+      topic.tick();
+      if (topic.isUnneeded()) {
+        topic.end();
+        topics.remove(topic.name());
+        byKey.remove(topic.key());
+      }
+    }
+    ticking = false;
+    if (!topics.isEmpty()) {
+      tickLater();
+    }
+  }
+
+  @Override
+  public void departed(Peer peer, boolean inherited) {
+    for (TopicNode topic : all()) {
+      topic.departed(peer);
+    }
+  }
+
+  @Override
+  public int onAppended(Id ledger, List<Ledgers.Item> items) {
+    context.counters().numbered += items.size();
+    TopicNode topic = byKey.get(ledger);
+    return topic == null ? 0 : topic.appended(items);
+  }
+
+  @Override
+  public int audience(Id ledger) {
+    TopicNode topic = byKey.get(ledger);
+    return topic == null ? 0 : topic.below();
+  }
+
+  @Override
+  public void onLeadershipChanged() {
+    all().forEach(TopicNode::updateRole);
+  }
+
+  public void checkInvariants() {
+    topics.values().forEach(TopicNode::checkInvariants);
+    if (topics.size() > context.config().limits().topics()
+        || ticking == topics.isEmpty()
+        || byKey.size() != topics.size()) {
+      throw new IllegalStateException(topics.size() + " topics, ticking: " + ticking);
+    }
+  }
+}

@@ -1,0 +1,65 @@
+package io.kringle.pubsub.protocol.tree;
+
+import io.kringle.pubsub.messages.TreeMessage.Adopt;
+import io.kringle.pubsub.messages.TreeMessage.JoinTree;
+import io.kringle.pubsub.protocol.support.TopicsContext;
+import io.kringle.ring.Id;
+import io.kringle.ring.Peer;
+import io.kringle.routing.Delivery;
+import io.kringle.routing.ForwardHook;
+import io.kringle.routing.Routing;
+import java.util.Optional;
+
+/**
+ * Handles requests to join a topic's multicast tree on their route to the tree's root. The first
+ * node on the route adopts the joining node as a child.
+ */
+public final class TreeJoins {
+  private final TopicsContext context;
+  private final TopicTable topics;
+
+  public TreeJoins(TopicsContext context, TopicTable topics) {
+    this.context = context;
+    this.topics = topics;
+  }
+
+  public void serve(Routing routing) {
+    routing.onForward(JoinTree.class, this::joinPasses);
+    routing.onDeliver(JoinTree.class, (delivery, join, responder) -> arrived(join));
+  }
+
+  private ForwardHook.Decision joinPasses(Delivery delivery, JoinTree join, Peer next) {
+    boolean here = !context.isSelf(join.child().id()) && admit(join, 0);
+    return here ? ForwardHook.Decision.STOP : ForwardHook.Decision.CONTINUE;
+  }
+
+  /** Handles a join at the end of its route, and forwards it if the root is elsewhere. */
+  private void arrived(JoinTree join) {
+    Id key = Id.ofKey(join.topic());
+    boolean isElsewhere = !context.ledgers().leads(key);
+    Optional<Peer> root = context.ledgers().leader(key).filter(peer -> !context.isSelf(peer.id()));
+    if (isElsewhere && root.isPresent()) {
+      context.world().send(root.get(), new Adopt(join, 0));
+    } else {
+      admit(join, 0);
+    }
+  }
+
+  /** Adopts the child if this node may, and returns whether it did. */
+  public boolean admit(JoinTree join, int depth) {
+    boolean leads = context.ledgers().leads(Id.ofKey(join.topic()));
+    TopicNode known = topics.find(join.topic());
+    boolean passes =
+        join.rootOnly() && depth == 0 && !leads || known != null && known.hangsBelow(join.child());
+    if (passes || context.isSelf(join.child().id()) || context.self().isClient()) {
+      return false;
+    }
+    TopicNode topic = topics.findOrCreate(join.topic());
+    if (topic == null) {
+      return false;
+    }
+    topic.adopt(join, depth);
+    topic.updateRole();
+    return true;
+  }
+}

@@ -1,0 +1,134 @@
+package io.kringle.blobs.messages;
+
+import io.kringle.KringleBlobs;
+import java.nio.ByteBuffer;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.util.Arrays;
+import java.util.Objects;
+
+/**
+ * The length of a blob, its piece size, and the SHA-256 of each piece. Instances are immutable.
+ *
+ * <p>The encoding is the length (8 bytes), the piece size (4 bytes), both big-endian, and the
+ * hashes in order. The length determines the piece size, so equal content has one id.
+ */
+public final class Manifest {
+  /** The length of a piece's hash in bytes. */
+  public static final int HASH_BYTES = 32;
+
+  /** The maximum size of a piece in bytes. */
+  public static final int MAX_PIECE_SIZE = 16 << 20;
+
+  /** The maximum number of pieces of a blob. */
+  public static final int MAX_PIECES = (int) (KringleBlobs.MAX_LENGTH / MAX_PIECE_SIZE);
+
+  private static final int MIN_PIECE_SIZE = 16 << 10;
+  private static final int HEADER = Long.BYTES + Integer.BYTES;
+
+  /** With fewer pieces, the time that one piece needs to reach all nodes delays the whole swarm. */
+  private static final int TARGET_PIECES = 1024;
+
+  private final byte[] encoded;
+  private final long length;
+  private final int pieceSize;
+  private final BlobId id;
+
+  private Manifest(byte[] encoded, long length) {
+    this.encoded = encoded;
+    this.length = length;
+    this.pieceSize = pieceSizeFor(length);
+    this.id = BlobId.fromBytes(newDigest().digest(encoded));
+  }
+
+  /**
+   * Creates a manifest from the concatenated hashes of the pieces.
+   *
+   * @throws IllegalArgumentException if the length is out of range or does not match the hashes
+   */
+  public static Manifest of(long length, byte[] hashes) {
+    if (hashes.length != piecesFor(length) * HASH_BYTES) {
+      throw new IllegalArgumentException("the number of hashes does not match the blob's length");
+    }
+    ByteBuffer out = ByteBuffer.allocate(HEADER + hashes.length);
+    out.putLong(length).putInt(pieceSizeFor(length)).put(hashes);
+    return new Manifest(out.array(), length);
+  }
+
+  /**
+   * Decodes an untrusted manifest.
+   *
+   * @throws IllegalArgumentException if the bytes are not the manifest of the expected blob
+   */
+  public static Manifest decode(BlobId expected, byte[] bytes) {
+    if (bytes.length >= HEADER) {
+      Manifest manifest =
+          of(ByteBuffer.wrap(bytes).getLong(), Arrays.copyOfRange(bytes, HEADER, bytes.length));
+      if (manifest.id.equals(expected) && Arrays.equals(manifest.encoded, bytes)) {
+        return manifest;
+      }
+    }
+    throw new IllegalArgumentException("the manifest does not match the blob id " + expected);
+  }
+
+  /** Returns the piece size for a blob: a power of two from 16 KiB to 16 MiB. */
+  public static int pieceSizeFor(long length) {
+    if (length < 0 || length > KringleBlobs.MAX_LENGTH) {
+      throw new IllegalArgumentException("a blob has at most 64 GiB, not " + length + " bytes");
+    }
+    long size = Long.highestOneBit(length / TARGET_PIECES);
+    return (int) Math.max(MIN_PIECE_SIZE, Math.min(MAX_PIECE_SIZE, size));
+  }
+
+  /** Returns the number of pieces of a blob with the given length. */
+  public static int piecesFor(long length) {
+    int size = pieceSizeFor(length);
+    return (int) ((length + size - 1) / size);
+  }
+
+  /** Returns a new digest for hashing pieces. */
+  public static MessageDigest newDigest() {
+    try {
+      return MessageDigest.getInstance("SHA-256");
+    } catch (NoSuchAlgorithmException impossible) {
+      throw new AssertionError("every Java platform has SHA-256", impossible);
+    }
+  }
+
+  public BlobId id() {
+    return id;
+  }
+
+  public long length() {
+    return length;
+  }
+
+  public int pieceSize() {
+    return pieceSize;
+  }
+
+  public int pieces() {
+    return (encoded.length - HEADER) / HASH_BYTES;
+  }
+
+  /** Returns the position of a piece's first byte in the blob. */
+  public long offset(int piece) {
+    return (long) Objects.checkIndex(piece, pieces()) * pieceSize;
+  }
+
+  /** Returns the length of a piece; only the last piece may be shorter than the piece size. */
+  public int pieceLength(int piece) {
+    return (int) Math.min(pieceSize, length - offset(piece));
+  }
+
+  /** Returns whether a hash is that of the given piece. */
+  public boolean matches(int piece, byte[] hash) {
+    int from = HEADER + Objects.checkIndex(piece, pieces()) * HASH_BYTES;
+    return Arrays.equals(encoded, from, from + HASH_BYTES, hash, 0, hash.length);
+  }
+
+  /** Returns the encoding, which has at most 129 KiB. */
+  public byte[] encode() {
+    return encoded.clone();
+  }
+}

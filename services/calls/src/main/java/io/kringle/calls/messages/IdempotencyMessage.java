@@ -1,0 +1,75 @@
+package io.kringle.calls.messages;
+
+import io.kringle.common.Bytes;
+import io.kringle.common.Failure;
+import io.kringle.ring.Added;
+import io.kringle.ring.Message;
+import io.kringle.ring.UnknownFields;
+
+/**
+ * The messages between nodes that detect duplicate service requests. The node that handles a
+ * request sends them to the leader for its key. A message may arrive several times, and at several
+ * leaders.
+ */
+public sealed interface IdempotencyMessage extends Message {
+  /**
+   * Asks for permission to handle a request. Resent as a heartbeat while the handler runs.
+   *
+   * @param token a random token; only the response with the stored token counts
+   * @param isIdempotent whether the request may be handled again if its node is lost
+   * @param keepMillis the time for which the request is stored if no response follows
+   */
+  record Begin(String request, long token, boolean isIdempotent, long keepMillis)
+      implements IdempotencyMessage {}
+
+  /** Permits the sender to handle the request. */
+  record Granted() implements IdempotencyMessage {}
+
+  /** Reports that another node is handling the request. */
+  record InProgress() implements IdempotencyMessage {}
+
+  /** Reports that the handling node was lost; the request may have taken effect. */
+  record HandlerLost() implements IdempotencyMessage {}
+
+  /**
+   * Stores the result of a request.
+   *
+   * @param keepMillis the time for which the result is stored, counted from now
+   * @param isWithdrawn whether the node gives up the request, so that it may be handled again
+   */
+  record Complete(
+      String request,
+      long token,
+      Response response,
+      @Added long keepMillis,
+      @Added boolean isWithdrawn)
+      implements IdempotencyMessage {}
+
+  /** The stored result of a request. */
+  record Completed(Response response) implements IdempotencyMessage {}
+
+  /** Reports that the leader cannot commit now, and has changed nothing. */
+  record Rejected(Failure.Kind kind, String reason) implements IdempotencyMessage {}
+
+  /** A {@link ServiceResponse} if {@code isOk}, otherwise the kind and reason of a failure. */
+  record Response(
+      boolean isOk, Bytes answer, Failure.Kind kind, String reason, @Added String errorCode) {}
+
+  /**
+   * The stored state of a request.
+   *
+   * @param token the token of the node that handles or handled it
+   * @param until the expiry time, by the arc's clock
+   * @param isWithdrawn whether it ended without a response, and is free for another token
+   */
+  record RequestRecord(
+      long token,
+      boolean isOver,
+      long until,
+      @Added boolean isWithdrawn,
+      @Added UnknownFields unknown)
+      implements IdempotencyMessage {}
+
+  /** A stored response. It is separate because all {@link RequestRecord}s are loaded together. */
+  record ResponseRecord(Response response) implements IdempotencyMessage {}
+}

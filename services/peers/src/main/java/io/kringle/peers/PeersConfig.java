@@ -1,0 +1,43 @@
+package io.kringle.peers;
+
+import io.kringle.common.SettingRules;
+import java.time.Duration;
+
+/**
+ * The settings of messages between peers, below {@code kringle.peers}.
+ *
+ * @param connectTimeout how long opening a channel may take
+ * @param channelTimeout how long the other end of a channel may be silent
+ * @param maxChannels the maximum number of channels in each direction
+ * @param maxBufferBytes the memory for incoming messages
+ * @param maxRemembered the maximum number of remembered peers
+ * @param forgetAfter how long an unused peer stays remembered, unless it is pinned
+ */
+public record PeersConfig(
+    Duration connectTimeout,
+    Duration channelTimeout,
+    int maxChannels,
+    long maxBufferBytes,
+    int maxRemembered,
+    Duration forgetAfter) {
+
+  private static final int MAX_REMEMBERED = 4096;
+
+  /** Validates the settings. */
+  public PeersConfig {
+    SettingRules.requireTime("connect-timeout", connectTimeout);
+    SettingRules.require(
+        channelTimeout.toSeconds() >= 5 && channelTimeout.compareTo(Duration.ofDays(365)) <= 0,
+        "channel-timeout",
+        "must be between 5 s and 365 d",
+        channelTimeout);
+    SettingRules.requirePositive("max-channels", maxChannels);
+    SettingRules.requirePositive("max-buffer", maxBufferBytes);
+    SettingRules.require(
+        maxRemembered >= 0 && maxRemembered <= MAX_REMEMBERED,
+        "max-remembered",
+        "must be between 0 and " + MAX_REMEMBERED,
+        maxRemembered);
+    SettingRules.requireTime("forget-after", forgetAfter);
+  }
+}

@@ -1,5 +1,0 @@
-/** The client side of task queues: enqueuing tasks and sending requests to partition leaders. */
-@NullMarked
-package io.kringle.tasks.internal.origin;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,7 +1,0 @@
-/**
- * The leader side of a queue partition: enqueuing, dispatching, completing and scheduling tasks.
- */
-@NullMarked
-package io.kringle.tasks.internal.partition;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** The worker side of task queues: polling for tasks, running attempts and reporting results. */
-@NullMarked
-package io.kringle.tasks.internal.worker;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,133 @@
+package io.kringle.tasks.protocol.origin;
+
+import io.kringle.common.Failure;
+import io.kringle.common.Result;
+import io.kringle.replication.collection.CollectionContext;
+import io.kringle.tasks.BulkAction;
+import io.kringle.tasks.messages.TaskItem;
+import io.kringle.tasks.messages.TaskMessage;
+import java.time.Duration;
+import java.util.function.Consumer;
+
+/**
+ * Runs a queue-wide job, such as a purge, in one partition after another, polling each to its end.
+ * A deletion is sent to the first partition only, which passes it on.
+ *
+ * <p>A job starts only directly after the job whose number the request names. So a request that is
+ * duplicated or delayed cannot remove tasks that were added after the call returned.
+ */
+public final class BulkCall {
+  private static final long MAX_POLL_MILLIS = 128;
+
+  /** Failed requests are retried for this long after the last sign of progress. */
+  private static final Duration RETRY_TIMEOUT = Duration.ofSeconds(5);
+
+  private final CollectionContext node;
+  private final PartitionClient requests;
+  private final String queue;
+  private final BulkAction action;
+  private final Consumer<Result<Long>> done;
+  private final long id;
+  private int partitions = 1;
+  private int partition;
+  private long pollMillis;
+  private long progressedAt;
+  private long total;
+
+  /** The last known count of this call's job in the current partition; -1 before it has started. */
+  private long count = -1;
+
+  /** Whether a request that starts a job has been sent. */
+  private boolean mayHaveEffect;
+
+  public BulkCall(
+      CollectionContext node,
+      PartitionClient requests,
+      String queue,
+      BulkAction action,
+      Consumer<Result<Long>> done) {
+    this.node = node;
+    this.requests = requests;
+    this.queue = queue;
+    this.action = action;
+    this.done = done;
+    this.id = node.world().random().nextLong();
+  }
+
+  public void start() {
+    requests.layout(queue, result -> result.proceed(done, this::start));
+  }
+
+  private void start(TaskItem.Layout layout) {
+    partitions = action == BulkAction.DELETE ? 1 : layout.partitions();
+    progressedAt = node.world().now();
+    poll();
+  }
+
+  private void poll() {
+    requests.request(
+        queue, partition, new TaskMessage.GetJob(), TaskMessage.JobStatus.class, this::onResponse);
+  }
+
+  private void pollLater() {
+    pollMillis = Math.min(MAX_POLL_MILLIS, 2 * pollMillis + 1);
+    node.world().after(Duration.ofMillis(pollMillis), this::poll);
+  }
+
+  private void onResponse(Result<TaskMessage.JobStatus> result) {
+    if (result instanceof Result.Ok<TaskMessage.JobStatus> ok) {
+      proceed(ok.value());
+    } else if (result instanceof Result.Failed<TaskMessage.JobStatus> failed) {
+      if (node.world().now() - progressedAt < RETRY_TIMEOUT.toNanos()) {
+        pollLater();
+      } else {
+        fail(failed.failure().message());
+      }
+    }
+  }
+
+  private void proceed(TaskMessage.JobStatus status) {
+    TaskItem.Job job = status.job();
+    boolean isOwn = job.number() > 0 && job.id() == id;
+    if (isOwn) {
+      count = job.count();
+    }
+    boolean isSuperseded = !isOwn && count >= 0;
+    if (isOwn ? job.isDone() : isSuperseded || !status.exists()) {
+      nextPartition();
+    } else if (!job.isDone() && status.stalled().isEmpty()) {
+      progressedAt = node.world().now();
+      pollLater();
+    } else if (isOwn) {
+      fail(status.stalled().orElseThrow());
+    } else {
+      mayHaveEffect = true;
+      TaskMessage start = new TaskMessage.StartJob(job.number(), id, action);
+      requests.request(queue, partition, start, TaskMessage.JobStatus.class, this::onResponse);
+    }
+  }
+
+  private void nextPartition() {
+    total += Math.max(0, count);
+    count = -1;
+    pollMillis = 0;
+    progressedAt = node.world().now();
+    if (++partition < partitions) {
+      poll();
+    } else {
+      done.accept(Result.ok(total));
+    }
+  }
+
+  private void fail(String reason) {
+    done.accept(
+        mayHaveEffect
+            ? Result.failed(
+                Failure.Kind.OUTCOME_UNKNOWN,
+                "the operation on queue '"
+                    + queue
+                    + "' may be incomplete, and can be repeated: "
+                    + reason)
+            : Result.failed(Failure.Kind.UNAVAILABLE, reason));
+  }
+}

@@ -1,0 +1,142 @@
+package io.kringle.tasks.protocol.origin;
+
+import io.kringle.EnqueuedTask;
+import io.kringle.common.Result;
+import io.kringle.replication.collection.CollectionContext;
+import io.kringle.ring.Id;
+import io.kringle.ring.Message;
+import io.kringle.tasks.messages.TaskMessage;
+import io.kringle.tasks.protocol.origin.QueueProducer.Pending;
+import io.kringle.tasks.protocol.support.Partitions;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.List;
+
+/**
+ * Batches new tasks bound for one queue partition. One request is in flight at a time, and tasks
+ * that arrive meanwhile form the next. The leader can thus deduplicate requests by their number.
+ */
+final class EnqueueBatcher {
+  /** The maximum size of the tasks in one request, unless a single task is larger. */
+  private static final int MAX_BYTES = 256 * 1024;
+
+  private static final Duration TIMEOUT = Duration.ofSeconds(10);
+
+  private final CollectionContext node;
+  private final QueueProducer producer;
+  private final String queue;
+  private final int partition;
+  private final Id collection;
+  private final long session;
+  private final Deque<Pending> waiting = new ArrayDeque<>();
+  private long requests;
+  private boolean isInFlight;
+  private boolean isDue;
+
+  EnqueueBatcher(CollectionContext node, QueueProducer producer, String queue, int partition) {
+    this.node = node;
+    this.producer = producer;
+    this.queue = queue;
+    this.partition = partition;
+    this.collection = Partitions.collection(queue, partition);
+    this.session = node.world().random().nextLong();
+  }
+
+  void add(Pending task) {
+    waiting.add(task);
+    if (!isInFlight && !isDue) {
+      isDue = true;
+      node.world()
+          .after(
+              Duration.ZERO,
+              () -> {
+                isDue = false;
+                send();
+              });
+    }
+  }
+
+  int unsent() {
+    return waiting.size();
+  }
+
+  boolean isEmpty() {
+    return waiting.isEmpty() && !isInFlight;
+  }
+
+  private void send() {
+    if (isInFlight || waiting.isEmpty()) {
+      return;
+    }
+    List<Pending> tasks = new ArrayList<>();
+    long bytes = 0;
+    while (!waiting.isEmpty()
+        && tasks.size() < TaskMessage.MAX_TASKS
+        && (tasks.isEmpty() || bytes + size(waiting.element().task()) <= MAX_BYTES)) {
+      bytes += size(waiting.element().task());
+      tasks.add(waiting.remove());
+    }
+    isInFlight = true;
+    requests++;
+    TaskMessage request =
+        new TaskMessage.Enqueue(
+            queue,
+            producer.generation(),
+            session,
+            requests,
+            tasks.stream().map(Pending::task).toList());
+    node.collections().request(collection, request, TIMEOUT, result -> onResponse(tasks, result));
+  }
+
+  /** Counts the names too: they take space in the request and in the change that it causes. */
+  private static int size(TaskMessage.NewTask task) {
+    int names = task.unique().orElse("").length() + task.tenant().length() + task.lane().length();
+    return task.body().size() + 3 * names;
+  }
+
+  private void onResponse(List<Pending> tasks, Result<Message> result) {
+    isInFlight = false;
+    if (result instanceof Result.Ok<Message> ok && ok.value() instanceof TaskMessage.StaleLayout) {
+      tasks.addAll(waiting);
+      waiting.clear();
+      producer.rejected(tasks);
+      producer.requestCompleted();
+      return;
+    }
+    List<Runnable> completions = new ArrayList<>();
+    for (int i = 0; i < tasks.size(); i++) {
+      int index = i;
+      Pending task = tasks.get(i);
+      Result<EnqueuedTask> own = result.then(reply -> enqueued(reply, index, tasks.size()));
+      if (own instanceof Result.Failed<EnqueuedTask> failed) {
+        task.submission().failed(failed.failure());
+      }
+      completions.add(() -> task.done().accept(own));
+    }
+    if (!(result instanceof Result.Ok<Message> ok && ok.value() instanceof TaskMessage.Enqueued)) {
+      dropAborted(completions);
+    }
+    send();
+    producer.requestCompleted();
+    completions.forEach(Runnable::run);
+  }
+
+  private void dropAborted(List<Runnable> completions) {
+    for (Pending task : waiting) {
+      task.submission()
+          .abort()
+          .ifPresent(reason -> completions.add(() -> task.done().accept(Result.failed(reason))));
+    }
+    waiting.removeIf(task -> task.submission().abort().isPresent());
+  }
+
+  private Result<EnqueuedTask> enqueued(Message reply, int index, int count) {
+    if (reply instanceof TaskMessage.Enqueued enqueued && enqueued.tasks().size() == count) {
+      TaskMessage.Accepted task = enqueued.tasks().get(index);
+      return Result.ok(new EnqueuedTask(Partitions.externalId(partition, task.id()), task.isNew()));
+    }
+    return PartitionClient.unexpected(reply);
+  }
+}

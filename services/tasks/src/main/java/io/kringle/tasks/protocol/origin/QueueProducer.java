@@ -1,0 +1,120 @@
+package io.kringle.tasks.protocol.origin;
+
+import io.kringle.EnqueuedTask;
+import io.kringle.common.Failure;
+import io.kringle.common.Result;
+import io.kringle.replication.collection.CollectionContext;
+import io.kringle.tasks.messages.TaskItem;
+import io.kringle.tasks.messages.TaskMessage;
+import io.kringle.tasks.protocol.support.Partitions;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+
+/**
+ * Routes this node's new tasks to the partitions of one queue. A task with a lane or a unique key
+ * goes to the partition of that name; other tasks go to the partitions in turn, a batch at a time.
+ *
+ * <p>The producer assumes the default layout until a partition rejects it as stale. It then holds
+ * new tasks back, reads the layout from the first partition, and routes the rejected tasks again,
+ * ahead of the held ones. So the tasks of one partition arrive in the order of the calls.
+ */
+final class QueueProducer {
+  /** A batch of this size is worth a request of its own to the next partition. */
+  private static final int BATCH_SIZE = 32;
+
+  private final CollectionContext node;
+  private final PartitionClient requests;
+  private final String queue;
+  private final List<EnqueueBatcher> partitions = new ArrayList<>();
+  private final List<Pending> rejected = new ArrayList<>();
+  private final List<Pending> held = new ArrayList<>();
+  private TaskItem.Layout layout = TaskItem.Layout.DEFAULT;
+  private boolean isRefreshing;
+  private int turn;
+
+  /** A task that is not acknowledged yet. */
+  record Pending(
+      TaskMessage.NewTask task, Submission submission, Consumer<Result<EnqueuedTask>> done) {}
+
+  QueueProducer(CollectionContext node, PartitionClient requests, String queue) {
+    this.node = node;
+    this.requests = requests;
+    this.queue = queue;
+  }
+
+  void add(Pending pending) {
+    if (rejected.isEmpty()) {
+      partition(route(pending.task())).add(pending);
+    } else {
+      held.add(pending);
+    }
+  }
+
+  private int route(TaskMessage.NewTask task) {
+    int count = layout.partitions();
+    if (count == 1) {
+      return 0;
+    }
+    Optional<String> name = task.lane().isEmpty() ? task.unique() : Optional.of(task.lane());
+    if (name.isPresent()) {
+      return Partitions.ofName(name.get(), count);
+    }
+    int unsent = partition(turn % count).unsent();
+    turn = (unsent == 0 || unsent >= BATCH_SIZE ? turn + 1 : turn) % count;
+    return turn;
+  }
+
+  private EnqueueBatcher partition(int number) {
+    while (partitions.size() <= number) {
+      partitions.add(new EnqueueBatcher(node, this, queue, partitions.size()));
+    }
+    return partitions.get(number);
+  }
+
+  long generation() {
+    return layout.generation();
+  }
+
+  boolean isIdle() {
+    return rejected.isEmpty() && partitions.stream().allMatch(EnqueueBatcher::isEmpty);
+  }
+
+  /** Takes back the tasks of a partition that has a newer layout; none of them was added. */
+  void rejected(List<Pending> tasks) {
+    rejected.addAll(tasks);
+  }
+
+  /** Refreshes a stale layout once no request that was routed by it is in flight. */
+  void requestCompleted() {
+    if (!rejected.isEmpty()
+        && !isRefreshing
+        && partitions.stream().allMatch(EnqueueBatcher::isEmpty)) {
+      isRefreshing = true;
+      requests.layout(queue, result -> refreshed(result.then(this::newer)));
+    }
+  }
+
+  private Result<TaskItem.Layout> newer(TaskItem.Layout read) {
+    return read.generation() > layout.generation()
+        ? Result.ok(read)
+        : Result.failed(Failure.Kind.UNAVAILABLE, "queue '" + queue + "' is being deleted");
+  }
+
+  private void refreshed(Result<TaskItem.Layout> result) {
+    List<Pending> tasks = new ArrayList<>(rejected);
+    tasks.addAll(held);
+    rejected.clear();
+    held.clear();
+    isRefreshing = false;
+    if (result instanceof Result.Ok<TaskItem.Layout> ok) {
+      layout = ok.value();
+      tasks.forEach(this::add);
+    } else if (result instanceof Result.Failed<TaskItem.Layout> failed) {
+      // Whatever became of the read, these tasks were certainly not added.
+      Failure failure = Failure.of(Failure.Kind.UNAVAILABLE, failed.failure().message());
+      tasks.forEach(task -> task.done().accept(Result.failed(failure)));
+    }
+  }
+}

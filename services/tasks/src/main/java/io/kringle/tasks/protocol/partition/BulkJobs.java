@@ -1,0 +1,181 @@
+package io.kringle.tasks.protocol.partition;
+
+import io.kringle.common.Failure;
+import io.kringle.replication.collection.CollectionView;
+import io.kringle.ring.Message;
+import io.kringle.tasks.BulkAction;
+import io.kringle.tasks.messages.TaskItem;
+import io.kringle.tasks.messages.TaskMessage;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.function.Consumer;
+
+/**
+ * Runs a queue partition's bulk jobs, such as purges, one at a time. A job is a sequence of bounded
+ * changes, each of which also records its progress, so the next leader completes it with an exact
+ * count. One change is in flight at a time, and other requests are served in between.
+ */
+final class BulkJobs {
+  private static final Duration RETRY_DELAY = Duration.ofMillis(50);
+
+  /** A job without progress for this long is reported as stalled, and another may replace it. */
+  private static final Duration STALL_TIMEOUT = Duration.ofSeconds(10);
+
+  private final PartitionState partition;
+  private final TaskCompleter completer;
+  private final Runnable progressed;
+  private final Runnable deleted;
+  private Optional<Batches> batches = Optional.empty();
+  private Optional<Failure> refusal = Optional.empty();
+  private long progressedAt;
+  private boolean isScheduled;
+  private boolean isOver;
+
+  /** The work of one job in one term. */
+  interface Batches {
+    /** Proposes the next change with the job's progress. After a failure, the call is retried. */
+    Optional<Failure> next(TaskItem.Job job);
+
+    /** Returns whether work that this job waits for has responded since the last call. */
+    default boolean isProgressingElsewhere() {
+      return false;
+    }
+
+    /** Stops any requests; the term is over. */
+    default void cancel() {}
+  }
+
+  /**
+   * Resumes the job of the previous leader, if there is one.
+   *
+   * @param progressed runs after each change
+   * @param deleted runs when a deletion is committed; this term's state is obsolete then
+   */
+  BulkJobs(
+      PartitionState partition, TaskCompleter completer, Runnable progressed, Runnable deleted) {
+    this.partition = partition;
+    this.completer = completer;
+    this.progressed = progressed;
+    this.deleted = deleted;
+    resume();
+  }
+
+  void start(TaskMessage.StartJob request, Consumer<Message> reply) {
+    TaskItem.Job last = partition.job();
+    boolean isNext = request.after() == last.number() && exists();
+    Optional<Failure> refused = Optional.empty();
+    if (isNext && partition.isDeleting()) {
+      reply.accept(partition.busy());
+      return;
+    } else if (isNext && (last.isDone() || stalled().isPresent())) {
+      TaskItem.Metadata metadata = partition.metadata();
+      refused =
+          begin(
+              request.id(),
+              request.action(),
+              request.action() == BulkAction.DELETE
+                  ? metadata.plusOpen(-metadata.open())
+                  : metadata);
+    }
+    partition.reply(refused, status(), reply);
+  }
+
+  /** Deletes a partition other than the first. The generation makes the request idempotent. */
+  void deletePartition(TaskMessage.DeletePartition request, Consumer<Message> reply) {
+    TaskItem.Metadata metadata = partition.metadata();
+    Optional<String> problem = stalled();
+    if (metadata.layout().generation() < request.generation() && !partition.isDeleting()) {
+      TaskItem.Layout fence = new TaskItem.Layout(request.generation(), 1);
+      problem =
+          begin(
+                  0,
+                  BulkAction.DELETE,
+                  metadata.plusOpen(-metadata.open()).named(request.queue()).withLayout(fence))
+              .map(Failure::message);
+    }
+    Message response =
+        problem
+            .<Message>map(reason -> new TaskMessage.Rejected(Failure.Kind.UNAVAILABLE, reason))
+            .orElse(new TaskMessage.Ack(!partition.isDeleting()));
+    partition.reply(response, reply);
+  }
+
+  private Optional<Failure> begin(long id, BulkAction action, TaskItem.Metadata metadata) {
+    long cutoff = action == BulkAction.PURGE ? partition.sequence() : partition.now();
+    CollectionView.WriteBatch draft = partition.items.draft();
+    record(draft, partition.job().next(id, action, cutoff));
+    Optional<Failure> refused = partition.change(draft, metadata);
+    if (refused.isEmpty()) {
+      resume();
+    }
+    return refused;
+  }
+
+  private void resume() {
+    partition.reloadJob();
+    TaskItem.Job job = partition.job();
+    if (job.isDone()) {
+      return;
+    }
+    batches =
+        Optional.of(
+            switch (job.action()) {
+              case RETRY_DEAD, REMOVE_DEAD -> new DeadTaskJob(completer, job);
+              case PURGE -> new PurgeJob(partition, job);
+              case DELETE -> new DeletionJob(partition);
+            });
+    refusal = Optional.empty();
+    progressedAt = partition.node.world().now();
+    schedule(Duration.ZERO);
+  }
+
+  private void schedule(Duration delay) {
+    if (!isScheduled) {
+      isScheduled = true;
+      partition.items.whenDecided(() -> partition.node.world().after(delay, this::step));
+    }
+  }
+
+  private void step() {
+    isScheduled = false;
+    if (isOver) {
+      return;
+    }
+    refusal = batches.orElseThrow().next(partition.job());
+    partition.reloadJob();
+    if (refusal.isEmpty() || batches.orElseThrow().isProgressingElsewhere()) {
+      progressedAt = partition.node.world().now();
+    }
+    if (!partition.job().isDone()) {
+      schedule(refusal.isEmpty() ? Duration.ZERO : RETRY_DELAY);
+    } else if (partition.isDeleting()) {
+      partition.items.whenDecided(deleted);
+    } else {
+      batches = Optional.empty();
+    }
+    progressed.run();
+  }
+
+  Message status() {
+    return new TaskMessage.JobStatus(partition.job(), exists(), stalled());
+  }
+
+  private boolean exists() {
+    return !partition.metadata().queue().isEmpty();
+  }
+
+  private Optional<String> stalled() {
+    boolean isLate = partition.node.world().now() - progressedAt > STALL_TIMEOUT.toNanos();
+    return refusal.filter(any -> isLate).map(Failure::message);
+  }
+
+  void end() {
+    isOver = true;
+    batches.ifPresent(Batches::cancel);
+  }
+
+  /** Adds the state of a job to a change. */
+  static void record(CollectionView.WriteBatch draft, TaskItem.Job job) {
+    draft.put(PartitionKeys.JOB, job);
+  }
+}

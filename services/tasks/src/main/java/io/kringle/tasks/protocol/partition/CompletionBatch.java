@@ -1,0 +1,278 @@
+package io.kringle.tasks.protocol.partition;
+
+import io.kringle.RetryPolicy;
+import io.kringle.TaskState;
+import io.kringle.common.Bytes;
+import io.kringle.common.Failure;
+import io.kringle.replication.collection.CollectionView;
+import io.kringle.tasks.messages.TaskItem;
+import io.kringle.tasks.messages.TaskItem.OpenTask;
+import io.kringle.tasks.messages.TaskMessage;
+import io.kringle.tasks.protocol.partition.PartitionState.Attempt;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * Collects state changes of tasks into one replicated write: success, failure, cancellation,
+ * expiry, and the retry or removal of dead tasks. Memory changes only if the leader accepts the
+ * entry.
+ */
+final class CompletionBatch {
+
+  final CollectionView.WriteBatch draft;
+  private final PartitionState partition;
+  private final RetentionQueue outcomes;
+  private final RetentionQueue dead;
+  private final DispatchLimiter limiter;
+  private final long now;
+
+  private final Set<String> endedAttempts = new LinkedHashSet<>();
+  private final Set<String> vacatedPositions = new LinkedHashSet<>();
+  private final Map<String, OpenTask> queued = new LinkedHashMap<>();
+
+  /** The attempts whose tasks return to their positions, latest first. */
+  private final Deque<Attempt> restored = new ArrayDeque<>();
+
+  private final List<RetentionQueue.Entry> newOutcomes = new ArrayList<>();
+  private final List<RetentionQueue.Entry> newDead = new ArrayList<>();
+  private final Set<String> removedDead = new HashSet<>();
+
+  /** The change in the number of open tasks. */
+  private int open;
+
+  private long restoredBytes;
+
+  CompletionBatch(PartitionState partition, RetentionQueue outcomes, RetentionQueue dead) {
+    this.partition = partition;
+    this.outcomes = outcomes;
+    this.dead = dead;
+    this.draft = partition.items.draft();
+    this.limiter = new DispatchLimiter(partition);
+    this.now = partition.now();
+  }
+
+  /** Records a worker's result, unless its attempt was superseded or has ended already. */
+  void record(TaskMessage.AttemptResult result) {
+    Optional.ofNullable(partition.attempts.get(result.id()))
+        .filter(running -> running.claim().token() == result.token())
+        .filter(running -> !endedAttempts.contains(running.id()))
+        .flatMap(partition::load)
+        .ifPresent(attempt -> record(result, attempt));
+  }
+
+  private void record(TaskMessage.AttemptResult result, Attempt attempt) {
+    TaskItem.Claim claim = attempt.claim();
+    if (result.isReturned()) {
+      endAttempt(result.id());
+      limiter.refund(claim, draft);
+      restore(attempt);
+      return;
+    }
+    if (result.reason().isPresent()) {
+      fail(
+          attempt,
+          result.reason().get(),
+          result.isFinal(),
+          result.retryMillis().orElseGet(() -> backOffMillis(attempt)));
+    } else {
+      endAttempt(result.id());
+      leave(attempt.task(), claim.position());
+      finish(attempt.task(), TaskState.DONE, claim.token(), claim.attempt(), "", result.result());
+    }
+    partition.runTime.record(result.micros());
+  }
+
+  private void restore(Attempt attempt) {
+    restored.push(attempt);
+    restoredBytes += attempt.task().bytes();
+  }
+
+  /** Returns whether the batch can take another task. A returned task takes memory, not space. */
+  boolean hasCapacity() {
+    return draft.hasCapacity() && restoredBytes <= TenantQueue.MAX_BYTES;
+  }
+
+  /** Fails the attempt of a lost worker. The lease that has run out counts towards the back-off. */
+  void lose(Attempt attempt) {
+    String reason = "node " + attempt.claim().node().brief() + " was lost while it ran the task";
+    fail(
+        attempt, reason, false, backOffMillis(attempt) - partition.config.workerLease().toMillis());
+  }
+
+  /** Schedules a retry after a delay in milliseconds, or marks the task dead. */
+  private void fail(Attempt attempt, String reason, boolean isFinal, long delay) {
+    TaskItem.Claim claim = attempt.claim();
+    OpenTask task = attempt.task().failed(claim.attempt(), reason);
+    endAttempt(task.id());
+    if (isFinal || claim.attempt() >= task.task().attempts()) {
+      leave(task, claim.position());
+      open--;
+      PartitionKeys.unique(task.task()).ifPresent(draft::remove);
+      TaskItem.DeadMarker marker = new TaskItem.DeadMarker(now, claim.token());
+      draft.put(PartitionKeys.DEAD + task.id(), marker);
+      draft.put(PartitionKeys.DEAD_TASK + task.id(), task);
+      newDead.add(RetentionQueue.Entry.ofDead(task.id(), marker));
+      return;
+    }
+
+    if (delay > 0) {
+      vacate(task, claim.position());
+      // The delay counts from the end of the current millisecond, so that it is never too short.
+      requeue(task, now + delay + 1);
+    } else {
+      draft.put(PartitionKeys.TASK + claim.position(), task);
+      restore(new Attempt(task, claim));
+    }
+  }
+
+  private long backOffMillis(Attempt attempt) {
+    RetryPolicy policy =
+        attempt
+            .task()
+            .task()
+            .retries()
+            .or(partition.metadata()::retries)
+            .map(TaskItem.Retries::toApi)
+            .orElseGet(partition.config.backoff()::policy);
+    long max = policy.delayAfter(attempt.claim().attempt()).toMillis();
+    long spread = (long) (max * policy.jitter());
+    return max - spread + partition.node.world().random().nextLong(spread + 1);
+  }
+
+  /** Cancels or expires a task, wherever it is. Returns false if the task is not open. */
+  boolean drop(String id, TaskState state, String reason) {
+    Optional<String> position = partition.positionOf(id);
+    Optional<OpenTask> task = position.flatMap(partition::taskAt);
+    Optional<CollectionView.Found<OpenTask>> follower = partition.lanes.behind(id);
+    PartitionState.Running running = partition.attempts.get(id);
+    if (task.isPresent()) {
+      if (running != null) {
+        endAttempt(id);
+      }
+      leave(task.get(), position.orElseThrow());
+    }
+    follower.ifPresent(found -> Lanes.remove(draft, found));
+    Optional<OpenTask> dropped = task.or(() -> follower.map(CollectionView.Found::item));
+    int started = running == null ? 0 : running.claim().attempt();
+    dropped.ifPresent(
+        found ->
+            finish(found, state, 0, Math.max(started, found.attempt()), reason, Optional.empty()));
+    return dropped.isPresent();
+  }
+
+  /** Returns the id of the task that now holds the unique key of a dead task, if any. */
+  Optional<String> conflictingTask(String deadId) {
+    return partition
+        .deadTask(deadId)
+        .flatMap(task -> PartitionKeys.unique(task.task()))
+        .flatMap(key -> partition.items.find(TaskItem.Pointer.class, key, draft))
+        .map(TaskItem.Pointer::to);
+  }
+
+  /** Enqueues a dead task again. Returns false if it is not dead, or its unique key is taken. */
+  boolean retryDead(String id) {
+    Optional<OpenTask> found = partition.deadTask(id);
+    if (found.isEmpty() || conflictingTask(id).isPresent()) {
+      return false;
+    }
+    OpenTask task = found.get().reset(now);
+    eraseDead(id);
+    open++;
+    PartitionKeys.unique(task.task()).ifPresent(key -> draft.put(key, new TaskItem.Pointer(id)));
+    if (partition.lanes.enter(draft, task)) {
+      requeue(task, now);
+    }
+    return true;
+  }
+
+  /** Removes a dead task. Returns false if there is none with this id. */
+  boolean removeDead(String id) {
+    boolean isDead =
+        partition.items.find(TaskItem.DeadMarker.class, PartitionKeys.DEAD + id).isPresent();
+    if (isDead) {
+      eraseDead(id);
+    }
+    return isDead;
+  }
+
+  private void eraseDead(String id) {
+    draft.remove(PartitionKeys.DEAD + id);
+    draft.remove(PartitionKeys.DEAD_TASK + id);
+    removedDead.add(PartitionKeys.DEAD + id);
+  }
+
+  private void endAttempt(String id) {
+    draft.remove(PartitionKeys.CLAIM + id);
+    endedAttempts.add(id);
+  }
+
+  private void vacate(OpenTask task, String position) {
+    draft.remove(PartitionKeys.TASK + position);
+    vacatedPositions.add(position);
+    if (!task.id().equals(position)) {
+      draft.remove(PartitionKeys.MOVED + task.id());
+    }
+  }
+
+  /** Removes a task from its position, and promotes the next task of its lane. */
+  private void leave(OpenTask task, String position) {
+    vacate(task, position);
+    partition.lanes.leave(draft, task).ifPresent(next -> queued.put(next.id(), next));
+  }
+
+  private void requeue(OpenTask task, long due) {
+    String position = partition.newPosition(task.task(), due);
+    draft.put(PartitionKeys.TASK + position, task);
+    draft.put(PartitionKeys.MOVED + task.id(), new TaskItem.Pointer(position));
+    queued.put(position, task);
+  }
+
+  /** Stores an outcome. Only a successful task keeps its unique key, as long as it is retained. */
+  private void finish(
+      OpenTask task,
+      TaskState state,
+      long token,
+      int attempt,
+      String reason,
+      Optional<Bytes> result) {
+    open--;
+    Optional<String> unique = PartitionKeys.unique(task.task());
+    if (state != TaskState.DONE) {
+      unique.ifPresent(draft::remove);
+      unique = Optional.empty();
+    }
+    TaskItem.TaskOutcome outcome =
+        new TaskItem.TaskOutcome(
+            state, now, token, attempt, task.task().attempts(), unique, reason, result.isPresent());
+    draft.put(PartitionKeys.OUTCOME + task.id(), outcome);
+    result.ifPresent(
+        bytes -> draft.put(PartitionKeys.OUTPUT + task.id(), new TaskItem.Output(bytes)));
+    newOutcomes.add(RetentionQueue.Entry.ofOutcome(task.id(), outcome));
+  }
+
+  /** Proposes the batch as one log entry. Returns the failure if the leader rejects it. */
+  Optional<Failure> propose() {
+    outcomes.evict(draft, newOutcomes.size(), now, partition.config);
+    dead.evict(draft, newDead.size(), now, partition.config);
+    Optional<Failure> refusal = draft.isEmpty() ? Optional.empty() : partition.change(draft, open);
+    if (refusal.isEmpty()) {
+      endedAttempts.forEach(partition::ended);
+      vacatedPositions.forEach(partition.fairQueue::remove);
+      queued.forEach(partition.fairQueue::add);
+      dead.removeAll(removedDead);
+      partition.requeues += queued.size() + restored.size();
+      restored.forEach(attempt -> partition.fairQueue.restore(attempt.position(), attempt.task()));
+      outcomes.apply(draft, newOutcomes);
+      dead.apply(draft, newDead);
+    }
+    return refusal;
+  }
+}

@@ -1,0 +1,44 @@
+package io.kringle.tasks.protocol.partition;
+
+import io.kringle.common.Failure;
+import io.kringle.tasks.BulkAction;
+import io.kringle.tasks.messages.TaskItem;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Retries or removes the dead (permanently failed) tasks that a queue partition had when the job
+ * started. A task that dies again meanwhile is later than the cutoff, so the job ends.
+ */
+final class DeadTaskJob implements BulkJobs.Batches {
+  private static final int BATCH_SIZE = 256;
+
+  private final TaskCompleter completer;
+  private final List<String> ids;
+  private int position;
+
+  DeadTaskJob(TaskCompleter completer, TaskItem.Job job) {
+    this.completer = completer;
+    this.ids = completer.dead().idsUntil(job.cutoff());
+  }
+
+  @Override
+  public Optional<Failure> next(TaskItem.Job job) {
+    CompletionBatch batch = completer.newBatch();
+    int end = position;
+    int count = 0;
+    while (end < Math.min(ids.size(), position + BATCH_SIZE) && batch.draft.hasCapacity()) {
+      String id = ids.get(end++);
+      count +=
+          (job.action() == BulkAction.RETRY_DEAD ? batch.retryDead(id) : batch.removeDead(id))
+              ? 1
+              : 0;
+    }
+    BulkJobs.record(batch.draft, job.advanced(count, end == ids.size()));
+    Optional<Failure> refusal = batch.propose();
+    if (refusal.isEmpty()) {
+      position = end;
+    }
+    return refusal;
+  }
+}

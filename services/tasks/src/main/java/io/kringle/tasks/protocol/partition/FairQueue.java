@@ -1,0 +1,169 @@
+package io.kringle.tasks.protocol.partition;
+
+import io.kringle.replication.collection.CollectionView;
+import io.kringle.tasks.messages.TaskItem;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * Picks a queue partition's next task by weighted round-robin. Priorities 0 to 3 are served in the
+ * ratio 8:4:2:1, tenants of one priority take turns, and a tenant's tasks go by due time.
+ *
+ * <p>With {@code c} tenants in a priority, a tenant's first due task thus waits for at most 15 · c
+ * others. A tenant's tasks with wall-clock times count as a separate tenant.
+ */
+final class FairQueue {
+  private static final int[] SHARES = {8, 4, 2, 1};
+
+  /** The assumed heap of a tenant queue without tasks. */
+  private static final int QUEUE_BYTES = 320;
+
+  private final TenantQueue.Source source;
+  private final Map<String, TenantQueue> byName = new HashMap<>();
+
+  /** The tenant queues that may have tasks, by priority, in round-robin order. */
+  private final List<Deque<TenantQueue>> turns = new ArrayList<>();
+
+  /** The remaining share of each priority in the current round. */
+  private final int[] left = SHARES.clone();
+
+  private long cachedBytes;
+
+  FairQueue(TenantQueue.Source source) {
+    this.source = source;
+    for (int priority = 0; priority < SHARES.length; priority++) {
+      turns.add(new ArrayDeque<>());
+    }
+  }
+
+  void discovered(String position) {
+    enter(position, Optional.of(position));
+  }
+
+  /** Adds a waiting task that is stored or proposed. */
+  void add(String position, TaskItem.OpenTask task) {
+    enter(position, Optional.empty()).add(position, task);
+  }
+
+  /** Puts back a task that never ran, together with the turn that its tenant and priority used. */
+  void restore(String position, TaskItem.OpenTask task) {
+    TenantQueue queue = enter(position, Optional.empty());
+    queue.add(position, task);
+    int priority = PartitionKeys.priority(position);
+    turns.get(priority).removeLastOccurrence(queue);
+    turns.get(priority).addFirst(queue);
+    left[priority] = Math.min(SHARES[priority], left[priority] + 1);
+  }
+
+  long heapBytes() {
+    return (long) QUEUE_BYTES * byName.size();
+  }
+
+  long cachedBytes() {
+    return cachedBytes;
+  }
+
+  void dropCaches() {
+    byName.values().forEach(TenantQueue::dropCache);
+  }
+
+  void clear() {
+    cachedBytes = 0;
+    byName.clear();
+    turns.forEach(Deque::clear);
+  }
+
+  boolean contains(String queue) {
+    return byName.containsKey(queue);
+  }
+
+  private TenantQueue enter(String position, Optional<String> first) {
+    return byName.computeIfAbsent(
+        PartitionKeys.tenantQueue(position),
+        name -> {
+          TenantQueue queue = new TenantQueue(name, first, source, change -> cachedBytes += change);
+          turns.get(PartitionKeys.priority(position)).add(queue);
+          return queue;
+        });
+  }
+
+  void remove(String position) {
+    Optional.ofNullable(byName.get(PartitionKeys.tenantQueue(position)))
+        .ifPresent(queue -> queue.remove(position));
+  }
+
+  Optional<CollectionView.Found<TaskItem.OpenTask>> next() {
+    Optional<CollectionView.Found<TaskItem.OpenTask>> next = withinShares();
+    if (next.isEmpty()) {
+      System.arraycopy(SHARES, 0, left, 0, SHARES.length);
+      next = withinShares();
+    }
+    return next;
+  }
+
+  private Optional<CollectionView.Found<TaskItem.OpenTask>> withinShares() {
+    for (int priority = 0; priority < SHARES.length; priority++) {
+      if (left[priority] > 0) {
+        Optional<CollectionView.Found<TaskItem.OpenTask>> next = next(turns.get(priority));
+        if (next.isPresent()) {
+          left[priority]--;
+          return next;
+        }
+      }
+    }
+    return Optional.empty();
+  }
+
+  private Optional<CollectionView.Found<TaskItem.OpenTask>> next(Deque<TenantQueue> queues) {
+    for (int turn = queues.size(); turn > 0; turn--) {
+      TenantQueue queue = queues.removeFirst();
+      boolean mayBeDue = queue.from().filter(this::isDue).isPresent();
+      // Reads only queues that may be due: a new leader may have thousands of them.
+      Optional<String> first = mayBeDue ? queue.first() : queue.from();
+      if (first.isEmpty()) {
+        byName.remove(queue.name);
+      } else {
+        queues.addLast(queue);
+        if (mayBeDue && isDue(first.get())) {
+          return queue.poll();
+        }
+      }
+    }
+    return Optional.empty();
+  }
+
+  private boolean isDue(String position) {
+    return source.untilDue(position) <= 0;
+  }
+
+  int size() {
+    return byName.size();
+  }
+
+  boolean hasDue() {
+    return byName.values().stream()
+        .anyMatch(
+            queue ->
+                queue.from().filter(this::isDue).isPresent()
+                    && queue.first().filter(this::isDue).isPresent());
+  }
+
+  /** Returns a lower bound on the milliseconds until the next task is due. */
+  Optional<Long> untilDue() {
+    return byName.values().stream()
+        .flatMap(queue -> queue.from().stream())
+        .map(source::untilDue)
+        .min(Long::compare);
+  }
+
+  /** Returns whether the task at a position is among the waiting tasks in memory. */
+  boolean isWaiting(String position) {
+    TenantQueue queue = byName.get(PartitionKeys.tenantQueue(position));
+    return queue != null && queue.contains(position);
+  }
+}

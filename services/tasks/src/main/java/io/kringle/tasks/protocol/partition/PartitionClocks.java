@@ -1,0 +1,70 @@
+package io.kringle.tasks.protocol.partition;
+
+import io.kringle.common.BoundedMap;
+import io.kringle.replication.ItemCollections;
+import io.kringle.ring.Id;
+import io.kringle.tasks.messages.TaskItem;
+import java.util.Map;
+
+/**
+ * Keeps the clock of a queue partition from going backwards. It remembers the last {@link
+ * #MAX_CLOCKS} partitions that this node has led. A partition follows its arc's clock, but merged
+ * arcs continue from the earlier of their times, which may be hours back. The partition then keeps
+ * an offset from the arc, so that due tasks stay due.
+ *
+ * <p>Invariant: between two changes, a partition's time never decreases, and advances by no more
+ * than the elapsed time. A new term therefore continues from the time of the last change, or from
+ * the time that this node has reached since that same change.
+ */
+public final class PartitionClocks {
+  private static final int MAX_CLOCKS = 4_096;
+
+  private final ItemCollections collections;
+  private final Map<Id, Clock> latest = new BoundedMap<>(MAX_CLOCKS);
+
+  public PartitionClocks(ItemCollections collections) {
+    this.collections = collections;
+  }
+
+  /** Returns the clock for a new term of a partition with this stored metadata. */
+  Clock begin(Id collection, TaskItem.Metadata stored) {
+    Clock before = latest.remove(collection);
+    long reached = before != null && before.stored.equals(stored) ? before.reached : stored.time();
+    Clock clock = new Clock(collection, stored, reached);
+    latest.put(collection, clock);
+    return clock;
+  }
+
+  /** The time of one partition in one term, in milliseconds. */
+  final class Clock {
+    private final Id collection;
+    private final long ahead;
+    private TaskItem.Metadata stored;
+    private long reached;
+
+    private Clock(Id collection, TaskItem.Metadata stored, long reached) {
+      this.collection = collection;
+      this.stored = stored;
+      this.reached = reached;
+      this.ahead = Math.max(stored.ahead(), reached - collections.time(collection));
+    }
+
+    long now() {
+      reached = Math.max(reached, collections.time(collection) + ahead);
+      return reached;
+    }
+
+    /** Returns the metadata with the current time and offset. */
+    TaskItem.Metadata stamp(TaskItem.Metadata metadata) {
+      return metadata.at(now(), ahead);
+    }
+
+    TaskItem.Metadata stored() {
+      return stored;
+    }
+
+    void store(TaskItem.Metadata metadata) {
+      stored = metadata;
+    }
+  }
+}

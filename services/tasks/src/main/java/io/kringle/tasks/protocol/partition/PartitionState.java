@@ -1,0 +1,370 @@
+package io.kringle.tasks.protocol.partition;
+
+import io.kringle.common.Failure;
+import io.kringle.replication.collection.CollectionContext;
+import io.kringle.replication.collection.CollectionView;
+import io.kringle.ring.Id;
+import io.kringle.ring.Message;
+import io.kringle.tasks.BulkAction;
+import io.kringle.tasks.TasksConfig;
+import io.kringle.tasks.messages.TaskItem;
+import io.kringle.tasks.messages.TaskMessage;
+import io.kringle.tasks.protocol.support.Partitions;
+import io.kringle.tasks.protocol.support.RunTimeEstimate;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Consumer;
+
+/**
+ * A leader's view of its queue partition: stored items, waiting tasks and running attempts. {@link
+ * EnqueueHandler}, {@link TaskDispatcher} and {@link TaskCompleter} make the decisions.
+ *
+ * <p>Invariant: an open task is stored at its position, and is either in {@link #attempts} or in
+ * the fair queue, never both. A follower in a lane is in neither.
+ */
+final class PartitionState implements TenantQueue.Source {
+  /** Beyond this number of tenant queues, further tenants share queues, and so their turns. */
+  private static final int MAX_TENANT_QUEUES = 16_384;
+
+  /** The assumed heap of a claim and its index entries. */
+  private static final int CLAIM_BYTES = 256;
+
+  final CollectionContext node;
+  final TasksConfig config;
+  final Id collection;
+  final CollectionView items;
+  final FairQueue fairQueue = new FairQueue(this);
+  final RunTimeEstimate runTime = new RunTimeEstimate();
+  final Lanes lanes;
+  final Map<String, Running> attempts = new LinkedHashMap<>();
+  private final Set<String> claimed = new TreeSet<>();
+
+  private long attemptBytes;
+
+  /** Counts the changes that requeue an existing task; a {@link PurgeJob} watches it. */
+  long requeues;
+
+  private TaskItem.Job job = TaskItem.Job.NONE;
+
+  /** Stays set after the deletion: this state is discarded then. */
+  private boolean isDeleting;
+
+  private long sequence;
+  private TaskItem.Metadata metadata;
+
+  private final PartitionClocks.Clock clock;
+
+  /** A running task and its claim. */
+  record Attempt(TaskItem.OpenTask task, TaskItem.Claim claim) {
+    String position() {
+      return claim.position();
+    }
+  }
+
+  /** An attempt as it is kept in memory. */
+  record Running(String id, TaskItem.Claim claim, TaskRef task) {
+    String position() {
+      return claim.position();
+    }
+
+    long heapBytes() {
+      return CLAIM_BYTES + task.heapBytes();
+    }
+  }
+
+  /** Loads the running attempts and discovers the tenant queues. */
+  PartitionState(
+      CollectionContext node, TasksConfig config, Id collection, PartitionClocks clocks) {
+    this.config = config;
+    this.node = node;
+    this.collection = collection;
+    this.items = new CollectionView(node, collection);
+    this.lanes = new Lanes(items);
+
+    items
+        .all(TaskItem.Claim.class, PartitionKeys.CLAIM)
+        .map(CollectionView.Found::item)
+        .forEach(
+            claim -> taskAt(claim.position()).ifPresent(task -> begun(new Attempt(task, claim))));
+    this.metadata =
+        items.find(TaskItem.Metadata.class, PartitionKeys.METADATA).orElse(TaskItem.Metadata.NONE);
+    discoverQueues();
+    this.sequence = metadata.sequence();
+    this.clock = clocks.begin(collection, metadata);
+  }
+
+  private void discoverQueues() {
+    if (metadata.open() == 0) {
+      return; // Avoids a scan across the deleted rows of a backlog.
+    }
+    String from = PartitionKeys.TASK;
+    List<CollectionView.Found<TaskItem.OpenTask>> first = waiting(from, 1);
+    while (!first.isEmpty()) {
+      String position = first.get(0).key().substring(1);
+      fairQueue.discovered(position);
+      first = waiting(PartitionKeys.TASK + PartitionKeys.tenantQueue(position) + "~", 1);
+    }
+  }
+
+  private List<CollectionView.Found<TaskItem.OpenTask>> waiting(String from, int max) {
+    return items.from(TaskItem.OpenTask.class, PartitionKeys.TASK, from, max);
+  }
+
+  @Override
+  public List<CollectionView.Found<TaskItem.OpenTask>> read(String from, int max) {
+    return items
+        .from(
+            TaskItem.OpenTask.class,
+            PartitionKeys.TASK + PartitionKeys.tenantQueue(from),
+            PartitionKeys.TASK + from,
+            max)
+        .stream()
+        .map(found -> new CollectionView.Found<>(found.key().substring(1), found.item()))
+        .toList();
+  }
+
+  @Override
+  public boolean isClaimed(String position) {
+    return claimed.contains(position);
+  }
+
+  @Override
+  public long untilDue(String position) {
+    long now = PartitionKeys.isByDate(position) ? node.world().wallClock() : now();
+    return PartitionKeys.due(position) - now;
+  }
+
+  @Override
+  public int queueCount() {
+    return fairQueue.size();
+  }
+
+  TaskItem.Metadata metadata() {
+    return metadata;
+  }
+
+  /** Proposes a batch that changes the number of open tasks by {@code more}. */
+  Optional<Failure> change(CollectionView.WriteBatch draft, int more) {
+    return change(draft, metadata.plusOpen(more));
+  }
+
+  /** Proposes a batch with new metadata. Returns the failure if the leader rejects it. */
+  Optional<Failure> change(CollectionView.WriteBatch draft, TaskItem.Metadata changed) {
+    TaskItem.Metadata next = clock.stamp(changed.withSequence(sequence));
+    if (!next.equals(clock.stored())) {
+      draft.put(PartitionKeys.METADATA, next);
+    }
+    Optional<Failure> refusal = items.change(draft);
+    if (refusal.isEmpty()) {
+      metadata = next;
+      clock.store(next);
+    }
+    return refusal;
+  }
+
+  /** Records the queue's name, which only requests carry. */
+  void named(String queue) {
+    metadata = metadata.named(queue);
+  }
+
+  /** Returns the partition's time in milliseconds. */
+  long now() {
+    return clock.now();
+  }
+
+  /** Persists that the arc's clock went back, so that the next leader knows. */
+  void persistClock() {
+    if (!metadata.queue().isEmpty() && clock.stamp(metadata).ahead() != metadata.ahead()) {
+      // If the change is rejected, the next tick retries.
+      change(items.draft(), 0);
+    }
+  }
+
+  /** Returns an unused position that is due by the arc's clock. */
+  String newPosition(TaskMessage.NewTask task, long due) {
+    return position(task, false, due);
+  }
+
+  private String position(TaskMessage.NewTask task, boolean isByDate, long due) {
+    String own = PartitionKeys.tenantQueue(task, isByDate, false);
+    boolean overflows = fairQueue.size() >= MAX_TENANT_QUEUES && !fairQueue.contains(own);
+    return PartitionKeys.of(
+        overflows ? PartitionKeys.tenantQueue(task, isByDate, true) : own, due, sequence++);
+  }
+
+  /** Returns the id by which callers know a task of this partition. */
+  String externalId(String id) {
+    return Partitions.externalId(Partitions.ofCollection(metadata.queue(), collection), id);
+  }
+
+  /**
+   * Returns the position for a first attempt. A wall-clock time is kept even if it has passed,
+   * because this leader's clock may be ahead of the next leader's. A delay counts from the end of
+   * the current millisecond.
+   */
+  String firstPosition(TaskMessage.NewTask task) {
+    return task.at() == 0
+        ? newPosition(task, now() + task.delay() + Long.signum(task.delay()))
+        : position(task, true, task.at());
+  }
+
+  /** Returns whether a task has expired, by the clock that it is due by. */
+  boolean isLate(String position, TaskItem.OpenTask task) {
+    return untilExpiry(position, task).filter(millis -> millis <= 0).isPresent();
+  }
+
+  /** Returns the milliseconds left for a task to start; empty if it cannot expire. */
+  Optional<Long> untilExpiry(String position, TaskItem.OpenTask task) {
+    if (task.expires() == 0 || task.attempt() != 0) {
+      return Optional.empty();
+    }
+    return Optional.of(
+        PartitionKeys.isByDate(position)
+            ? untilDue(position) + task.task().expireAfter()
+            : task.expires() - now());
+  }
+
+  long heapBytes() {
+    return attemptBytes + fairQueue.heapBytes();
+  }
+
+  /** Returns the heap that the attempts may take, and likewise the polls: workers choose both. */
+  long maxWorkerBytes() {
+    return node.collections().memory().limitBytes() / 4;
+  }
+
+  boolean hasMemoryForAttempts() {
+    return attemptBytes < maxWorkerBytes();
+  }
+
+  /** Returns an attempt with its task; empty if that cannot be read, which ends the term. */
+  Optional<Attempt> load(Running running) {
+    return running
+        .task()
+        .copy()
+        .or(() -> taskAt(running.position()))
+        .map(task -> new Attempt(task, running.claim()));
+  }
+
+  void begun(Attempt attempt) {
+    Running running = new Running(attempt.task().id(), attempt.claim(), TaskRef.of(attempt.task()));
+    attempts.put(running.id(), running);
+    attemptBytes += running.heapBytes();
+    claimed.add(attempt.position());
+  }
+
+  void ended(String id) {
+    Running attempt = attempts.remove(id);
+    if (attempt != null) {
+      attemptBytes -= attempt.heapBytes();
+      claimed.remove(attempt.position());
+    }
+  }
+
+  /** Returns the open task with this id, which may be a follower in a lane. */
+  Optional<TaskItem.OpenTask> waiting(String id) {
+    return positionOf(id)
+        .flatMap(this::taskAt)
+        .or(() -> lanes.behind(id).map(CollectionView.Found::item));
+  }
+
+  /** Returns the position of an open task; empty for a follower. */
+  Optional<String> positionOf(String id) {
+    String position =
+        items
+            .find(TaskItem.Pointer.class, PartitionKeys.MOVED + id)
+            .map(TaskItem.Pointer::to)
+            .orElse(id);
+    return taskAt(position).map(task -> position);
+  }
+
+  Optional<TaskItem.OpenTask> taskAt(String position) {
+    return items.find(TaskItem.OpenTask.class, PartitionKeys.TASK + position);
+  }
+
+  Optional<TaskItem.OpenTask> deadTask(String id) {
+    return items.find(TaskItem.OpenTask.class, PartitionKeys.DEAD_TASK + id);
+  }
+
+  Optional<TaskItem.TaskOutcome> outcome(String id) {
+    return items.find(TaskItem.TaskOutcome.class, PartitionKeys.OUTCOME + id);
+  }
+
+  /** Sends a response once all changes proposed so far are committed. */
+  void reply(Message response, Consumer<Message> reply) {
+    items.whenDecided(() -> reply.accept(response));
+  }
+
+  /** Like {@link #reply(Message, Consumer)}, but reports a rejected change immediately. */
+  void reply(Optional<Failure> refusal, Message response, Consumer<Message> reply) {
+    refusal.ifPresentOrElse(
+        failure -> reply.accept(TaskMessage.Rejected.of(failure)), () -> reply(response, reply));
+  }
+
+  long sequence() {
+    return sequence;
+  }
+
+  /** Rebuilds the tenant queues from the collection after a bulk removal. */
+  void reloadQueues() {
+    fairQueue.clear();
+    discoverQueues();
+  }
+
+  TaskItem.Job job() {
+    return job;
+  }
+
+  void reloadJob() {
+    job = items.find(TaskItem.Job.class, PartitionKeys.JOB).orElse(TaskItem.Job.NONE);
+    if (!isDeleting && isRunning(BulkAction.DELETE)) {
+      isDeleting = true;
+      // Workers learn from their next response that these attempts are revoked.
+      attempts.clear();
+      attemptBytes = 0;
+      claimed.clear();
+      fairQueue.clear();
+    }
+  }
+
+  boolean isRunning(BulkAction action) {
+    return !job.isDone() && job.action() == action;
+  }
+
+  boolean isDeleting() {
+    return isDeleting;
+  }
+
+  boolean isSuspended() {
+    return metadata.isPaused() || isDeleting || isRunning(BulkAction.PURGE);
+  }
+
+  /** Returns the response to a request that conflicts with a purge or a deletion. */
+  TaskMessage.Rejected busy() {
+    String state = isDeleting ? "deleted" : "purged";
+    return new TaskMessage.Rejected(
+        Failure.Kind.UNAVAILABLE, "the queue is being " + state + "; try again");
+  }
+
+  /**
+   * Checks that the claimed positions are those of the attempts, and that no claimed task waits.
+   */
+  void checkInvariants() {
+    if (claimed.size() != attempts.size()) {
+      throw new IllegalStateException(
+          "there are %d running attempts, but %d tasks are marked as running in queue '%s'"
+              .formatted(attempts.size(), claimed.size(), metadata.queue()));
+    }
+    for (Running attempt : attempts.values()) {
+      if (!claimed.contains(attempt.position()) || fairQueue.isWaiting(attempt.position())) {
+        throw new IllegalStateException(
+            "task %s of queue '%s' is running, but is not marked as running, or still waits for a worker"
+                .formatted(attempt.id(), metadata.queue()));
+      }
+    }
+  }
+}

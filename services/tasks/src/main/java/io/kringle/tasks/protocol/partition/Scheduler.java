@@ -1,0 +1,419 @@
+package io.kringle.tasks.protocol.partition;
+
+import io.kringle.Names;
+import io.kringle.common.Bytes;
+import io.kringle.common.Failure;
+import io.kringle.common.Result;
+import io.kringle.replication.collection.CollectionView.WriteBatch;
+import io.kringle.ring.Id;
+import io.kringle.ring.Message;
+import io.kringle.ring.UnknownFields;
+import io.kringle.tasks.messages.TaskItem.OpenTask;
+import io.kringle.tasks.messages.TaskItem.ScheduleBody;
+import io.kringle.tasks.messages.TaskItem.ScheduleState;
+import io.kringle.tasks.messages.TaskMessage;
+import io.kringle.tasks.messages.TaskMessage.Rejected;
+import io.kringle.tasks.protocol.support.Recurrence;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+
+/**
+ * Enqueues recurring tasks when their schedules are due. One change adds the task and advances its
+ * schedule, so no occurrence is lost or duplicated after a crash.
+ */
+final class Scheduler {
+  private static final int MAX_SCHEDULES = 4_000;
+
+  /** A page of this many schedules with the longest names fits one message. */
+  private static final int PAGE_SIZE = 200;
+
+  private static final long MISSED_AFTER_MILLIS = Duration.ofMinutes(1).toMillis();
+
+  /** The maximum number of skipped wall-clock occurrences that are counted, to bound the work. */
+  private static final int MAX_COUNTED = 200;
+
+  /** The assumed heap of a schedule's recurrence, its index entry and its tenant queue. */
+  private static final int ENTRY_BYTES = 512;
+
+  private final PartitionState partition;
+  private final TaskQueries queries;
+  private final TaskCompleter completer;
+  private final NavigableMap<String, Entry> byName = new TreeMap<>();
+
+  /** The schedules that were due but waiting for their previous task at the last tick. */
+  private final Set<String> held = new TreeSet<>();
+
+  private long heapBytes;
+
+  private record Entry(ScheduleState item, Recurrence times, long heapBytes) {}
+
+  Scheduler(PartitionState partition, TaskQueries queries, TaskCompleter completer) {
+    this.completer = completer;
+    this.partition = partition;
+    this.queries = queries;
+    partition
+        .items
+        .all(ScheduleState.class, PartitionKeys.SCHEDULE)
+        .forEach(found -> register(found.item()));
+  }
+
+  /** Ignores a schedule that this release cannot parse. */
+  private void register(ScheduleState item) {
+    if (item.task().body().size() > 0) {
+      throw new IllegalStateException(
+          "the stored schedule " + Names.abbreviate(item.name()) + " contains its body");
+    }
+    if (Recurrence.parse(item.times()) instanceof Result.Ok<Recurrence> times) {
+      index(item, times.value());
+    }
+  }
+
+  private void index(ScheduleState item, Recurrence times) {
+    unindex(item.name());
+    Entry entry = new Entry(item, times, ENTRY_BYTES + partition.items.bytesOf(item));
+    byName.put(item.name(), entry);
+    heapBytes += entry.heapBytes();
+  }
+
+  private void unindex(String name) {
+    Optional.ofNullable(byName.remove(name)).ifPresent(entry -> heapBytes -= entry.heapBytes());
+  }
+
+  long heapBytes() {
+    return heapBytes;
+  }
+
+  /** Reads the body of a schedule's tasks, which is never kept in memory. */
+  private Bytes body(String name) {
+    Optional<ScheduleBody> body = partition.items.find(ScheduleBody.class, bodyKey(name));
+    // A corrupt item reads as absent too, but it ends the term, so that no change follows.
+    if (body.isEmpty() && partition.node.collections().term(partition.collection).isPresent()) {
+      throw new IllegalStateException(
+          "the body of schedule " + Names.abbreviate(name) + " is missing");
+    }
+    return body.map(ScheduleBody::body).orElse(Bytes.EMPTY);
+  }
+
+  boolean isEmpty() {
+    return byName.isEmpty();
+  }
+
+  /** Returns whether an active schedule follows the arc's clock. */
+  boolean hasPeriod() {
+    return byName.values().stream()
+        .anyMatch(known -> !known.item().isPaused() && !known.times().isByDate());
+  }
+
+  private long now(Recurrence times) {
+    return times.isByDate() ? partition.node.world().wallClock() : partition.now();
+  }
+
+  Optional<Long> untilDue() {
+    return byName.values().stream()
+        .filter(known -> !known.item().isPaused() && known.item().next() != 0)
+        .filter(known -> !held.contains(known.item().name()))
+        .map(known -> known.item().next() - now(known.times()))
+        .min(Long::compare);
+  }
+
+  /** Stops at a rejected change, as each try reads a body. */
+  void tick() {
+    held.clear();
+    List<Entry> due =
+        byName.values().stream()
+            .filter(known -> !known.item().isPaused() && known.item().next() != 0)
+            .filter(known -> known.item().next() <= now(known.times()))
+            .toList();
+    long byArc = partition.now();
+    long byDate = partition.node.world().wallClock();
+    Comparator<Entry> mostOverdueFirst =
+        Comparator.comparingLong(
+            known -> known.item().next() - (known.times().isByDate() ? byDate : byArc));
+    for (Entry known : due.stream().sorted(mostOverdueFirst).toList()) {
+      if (!expireIfLate(known.item().lastTask()) || !new Firing(known).make()) {
+        return;
+      }
+    }
+  }
+
+  /**
+   * Expires a task that can no longer start; without a worker it would stay open and block its
+   * schedule. Returns false if the change is rejected; the next tick retries.
+   */
+  private boolean expireIfLate(String task) {
+    return untilExpiry(task).filter(millis -> millis <= 0).isEmpty()
+        || completer.expired(List.of(task));
+  }
+
+  /** Returns the milliseconds until a task expires; empty if it has started, or cannot expire. */
+  private Optional<Long> untilExpiry(String id) {
+    return partition
+        .positionOf(id)
+        .filter(position -> !partition.isClaimed(position))
+        .flatMap(
+            position ->
+                partition.waiting(id).flatMap(task -> partition.untilExpiry(position, task)));
+  }
+
+  /** Enqueues the due tasks of one schedule, as many as fit into one change. */
+  private final class Firing {
+    private final ScheduleState item;
+    private final Recurrence times;
+    private final long now;
+    private final WriteBatch draft = partition.items.draft();
+    private final Map<String, OpenTask> fresh = new TreeMap<>();
+    private long time;
+    private long last;
+    private String lastTask;
+    private long skipped;
+
+    /** The number of missed times in a row that got a task; positive while catching up. */
+    private int caughtUp;
+
+    Firing(Entry known) {
+      this.item = known.item();
+      this.times = known.times();
+      this.now = now(times);
+      this.time = item.next();
+      this.last = item.last();
+      this.lastTask = item.lastTask();
+      this.caughtUp = item.caughtUp();
+    }
+
+    /** Returns false if the change is rejected. */
+    boolean make() {
+      while (isDue() && draft.hasCapacity() && !held.contains(item.name())) {
+        long expireAfter = item.task().expireAfter();
+        if (times.isByDate() && expireAfter != 0 && now - time >= expireAfter) {
+          skipThrough(now - expireAfter);
+        } else if (isMissed() && caughtUp >= item.missed()) {
+          skipThrough(now - MISSED_AFTER_MILLIS - 1);
+        } else if (item.overlaps() || !isLastOpen()) {
+          add();
+        } else if (waitsForLast()) {
+          held.add(item.name());
+        } else {
+          skipThrough(time);
+        }
+      }
+      if (time != item.next()) {
+        caughtUp = isDue() ? caughtUp : 0;
+        return change();
+      }
+      return true;
+    }
+
+    private boolean isDue() {
+      return time != 0 && time <= now;
+    }
+
+    private boolean isMissed() {
+      return now - time > MISSED_AFTER_MILLIS;
+    }
+
+    private boolean isLastOpen() {
+      return fresh.containsKey(lastTask) || partition.positionOf(lastTask).isPresent();
+    }
+
+    /**
+     * Returns whether this occurrence waits for the previous task instead of being skipped. It does
+     * while the schedule catches up, and if that task may expire before the next occurrence.
+     */
+    private boolean waitsForLast() {
+      long untilLater = times.next(time) - now;
+      return isMissed()
+          || caughtUp > 0
+          || untilExpiry(lastTask).filter(millis -> millis < untilLater).isPresent();
+    }
+
+    /** Skips all occurrences up to and including the limit. Intervals keep their phase. */
+    private void skipThrough(long limit) {
+      if (times instanceof Recurrence.Every every) {
+        long count = (limit - time) / every.period() + 1;
+        skipped += count;
+        time += count * every.period();
+      } else {
+        for (int count = 0; time != 0 && time <= limit && count < MAX_COUNTED; count++) {
+          skipped++;
+          time = times.next(time);
+        }
+        time = time != 0 && time <= limit ? times.next(limit) : time;
+      }
+    }
+
+    private void add() {
+      TaskMessage.NewTask task =
+          item.task().withBody(body(item.name())).at(times.isByDate() ? time : 0);
+      String position = partition.firstPosition(task);
+      long expires = task.expireAfter() == 0 ? 0 : partition.now() + task.expireAfter();
+      OpenTask added = OpenTask.fresh(position, task, expires);
+      fresh.put(position, added);
+      draft.put(PartitionKeys.TASK + position, added);
+      last = times.isByDate() ? time : partition.node.world().wallClock();
+      lastTask = position;
+      caughtUp = isMissed() ? caughtUp + 1 : 0;
+      time = times.next(time);
+    }
+
+    /** If the change is rejected, the next tick retries. */
+    private boolean change() {
+      ScheduleState later = item.advanced(time, last, lastTask, fresh.size(), skipped, caughtUp);
+      draft.put(key(item.name()), later);
+      draft.markAddsStoredData();
+      boolean isAccepted = partition.change(draft, fresh.size()).isEmpty();
+      if (isAccepted) {
+        index(later, times);
+        fresh.forEach(partition.fairQueue::add);
+      }
+      return isAccepted;
+    }
+  }
+
+  private static String key(String name) {
+    return PartitionKeys.SCHEDULE + Id.ofKey(name);
+  }
+
+  private static String bodyKey(String name) {
+    return PartitionKeys.SCHEDULE_BODY + Id.ofKey(name);
+  }
+
+  /** Creates or replaces a schedule. Unchanged times keep their position, so retries are safe. */
+  void put(TaskMessage.PutSchedule request, Consumer<Message> reply) {
+    if (!request.task().isRepeatable()) {
+      reply.accept(new Rejected(Failure.Kind.INVALID, TaskMessage.NOT_REPEATABLE));
+      return;
+    }
+    partition.named(request.queue());
+    if (!(Recurrence.parse(request.times()) instanceof Result.Ok<Recurrence> read)) {
+      reply.accept(
+          new Rejected(Failure.Kind.INVALID, "invalid schedule '" + request.times() + "'"));
+      return;
+    }
+    Recurrence times = read.value();
+    Optional<Entry> before = Optional.ofNullable(byName.get(request.name()));
+    Optional<ScheduleState> same =
+        before.map(Entry::item).filter(item -> item.times().equals(request.times()));
+    if (same.isEmpty() && times.next(now(times)) == 0) {
+      reply.accept(
+          new Rejected(
+              Failure.Kind.INVALID,
+              "the schedule '" + request.times() + "' has no future occurrence"));
+      return;
+    }
+
+    if (before.isEmpty() && byName.size() >= MAX_SCHEDULES) {
+      reply.accept(
+          new Rejected(
+              Failure.Kind.OVERLOADED,
+              "the queue already has the maximum of " + MAX_SCHEDULES + " schedules"));
+      return;
+    }
+
+    ScheduleState item =
+        new ScheduleState(
+            request.name(),
+            request.times(),
+            request.missed(),
+            request.overlaps() || times instanceof Recurrence.Once,
+            request.task().withBody(Bytes.EMPTY),
+            same.map(ScheduleState::isPaused).orElse(false),
+            same.map(ScheduleState::next).orElseGet(() -> times.next(now(times))),
+            before.map(known -> known.item().last()).orElse(0L),
+            before.map(known -> known.item().lastTask()).orElse(""),
+            before.map(known -> known.item().added()).orElse(0L),
+            before.map(known -> known.item().skipped()).orElse(0L),
+            same.map(ScheduleState::caughtUp).orElse(0),
+            before.map(known -> known.item().unknown()).orElse(UnknownFields.NONE));
+    WriteBatch draft = partition.items.draft();
+    boolean isSameTask =
+        before.filter(known -> known.item().task().equals(item.task())).isPresent()
+            && body(item.name()).equals(request.task().body());
+    if (!isSameTask) {
+      draft.put(bodyKey(item.name()), new ScheduleBody(request.task().body()));
+      draft.markAddsData();
+    }
+    change(
+        draft, item, times, () -> new TaskMessage.SchedulePage(List.of(info(item, times))), reply);
+  }
+
+  void update(TaskMessage.UpdateSchedule request, Consumer<Message> reply) {
+    Optional<Entry> known = Optional.ofNullable(byName.get(request.name()));
+    Message response = new TaskMessage.Ack(known.isPresent());
+    if (known.isEmpty()) {
+      partition.reply(response, reply);
+    } else if (request.ends()) {
+      WriteBatch draft = partition.items.draft();
+      draft.remove(key(request.name()));
+      draft.remove(bodyKey(request.name()));
+      reply(partition.change(draft, 0), () -> unindex(request.name()), () -> response, reply);
+    } else {
+      ScheduleState item = known.get().item();
+      Recurrence times = known.get().times();
+      boolean resumes = item.isPaused() && !request.isPaused() && item.next() != 0;
+      long next = resumes ? Math.max(item.next(), times.next(now(times))) : item.next();
+      ScheduleState changed = item.withPaused(request.isPaused(), next);
+      change(partition.items.draft(), changed, times, () -> response, reply);
+    }
+  }
+
+  private void change(
+      WriteBatch draft,
+      ScheduleState item,
+      Recurrence times,
+      Supplier<Message> response,
+      Consumer<Message> reply) {
+    draft.put(key(item.name()), item);
+
+    reply(partition.change(draft, 0), () -> index(item, times), response, reply);
+  }
+
+  private void reply(
+      Optional<Failure> refusal,
+      Runnable changed,
+      Supplier<Message> response,
+      Consumer<Message> reply) {
+    if (refusal.isPresent()) {
+      reply.accept(Rejected.of(refusal.get()));
+    } else {
+      changed.run();
+      partition.items.whenDecided(() -> reply.accept(response.get()));
+    }
+  }
+
+  Message find(TaskMessage.FindSchedule request) {
+    return page(Stream.ofNullable(byName.get(request.name())));
+  }
+
+  Message list(TaskMessage.ListSchedules request) {
+    return page(byName.tailMap(request.after(), false).values().stream().limit(PAGE_SIZE));
+  }
+
+  private Message page(Stream<Entry> schedules) {
+    return new TaskMessage.SchedulePage(
+        schedules.map(known -> info(known.item(), known.times())).toList());
+  }
+
+  private TaskMessage.ScheduleInfo info(ScheduleState item, Recurrence times) {
+    long wait = item.next() - now(times);
+    return new TaskMessage.ScheduleInfo(
+        item.name(),
+        item.times(),
+        item.isPaused(),
+        item.next() == 0 ? 0 : partition.node.world().wallClock() + wait,
+        item.last(),
+        item.lastTask(),
+        item.added(),
+        item.skipped(),
+        queries.waitReason(item, wait));
+  }
+}

@@ -1,0 +1,135 @@
+package io.kringle.tasks.protocol.partition;
+
+import io.kringle.TaskState;
+import io.kringle.common.Failure;
+import io.kringle.ring.Message;
+import io.kringle.tasks.messages.TaskItem;
+import io.kringle.tasks.messages.TaskMessage;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+
+/**
+ * Records the result of each attempt to run a task, and then completes the task, schedules a retry
+ * or marks it dead. It also cancels and expires tasks. A result counts only with the token of the
+ * current attempt, so a task has exactly one outcome.
+ */
+final class TaskCompleter {
+  static final String EXPIRED_REASON = "the task did not start in time";
+
+  private final PartitionState partition;
+  private final RetentionQueue outcomes;
+  private final RetentionQueue dead;
+
+  TaskCompleter(PartitionState partition) {
+    this.partition = partition;
+    this.outcomes =
+        new RetentionQueue(
+            partition.items,
+            TaskItem.TaskOutcome.class,
+            PartitionKeys.OUTCOME,
+            RetentionQueue.Entry::ofOutcome);
+    this.dead =
+        new RetentionQueue(
+            partition.items,
+            TaskItem.DeadMarker.class,
+            PartitionKeys.DEAD,
+            RetentionQueue.Entry::ofDead);
+  }
+
+  CompletionBatch newBatch() {
+    return new CompletionBatch(partition, outcomes, dead);
+  }
+
+  /** Proposes a transition for each item, in as few batches as fit. Stops at a rejected batch. */
+  private <T> Optional<Failure> proposeAll(
+      List<T> items, BiConsumer<CompletionBatch, T> transition) {
+    CompletionBatch batch = newBatch();
+    for (T item : items) {
+      if (!batch.hasCapacity()) {
+        Optional<Failure> refusal = batch.propose();
+        if (refusal.isPresent()) {
+          return refusal;
+        }
+        batch = newBatch();
+      }
+      transition.accept(batch, item);
+    }
+    return batch.propose();
+  }
+
+  /** Records a worker's results. After a rejection, the worker reports all of them again. */
+  void onResults(TaskMessage.ReportResults request, Consumer<Message> reply) {
+    Optional<Failure> refusal = proposeAll(request.attempts(), CompletionBatch::record);
+    partition.reply(refusal, new TaskMessage.ResultsAck(), reply);
+  }
+
+  /** Fails the attempts of lost workers. If that is rejected, the next tick finds them again. */
+  void lost(List<PartitionState.Running> attempts) {
+    proposeAll(attempts, (batch, running) -> partition.load(running).ifPresent(batch::lose));
+  }
+
+  /** Expires tasks, at most one per lane. If that is rejected, requeues them and returns false. */
+  boolean expired(List<String> ids) {
+    if (proposeAll(ids, (batch, id) -> batch.drop(id, TaskState.EXPIRED, EXPIRED_REASON))
+        .isEmpty()) {
+      return true;
+    }
+    for (String id : ids) {
+      partition
+          .positionOf(id)
+          .ifPresent(
+              at -> partition.taskAt(at).ifPresent(task -> partition.fairQueue.add(at, task)));
+    }
+    return false;
+  }
+
+  /** Cancels a task or retries a dead one. A repeated request gets the same response. */
+  void cancelOrRetry(TaskMessage.CancelOrRetry request, Consumer<Message> reply) {
+    CompletionBatch batch = newBatch();
+    String id = request.id();
+    Optional<String> conflict = request.retries() ? batch.conflictingTask(id) : Optional.empty();
+    if (conflict.isPresent()) {
+      String reason =
+          "task " + partition.externalId(conflict.get()) + " now has the same unique key";
+      reply.accept(new TaskMessage.Rejected(Failure.Kind.REFUSED, reason));
+      return;
+    }
+    boolean isApplied =
+        request.retries()
+            ? batch.retryDead(id) || partition.waiting(id).isPresent()
+            : batch.drop(id, TaskState.CANCELLED, "the task was cancelled") || isCancelled(id);
+    partition.reply(batch.propose(), new TaskMessage.Ack(isApplied), reply);
+  }
+
+  private boolean isCancelled(String id) {
+    return partition
+        .outcome(id)
+        .filter(outcome -> outcome.state() == TaskState.CANCELLED)
+        .isPresent();
+  }
+
+  void removeDead(TaskMessage.RemoveDead request, Consumer<Message> reply) {
+    CompletionBatch batch = newBatch();
+    boolean isRemoved = batch.removeDead(request.id());
+    partition.reply(batch.propose(), new TaskMessage.Ack(isRemoved), reply);
+  }
+
+  long heapBytes() {
+    return outcomes.heapBytes() + dead.heapBytes();
+  }
+
+  long cachedBytes() {
+    return outcomes.cachedBytes() + dead.cachedBytes();
+  }
+
+  void dropCaches() {
+    outcomes.dropCache();
+    dead.dropCache();
+  }
+
+  RetentionQueue dead() {
+    return dead;
+  }
+}

@@ -1,0 +1,379 @@
+package io.kringle.tasks.protocol.partition;
+
+import static java.util.Objects.requireNonNull;
+
+import io.kringle.common.Failure;
+import io.kringle.replication.collection.CollectionContext;
+import io.kringle.replication.collection.CollectionView;
+import io.kringle.ring.Id;
+import io.kringle.ring.Message;
+import io.kringle.tasks.messages.TaskItem;
+import io.kringle.tasks.messages.TaskMessage;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+
+/**
+ * Assigns due tasks to workers with free slots. An attempt is committed before its worker learns of
+ * it. Workers poll continuously and list the attempts that they hold, which serves as their
+ * heartbeat and lets lost assignments be resent.
+ */
+final class TaskDispatcher {
+  /** A busy worker gets a response within this time, so that it polls again within its lease. */
+  private static final Duration BUSY_POLL_TIMEOUT = Duration.ofSeconds(1);
+
+  /** A response above this size takes no further task; the largest task still fits on top. */
+  private static final int MAX_BATCH_BYTES = 512 * 1024;
+
+  /** No further task starts while the uncommitted attempts have more bytes than this. */
+  private static final int MAX_PROMISED_BYTES = 4 << 20;
+
+  /** The assumed heap of a worker with its poll, and of each token that the poll lists. */
+  private static final int WORKER_BYTES = 768;
+
+  private static final int TOKEN_BYTES = 64;
+
+  private final PartitionState partition;
+  private final Map<Long, Worker> workers = new LinkedHashMap<>();
+
+  private long heldTokens;
+  private long allPromisedBytes;
+
+  TaskDispatcher(PartitionState partition) {
+    this.partition = partition;
+
+    partition
+        .attempts
+        .values()
+        .forEach(attempt -> worker(attempt.claim().node(), attempt.claim().session()));
+  }
+
+  private final class Worker {
+    final Id node;
+    final long session;
+    long lastSeen;
+
+    /** The worker's unanswered poll. */
+    Optional<PendingPoll> poll = Optional.empty();
+
+    /** The number and bytes of the worker's uncommitted attempts. */
+    int promised;
+
+    int promisedBytes;
+
+    Worker(Id node, long session) {
+      this.node = node;
+      this.session = session;
+    }
+
+    int freeSlots() {
+      return promisedBytes > MAX_BATCH_BYTES
+          ? 0
+          : poll.map(each -> each.freeSlots() - promised).orElse(0);
+    }
+
+    void promise(PartitionState.Attempt attempt) {
+      promised++;
+      promisedBytes += bytes(attempt);
+      allPromisedBytes += bytes(attempt);
+    }
+
+    /** Called when the attempts are committed or rejected. */
+    void settle(List<PartitionState.Attempt> attempts) {
+      promised -= attempts.size();
+      int bytes = attempts.stream().mapToInt(TaskDispatcher::bytes).sum();
+      promisedBytes -= bytes;
+      allPromisedBytes -= bytes;
+    }
+
+    int heldTokens() {
+      return poll.map(each -> each.holding().size()).orElse(0);
+    }
+
+    void setPoll(Optional<PendingPoll> next) {
+      heldTokens -= heldTokens();
+      poll = next;
+      heldTokens += heldTokens();
+    }
+
+    /**
+     * Returns whether this worker belongs to an earlier run of the other's node. The upper half of
+     * a session is the boot id; one run may have several workers.
+     */
+    boolean isBefore(Worker other) {
+      return other.node.equals(node)
+          && other.session >>> Integer.SIZE != session >>> Integer.SIZE
+          && other.lastSeen > lastSeen;
+    }
+  }
+
+  private static int bytes(PartitionState.Attempt attempt) {
+    return (int) attempt.task().bytes();
+  }
+
+  long heapBytes() {
+    return pollBytes() + allPromisedBytes;
+  }
+
+  private long pollBytes() {
+    return (long) WORKER_BYTES * workers.size() + TOKEN_BYTES * heldTokens;
+  }
+
+  private record PendingPoll(
+      int freeSlots, boolean waits, Set<Long> holding, Consumer<Message> reply, long until) {}
+
+  private Worker worker(Id node, long session) {
+    Worker worker = workers.computeIfAbsent(session, none -> new Worker(node, session));
+    worker.lastSeen = partition.node.world().now();
+    return worker;
+  }
+
+  void onPoll(TaskMessage.PollRequest request, Consumer<Message> reply) {
+    // Even a rejected poll of a known worker counts as its heartbeat.
+    boolean isFull =
+        pollBytes() + (long) TOKEN_BYTES * request.holding().size() > partition.maxWorkerBytes();
+    if (isFull) {
+      if (workers.containsKey(request.session())) {
+        worker(request.node(), request.session());
+      }
+      reply.accept(
+          new TaskMessage.Rejected(
+              Failure.Kind.OVERLOADED,
+              "the queue has more workers than its leader has memory for; stop some, or raise the"
+                  + " heap"));
+      return;
+    }
+    Worker worker = worker(request.node(), request.session());
+    // A new poll means that the worker has abandoned the previous one.
+    worker.poll.ifPresent(this::dismiss);
+    Duration hold = request.holding().isEmpty() ? CollectionContext.HOLD : BUSY_POLL_TIMEOUT;
+    worker.setPoll(
+        Optional.of(
+            new PendingPoll(
+                request.slots(),
+                request.waits(),
+                new HashSet<>(request.holding()),
+                reply,
+                worker.lastSeen + hold.toNanos())));
+    if (worker.promised == 0) {
+      resendMissing(worker);
+    }
+  }
+
+  /** Resends the worker's attempts that its poll does not list, as many as fit. */
+  private void resendMissing(Worker worker) {
+    PendingPoll poll = worker.poll.orElseThrow();
+    List<TaskMessage.Assignment> missing = new ArrayList<>();
+    long bytes = 0;
+    for (PartitionState.Running attempt : partition.attempts.values()) {
+      if (bytes <= MAX_BATCH_BYTES
+          && attempt.claim().session() == worker.session
+          && !poll.holding().contains(attempt.claim().token())) {
+        partition.load(attempt).map(TaskDispatcher::assignment).ifPresent(missing::add);
+        bytes += attempt.task().bytes();
+      }
+    }
+    if (!missing.isEmpty()) {
+      reply(worker, missing);
+    }
+  }
+
+  private void reply(Worker worker, List<TaskMessage.Assignment> runs) {
+    PendingPoll poll = worker.poll.orElseThrow();
+    worker.setPoll(Optional.empty());
+    Set<Long> revoked = new HashSet<>(poll.holding());
+    partition.attempts.values().forEach(attempt -> revoked.remove(attempt.claim().token()));
+    Message response =
+        new TaskMessage.PollResponse(runs, List.copyOf(revoked), hasBacklog(), partitions());
+    if (revoked.isEmpty()) {
+      poll.reply().accept(response);
+    } else {
+      partition.items.whenDecided(() -> poll.reply().accept(response));
+    }
+  }
+
+  private void dismiss(PendingPoll poll) {
+    poll.reply().accept(new TaskMessage.PollResponse(List.of(), List.of(), true, partitions()));
+  }
+
+  private int partitions() {
+    return partition.metadata().layout().partitions();
+  }
+
+  private boolean hasBacklog() {
+    return !partition.isSuspended()
+        && partition.fairQueue.hasDue()
+        && new DispatchLimiter(partition).available() > 0;
+  }
+
+  /** Responds to the polls that a round of dispatching left without tasks, unless they may wait. */
+  void replyToRemaining() {
+    for (Worker worker : workers.values()) {
+      if (worker.promised == 0 && worker.poll.filter(poll -> !mayWait(poll)).isPresent()) {
+        reply(worker, List.of());
+      }
+    }
+  }
+
+  /** Slots must not be tied up here while other partitions may have tasks for them. */
+  private boolean mayWait(PendingPoll poll) {
+    return poll.waits() && (poll.freeSlots() > 0 ? partitions() == 1 : !hasBacklog());
+  }
+
+  private static TaskMessage.Assignment assignment(PartitionState.Attempt attempt) {
+    TaskMessage.NewTask task = attempt.task().task();
+    return new TaskMessage.Assignment(
+        attempt.task().id(),
+        attempt.claim().token(),
+        task.body(),
+        attempt.claim().attempt(),
+        task.attempts(),
+        task.at(),
+        task.timeout());
+  }
+
+  /**
+   * Assigns due tasks to the workers with the most free slots, in batches if tasks are short.
+   *
+   * @param expired expires the given tasks, and returns whether that succeeded
+   * @return false if the call should be retried soon
+   */
+  boolean dispatch(Predicate<List<String>> expired) {
+    Map<Worker, List<PartitionState.Attempt>> given = new LinkedHashMap<>();
+    CollectionView.WriteBatch draft = partition.items.draft();
+    List<String> late = new ArrayList<>();
+    List<PartitionState.Attempt> dispatched = new ArrayList<>();
+    int together = partition.runTime.batchSize();
+    DispatchLimiter limiter = new DispatchLimiter(partition);
+    int maxCount = Math.min(TaskMessage.MAX_TASKS, limiter.available());
+    Optional<Worker> free = leastLoaded();
+    while (free.isPresent()
+        && dispatched.size() < maxCount
+        && allPromisedBytes <= MAX_PROMISED_BYTES
+        && late.size() < TaskMessage.MAX_TASKS) {
+      Optional<CollectionView.Found<TaskItem.OpenTask>> next = partition.fairQueue.next();
+      if (next.isEmpty()) {
+        break;
+      }
+      TaskItem.OpenTask task = next.get().item();
+      if (partition.isLate(next.get().key(), task)) {
+        late.add(task.id());
+        continue;
+      }
+      Worker worker = free.get();
+      PartitionState.Attempt attempt =
+          new PartitionState.Attempt(task, claim(next.get(), worker, limiter));
+      draft.put(PartitionKeys.CLAIM + task.id(), attempt.claim());
+      given.computeIfAbsent(worker, none -> new ArrayList<>()).add(attempt);
+      worker.promise(attempt);
+      dispatched.add(attempt);
+      if (dispatched.size() % together == 0 || worker.freeSlots() == 0) {
+        free = leastLoaded();
+      }
+    }
+    limiter.record(dispatched.size(), draft);
+    boolean isDone = draft.isEmpty() || propose(draft, dispatched, given);
+    boolean areOver = late.isEmpty() || expired.test(late);
+    return isDone && areOver && late.isEmpty() && allPromisedBytes <= MAX_PROMISED_BYTES;
+  }
+
+  private TaskItem.Claim claim(
+      CollectionView.Found<TaskItem.OpenTask> task, Worker worker, DispatchLimiter limiter) {
+    long token = partition.node.world().random().nextLong();
+    return new TaskItem.Claim(
+        task.key(),
+        token,
+        task.item().attempt() + 1,
+        worker.node,
+        worker.session,
+        limiter.startTime());
+  }
+
+  private boolean propose(
+      CollectionView.WriteBatch draft,
+      List<PartitionState.Attempt> dispatched,
+      Map<Worker, List<PartitionState.Attempt>> given) {
+    Optional<Failure> refusal = partition.change(draft, 0);
+    if (refusal.isPresent()) {
+      given.forEach(Worker::settle);
+      for (int i = dispatched.size() - 1; i >= 0; i--) {
+        partition.fairQueue.restore(dispatched.get(i).position(), dispatched.get(i).task());
+      }
+    } else {
+      dispatched.forEach(partition::begun);
+      partition.items.whenDecided(() -> decided(given));
+    }
+    return refusal.isEmpty();
+  }
+
+  private Optional<Worker> leastLoaded() {
+    Worker max = null;
+    for (Worker worker : workers.values()) {
+      if (worker.freeSlots() > (max == null ? 0 : max.freeSlots())) {
+        max = worker;
+      }
+    }
+    return Optional.ofNullable(max);
+  }
+
+  private void decided(Map<Worker, List<PartitionState.Attempt>> given) {
+    given.forEach(
+        (worker, attempts) -> {
+          worker.settle(attempts);
+          if (worker.poll.isPresent()) {
+            reply(worker, attempts.stream().map(TaskDispatcher::assignment).toList());
+          }
+        });
+  }
+
+  /** Responds to polls that have timed out, and returns the attempts of workers that are gone. */
+  List<PartitionState.Running> tick() {
+    long now = partition.node.world().now();
+    Set<Long> silent = new HashSet<>();
+    for (Worker worker : List.copyOf(workers.values())) {
+      if (worker.poll.filter(poll -> poll.until() <= now).isPresent() && worker.promised == 0) {
+        reply(worker, List.of());
+      }
+      if (worker.promised == 0 && isGone(worker, now)) {
+        silent.add(worker.session);
+      }
+    }
+    List<PartitionState.Running> lost =
+        partition.attempts.values().stream()
+            .filter(attempt -> silent.contains(attempt.claim().session()))
+            .toList();
+    // A worker stays until its attempts are released, which may need a retry.
+    lost.forEach(attempt -> silent.remove(attempt.claim().session()));
+    silent.forEach(session -> requireNonNull(workers.remove(session)).setPoll(Optional.empty()));
+    return lost;
+  }
+
+  private boolean isGone(Worker worker, long now) {
+    return now - worker.lastSeen > partition.config.workerLease().toNanos()
+        || workers.values().stream().anyMatch(worker::isBefore);
+  }
+
+  boolean hasRequests() {
+    return workers.values().stream().anyMatch(worker -> worker.poll.isPresent());
+  }
+
+  boolean hasWorkers() {
+    return !workers.isEmpty();
+  }
+
+  List<Id> nodes() {
+    return workers.values().stream().map(worker -> worker.node).distinct().toList();
+  }
+
+  /** Releases the open polls at the end of the term, so that workers poll the next leader. */
+  void end() {
+    workers.values().forEach(worker -> worker.poll.ifPresent(this::dismiss));
+  }
+}

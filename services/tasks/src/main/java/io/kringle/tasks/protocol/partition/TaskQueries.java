@@ -1,0 +1,204 @@
+package io.kringle.tasks.protocol.partition;
+
+import io.kringle.KringleQueue;
+import io.kringle.TaskState;
+import io.kringle.common.Bytes;
+import io.kringle.replication.collection.CollectionView;
+import io.kringle.tasks.messages.TaskItem;
+import io.kringle.tasks.messages.TaskMessage;
+import io.kringle.tasks.protocol.support.Partitions;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/** Reports the status of the tasks in a queue partition, and why they are waiting. */
+final class TaskQueries {
+  /** Appended to a key, gives a lower bound for the keys after it. */
+  private static final String NEXT = "0";
+
+  private final PartitionState partition;
+
+  private final TaskDispatcher dispatch;
+  private final TaskCompleter completer;
+
+  TaskQueries(PartitionState partition, TaskDispatcher dispatch, TaskCompleter completer) {
+    this.partition = partition;
+
+    this.dispatch = dispatch;
+    this.completer = completer;
+  }
+
+  TaskMessage.TaskCounts counts() {
+    return new TaskMessage.TaskCounts(
+        partition.metadata().open(),
+        partition.attempts.size(),
+        completer.dead().size(),
+        dispatch.nodes(),
+        Math.max(0, -partition.fairQueue.untilDue().orElse(0L)),
+        partition.metadata().isPaused(),
+        partition.metadata().limits(),
+        isLimited(),
+        partition.metadata().layout().partitions(),
+        partition.metadata().retries());
+  }
+
+  /** Lists tasks in key order. Returns none after a malformed id. */
+  List<TaskMessage.TaskInfo> list(TaskMessage.ListTasks request) {
+    String after = request.after();
+    if (!after.isEmpty() && !Partitions.isLocalId(after)) {
+      return List.of();
+    }
+    return switch (request.kind()) {
+      case OPEN -> open(request);
+      case ENDED ->
+          page(TaskItem.TaskOutcome.class, PartitionKeys.OUTCOME, after, request)
+              .map(found -> ended(found.key().substring(1), found.item(), Optional.empty()))
+              .toList();
+      case DEAD ->
+          page(TaskItem.OpenTask.class, PartitionKeys.DEAD_TASK, after, request)
+              .map(found -> dead(found.item()).withoutBody())
+              .toList();
+    };
+  }
+
+  /** Lists the queued and running tasks, and then the followers in lanes. */
+  private List<TaskMessage.TaskInfo> open(TaskMessage.ListTasks request) {
+    Optional<String> behind =
+        partition.lanes.behind(request.after()).map(found -> found.key().substring(1));
+    List<TaskMessage.TaskInfo> listed = new ArrayList<>();
+    if (behind.isEmpty()) {
+      String after = partition.positionOf(request.after()).orElse(request.after());
+      page(TaskItem.OpenTask.class, PartitionKeys.TASK, after, request)
+          .map(found -> open(found.key().substring(1), found.item()).withoutBody())
+          .forEach(listed::add);
+    }
+    page(TaskItem.OpenTask.class, PartitionKeys.FOLLOWER, behind.orElse(""), request)
+        .limit(request.max() - listed.size())
+        .map(found -> behind(found.item()).withoutBody())
+        .forEach(listed::add);
+    return listed;
+  }
+
+  private <T extends TaskItem> Stream<CollectionView.Found<T>> page(
+      Class<T> type, String prefix, String after, TaskMessage.ListTasks request) {
+    String from = after.isEmpty() ? prefix : prefix + after + NEXT;
+    int max = Math.min(request.max(), KringleQueue.MAX_PAGE_SIZE);
+    return partition.items.stream(type, prefix, from, max);
+  }
+
+  Optional<TaskMessage.TaskInfo> find(String id) {
+    return partition
+        .positionOf(id)
+        .flatMap(position -> partition.taskAt(position).map(task -> open(position, task)))
+        .or(() -> partition.lanes.behind(id).map(found -> behind(found.item())))
+        .or(() -> partition.outcome(id).map(outcome -> ended(id, outcome, output(id))))
+        .or(() -> partition.deadTask(id).map(TaskQueries::dead));
+  }
+
+  private Optional<Bytes> output(String id) {
+    return partition
+        .items
+        .find(TaskItem.Output.class, PartitionKeys.OUTPUT + id)
+        .map(TaskItem.Output::result);
+  }
+
+  private TaskMessage.TaskInfo open(String position, TaskItem.OpenTask task) {
+    PartitionState.Running attempt = partition.attempts.get(task.id());
+    if (attempt == null && partition.isLate(position, task)) {
+      // Without a worker, the expiry is committed only when another task needs the unique key.
+      return info(task, TaskState.EXPIRED, 0, TaskCompleter.EXPIRED_REASON).withoutBody();
+    }
+    return attempt == null
+        ? info(task, TaskState.WAITING, task.attempt(), waitReason(position, task))
+        : info(
+            task,
+            TaskState.RUNNING,
+            attempt.claim().attempt(),
+            "running on node " + attempt.claim().node().brief());
+  }
+
+  private TaskMessage.TaskInfo behind(TaskItem.OpenTask task) {
+    String first = partition.externalId(partition.lanes.first(task));
+    String reason = "waiting in lane '" + task.task().lane() + "' behind task " + first;
+    return info(task, TaskState.WAITING, task.attempt(), reason);
+  }
+
+  private static TaskMessage.TaskInfo info(
+      TaskItem.OpenTask task, TaskState state, int attempt, String reason) {
+    return new TaskMessage.TaskInfo(
+        task.id(),
+        state,
+        attempt,
+        task.task().attempts(),
+        reason,
+        Optional.empty(),
+        Optional.of(task.task().body()));
+  }
+
+  private String waitReason(String position, TaskItem.OpenTask task) {
+    long untilDue = partition.untilDue(position);
+    String waits =
+        untilDue > 0
+            ? "due in " + brief(Duration.ofMillis(untilDue))
+            : partition.metadata().isPaused()
+                ? "the queue is paused"
+                : dispatch.hasWorkers() ? notRunningReason() : TaskMessage.NO_WORKERS;
+    return task.lastFailure().isEmpty()
+        ? waits
+        : waits + "; the last attempt failed: " + task.lastFailure();
+  }
+
+  /** Returns the reason why a schedule is not enqueuing a task now. */
+  String waitReason(TaskItem.ScheduleState schedule, long untilNext) {
+    if (schedule.isPaused() || schedule.next() == 0) {
+      return schedule.isPaused()
+          ? "the schedule is paused"
+          : "the schedule has no further occurrences";
+    }
+    String last = schedule.lastTask();
+    return partition
+        .positionOf(last)
+        .filter(open -> !schedule.overlaps())
+        .flatMap(open -> find(last))
+        .map(
+            task ->
+                "%s until task %s finishes: %s"
+                    .formatted(
+                        untilNext <= 0
+                            ? "the next occurrence is delayed"
+                            : "occurrences are skipped",
+                        partition.externalId(last),
+                        task.reason()))
+        .orElseGet(() -> "due in " + brief(Duration.ofMillis(Math.max(0, untilNext))));
+  }
+
+  private boolean isLimited() {
+    return new DispatchLimiter(partition).available() == 0;
+  }
+
+  private String notRunningReason() {
+    return isLimited()
+        ? "the queue's concurrency or rate limit is reached"
+        : "all workers are busy, or their nodes lack capacity";
+  }
+
+  /** Formats a duration such as 3h2m1.5s or 12 days. */
+  private static String brief(Duration time) {
+    return time.toDays() > 2
+        ? time.toDays() + " days"
+        : time.toString().substring(2).toLowerCase(Locale.ROOT);
+  }
+
+  private static TaskMessage.TaskInfo ended(
+      String id, TaskItem.TaskOutcome end, Optional<Bytes> output) {
+    return new TaskMessage.TaskInfo(
+        id, end.state(), end.attempt(), end.attempts(), end.reason(), output, Optional.empty());
+  }
+
+  private static TaskMessage.TaskInfo dead(TaskItem.OpenTask task) {
+    return info(task, TaskState.DEAD, task.attempt(), task.lastFailure());
+  }
+}

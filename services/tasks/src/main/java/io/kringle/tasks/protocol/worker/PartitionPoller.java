@@ -1,0 +1,299 @@
+package io.kringle.tasks.protocol.worker;
+
+import io.kringle.TaskOptions;
+import io.kringle.common.Result;
+import io.kringle.common.Timer;
+import io.kringle.replication.collection.CollectionContext;
+import io.kringle.ring.Id;
+import io.kringle.ring.Message;
+import io.kringle.tasks.TaskPerformer;
+import io.kringle.tasks.messages.TaskMessage;
+import io.kringle.tasks.protocol.support.Partitions;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * Polls one partition of a queue for tasks to run, and reports their results. One poll and one
+ * report are in flight at a time, except for the final poll when the worker stops.
+ *
+ * <p>Invariant: every assigned attempt is in {@link #held} until its result is committed or it is
+ * revoked. The leader thus resends no attempt that is here, and a duplicate starts only once.
+ */
+final class PartitionPoller {
+  private static final Duration TIMEOUT = Duration.ofSeconds(10);
+
+  private static final Duration RETRY_DELAY = Duration.ofMillis(100);
+
+  private static final Duration RESULT_BATCH_DELAY = Duration.ofMillis(1);
+
+  /** A report above this size takes no further result; the largest result still fits on top. */
+  private static final int MAX_BATCH_BYTES = 512 * 1024;
+
+  /** The interval at which a worker without free slots renews its lease. */
+  private static final Duration HEARTBEAT_INTERVAL = Duration.ofSeconds(1);
+
+  private final CollectionContext node;
+  private final QueueWorker work;
+  final int partition;
+  private final Id collection;
+  private final long session;
+  private final Map<Long, Attempt> held = new LinkedHashMap<>();
+  private List<TaskMessage.AttemptResult> finished = new ArrayList<>();
+
+  private int pollsInFlight;
+
+  /** The time of the latest response to a poll. */
+  private long lastContact;
+
+  /** The slots that requests in flight have offered. */
+  private int offeredSlots;
+
+  /** The number of the worker's request that last offered slots to this partition. */
+  private long lastServed;
+
+  /** Returned attempts that the leader has not acknowledged; they must not be overtaken. */
+  private int returning;
+
+  private boolean hasBacklog;
+  private boolean isBackingOff;
+  private boolean isFinishing;
+  private boolean isStopped;
+
+  /** The number of held attempts without an outcome. */
+  private int running;
+
+  private boolean isDue;
+  private boolean isWaiting;
+  private Timer due = () -> {};
+  private Timer again = () -> {};
+
+  PartitionPoller(CollectionContext node, QueueWorker work, int partition, long session) {
+    this.node = node;
+    this.work = work;
+    this.partition = partition;
+    this.collection = Partitions.collection(work.queue, partition);
+    this.session = session;
+  }
+
+  boolean isReady() {
+    return pollsInFlight == 0 && returning == 0 && !isBackingOff;
+  }
+
+  boolean hasBacklog() {
+    return hasBacklog;
+  }
+
+  int offeredSlots() {
+    return offeredSlots;
+  }
+
+  long lastServed() {
+    return lastServed;
+  }
+
+  /**
+   * Requests tasks for free slots.
+   *
+   * @param waits whether the leader may hold the request, and so the slots, until it has a task
+   */
+  void request(int slots, boolean waits, long number) {
+    lastServed = number;
+    ask(slots, waits);
+  }
+
+  /** Waits for the partition to report a backlog, without tying up a slot. */
+  void watch() {
+    ask(0, true);
+  }
+
+  /** Supersedes the open poll, so that the leader assigns no more tasks. */
+  void stop() {
+    isStopped = true;
+    if (pollsInFlight > 0) {
+      ask(0, false);
+    }
+  }
+
+  boolean isIdle() {
+    return pollsInFlight == 0 && held.isEmpty();
+  }
+
+  private void ask(int slots, boolean waits) {
+    again.cancel();
+    pollsInFlight++;
+    offeredSlots += slots;
+    TaskMessage request =
+        new TaskMessage.PollRequest(
+            work.queue, node.ring().self().id(), session, slots, waits, List.copyOf(held.keySet()));
+    node.collections()
+        .longPoll(collection, request, TIMEOUT, result -> onPollResponse(slots, result));
+  }
+
+  private void onPollResponse(int slots, Result<Message> result) {
+    if (result instanceof Result.Ok<Message> ok
+        && ok.value() instanceof TaskMessage.PollResponse response) {
+      lastContact = node.world().now();
+      hasBacklog = response.hasBacklog();
+      if (partition == 0) {
+        work.partitions(response.partitions());
+      }
+      response.revoked().forEach(this::revoke);
+      response.assignments().forEach(this::arrived);
+      if (isStopped && pollsInFlight == 1 && !response.assignments().isEmpty()) {
+        // A response carries one commit. Later attempts must be fetched to be returned unused.
+        ask(0, false);
+      }
+
+    } else {
+      // An unreachable partition must not keep slots from the others.
+      hasBacklog = false;
+      isBackingOff = true;
+    }
+    pollsInFlight--;
+    offeredSlots -= slots;
+    work.poll();
+    if (pollsInFlight == 0) {
+      again.cancel();
+      again = node.world().after(isBackingOff ? RETRY_DELAY : HEARTBEAT_INTERVAL, this::heartbeat);
+    }
+  }
+
+  /** A worker without free slots renews its claims, and learns which of them were revoked. */
+  private void heartbeat() {
+    isBackingOff = false;
+    work.poll();
+    if (pollsInFlight == 0 && (work.uses(partition) || !held.isEmpty())) {
+      ask(0, false);
+    }
+  }
+
+  private void revoke(long token) {
+    Attempt revoked = held.get(token);
+    if (revoked != null && !revoked.isOver()) {
+      held.remove(token);
+      running--;
+      revoked.revoke();
+    }
+  }
+
+  private void arrived(TaskMessage.Assignment task) {
+    if (held.containsKey(task.token())) {
+      return;
+    }
+    TaskPerformer.Run run =
+        new TaskPerformer.Run(
+            work.queue,
+            Partitions.externalId(partition, task.id()),
+            task.token(),
+            task.body(),
+            task.attempt(),
+            task.attempts(),
+            task.at(),
+            Duration.ofMillis(
+                Math.min(Math.max(1, task.timeout()), TaskOptions.MAX_DURATION.toMillis())));
+    Attempt attempt =
+        new Attempt(
+            node.world(),
+            work,
+            run,
+            this::sinceContact,
+            (outcome, micros) -> ended(task, outcome, micros));
+    held.put(task.token(), attempt);
+    running++;
+    if (returning > 0) {
+      attempt.giveBack();
+    } else {
+      work.arrived(attempt);
+    }
+  }
+
+  private Duration sinceContact() {
+    return Duration.ofNanos(node.world().now() - lastContact);
+  }
+
+  private void ended(TaskMessage.Assignment task, TaskPerformer.Outcome outcome, long micros) {
+    work.ended(outcome);
+    returning += outcome instanceof TaskPerformer.Outcome.Returned ? 1 : 0;
+    finished.add(finished(task, outcome, micros));
+    running--;
+    finishSoon();
+  }
+
+  /** Delays the report briefly while other attempts run, so that results are batched. */
+  private void finishSoon() {
+    if (running == 0 && isWaiting) {
+      due.cancel();
+      isDue = false;
+    }
+    if (!isDue) {
+      isDue = true;
+      isWaiting = running > 0;
+      due =
+          node.world()
+              .after(
+                  isWaiting ? RESULT_BATCH_DELAY : Duration.ZERO,
+                  () -> {
+                    isDue = false;
+                    isWaiting = false;
+                    finish();
+                    work.poll();
+                  });
+    }
+  }
+
+  private static TaskMessage.AttemptResult finished(
+      TaskMessage.Assignment task, TaskPerformer.Outcome outcome, long micros) {
+    Optional<TaskPerformer.Outcome.Failed> failure =
+        outcome instanceof TaskPerformer.Outcome.Failed failed
+            ? Optional.of(failed)
+            : Optional.empty();
+    return new TaskMessage.AttemptResult(
+        task.id(),
+        task.token(),
+        failure.map(TaskPerformer.Outcome.Failed::reason),
+        outcome instanceof TaskPerformer.Outcome.Done done ? done.result() : Optional.empty(),
+        outcome instanceof TaskPerformer.Outcome.Returned,
+        micros,
+        failure.filter(TaskPerformer.Outcome.Failed::isFinal).isPresent(),
+        failure
+            .flatMap(TaskPerformer.Outcome.Failed::retryAfter)
+            .map(delay -> delay.plusNanos(999_999).toMillis()));
+  }
+
+  private void finish() {
+    if (isFinishing || finished.isEmpty()) {
+      return;
+    }
+    int count = 0;
+    int bytes = 0;
+    while (count < Math.min(TaskMessage.MAX_TASKS, finished.size()) && bytes <= MAX_BATCH_BYTES) {
+      bytes += finished.get(count++).bytes();
+    }
+    List<TaskMessage.AttemptResult> results = List.copyOf(finished.subList(0, count));
+    finished = new ArrayList<>(finished.subList(count, finished.size()));
+    isFinishing = true;
+    node.collections()
+        .request(
+            collection,
+            new TaskMessage.ReportResults(work.queue, results),
+            TIMEOUT,
+            result -> onResultsAck(results, result));
+  }
+
+  private void onResultsAck(List<TaskMessage.AttemptResult> results, Result<Message> result) {
+    isFinishing = false;
+    if (result instanceof Result.Ok<Message> ok && ok.value() instanceof TaskMessage.ResultsAck) {
+      results.forEach(each -> held.remove(each.token()));
+      returning -= (int) results.stream().filter(TaskMessage.AttemptResult::isReturned).count();
+      finish();
+      work.poll();
+    } else {
+      finished.addAll(0, results);
+      node.world().after(RETRY_DELAY, this::finish);
+    }
+  }
+}
