@@ -28,7 +28,7 @@ public final class KringleHealthAutoConfiguration {
     @Bean
     HealthIndicator kringleHealthIndicator(Kringle node) {
       return () -> {
-        HealthReport report = HealthReport.of(node);
+        HealthSummary report = HealthSummary.of(node);
         return Health.status(report.status()).withDetails(report.details()).build();
       };
     }
@@ -42,7 +42,7 @@ public final class KringleHealthAutoConfiguration {
     org.springframework.boot.health.contributor.HealthIndicator kringleHealthIndicator(
         Kringle node) {
       return () -> {
-        HealthReport report = HealthReport.of(node);
+        HealthSummary report = HealthSummary.of(node);
         return org.springframework.boot.health.contributor.Health.status(report.status())
             .withDetails(report.details())
             .build();

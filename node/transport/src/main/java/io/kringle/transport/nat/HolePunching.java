@@ -23,7 +23,7 @@ final class HolePunching {
 
   private final NatContext context;
   private final PublicAddress address;
-  private final Candidates candidates;
+  private final AddressCandidates candidates;
   private final BoundedMap<Id, Upgrade> upgrades = new BoundedMap<>(MAX_PEERS);
   private final BoundedMap<Id, PunchOffer> offers = new BoundedMap<>(MAX_PEERS);
   private long attempts;
@@ -41,7 +41,7 @@ final class HolePunching {
     }
   }
 
-  HolePunching(NatContext context, PublicAddress address, Candidates candidates) {
+  HolePunching(NatContext context, PublicAddress address, AddressCandidates candidates) {
     this.context = context;
     this.address = address;
     this.candidates = candidates;

@@ -36,7 +36,7 @@ public final class NatTraversal implements NodeLookup {
   private static final int MAX_CONCURRENT = 1024;
 
   private final NatContext context;
-  private final Candidates candidates;
+  private final AddressCandidates candidates;
   private final PublicAddress address;
   private final Reservations reservations;
   private final Circuits circuits;
@@ -62,7 +62,7 @@ public final class NatTraversal implements NodeLookup {
       NatConfig config,
       RelayConfig limits) {
     context = new NatContext(world, ring, config, members);
-    candidates = new Candidates(world);
+    candidates = new AddressCandidates(world);
     address = new PublicAddress(context);
     reservations = new Reservations(context, address);
     circuits = new Circuits(context, limits);

@@ -34,7 +34,7 @@ final class PathSearch {
 
   private final NatContext context;
   private final PublicAddress address;
-  private final Candidates candidates;
+  private final AddressCandidates candidates;
   private final Peer peer;
   private final List<Endpoint> hints;
   private final Consumer<Failure> failed;
@@ -52,7 +52,7 @@ final class PathSearch {
   PathSearch(
       NatContext context,
       PublicAddress address,
-      Candidates candidates,
+      AddressCandidates candidates,
       Peer peer,
       List<Endpoint> hints,
       Consumer<Failure> failed) {

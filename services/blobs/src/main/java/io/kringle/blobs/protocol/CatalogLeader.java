@@ -140,7 +140,7 @@ final class CatalogLeader implements LedCollections.Led {
     }
   }
 
-  private void reviewPut(Poll poll, Entry entry, Candidates candidates) {
+  private void reviewPut(Poll poll, Entry entry, PlacementCandidates candidates) {
     Put put = poll.put();
     Placement placement = supervisor.placement(put.id());
     boolean isStored = placement.isStored(entry, put.copies());

@@ -45,7 +45,7 @@ final class CopyReporter {
   private final LocalStore store;
   private final Duration interval;
   private final Duties duties;
-  private final Retention retention;
+  private final BlobRetention retention;
 
   private Timer timer = Timer.NONE;
   private boolean isBusy;
@@ -75,7 +75,7 @@ final class CopyReporter {
     this.store = store;
     interval = node.settings().get(BlobsConfig.class).reportInterval();
     duties = new Duties(node.world(), catalog, store, interval, this::prompt);
-    retention = new Retention(node.world());
+    retention = new BlobRetention(node.world());
     hasReconciled = node.ring().self().isClient();
     owesReport = !hasReconciled;
   }

@@ -39,7 +39,7 @@ final class CopySupervisor {
   private final Map<BlobId, Placement> placements = new HashMap<>();
 
   /** The responses of distant owners; empty while the request is in flight. */
-  private final Map<BlobId, Optional<Candidates>> candidates = new HashMap<>();
+  private final Map<BlobId, Optional<PlacementCandidates>> candidates = new HashMap<>();
 
   /** The nodes that will be asked to report after this step, each once. */
   private final Set<Peer> toPrompt = new LinkedHashSet<>();
@@ -103,7 +103,7 @@ final class CopySupervisor {
     if (placement.isSettled(entry)) {
       return;
     }
-    Optional<Candidates> nearby = candidates(id);
+    Optional<PlacementCandidates> nearby = candidates(id);
     if (nearby.isPresent()) {
       List<Holder> planned = placement.plan(entry, nearby.get());
       if (!planned.equals(entry.holders()) && table.update(entry.withHolders(planned)).isEmpty()) {
@@ -115,10 +115,10 @@ final class CopySupervisor {
   }
 
   /** Returns the nodes around a blob's id, or empty while they are being looked up. */
-  Optional<Candidates> candidates(BlobId id) {
+  Optional<PlacementCandidates> candidates(BlobId id) {
     Id key = TrackerService.key(id);
     if (node.ring().leafSet().covers(key)) {
-      return Optional.of(Candidates.around(key, node.ring()));
+      return Optional.of(PlacementCandidates.around(key, node.ring()));
     }
     if (candidates.putIfAbsent(id, Optional.empty()) == null) {
       node.routing()
@@ -132,10 +132,12 @@ final class CopySupervisor {
                           CatalogTable.COLLECTION,
                           () -> {
                             // Without a response, this node's neighbours serve as well.
-                            Candidates nearby =
+                            PlacementCandidates nearby =
                                 TrackerService.peers(response)
-                                    .map(named -> new Candidates(named.peers(), named.zones()))
-                                    .orElseGet(() -> Candidates.around(key, node.ring()));
+                                    .map(
+                                        named ->
+                                            new PlacementCandidates(named.peers(), named.zones()))
+                                    .orElseGet(() -> PlacementCandidates.around(key, node.ring()));
                             candidates.put(id, Optional.of(nearby));
                             node.world().after(CANDIDATES_LIFETIME, () -> candidates.remove(id));
                             review(id);
@@ -146,7 +148,7 @@ final class CopySupervisor {
 
   /** Returns whether the holders of a blob cannot be planned until a distant node responds. */
   boolean isLookingUp(BlobId id) {
-    return Optional.<Candidates>empty().equals(candidates.get(id));
+    return Optional.<PlacementCandidates>empty().equals(candidates.get(id));
   }
 
   /** Forgets a blob that has left the catalog, and lets its holders free their space. */

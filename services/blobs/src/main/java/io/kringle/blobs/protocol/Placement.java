@@ -105,7 +105,7 @@ final class Placement {
    * Returns the holders that the blob should have now. A holder that was ever complete stays until
    * enough others are confirmed, however long it is silent.
    */
-  List<Holder> plan(Entry entry, Candidates candidates) {
+  List<Holder> plan(Entry entry, PlacementCandidates candidates) {
     int wanted = Math.max(entry.copies(), isPutting() ? putCopies : 0);
     if (wanted == 0) {
       return entry.holders();
@@ -132,7 +132,7 @@ final class Placement {
     return holders;
   }
 
-  private void recruit(List<Holder> holders, int wanted, Candidates candidates) {
+  private void recruit(List<Holder> holders, int wanted, PlacementCandidates candidates) {
     boolean isUrgent =
         isPutting()
             || (holders.stream().anyMatch(each -> nodes.intent(each.node()) == Intent.STOP)
@@ -167,7 +167,7 @@ final class Placement {
     return new Holder(node, world.random().nextLong(1, Long.MAX_VALUE), wasComplete, false);
   }
 
-  private Stream<Peer> eligible(List<Holder> holders, Candidates candidates) {
+  private Stream<Peer> eligible(List<Holder> holders, PlacementCandidates candidates) {
     return candidates.nodes().stream()
         .filter(node -> nodes.stays(node) && !passedOver.containsKey(node))
         .filter(node -> holders.stream().noneMatch(each -> each.node().id().equals(node.id())));
@@ -202,7 +202,7 @@ final class Placement {
   }
 
   /** Returns the failure of a put for which too few nodes remain. */
-  Optional<Failure> obstacle(Entry entry, int copies, Candidates candidates) {
+  Optional<Failure> obstacle(Entry entry, int copies, PlacementCandidates candidates) {
     long needed = required(copies);
     long possible =
         entry.holders().stream().filter(this::isDependable).count()

@@ -56,7 +56,7 @@ public final class TrackerService {
     routing.onDeliver(
         BlobMessage.FindCandidates.class,
         (delivery, request, responder) -> {
-          Candidates nearby = Candidates.around(delivery.key(), node.ring());
+          PlacementCandidates nearby = PlacementCandidates.around(delivery.key(), node.ring());
           responder.reply(new BlobMessage.Peers(nearby.nodes(), nearby.zones()));
         });
   }

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kringle.blobs.messages.BlobMessage.Notice;
 import io.kringle.blobs.messages.Manifest;
-import io.kringle.blobs.protocol.Retention.Action;
+import io.kringle.blobs.protocol.BlobRetention.Action;
 import io.kringle.ring.World;
 import java.lang.reflect.Proxy;
 import java.time.Duration;
@@ -17,8 +17,8 @@ class RetentionTest {
   private static final Optional<Notice.Kind> UNLISTED = Optional.of(Notice.Kind.UNLISTED);
 
   private Duration now = Duration.ZERO;
-  private final Retention retention =
-      new Retention(
+  private final BlobRetention retention =
+      new BlobRetention(
           (World)
               Proxy.newProxyInstance(
                   World.class.getClassLoader(),

@@ -13,7 +13,11 @@ import java.util.function.BiFunction;
 
 /** Carries out {@link Procedure#RESTORE} and {@link Procedure#MERGE} as the commands do. */
 record BackupProcedures(
-    LifecycleContext context, Fleet fleet, Terminal terminal, Operator operator, Traffic traffic) {
+    LifecycleContext context,
+    Fleet fleet,
+    OperatorTerminal terminal,
+    Operator operator,
+    Traffic traffic) {
 
   /** The default of {@code restore --skip-epochs}. */
   private static final int EPOCHS = 16;
@@ -38,7 +42,7 @@ record BackupProcedures(
             ? fleet.members().size()
             : context.random().between(Operator.REPLICAS, MAX_MEMBERS);
     int clients = fleet.all().size() - fleet.members().size();
-    for (Machine machine : fleet.all()) {
+    for (SimulatedMachine machine : fleet.all()) {
       fleet.kill(machine, false);
       if (keepsFiles && !machine.isClient) {
         fleet.saveFiles(machine);

@@ -18,14 +18,14 @@ final class Fleet {
   private final LifecycleContext context;
   private final boolean hasDisks;
   private final Consumer<Application> install;
-  private final List<Machine> machines = new ArrayList<>();
+  private final List<SimulatedMachine> machines = new ArrayList<>();
   private final SimulatedRing<Kringle> ring;
 
   /** The files of retired members, which the next new members get. */
   private final Queue<Volume> inherited = new ArrayDeque<>();
 
   /** The machine whose process is being created. */
-  private Machine starting = new Machine(0, false);
+  private SimulatedMachine starting = new SimulatedMachine(0, false);
 
   /** Starts the first member, which founds the ring. {@code install} equips each new process. */
   Fleet(LifecycleContext context, boolean hasDisks, Consumer<Application> install) {
@@ -41,7 +41,7 @@ final class Fleet {
   }
 
   private void created(Kringle node) {
-    Machine machine = starting;
+    SimulatedMachine machine = starting;
     Application process =
         new Application(
             machine.toString(), machine.isClient, node, machine.volume, () -> isUp(machine));
@@ -49,12 +49,12 @@ final class Fleet {
     install.accept(process);
   }
 
-  private boolean isUp(Machine machine) {
+  private boolean isUp(SimulatedMachine machine) {
     return ring.isUp(machine.number);
   }
 
   private void supervise() {
-    for (Machine machine : machines) {
+    for (SimulatedMachine machine : machines) {
       if (machine.isUp()) {
         machine.restartNanos = context.now() + 2 * SUPERVISION_INTERVAL.toNanos();
       } else if (machine.isEnabled && context.now() >= machine.restartNanos) {
@@ -74,11 +74,11 @@ final class Fleet {
   }
 
   /** Returns the machines that are not retired, oldest first. */
-  List<Machine> all() {
+  List<SimulatedMachine> all() {
     return List.copyOf(machines);
   }
 
-  List<Machine> members() {
+  List<SimulatedMachine> members() {
     return machines.stream().filter(machine -> !machine.isClient).toList();
   }
 
@@ -90,14 +90,14 @@ final class Fleet {
         .toList();
   }
 
-  boolean hasJoined(Machine machine) {
+  boolean hasJoined(SimulatedMachine machine) {
     var joined = ring.joined(machine.number).toCompletableFuture();
     return machine.isUp() && joined.isDone() && !joined.isCompletedExceptionally();
   }
 
   /** Starts a node on a new machine. It founds a ring if no member runs. */
-  Machine add(boolean isClient) {
-    starting = new Machine(ring.size(), isClient);
+  SimulatedMachine add(boolean isClient) {
+    starting = new SimulatedMachine(ring.size(), isClient);
     if (!isClient && !inherited.isEmpty()) {
       starting.volume = inherited.remove();
     }
@@ -106,7 +106,7 @@ final class Fleet {
     return starting;
   }
 
-  void start(Machine machine) {
+  void start(SimulatedMachine machine) {
     machine.process.ifPresent(Application::end);
     if (!hasDisks) {
       eraseFiles(machine);
@@ -117,18 +117,18 @@ final class Fleet {
   }
 
   /** Keeps the supervisor from restarting a process. */
-  void disable(Machine machine) {
+  void disable(SimulatedMachine machine) {
     machine.isEnabled = false;
   }
 
   /** Kills a process, which the supervisor restarts after a time. */
-  void crash(Machine machine, Duration downtime) {
+  void crash(SimulatedMachine machine, Duration downtime) {
     ring.crash(machine.number);
     machine.restartNanos = context.now() + downtime.toNanos();
   }
 
   /** Kills a process for good, if it runs; {@code isSilent} as a power cut does. */
-  void kill(Machine machine, boolean isSilent) {
+  void kill(SimulatedMachine machine, boolean isSilent) {
     disable(machine);
     if (machine.isUp() && isSilent) {
       ring.vanish(machine.number);
@@ -138,7 +138,7 @@ final class Fleet {
   }
 
   /** Empties the disk of a machine that is down. */
-  void erase(Machine machine, boolean keepsId) {
+  void erase(SimulatedMachine machine, boolean keepsId) {
     eraseFiles(machine);
     if (keepsId) {
       ring.loseDisk(machine.number);
@@ -147,26 +147,26 @@ final class Fleet {
     }
   }
 
-  private static void eraseFiles(Machine machine) {
+  private static void eraseFiles(SimulatedMachine machine) {
     machine.volume.erase();
     machine.volume = new Volume();
   }
 
   /** Throws away a machine that is down, with its disk. */
-  void retire(Machine machine) {
+  void retire(SimulatedMachine machine) {
     machine.volume.erase();
     machines.remove(machine);
     count(machine, false);
   }
 
   /** Saves the files of a member that is down, but not its records or its id, for a new member. */
-  void saveFiles(Machine machine) {
+  void saveFiles(SimulatedMachine machine) {
     inherited.add(machine.volume);
     machine.volume = new Volume();
   }
 
   /** Sets whether the ring must count a machine as a member. */
-  void count(Machine machine, boolean isCounted) {
+  void count(SimulatedMachine machine, boolean isCounted) {
     machine.isCounted = isCounted;
     context.resized((int) members().stream().filter(member -> member.isCounted).count());
   }

@@ -38,7 +38,7 @@ final class LifecycleRun {
   private final LifecycleContext context;
   private final SeededRandom random;
   private final Fleet fleet;
-  private final Terminal terminal;
+  private final OperatorTerminal terminal;
   private final Traffic traffic;
   private final UnplannedFaults faults;
   private final Operator operator;
@@ -53,7 +53,7 @@ final class LifecycleRun {
             context,
             random.chance(HAS_DISKS),
             node -> activities.forEach(activity -> activity.install(node)));
-    terminal = new Terminal(context, fleet);
+    terminal = new OperatorTerminal(context, fleet);
     traffic = new Traffic(context, fleet, terminal, activities);
     faults = new UnplannedFaults(context, fleet, config.faults());
     operator = new Operator(context, fleet, terminal, traffic, faults);
@@ -76,7 +76,7 @@ final class LifecycleRun {
       }
       end();
       return context.violation();
-    } catch (Terminal.Abort abort) {
+    } catch (OperatorTerminal.Abort abort) {
       return Optional.of(String.valueOf(abort.getMessage()));
     }
   }

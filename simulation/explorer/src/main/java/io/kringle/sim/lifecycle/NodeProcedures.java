@@ -6,12 +6,13 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /** Carries out the {@linkplain Procedure procedures} in which nodes come and go. */
-record NodeProcedures(SeededRandom random, Fleet fleet, Terminal terminal, Operator operator) {
+record NodeProcedures(
+    SeededRandom random, Fleet fleet, OperatorTerminal terminal, Operator operator) {
   private static final int MAX_MEMBERS = 6;
   private static final Duration MIN_GAP = Duration.ofMillis(100);
   private static final Duration MAX_GAP = Duration.ofSeconds(20);
 
-  private List<Machine> inRandomOrder() {
+  private List<SimulatedMachine> inRandomOrder() {
     return random.some(fleet.members(), fleet.members().size());
   }
 
@@ -21,7 +22,7 @@ record NodeProcedures(SeededRandom random, Fleet fleet, Terminal terminal, Opera
   }
 
   void rollingRestart() {
-    for (Machine machine : inRandomOrder()) {
+    for (SimulatedMachine machine : inRandomOrder()) {
       operator.stop(machine);
       pause();
       operator.start(machine);
@@ -39,7 +40,7 @@ record NodeProcedures(SeededRandom random, Fleet fleet, Terminal terminal, Opera
   void updateInPlace() {
     beginUpdate();
     boolean throwsDisksAway = fleet.hasDisks() && random.chance(0.5);
-    for (Machine machine : inRandomOrder()) {
+    for (SimulatedMachine machine : inRandomOrder()) {
       operator.stop(machine);
       if (throwsDisksAway) {
         operator.erase(machine);
@@ -53,7 +54,7 @@ record NodeProcedures(SeededRandom random, Fleet fleet, Terminal terminal, Opera
   void updateWithExtraNode() {
     beginUpdate();
     boolean lingers = random.chance(0.5);
-    for (Machine old : inRandomOrder()) {
+    for (SimulatedMachine old : inRandomOrder()) {
       operator.awaitReady(operator.add());
       if (lingers) {
         pause();
@@ -65,7 +66,7 @@ record NodeProcedures(SeededRandom random, Fleet fleet, Terminal terminal, Opera
   }
 
   void replaceDisks() {
-    for (Machine machine : inRandomOrder()) {
+    for (SimulatedMachine machine : inRandomOrder()) {
       operator.destroy(machine);
       pause();
       operator.start(machine);
@@ -74,7 +75,7 @@ record NodeProcedures(SeededRandom random, Fleet fleet, Terminal terminal, Opera
   }
 
   void replaceWithExtraNode() {
-    for (Machine old : inRandomOrder()) {
+    for (SimulatedMachine old : inRandomOrder()) {
       grow(1);
       remove(old);
       operator.awaitOk();
@@ -82,7 +83,7 @@ record NodeProcedures(SeededRandom random, Fleet fleet, Terminal terminal, Opera
   }
 
   void replaceWithoutExtraNode() {
-    for (Machine old : inRandomOrder()) {
+    for (SimulatedMachine old : inRandomOrder()) {
       remove(old);
       pause();
       grow(1);
@@ -95,14 +96,14 @@ record NodeProcedures(SeededRandom random, Fleet fleet, Terminal terminal, Opera
       grow(random.between(1, MAX_MEMBERS - size));
     }
     int surplus = fleet.members().size() - Operator.REPLICAS;
-    for (Machine old : random.some(fleet.members(), random.between(1, surplus))) {
+    for (SimulatedMachine old : random.some(fleet.members(), random.between(1, surplus))) {
       remove(old);
       operator.awaitOk();
     }
   }
 
   void leaveAndReturn() {
-    for (Machine machine : inRandomOrder()) {
+    for (SimulatedMachine machine : inRandomOrder()) {
       operator.leave(machine);
       fleet.erase(machine, true);
       pause();
@@ -117,7 +118,7 @@ record NodeProcedures(SeededRandom random, Fleet fleet, Terminal terminal, Opera
     operator.awaitOk();
   }
 
-  private void remove(Machine machine) {
+  private void remove(SimulatedMachine machine) {
     operator.leave(machine);
     fleet.retire(machine);
   }

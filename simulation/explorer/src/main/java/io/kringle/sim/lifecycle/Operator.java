@@ -30,14 +30,14 @@ final class Operator {
   private final LifecycleContext context;
   private final SeededRandom random;
   private final Fleet fleet;
-  private final Terminal terminal;
+  private final OperatorTerminal terminal;
   private final Traffic traffic;
   private final UnplannedFaults faults;
 
   Operator(
       LifecycleContext context,
       Fleet fleet,
-      Terminal terminal,
+      OperatorTerminal terminal,
       Traffic traffic,
       UnplannedFaults faults) {
     this.context = context;
@@ -88,7 +88,7 @@ final class Operator {
         : terminal.failed("%s %s %s".formatted(health.state(), health.problems(), health.risks()));
   }
 
-  void awaitReady(Machine machine) {
+  void awaitReady(SimulatedMachine machine) {
     var unused =
         terminal.retry(
             machine + " to be ready",
@@ -105,7 +105,7 @@ final class Operator {
   }
 
   /** Destroys a node and its disk. {@code status} must have said ok at this moment. */
-  void destroy(Machine machine) {
+  void destroy(SimulatedMachine machine) {
     terminal.note("destroy " + machine + " and its disk");
     context.measured().add(DESTROYED, 1);
     fleet.kill(machine, random.chance(0.5));
@@ -113,9 +113,10 @@ final class Operator {
   }
 
   /** Destroys a node when {@code status} has just said ok, and replaces it after a while. */
-  void loseAndReplace(Machine machine) {
+  void loseAndReplace(SimulatedMachine machine) {
     destroy(machine);
-    List<Machine> others = fleet.members().stream().filter(other -> other != machine).toList();
+    List<SimulatedMachine> others =
+        fleet.members().stream().filter(other -> other != machine).toList();
     if (others.size() >= REPLICAS && random.chance(0.5)) {
       awaitStatus();
     } else {
@@ -127,25 +128,25 @@ final class Operator {
   }
 
   /** Empties the disk of a node that is down. Half of the nodes have an id that outlives it. */
-  void erase(Machine machine) {
+  void erase(SimulatedMachine machine) {
     boolean keepsId = random.chance(0.5);
     terminal.note("%s has an empty disk and %s id".formatted(machine, keepsId ? "its" : "a new"));
     fleet.erase(machine, keepsId);
   }
 
-  Machine add() {
-    Machine machine = fleet.add(false);
+  SimulatedMachine add() {
+    SimulatedMachine machine = fleet.add(false);
     terminal.note("add " + machine);
     return machine;
   }
 
-  void start(Machine machine) {
+  void start(SimulatedMachine machine) {
     terminal.note("start " + machine);
     fleet.start(machine);
   }
 
   /** Stops a node as SIGTERM does. */
-  void stop(Machine machine) {
+  void stop(SimulatedMachine machine) {
     terminal.note("stop " + machine);
     fleet.disable(machine);
     if (!fleet.hasDisks()) {
@@ -159,7 +160,7 @@ final class Operator {
   }
 
   /** Makes a node leave, with {@code --force} if too few nodes remain. */
-  void leave(Machine machine) {
+  void leave(SimulatedMachine machine) {
     boolean isForced = fleet.members().size() <= REPLICAS;
     terminal.note("leave " + (isForced ? "--force " : "") + machine);
     fleet.count(machine, false);
@@ -182,6 +183,6 @@ final class Operator {
     faults.allow(false);
     terminal.await(
         "all nodes to run",
-        () -> !faults.isActive() && fleet.all().stream().allMatch(Machine::isUp));
+        () -> !faults.isActive() && fleet.all().stream().allMatch(SimulatedMachine::isUp));
   }
 }

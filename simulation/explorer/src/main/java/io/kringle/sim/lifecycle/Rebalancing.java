@@ -14,7 +14,7 @@ import java.util.Optional;
 record Rebalancing(
     LifecycleContext context,
     Fleet fleet,
-    Terminal terminal,
+    OperatorTerminal terminal,
     Operator operator,
     UnplannedFaults faults) {
 
@@ -39,7 +39,7 @@ record Rebalancing(
     }
   }
 
-  private static boolean hasId(Machine machine, Id id) {
+  private static boolean hasId(SimulatedMachine machine, Id id) {
     return machine
         .process
         .filter(process -> process.kringle().id().equals(id.toString()))
@@ -47,7 +47,7 @@ record Rebalancing(
   }
 
   /** Repeats the command until the node has its new id, as the guide says for interruptions. */
-  private void move(Machine machine, Move move) {
+  private void move(SimulatedMachine machine, Move move) {
     terminal.note(
         "move %s from %s to %s".formatted(machine, move.from().brief(), move.to().brief()));
     fleet.count(machine, false);
@@ -62,7 +62,7 @@ record Rebalancing(
   }
 
   /** A move is short, so a random fault would rarely hit it. */
-  private void interrupt(Machine machine) {
+  private void interrupt(SimulatedMachine machine) {
     FaultKind kind = context.random().pick(List.of(FaultKind.PARTITION, FaultKind.CRASH));
     FaultKind possible = fleet.hasDisks() ? kind : FaultKind.PARTITION;
     context
@@ -72,7 +72,7 @@ record Rebalancing(
             () -> faults.inject(possible, machine));
   }
 
-  private Optional<Boolean> attempt(Machine machine, Move move) {
+  private Optional<Boolean> attempt(SimulatedMachine machine, Move move) {
     return terminal
         .askAny(
             node ->
@@ -86,7 +86,7 @@ record Rebalancing(
         .flatMap(status -> terminal.failed(status.state() + " " + status.detail()));
   }
 
-  private MoveService.Status awaitEnd(Machine machine) {
+  private MoveService.Status awaitEnd(SimulatedMachine machine) {
     return terminal.retry(
         "the end of the move of " + machine,
         () ->

@@ -13,14 +13,15 @@ final class Traffic {
 
   private final LifecycleContext context;
   private final Fleet fleet;
-  private final Terminal terminal;
+  private final OperatorTerminal terminal;
   private final List<Activity> activities;
   private final List<Application> started = new ArrayList<>();
   private Optional<String> ringId = Optional.empty();
   private boolean areApplicationsOn;
   private boolean isBusy;
 
-  Traffic(LifecycleContext context, Fleet fleet, Terminal terminal, List<Activity> activities) {
+  Traffic(
+      LifecycleContext context, Fleet fleet, OperatorTerminal terminal, List<Activity> activities) {
     this.terminal = terminal;
     this.context = context;
     this.fleet = fleet;

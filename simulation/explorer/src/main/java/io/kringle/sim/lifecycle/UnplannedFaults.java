@@ -79,7 +79,7 @@ final class UnplannedFaults {
                 FaultKind.DRIFT)
             .filter(this::has)
             .toList();
-    List<Machine> running = fleet.all().stream().filter(Machine::isUp).toList();
+    List<SimulatedMachine> running = fleet.all().stream().filter(SimulatedMachine::isUp).toList();
     if (!possible.isEmpty() && !running.isEmpty()) {
       inject(random.pick(possible), random.pick(running));
     }
@@ -87,7 +87,7 @@ final class UnplannedFaults {
   }
 
   /** Injects a fault, unless it is not allowed now or another is active. */
-  void inject(FaultKind kind, Machine victim) {
+  void inject(FaultKind kind, SimulatedMachine victim) {
     // Without a data directory, a crash destroys the member's data.
     boolean destroys = kind == FaultKind.CRASH && !victim.isClient && !fleet.hasDisks();
     if (!isAllowed || isActive || destroys || !has(kind) || !victim.isUp()) {
@@ -111,14 +111,14 @@ final class UnplannedFaults {
     context.run().after(lasts, () -> end(victim));
   }
 
-  private List<Integer> others(Machine victim) {
+  private List<Integer> others(SimulatedMachine victim) {
     return fleet.all().stream()
         .filter(other -> other != victim)
         .map(other -> other.number)
         .toList();
   }
 
-  private void end(Machine victim) {
+  private void end(SimulatedMachine victim) {
     ring.heal();
     ring.slowDisk(victim.number, SimulatedDisk.QUICK);
     isActive = false;

@@ -25,9 +25,9 @@ import java.util.Optional;
  *
  * <ol>
  *   <li>The ring forms without faults.
- *   <li>A {@link Contender} starts on every node, also after a restart, and then the faults start.
- *       {@link LeaseChecker} checks each grant, and {@link FenceChecker} the holders' guarded
- *       writes.
+ *   <li>A {@link LeaseContender} starts on every node, also after a restart, and then the faults
+ *       start. {@link LeaseChecker} checks each grant, and {@link FenceChecker} the holders'
+ *       guarded writes.
  *   <li>The ring heals, and {@link ReclaimCheck} times the leases of dead holders.
  *   <li>All instances of the singleton must run; {@link SingletonCheck} counts them throughout.
  * </ol>
@@ -105,7 +105,8 @@ final class LeasesRun {
     for (SimulatedProcess<StackNode> process : ring.active()) {
       StackNode node = process.runningNode();
       if (!node.equals(contending.put(process.number(), node))) {
-        new Contender(process, context.random(), checker, fences, faults, () -> haveFaultsEnded)
+        new LeaseContender(
+                process, context.random(), checker, fences, faults, () -> haveFaultsEnded)
             .rest();
         singletons.offer(process);
       }

@@ -3,7 +3,7 @@ package io.kringle.sim.lifecycle;
 import java.util.Optional;
 
 /** A machine or pod that runs one node at a time. Only {@link Fleet} changes it. */
-final class Machine {
+final class SimulatedMachine {
   /** The number of the node in the simulated ring. */
   final int number;
 
@@ -23,7 +23,7 @@ final class Machine {
   /** Whether the node belongs to the ring, dead or alive, and was not told to leave. */
   boolean isCounted;
 
-  Machine(int number, boolean isClient) {
+  SimulatedMachine(int number, boolean isClient) {
     this.number = number;
     this.isClient = isClient;
   }

@@ -9,16 +9,16 @@ import java.util.Map;
  * A node's health for Spring Boot Actuator, in a form that is independent of the Spring Boot
  * version.
  */
-record HealthReport(String status, Map<String, Object> details) {
+record HealthSummary(String status, Map<String, Object> details) {
 
   /** Blocks for at most a second, after which the node counts as unresponsive. */
-  static HealthReport of(Kringle node) {
+  static HealthSummary of(Kringle node) {
     Health health = node.health().await();
     Map<String, Object> details = new LinkedHashMap<>();
     details.put("problems", health.problems());
     details.put("risks", health.risks());
     details.put("warnings", health.warnings());
     String status = health.isReady() ? "UP" : "OUT_OF_SERVICE";
-    return new HealthReport(health.isLive() ? status : "DOWN", details);
+    return new HealthSummary(health.isLive() ? status : "DOWN", details);
   }
 }

@@ -12,14 +12,14 @@ import java.util.List;
  * Selects which of a peer's claimed addresses this node dials, so that no peer can use it to scan a
  * network. Only IP addresses pass: 32 at once for each peer, and then one a second.
  */
-final class Candidates {
+final class AddressCandidates {
   private static final int MAX_PEERS = 4096;
   private static final int BURST = 32;
 
   private final World world;
   private final BoundedMap<Id, RateLimit> limits = BoundedMap.lru(MAX_PEERS);
 
-  Candidates(World world) {
+  AddressCandidates(World world) {
     this.world = world;
   }
 

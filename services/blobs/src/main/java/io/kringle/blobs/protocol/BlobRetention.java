@@ -16,7 +16,7 @@ import java.util.TreeMap;
  * Decides which of this node's copies are deleted. A copy of a blob about which the catalog knows
  * nothing is <i>unlisted</i>, and is kept: the catalog may have lost its entry, or await a restore.
  */
-final class Retention {
+final class BlobRetention {
   /** Counted in the uptime of this node, so that neither a restart nor its clock can shorten it. */
   static final Duration GRACE = Duration.ofDays(7);
 
@@ -42,7 +42,7 @@ final class Retention {
     DELETE
   }
 
-  Retention(World world) {
+  BlobRetention(World world) {
     this.world = world;
   }
 

@@ -17,7 +17,7 @@ import java.util.function.BooleanSupplier;
  * while. It then releases, abandons or revokes the lease. It lives as long as one instance of a
  * node.
  */
-final class Contender {
+final class LeaseContender {
 
   private static final String POOL = "pool";
   private static final List<String> NAMES = List.of("lease a", "lease b", "lease c", POOL, POOL);
@@ -36,7 +36,7 @@ final class Contender {
   private final GuardedWriter writer;
   private final BooleanSupplier isStopped;
 
-  Contender(
+  LeaseContender(
       SimulatedProcess<StackNode> process,
       SeededRandom random,
       LeaseChecker checker,

@@ -20,7 +20,7 @@ import java.util.stream.IntStream;
  * Lets the operator run blocking commands while virtual time passes, and keeps their history. Every
  * wait throws {@link Abort} once the run has failed.
  */
-final class Terminal {
+final class OperatorTerminal {
   /** Longer than any delay in the default settings, the longest of which is {@code keep-place}. */
   static final Duration PATIENCE = Duration.ofMinutes(8);
 
@@ -49,7 +49,7 @@ final class Terminal {
     }
   }
 
-  Terminal(LifecycleContext context, Fleet fleet) {
+  OperatorTerminal(LifecycleContext context, Fleet fleet) {
     this.context = context;
     this.fleet = fleet;
   }
@@ -148,7 +148,7 @@ final class Terminal {
   }
 
   /** Runs a command on a node. The result is empty if it fails or the process ends. */
-  <T> Optional<T> ask(Machine machine, Function<Kringle, CompletionStage<T>> command) {
+  <T> Optional<T> ask(SimulatedMachine machine, Function<Kringle, CompletionStage<T>> command) {
     Optional<Application> process = machine.running();
     if (process.isEmpty()) {
       return failed(machine + " is down");
@@ -166,7 +166,7 @@ final class Terminal {
 
   /** Runs a command on a random member. */
   <T> Optional<T> askAny(Function<Kringle, CompletionStage<T>> command) {
-    List<Machine> joined = fleet.members().stream().filter(fleet::hasJoined).toList();
+    List<SimulatedMachine> joined = fleet.members().stream().filter(fleet::hasJoined).toList();
     return joined.isEmpty()
         ? failed("no member runs")
         : ask(context.random().pick(joined), command);

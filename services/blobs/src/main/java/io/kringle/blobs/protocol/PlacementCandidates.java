@@ -15,11 +15,11 @@ import java.util.stream.Stream;
  * @param nodes nearest first
  * @param zones the zone of each node; empty if a release without zones has named the nodes
  */
-record Candidates(List<Peer> nodes, List<String> zones) {
+record PlacementCandidates(List<Peer> nodes, List<String> zones) {
 
-  static Candidates around(Id key, RingView ring) {
+  static PlacementCandidates around(Id key, RingView ring) {
     List<Peer> nodes = ring.leafSet().closest(key, BlobMessage.MAX_PEERS);
-    return new Candidates(nodes, nodes.stream().map(ring::zoneOf).toList());
+    return new PlacementCandidates(nodes, nodes.stream().map(ring::zoneOf).toList());
   }
 
   /**
