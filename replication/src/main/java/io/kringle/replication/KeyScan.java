@@ -2,7 +2,6 @@ package io.kringle.replication;
 
 import io.kringle.Names;
 import io.kringle.common.Bytes;
-import io.kringle.ring.Added;
 import io.kringle.ring.Arc;
 import io.kringle.ring.Message;
 import io.kringle.spi.MediaType;
@@ -67,9 +66,9 @@ public record KeyScan(String prefix, String from, int limit, boolean keysOnly, L
       String key,
       long version,
       Bytes value,
-      @Added Optional<String> contentType,
-      @Added Optional<Duration> timeToLive,
-      @Added(omitZero = true) long fence)
+      Optional<String> contentType,
+      Optional<Duration> timeToLive,
+      long fence)
       implements Message {
     /** Checks the content type. */
     public Listed {

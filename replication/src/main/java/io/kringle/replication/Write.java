@@ -4,7 +4,6 @@ import io.kringle.Names;
 import io.kringle.WriteCondition;
 import io.kringle.common.Bytes;
 import io.kringle.common.Ranges;
-import io.kringle.ring.Added;
 import io.kringle.spi.MediaType;
 import java.time.Duration;
 import java.util.Optional;
@@ -25,9 +24,9 @@ public record Write(
     WriteCondition condition,
     Optional<Bytes> value,
     Optional<Duration> timeToLive,
-    @Added Optional<String> contentType,
-    @Added Optional<Edit> edit,
-    @Added(omitZero = true) long token) {
+    Optional<String> contentType,
+    Optional<Edit> edit,
+    long token) {
 
   /** Checks the content type and the token. */
   public Write {

@@ -2,9 +2,7 @@ package io.kringle.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.kringle.blobs.messages.BlobMessage;
 import io.kringle.codec.KryoCodec;
-import io.kringle.replication.messages.RecordMessage;
 import io.kringle.ring.Codec;
 import io.kringle.ring.Message;
 import io.kringle.testkit.Checkout;
@@ -20,8 +18,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * The bytes of every message of every layer, as they are committed: number, type and bytes, one
@@ -85,40 +81,6 @@ class GoldenBytesTest {
   /** A record may move into another type, or out of one: this changes nothing on the wire. */
   private static String withoutOuterTypes(String line) {
     return line.replaceFirst(" \\S*\\$", " ");
-  }
-
-  /** A record and a write as they were written before either had a content type. */
-  @ParameterizedTest
-  @ValueSource(
-      strings = {
-        "7ae0c508e0c508e0c50801056279746573e0c508e0c50801e0c508e0c50800e0c5088201e0c508010000e0c508"
-            + "00",
-        "76e0c508e0c508e0c5080008736e6f7720e298837e000105627974657301060400e0c50800"
-      })
-  void whatHadNoContentTypeIsReadWithoutOne(String hex) {
-    Message before = codec.decode(HexFormat.of().parseHex(hex));
-    assertThat(before.toString()).contains("contentType=Optional.empty");
-    assertThat(codec.decode(codec.encode(before))).isEqualTo(before);
-  }
-
-  @Test
-  void aWriteAndItsReplyFromBeforeUpdatesTookTurnsAreRead() {
-    Message request =
-        codec.decode(
-            HexFormat.of()
-                .parseHex(
-                    "8901e0c508e0c5080008736e6f7720e298837d000000030100010003e0c508e0c5080103e0c508"));
-    Message reply = codec.decode(HexFormat.of().parseHex("8c01bc0200e0c50800"));
-    assertThat(((RecordMessage.WriteRequest) request).update()).isEmpty();
-    assertThat(((RecordMessage.WriteReply) reply).current()).isEmpty();
-  }
-
-  @Test
-  void theCandidatesForABlobFromBeforeZonesAreRead() {
-    String hex = "b7060100112233445566778899aabbccddeeff0123456708736e6f7720e29883d80400e0c5080000";
-    var peers = (BlobMessage.Peers) codec.decode(HexFormat.of().parseHex(hex));
-    assertThat(peers.peers()).hasSize(1);
-    assertThat(peers.zones()).isEmpty();
   }
 
   @Test

@@ -6,7 +6,6 @@ import io.kringle.common.Ranges;
 import io.kringle.node.spi.MemberSettings;
 import io.kringle.node.spi.ProtocolStack;
 import io.kringle.replication.ArcStatus;
-import io.kringle.ring.Added;
 import io.kringle.ring.Arc;
 import io.kringle.ring.Endpoint;
 import io.kringle.ring.Id;
@@ -29,7 +28,7 @@ sealed interface NodeMessage extends Message {
    * that a later release may allow more characters.
    */
   record Profile(
-      String name, List<String> tags, String version, RingMember.State state, @Added String zone) {
+      String name, List<String> tags, String version, RingMember.State state, String zone) {
 
     /** Stands for a node that has never responded. */
     static final Profile UNKNOWN = new Profile("", List.of(), "", RingMember.State.UNREACHABLE, "");
@@ -107,9 +106,9 @@ sealed interface NodeMessage extends Message {
       List<ArcStatus> arcs,
       Profile profile,
       List<Peer> stopped,
-      @Added List<Resources> resources,
-      @Added Optional<NodeVitals> vitals,
-      @Added Optional<ReservedIds> reserved)
+      List<Resources> resources,
+      Optional<NodeVitals> vitals,
+      Optional<ReservedIds> reserved)
       implements NodeMessage {
 
     public NodeDescription {

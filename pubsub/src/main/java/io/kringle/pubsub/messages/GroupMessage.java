@@ -4,7 +4,6 @@ import io.kringle.GroupOptions;
 import io.kringle.common.Ranges;
 import io.kringle.pubsub.GroupName;
 import io.kringle.replication.LedgerEpochs;
-import io.kringle.ring.Added;
 import io.kringle.ring.Message;
 import io.kringle.ring.Peer;
 import java.util.List;
@@ -39,8 +38,8 @@ public sealed interface GroupMessage extends Message {
       List<Long> delayed,
       List<Long> done,
       List<Long> returned,
-      @Added int attempts,
-      @Added long pauseMillis)
+      int attempts,
+      long pauseMillis)
       implements GroupMessage {
     /** Starts a new group with the next published message. */
     public static final long FROM_NOW = -1;
@@ -81,11 +80,7 @@ public sealed interface GroupMessage extends Message {
    * @param delivery one more than the number of failed deliveries
    */
   record Deliver(
-      GroupName name,
-      long member,
-      NumberedMessage message,
-      LedgerEpochs epochs,
-      @Added int delivery)
+      GroupName name, long member, NumberedMessage message, LedgerEpochs epochs, int delivery)
       implements GroupMessage {
     public Deliver {
       Ranges.within("delivery", delivery, 0, Integer.MAX_VALUE);

@@ -5,7 +5,6 @@ import io.kringle.Names;
 import io.kringle.common.Bytes;
 import io.kringle.common.Ranges;
 import io.kringle.replication.LedgerEpochs;
-import io.kringle.ring.Added;
 import io.kringle.ring.Id;
 import io.kringle.ring.Message;
 import io.kringle.ring.Peer;
@@ -87,12 +86,8 @@ public sealed interface TreeMessage extends Message {
     }
   }
 
-  /**
-   * A child's heartbeat, with the number of subscribers in its subtree.
-   *
-   * @param readsBundles whether the child knows {@link MessageBundle}
-   */
-  record Refresh(String topic, int below, @Added boolean readsBundles) implements TreeMessage {
+  /** A child's heartbeat, with the number of subscribers in its subtree. */
+  record Refresh(String topic, int below) implements TreeMessage {
     public Refresh {
       Names.check(topic);
       checkSubscribers("below", below);

@@ -44,7 +44,7 @@ class TopicWireNumbersTest {
         new TreeMessage.Invited(topic, 1),
         new TreeMessage.ParentHeartbeat(
             topic, 1, List.of(peer.id()), LedgerEpochs.NONE.entering(1, 7)),
-        new TreeMessage.Refresh(topic, 1, true),
+        new TreeMessage.Refresh(topic, 1),
         new TreeMessage.MessageBundle(
             List.of(new TreeMessage.MessageBatch(topic, 1, List.of(Bytes.EMPTY)))),
         new TreeMessage.NotParent(topic),

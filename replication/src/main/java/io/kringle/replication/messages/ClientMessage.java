@@ -1,7 +1,6 @@
 package io.kringle.replication.messages;
 
 import io.kringle.replication.ArcStatus;
-import io.kringle.ring.Added;
 import io.kringle.ring.Arc;
 import io.kringle.ring.Id;
 import io.kringle.ring.LeafSet;
@@ -72,7 +71,7 @@ public interface ClientMessage extends Message {
       Configuration committed,
       Configuration newest,
       List<PastSplit> splits,
-      @Added boolean leaderless)
+      boolean leaderless)
       implements Reply {
     public ConfigurationReply {
       FieldRanges.sameLineage(committed.generation(), term);
@@ -85,10 +84,9 @@ public interface ClientMessage extends Message {
    * The sender and its neighbours, clockwise.
    *
    * @param closed whether they are the whole ring
-   * @param zones the zone of each node; empty from a release without zones
+   * @param zones the zone of each node
    */
-  record NeighboursReply(List<Peer> nodes, boolean closed, @Added List<String> zones)
-      implements Reply {
+  record NeighboursReply(List<Peer> nodes, boolean closed, List<String> zones) implements Reply {
     public NeighboursReply {
       nodes = List.copyOf(nodes);
       zones = List.copyOf(zones);

@@ -1,6 +1,5 @@
 package io.kringle.replication.messages;
 
-import io.kringle.ring.Added;
 import io.kringle.ring.Arc;
 import io.kringle.ring.Id;
 import io.kringle.ring.Peer;
@@ -30,7 +29,7 @@ public record Configuration(
     List<Peer> voters,
     List<Peer> learners,
     Optional<RecoveryFence> fence,
-    @Added Optional<Merging> merging) {
+    Optional<Merging> merging) {
   /** Exceeds any group size, even while all members are being replaced. */
   private static final int MAX_MEMBERS = 31;
 

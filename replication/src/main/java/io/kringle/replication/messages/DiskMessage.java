@@ -2,7 +2,6 @@ package io.kringle.replication.messages;
 
 import io.kringle.common.Ranges;
 import io.kringle.replication.ArcStorage;
-import io.kringle.ring.Added;
 import java.util.List;
 
 /** A message by which nodes detect that the disk of one of them has lost writes. */
@@ -48,7 +47,7 @@ public sealed interface DiskMessage extends ReplicationMessage {
    * @param sparing at most {@value #MAX_SPARING} arcs that the sender leads and that can spare the
    *     receiver's records; empty if nothing was lost
    */
-  record RestartReply(long bootId, long sequence, DiskIntegrity disk, @Added List<Long> sparing)
+  record RestartReply(long bootId, long sequence, DiskIntegrity disk, List<Long> sparing)
       implements DiskMessage {
     /** Far more arcs than two nodes share in a ring of any size. */
     public static final int MAX_SPARING = 1_024;

@@ -1,7 +1,6 @@
 package io.kringle.replication.messages;
 
 import io.kringle.common.Ranges;
-import io.kringle.ring.Added;
 import io.kringle.ring.Id;
 import io.kringle.ring.Message;
 import java.util.List;
@@ -23,8 +22,7 @@ public record DiskReport(Id id, long incarnation, long bootId, long sequence) {
    * @param doubted the unresolved loss of its own disk: its sequence number, and the one others
    *     know
    */
-  public record All(List<DiskReport> members, @Added Optional<DiskState> doubted)
-      implements Message {
+  public record All(List<DiskReport> members, Optional<DiskState> doubted) implements Message {
     public All {
       members = List.copyOf(members);
     }

@@ -1,7 +1,6 @@
 package io.kringle.replication.messages;
 
 import io.kringle.common.Ranges;
-import io.kringle.ring.Added;
 import java.util.Optional;
 
 /** A message for electing a leader, or for detecting its failure. */
@@ -19,8 +18,8 @@ public sealed interface ElectionMessage extends ReplicationMessage {
       boolean pre,
       long lastIndex,
       long lastTerm,
-      @Added Optional<DiskState> disk,
-      @Added boolean released)
+      Optional<DiskState> disk,
+      boolean released)
       implements ElectionMessage, Promise {
     public RequestVote {
       FieldRanges.sameLineage(generation, term);
@@ -55,7 +54,7 @@ public sealed interface ElectionMessage extends ReplicationMessage {
       boolean pre,
       long asked,
       boolean granted,
-      @Added Optional<DiskState> disk)
+      Optional<DiskState> disk)
       implements ElectionMessage, Promise {
     public VoteReply {
       FieldRanges.sameLineage(generation, term);

@@ -5,7 +5,6 @@ import io.kringle.common.Bytes;
 import io.kringle.replication.Edit;
 import io.kringle.replication.ItemCollections;
 import io.kringle.replication.Write;
-import io.kringle.ring.Added;
 import io.kringle.ring.Id;
 import io.kringle.ring.Message;
 import io.kringle.ring.Peer;
@@ -81,8 +80,7 @@ public sealed interface Entry extends Message {
   record Tick(long term, long time) implements Entry {}
 
   /** A {@link RecordMessage.WriteRequest}, whose condition is evaluated when it is applied. */
-  record Put(long term, OpId op, Write write, long time, @Added long endedBefore)
-      implements Entry {}
+  record Put(long term, OpId op, Write write, long time, long endedBefore) implements Entry {}
 
   /** Turns a record into a tombstone if it has expired at {@code time}. */
   record Expire(long term, String key, long time) implements Entry {}

@@ -45,7 +45,7 @@ public sealed interface LedgerMessage extends ClientMessage {
     }
   }
 
-  /** Carries appends to several ledgers, which succeed or fail separately. Since 0.5.0. */
+  /** Carries appends to several ledgers, which succeed or fail separately. */
   record AddAll(List<Add> adds) implements LedgerMessage, SentOnce {
     public AddAll {
       Ranges.within("the number of appends", adds.size(), 1, Records.MAX_BATCH);
@@ -102,8 +102,7 @@ public sealed interface LedgerMessage extends ClientMessage {
   }
 
   /** Sets the retention of a ledger, and trims items below {@code before}. Idempotent. */
-  record Retain(
-      OpId op, Id ledger, Retention retention, @io.kringle.ring.Added(omitZero = true) long before)
+  record Retain(OpId op, Id ledger, Retention retention, long before)
       implements LedgerMessage, Mutation {
     public Retain {
       Ranges.notNegative("an item number", before);

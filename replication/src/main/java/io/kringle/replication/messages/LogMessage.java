@@ -2,7 +2,6 @@ package io.kringle.replication.messages;
 
 import io.kringle.common.Bytes;
 import io.kringle.common.Ranges;
-import io.kringle.ring.Added;
 import java.util.List;
 import java.util.Optional;
 
@@ -28,8 +27,8 @@ public sealed interface LogMessage extends ReplicationMessage {
       long round,
       long time,
       long needed,
-      @Added Optional<DiskState> disk,
-      @Added long lease)
+      Optional<DiskState> disk,
+      long lease)
       implements LogMessage, Promise {
     public Append {
       FieldRanges.sameLineage(generation, term);
@@ -108,10 +107,10 @@ public sealed interface LogMessage extends ReplicationMessage {
       long commit,
       long round,
       boolean hasSpace,
-      @Added Optional<DiskState> disk,
-      @Added boolean leased,
-      @Added boolean mergeable,
-      @Added boolean exhausted)
+      Optional<DiskState> disk,
+      boolean leased,
+      boolean mergeable,
+      boolean exhausted)
       implements LogMessage, Promise {
     public AppendReply {
       FieldRanges.sameLineage(generation, term);

@@ -2,7 +2,6 @@ package io.kringle.replication.messages;
 
 import io.kringle.common.Ranges;
 import io.kringle.replication.ReplicationConfig;
-import io.kringle.ring.Added;
 import io.kringle.ring.Id;
 import io.kringle.ring.Peer;
 import java.util.List;
@@ -14,7 +13,7 @@ public sealed interface MemberMessage extends ReplicationMessage {
   long NO_ARC = 0;
 
   /** Asks whether the sender is still a member, or which arc now covers the id {@code from}. */
-  record StaleCheck(long arc, long generation, long term, @Added Optional<Id> from)
+  record StaleCheck(long arc, long generation, long term, Optional<Id> from)
       implements MemberMessage {
     public StaleCheck {
       FieldRanges.sameLineage(generation, term);
@@ -23,11 +22,7 @@ public sealed interface MemberMessage extends ReplicationMessage {
 
   /** Reports a committed generation without the receiver, or the merge that ended the arc. */
   record Removed(
-      long arc,
-      long generation,
-      long term,
-      List<PastSplit> splits,
-      @Added Optional<PastMerge> merge)
+      long arc, long generation, long term, List<PastSplit> splits, Optional<PastMerge> merge)
       implements MemberMessage {
     public Removed {
       FieldRanges.sameLineage(generation, term);

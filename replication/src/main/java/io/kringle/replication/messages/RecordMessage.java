@@ -8,7 +8,6 @@ import io.kringle.replication.UpdateAttempt;
 import io.kringle.replication.Versioned;
 import io.kringle.replication.Write;
 import io.kringle.replication.WriteOutcome;
-import io.kringle.ring.Added;
 import io.kringle.ring.Arc;
 import io.kringle.ring.Id;
 import io.kringle.ring.Message;
@@ -65,7 +64,7 @@ public sealed interface RecordMessage extends ClientMessage {
    * @param order asks for a {@link KeyPage} instead. A leader without a key index, such as one
    *     before 0.5.0, ignores it
    */
-  record ScanRequest(Id id, String key, String prefix, int limit, @Added Optional<InKeyOrder> order)
+  record ScanRequest(Id id, String key, String prefix, int limit, Optional<InKeyOrder> order)
       implements RecordMessage, SentOnce {
     public ScanRequest {
       FieldRanges.require(FieldRanges.validatePrefix(prefix));
@@ -91,11 +90,7 @@ public sealed interface RecordMessage extends ClientMessage {
    *     other nodes and needs the current record after a conflict
    */
   record WriteRequest(
-      OpId op,
-      Write write,
-      long born,
-      @Added long endedBefore,
-      @Added Optional<UpdateAttempt> update)
+      OpId op, Write write, long born, long endedBefore, Optional<UpdateAttempt> update)
       implements ByKey, Mutation, SentOnce {
     private static final int ENVELOPE_BYTES = 64;
 
@@ -143,9 +138,9 @@ public sealed interface RecordMessage extends ClientMessage {
   public record ReadReply(
       long version,
       Optional<Bytes> value,
-      @Added Optional<String> contentType,
-      @Added Optional<Duration> timeToLive,
-      @Added(omitZero = true) long fence)
+      Optional<String> contentType,
+      Optional<Duration> timeToLive,
+      long fence)
       implements RecordMessage, Reply {
     public ReadReply {
       Ranges.notNegative("a version", version);
@@ -239,7 +234,7 @@ public sealed interface RecordMessage extends ClientMessage {
    *
    * @param current the record after the conflict of an update; see {@link UpdateAttempt.Outcome}
    */
-  record WriteReply(WriteOutcome outcome, long applied, @Added Optional<ReadReply> current)
+  record WriteReply(WriteOutcome outcome, long applied, Optional<ReadReply> current)
       implements RecordMessage, MutationReply {
     public WriteReply {
       Ranges.notNegative("an index", applied);

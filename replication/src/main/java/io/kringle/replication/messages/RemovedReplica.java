@@ -1,6 +1,5 @@
 package io.kringle.replication.messages;
 
-import io.kringle.ring.Added;
 import io.kringle.ring.Message;
 import java.util.List;
 import java.util.Optional;
@@ -15,11 +14,7 @@ import java.util.Optional;
  * @param splits the arc's past splits when it ended
  */
 public record RemovedReplica(
-    long generation,
-    long term,
-    long number,
-    @Added Optional<PastMerge> merge,
-    @Added List<PastSplit> splits)
+    long generation, long term, long number, Optional<PastMerge> merge, List<PastSplit> splits)
     implements Message {
   public RemovedReplica {
     splits = List.copyOf(splits);

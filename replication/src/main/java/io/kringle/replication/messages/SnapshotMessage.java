@@ -3,7 +3,6 @@ package io.kringle.replication.messages;
 import io.kringle.common.Bytes;
 import io.kringle.common.Ranges;
 import io.kringle.replication.ArcStorage;
-import io.kringle.ring.Added;
 import io.kringle.ring.Id;
 import java.util.List;
 import java.util.Optional;
@@ -87,7 +86,7 @@ public sealed interface SnapshotMessage extends ReplicationMessage {
       Id to,
       Optional<String> cursor,
       boolean complete,
-      @Added Optional<DiskState> disk)
+      Optional<DiskState> disk)
       implements SnapshotMessage, Promise {
     public SnapshotStatus {
       FieldRanges.sameLineage(generation, term);

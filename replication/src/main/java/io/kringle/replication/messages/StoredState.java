@@ -7,7 +7,6 @@ import io.kringle.replication.Records;
 import io.kringle.replication.Versioned;
 import io.kringle.replication.Write;
 import io.kringle.replication.WriteOutcome;
-import io.kringle.ring.Added;
 import io.kringle.spi.MediaType;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -48,8 +47,8 @@ public record StoredState(
     long expires,
     List<CompletedOp> done,
     long forgotten,
-    @Added Optional<String> contentType,
-    @Added(omitZero = true) long fence)
+    Optional<String> contentType,
+    long fence)
     implements Stored {
   /** The maximum number of operations that a record remembers. */
   static final int DEDUP_WINDOW = 16;
@@ -75,7 +74,7 @@ public record StoredState(
   }
 
   /** An operation, its log index and outcome, and its session's {@code endedBefore}. */
-  record CompletedOp(OpId op, long index, WriteOutcome outcome, @Added long endedBefore) {
+  record CompletedOp(OpId op, long index, WriteOutcome outcome, long endedBefore) {
     boolean isOf(OpId another) {
       return op.session() == another.session();
     }

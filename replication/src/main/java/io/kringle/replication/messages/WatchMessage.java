@@ -2,7 +2,6 @@ package io.kringle.replication.messages;
 
 import io.kringle.common.Bytes;
 import io.kringle.common.Ranges;
-import io.kringle.ring.Added;
 import io.kringle.ring.Arc;
 import io.kringle.ring.Id;
 import io.kringle.ring.Message;
@@ -32,7 +31,7 @@ public sealed interface WatchMessage extends ClientMessage {
       long after,
       long target,
       boolean hold,
-      @Added Optional<String> fromKey)
+      Optional<String> fromKey)
       implements WatchMessage {
     public WatchRequest {
       FieldRanges.require(FieldRanges.validatePrefix(text));
@@ -80,7 +79,7 @@ public sealed interface WatchMessage extends ClientMessage {
       boolean all,
       boolean reset,
       List<Change> changes,
-      @Added Optional<String> nextKey)
+      Optional<String> nextKey)
       implements WatchMessage, Reply {
     public WatchReply {
       Ranges.notNegative("an index", upTo);
@@ -95,7 +94,7 @@ public sealed interface WatchMessage extends ClientMessage {
       long version,
       boolean present,
       Optional<Bytes> value,
-      @Added Optional<String> contentType)
+      Optional<String> contentType)
       implements Message {
     public Change {
       Ranges.notNegative("a version", version);

@@ -1,7 +1,6 @@
 package io.kringle.ring.membership;
 
 import io.kringle.common.Ranges;
-import io.kringle.ring.Added;
 import io.kringle.ring.Id;
 import io.kringle.ring.Message;
 import io.kringle.ring.Peer;
@@ -24,8 +23,7 @@ public sealed interface RingMessage extends Message {
    * @param idRequest present if the joiner wants an {@link IdReply} first. A node that assigns no
    *     ids, as in an older release, ignores it
    */
-  record JoinRequest(
-      Peer joiner, int hopsLeft, List<Peer> path, @Added Optional<IdRequest> idRequest)
+  record JoinRequest(Peer joiner, int hopsLeft, List<Peer> path, Optional<IdRequest> idRequest)
       implements RingMessage {
     /** Longer than any real path; ends routing loops. */
     private static final int MAX_HOPS = 128;
@@ -98,14 +96,14 @@ public sealed interface RingMessage extends Message {
    *     leaves
    * @param zone the zone that the sender declares, unchecked; empty for its host
    */
-  record Probe(boolean active, List<Peer> leaves, @Added String zone) implements RingMessage {
+  record Probe(boolean active, List<Peer> leaves, String zone) implements RingMessage {
     public Probe {
       leaves = Ranges.atMost("leaves", MAX_PEERS, leaves);
     }
   }
 
   /** The reply to a {@link Probe}, with the same fields. */
-  record ProbeReply(boolean active, List<Peer> leaves, @Added String zone) implements RingMessage {
+  record ProbeReply(boolean active, List<Peer> leaves, String zone) implements RingMessage {
     public ProbeReply {
       leaves = Ranges.atMost("leaves", MAX_PEERS, leaves);
     }
@@ -137,7 +135,7 @@ public sealed interface RingMessage extends Message {
    * @param leaves nodes that may replace the sender
    * @param permanent whether the receiver may forget the sender
    */
-  record Leaving(List<Peer> leaves, @Added boolean permanent) implements RingMessage {
+  record Leaving(List<Peer> leaves, boolean permanent) implements RingMessage {
     public Leaving {
       leaves = Ranges.atMost("leaves", MAX_PEERS, leaves);
     }

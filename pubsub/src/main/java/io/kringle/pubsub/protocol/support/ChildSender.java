@@ -1,6 +1,5 @@
 package io.kringle.pubsub.protocol.support;
 
-import io.kringle.common.BoundedMap;
 import io.kringle.pubsub.messages.TreeMessage.MessageBatch;
 import io.kringle.pubsub.messages.TreeMessage.MessageBundle;
 import io.kringle.ring.Peer;
@@ -10,14 +9,12 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 
 /**
  * Sends published messages to this node's children in the multicast trees. The batches of all
  * topics for one child, from one turn of the event loop, share a network message.
  *
- * <p>Invariants: a child's batches keep their order, and none waits for a later turn. Only a child
- * that has said that it reads bundles gets one.
+ * <p>Invariants: a child's batches keep their order, and none waits for a later turn.
  */
 public final class ChildSender {
   /** A bundle is sent at once when it reaches this size. */
@@ -26,11 +23,7 @@ public final class ChildSender {
   /** The approximate size of a published message without its payload. */
   private static final int OVERHEAD = 16;
 
-  /** Beyond this number of children, the oldest gets separate batches until its next refresh. */
-  private static final int MAX_READERS = 8_192;
-
   private final World world;
-  private final Set<Peer> readers = BoundedMap.newSet(MAX_READERS);
   private final Map<Peer, Pending> pending = new LinkedHashMap<>();
   private boolean isScheduled;
 
@@ -43,22 +36,13 @@ public final class ChildSender {
     this.world = world;
   }
 
-  /** Records whether a child reads bundles, which releases before 0.5.0 do not. */
-  public void refreshed(Peer child, boolean readsBundles) {
-    if (readsBundles) {
-      readers.add(child);
-    } else {
-      readers.remove(child);
-    }
-  }
-
   /** Sends a batch, at the latest at the end of this turn. */
   public void send(Peer child, MessageBatch batch) {
     long bytes = batch.topic().length();
     for (var payload : batch.payloads()) {
       bytes += OVERHEAD + payload.size();
     }
-    if (!readers.contains(child) || bytes >= MAX_BYTES) {
+    if (bytes >= MAX_BYTES) {
       flush(child);
       world.send(child, batch);
       return;

@@ -131,7 +131,7 @@ final class ParentLink {
     if (parent != null && (isNews || now - refreshAt >= 0)) {
       refreshAt = now + context.config().tree().refresh().toNanos();
       reportedBelow = below.getAsInt();
-      context.world().send(parent, new Refresh(topic, reportedBelow, true));
+      context.world().send(parent, new Refresh(topic, reportedBelow));
     }
   }
 

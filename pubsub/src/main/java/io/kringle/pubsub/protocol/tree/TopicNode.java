@@ -242,7 +242,6 @@ public final class TopicNode {
   public void refreshed(Peer from, Refresh refresh) {
     if (children.contains(from.id())) {
       children.heard(from, refresh.below());
-      context.children().refreshed(from, refresh.readsBundles());
       beatTo(from);
     } else {
       context.world().send(from, new NotParent(name));

@@ -77,8 +77,6 @@ class ChildSenderTest {
 
   @Test
   void batchesOfOneTurnShareAMessage() {
-    sender.refreshed(CHILD, true);
-
     turn(FIRST, SECOND);
     turn(FIRST);
 
@@ -86,21 +84,9 @@ class ChildSenderTest {
   }
 
   @Test
-  void olderReleaseGetsSeparateBatches() {
-    turn(FIRST, SECOND);
-    sender.refreshed(CHILD, true);
-    sender.refreshed(CHILD, false);
-    turn(FIRST, SECOND);
-
-    assertThat(sent).containsExactly(FIRST, SECOND, FIRST, SECOND);
-  }
-
-  @Test
   void bundlesAreBoundedAndKeepTheOrder() {
     MessageBatch medium = batch("medium", 40_000);
     MessageBatch large = batch("large", 100_000);
-    sender.refreshed(CHILD, true);
-
     turn(FIRST, large, medium, medium, SECOND);
 
     assertThat(sent)

@@ -6,7 +6,6 @@ import io.kringle.KringleBlobs;
 import io.kringle.common.Bytes;
 import io.kringle.common.Failure;
 import io.kringle.common.Ranges;
-import io.kringle.ring.Added;
 import io.kringle.ring.Message;
 import io.kringle.ring.Peer;
 import java.time.Instant;
@@ -226,9 +225,9 @@ public sealed interface BlobMessage extends Message {
   /**
    * Responds with a list of nodes.
    *
-   * @param zones the zone of each node in a response to {@link FindCandidates}, since 0.5.0
+   * @param zones the zone of each node in a response to {@link FindCandidates}
    */
-  record Peers(List<Peer> peers, @Added List<String> zones) implements BlobMessage {
+  record Peers(List<Peer> peers, List<String> zones) implements BlobMessage {
     public Peers {
       peers = Ranges.atMost("peers", MAX_PEERS, peers);
       zones = Ranges.atMost("zones", MAX_PEERS, zones);

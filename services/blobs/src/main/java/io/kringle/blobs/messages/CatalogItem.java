@@ -6,7 +6,6 @@ import io.kringle.Names;
 import io.kringle.common.Bytes;
 import io.kringle.common.Ranges;
 import io.kringle.node.spi.BlobReference;
-import io.kringle.ring.Added;
 import io.kringle.ring.Id;
 import io.kringle.ring.Message;
 import io.kringle.ring.Peer;
@@ -56,7 +55,7 @@ public sealed interface CatalogItem extends Message {
       long createdMillis,
       List<String> names,
       List<Holder> holders,
-      @Added UnknownFields unknown)
+      UnknownFields unknown)
       implements CatalogItem, BlobReference {
 
     /** The start of the keys of all entries. */

@@ -13,7 +13,7 @@ import java.util.stream.Stream;
  * leaves.
  *
  * @param nodes nearest first
- * @param zones the zone of each node; empty if a release without zones has named the nodes
+ * @param zones the zone of each node
  */
 record PlacementCandidates(List<Peer> nodes, List<String> zones) {
 

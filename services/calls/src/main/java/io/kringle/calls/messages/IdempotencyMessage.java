@@ -2,7 +2,6 @@ package io.kringle.calls.messages;
 
 import io.kringle.common.Bytes;
 import io.kringle.common.Failure;
-import io.kringle.ring.Added;
 import io.kringle.ring.Message;
 import io.kringle.ring.UnknownFields;
 
@@ -38,11 +37,7 @@ public sealed interface IdempotencyMessage extends Message {
    * @param isWithdrawn whether the node gives up the request, so that it may be handled again
    */
   record Complete(
-      String request,
-      long token,
-      Response response,
-      @Added long keepMillis,
-      @Added boolean isWithdrawn)
+      String request, long token, Response response, long keepMillis, boolean isWithdrawn)
       implements IdempotencyMessage {}
 
   /** The stored result of a request. */
@@ -52,8 +47,7 @@ public sealed interface IdempotencyMessage extends Message {
   record Rejected(Failure.Kind kind, String reason) implements IdempotencyMessage {}
 
   /** A {@link ServiceResponse} if {@code isOk}, otherwise the kind and reason of a failure. */
-  record Response(
-      boolean isOk, Bytes answer, Failure.Kind kind, String reason, @Added String errorCode) {}
+  record Response(boolean isOk, Bytes answer, Failure.Kind kind, String reason, String errorCode) {}
 
   /**
    * The stored state of a request.
@@ -63,11 +57,7 @@ public sealed interface IdempotencyMessage extends Message {
    * @param isWithdrawn whether it ended without a response, and is free for another token
    */
   record RequestRecord(
-      long token,
-      boolean isOver,
-      long until,
-      @Added boolean isWithdrawn,
-      @Added UnknownFields unknown)
+      long token, boolean isOver, long until, boolean isWithdrawn, UnknownFields unknown)
       implements IdempotencyMessage {}
 
   /** A stored response. It is separate because all {@link RequestRecord}s are loaded together. */

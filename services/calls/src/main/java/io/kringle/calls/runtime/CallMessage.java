@@ -3,7 +3,6 @@ package io.kringle.calls.runtime;
 import io.kringle.Names;
 import io.kringle.common.Bytes;
 import io.kringle.common.Ranges;
-import io.kringle.ring.Added;
 import io.kringle.ring.Message;
 import io.kringle.ring.Peer;
 import java.time.Duration;
@@ -63,7 +62,7 @@ sealed interface CallMessage extends Message {
   record Expired() implements CallMessage {}
 
   /** The response of a service, or the body of its expected error if there is an error code. */
-  record ServiceReply(Bytes payload, @Added String errorCode) implements CallMessage {}
+  record ServiceReply(Bytes payload, String errorCode) implements CallMessage {}
 
   /**
    * Reports that an overloaded node has rejected a request without handling it.

@@ -2,7 +2,6 @@ package io.kringle.leases.messages;
 
 import io.kringle.Names;
 import io.kringle.common.Ranges;
-import io.kringle.ring.Added;
 import io.kringle.ring.Id;
 import io.kringle.ring.Message;
 import io.kringle.ring.Peer;
@@ -38,7 +37,7 @@ public sealed interface LeaseItem extends Message {
       Optional<String> resource,
       long grantedAt,
       boolean isRevoked,
-      @Added UnknownFields unknown)
+      UnknownFields unknown)
       implements LeaseItem {
     public Ticket {
       Ranges.notNegative("token", token);
@@ -108,7 +107,7 @@ public sealed interface LeaseItem extends Message {
    * @param recoveries the number of recoveries of the arc that {@code last} accounts for
    * @param isRecovering whether grants must wait, because lost leases may still be valid
    */
-  record TokenCounter(long last, int recoveries, boolean isRecovering, @Added UnknownFields unknown)
+  record TokenCounter(long last, int recoveries, boolean isRecovering, UnknownFields unknown)
       implements LeaseItem {
 
     /** The counter of an unused shard. */

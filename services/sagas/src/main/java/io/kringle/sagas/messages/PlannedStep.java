@@ -3,7 +3,6 @@ package io.kringle.sagas.messages;
 import io.kringle.Names;
 import io.kringle.TaskOptions;
 import io.kringle.common.Ranges;
-import io.kringle.ring.Added;
 import io.kringle.ring.UnknownFields;
 import io.kringle.tasks.messages.TaskItem;
 import java.time.Duration;
@@ -14,7 +13,7 @@ import java.util.Optional;
  * compensation.
  */
 public record PlannedStep(
-    String name, Attempts action, Optional<Attempts> compensation, @Added UnknownFields unknown) {
+    String name, Attempts action, Optional<Attempts> compensation, UnknownFields unknown) {
   public PlannedStep {
     // The name is part of item keys and queue names. Only definitions restrict its characters.
     Ranges.within("the length of a saga step's name", name.length(), 1, SagaLimits.MAX_STEP_LENGTH);
@@ -32,10 +31,7 @@ public record PlannedStep(
 
   /** The options of the task that runs a step or a compensation. */
   public record Attempts(
-      int max,
-      long timeoutMillis,
-      Optional<TaskItem.Retries> retries,
-      @Added UnknownFields unknown) {
+      int max, long timeoutMillis, Optional<TaskItem.Retries> retries, UnknownFields unknown) {
     public Attempts {
       unknown.checkSize();
       Ranges.within("the number of attempts", max, 1, TaskOptions.MAX_ATTEMPTS);

@@ -4,7 +4,6 @@ import io.kringle.SagaState;
 import io.kringle.SagaStatus.StepState;
 import io.kringle.TaskOptions;
 import io.kringle.common.Ranges;
-import io.kringle.ring.Added;
 import io.kringle.ring.Message;
 import io.kringle.ring.UnknownFields;
 import java.util.ArrayList;
@@ -32,7 +31,7 @@ public record SagaRecord(
     long operation,
     long startedAt,
     long changedAt,
-    @Added UnknownFields unknown)
+    UnknownFields unknown)
     implements Message {
 
   public SagaRecord {
@@ -52,11 +51,7 @@ public record SagaRecord(
    * @param error why the saga is stuck
    */
   public record Progress(
-      long sequence,
-      List<StepState> steps,
-      String failure,
-      String error,
-      @Added UnknownFields unknown) {
+      long sequence, List<StepState> steps, String failure, String error, UnknownFields unknown) {
     public Progress {
       Ranges.number("sequence", sequence);
       steps = List.copyOf(steps);

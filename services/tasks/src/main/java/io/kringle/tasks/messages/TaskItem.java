@@ -7,7 +7,6 @@ import io.kringle.RetryPolicy;
 import io.kringle.TaskState;
 import io.kringle.common.Bytes;
 import io.kringle.common.Ranges;
-import io.kringle.ring.Added;
 import io.kringle.ring.Id;
 import io.kringle.ring.Message;
 import io.kringle.ring.UnknownFields;
@@ -36,7 +35,7 @@ public sealed interface TaskItem extends Message {
       int attempt,
       long expires,
       String lastFailure,
-      @Added UnknownFields unknown)
+      UnknownFields unknown)
       implements TaskItem {
     public OpenTask {
       TaskFields.id(id);
@@ -149,8 +148,8 @@ public sealed interface TaskItem extends Message {
       long sequence,
       long time,
       long ahead,
-      @Added Optional<Retries> retries,
-      @Added UnknownFields unknown)
+      Optional<Retries> retries,
+      UnknownFields unknown)
       implements TaskItem {
     public static final Metadata NONE =
         new Metadata(
@@ -261,11 +260,7 @@ public sealed interface TaskItem extends Message {
 
   /** The retry policy of a task or a queue. A policy that is out of range cannot be decoded. */
   record Retries(
-      long initialMillis,
-      double factor,
-      long maxMillis,
-      double jitter,
-      @Added UnknownFields unknown)
+      long initialMillis, double factor, long maxMillis, double jitter, UnknownFields unknown)
       implements TaskItem {
     public Retries {
       unknown.checkSize();
@@ -291,7 +286,7 @@ public sealed interface TaskItem extends Message {
   }
 
   /** The concurrency and rate limits of a partition; {@code Integer.MAX_VALUE} means unlimited. */
-  record Limits(int maxRunning, int maxStarts, long periodMillis, @Added UnknownFields unknown)
+  record Limits(int maxRunning, int maxStarts, long periodMillis, UnknownFields unknown)
       implements TaskItem {
     private static final int ANY = Integer.MAX_VALUE;
 
@@ -342,7 +337,7 @@ public sealed interface TaskItem extends Message {
       long cutoff,
       long count,
       boolean isDone,
-      @Added UnknownFields unknown)
+      UnknownFields unknown)
       implements TaskItem {
     /** The state before the first job. */
     public static final Job NONE = new Job(0, 0, BulkAction.PURGE, 0, 0, true, UnknownFields.NONE);
@@ -365,7 +360,7 @@ public sealed interface TaskItem extends Message {
   }
 
   /** The recent starts that count against the rate limit, oldest first. */
-  record StartLog(List<Starts> entries, @Added UnknownFields unknown) implements TaskItem {
+  record StartLog(List<Starts> entries, UnknownFields unknown) implements TaskItem {
     public static final StartLog EMPTY = new StartLog(List.of(), UnknownFields.NONE);
 
     public StartLog {
@@ -408,8 +403,8 @@ public sealed interface TaskItem extends Message {
       String lastTask,
       long added,
       long skipped,
-      @Added int caughtUp,
-      @Added UnknownFields unknown)
+      int caughtUp,
+      UnknownFields unknown)
       implements TaskItem {
     public ScheduleState {
       TaskFields.schedule(name, times, missed);
@@ -455,7 +450,7 @@ public sealed interface TaskItem extends Message {
   }
 
   /** A lane, with the id of its head and the number for its next follower. */
-  record Lane(String first, long next, @Added UnknownFields unknown) implements TaskItem {
+  record Lane(String first, long next, UnknownFields unknown) implements TaskItem {
     public Lane {
       TaskFields.id(first);
       Ranges.number("next", next);
@@ -475,8 +470,7 @@ public sealed interface TaskItem extends Message {
   }
 
   /** The last response of a producer's session, kept for a repeated request. */
-  record Session(
-      long number, List<TaskMessage.Accepted> accepted, long at, @Added UnknownFields unknown)
+  record Session(long number, List<TaskMessage.Accepted> accepted, long at, UnknownFields unknown)
       implements TaskItem {
     public Session {
       Ranges.number("number", number);

@@ -7,7 +7,6 @@ import io.kringle.TaskState;
 import io.kringle.common.Bytes;
 import io.kringle.common.Failure;
 import io.kringle.common.Ranges;
-import io.kringle.ring.Added;
 import io.kringle.ring.Id;
 import io.kringle.ring.Message;
 import io.kringle.ring.UnknownFields;
@@ -212,7 +211,7 @@ public sealed interface TaskMessage extends Message {
       Optional<TaskItem.Limits> limits,
       boolean isLimited,
       int partitions,
-      @Added Optional<TaskItem.Retries> retries)
+      Optional<TaskItem.Retries> retries)
       implements TaskMessage {
     public TaskCounts {
       nodes = List.copyOf(nodes);
@@ -319,9 +318,9 @@ public sealed interface TaskMessage extends Message {
       long at,
       long expireAfter,
       long timeout,
-      @Added String lane,
-      @Added Optional<TaskItem.Retries> retries,
-      @Added UnknownFields unknown) {
+      String lane,
+      Optional<TaskItem.Retries> retries,
+      UnknownFields unknown) {
     public NewTask {
       TaskFields.body(body);
       unique.ifPresent(key -> TaskFields.key("a unique key", key));
@@ -416,8 +415,8 @@ public sealed interface TaskMessage extends Message {
       Optional<Bytes> result,
       boolean isReturned,
       long micros,
-      @Added boolean isFinal,
-      @Added Optional<Long> retryMillis) {
+      boolean isFinal,
+      Optional<Long> retryMillis) {
     public AttemptResult {
       result.ifPresent(TaskFields::result);
       Ranges.number("micros", micros);
@@ -467,7 +466,7 @@ public sealed interface TaskMessage extends Message {
       String lastTask,
       long added,
       long skipped,
-      @Added String reason) {
+      String reason) {
     public ScheduleInfo {
       Names.check(name);
     }
