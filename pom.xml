@@ -810,6 +810,7 @@
                 <exclude>io/kringle/transport/tcp/**</exclude>
                 <exclude>io/kringle/*/http/**</exclude>
                 <exclude>io/kringle/storage/**</exclude>
+                <exclude>io/kringle/common/io/**</exclude>
                 <exclude>io/kringle/common/settings/**</exclude>
                 <exclude>io/kringle/*/runtime/**</exclude>
               </excludes>

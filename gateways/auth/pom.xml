@@ -19,6 +19,10 @@
   <dependencies>
     <dependency>
       <groupId>io.kringle</groupId>
+      <artifactId>kringle-common</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.kringle</groupId>
       <artifactId>kringle-api</artifactId>
     </dependency>
     <dependency>

@@ -2,12 +2,13 @@ package io.kringle.cli.backup;
 
 import io.kringle.cli.client.ClientOptions;
 import io.kringle.cli.client.NodeClient;
-import io.kringle.cli.support.AtomicFile;
 import io.kringle.cli.support.CommandFailure;
 import io.kringle.cli.support.Exit;
+import io.kringle.cli.support.OutputPath;
 import io.kringle.cli.support.Progress;
 import io.kringle.cli.support.ProgressInputStream;
 import io.kringle.cli.support.Terminal;
+import io.kringle.common.io.AtomicFile;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.util.Optional;
@@ -29,7 +30,7 @@ import picocli.CommandLine.Parameters;
     })
 final class BackupCommand implements Callable<Integer> {
   @Mixin private final ClientOptions node = new ClientOptions();
-  @Mixin private final RateLimit rate = new RateLimit();
+  @Mixin private final RateOption rate = new RateOption();
 
   @Parameters(paramLabel = "FILE", description = "The backup file; - for standard output or input.")
   private String file = "";
@@ -91,7 +92,7 @@ final class BackupCommand implements Callable<Integer> {
   }
 
   private BackupSummary writeFile() throws IOException {
-    try (AtomicFile target = AtomicFile.createPrivate(file)) {
+    try (AtomicFile target = AtomicFile.create(OutputPath.of(file), true)) {
       BackupSummary summary = write(target.out());
       target.commit();
       return summary;

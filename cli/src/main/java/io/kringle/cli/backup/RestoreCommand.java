@@ -37,7 +37,7 @@ final class RestoreCommand implements Callable<Integer> {
   private static final int MAX_EPOCHS = 1_024;
 
   @Mixin private final ClientOptions node = new ClientOptions();
-  @Mixin private final RateLimit rate = new RateLimit();
+  @Mixin private final RateOption rate = new RateOption();
 
   @Parameters(paramLabel = "FILE", description = "The backup file.")
   private String file = "";

@@ -4,11 +4,12 @@ import io.kringle.BlobOptions;
 import io.kringle.blobs.http.BlobJson;
 import io.kringle.cli.client.ClientOptions;
 import io.kringle.cli.support.ArgumentChecks;
-import io.kringle.cli.support.AtomicFile;
 import io.kringle.cli.support.CommandFailure;
+import io.kringle.cli.support.OutputPath;
 import io.kringle.cli.support.ProgressInputStream;
 import io.kringle.cli.support.TerminalEscapes;
 import io.kringle.cli.support.TextTable;
+import io.kringle.common.io.AtomicFile;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -96,7 +97,7 @@ public final class BlobCommand {
       copy(blobs, blob, System.out);
       return;
     }
-    try (AtomicFile target = AtomicFile.create(file)) {
+    try (AtomicFile target = AtomicFile.create(OutputPath.of(file), false)) {
       Downloaded result = copy(blobs, blob, target.out());
       target.commit();
       if (node.json()) {

@@ -1,5 +1,6 @@
 package io.kringle.auth;
 
+import io.kringle.common.io.ClientNetwork;
 import java.net.InetAddress;
 import java.time.Duration;
 import java.util.LinkedHashMap;

@@ -2,12 +2,10 @@ package io.kringle.auth;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
+import io.kringle.common.io.AtomicFile;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
-import java.nio.file.attribute.FileAttribute;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.security.SecureRandom;
 import java.time.Instant;
 import java.util.EnumSet;
@@ -31,7 +29,8 @@ final class LocalToken {
   static IssuedToken in(Path directory) throws IOException {
     Path file = directory.resolve(NAME);
     if (!Files.exists(file)) {
-      write(file, Token.generate(Token.LOCAL, new SecureRandom()));
+      AtomicFile.write(
+          file, (Token.generate(Token.LOCAL, new SecureRandom()) + "\n").getBytes(US_ASCII));
     }
     Token token =
         Token.parse(Files.readString(file, US_ASCII).strip())
@@ -44,23 +43,5 @@ final class LocalToken {
         new Grant(
             Token.LOCAL, NAME, EnumSet.of(Role.ADMIN), Grant.ALL, Grant.ALL, Optional.empty());
     return new IssuedToken(everything, token.hash(), Instant.now());
-  }
-
-  /** Writes atomically; the file is never readable by others. */
-  private static void write(Path file, String token) throws IOException {
-    Path fresh = file.resolveSibling(NAME + ".new");
-    Files.deleteIfExists(fresh);
-    Files.createFile(fresh, ownersOnly(fresh));
-    Files.writeString(fresh, token + "\n", US_ASCII);
-    Files.move(fresh, file, StandardCopyOption.ATOMIC_MOVE);
-  }
-
-  private static FileAttribute<?>[] ownersOnly(Path file) {
-    boolean hasPermissions = file.getFileSystem().supportedFileAttributeViews().contains("posix");
-    return hasPermissions
-        ? new FileAttribute<?>[] {
-          PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------"))
-        }
-        : new FileAttribute<?>[0];
   }
 }

@@ -1,7 +1,7 @@
 package io.kringle.http;
 
-import io.kringle.auth.ClientNetwork;
 import io.kringle.auth.Tokens;
+import io.kringle.common.io.ClientNetwork;
 import io.kringle.spi.FrontendContext;
 import java.net.InetAddress;
 import java.time.Duration;

@@ -1,5 +1,6 @@
 package io.kringle.webrtc;
 
+import io.kringle.common.RateLimiter;
 import io.kringle.http.route.ProblemException;
 import java.util.HashMap;
 import java.util.Map;
@@ -15,8 +16,7 @@ import java.util.function.LongSupplier;
 final class SignalOutbox {
   static final int MAX_PENDING = 32;
 
-  private static final long SECOND_NANOS = 1_000_000_000;
-  private static final long BURST_NANOS = 2 * SECOND_NANOS;
+  private static final long BURST_SECONDS = 2;
 
   private final int perSecond;
   private final LongSupplier nanos;
@@ -27,13 +27,12 @@ final class SignalOutbox {
   private int pending;
   private long sequence;
 
-  /** When the signals so far would have been sent at exactly the permitted rate. */
-  private long dueNanos;
+  private final RateLimiter rate;
 
   SignalOutbox(int perSecond, LongSupplier nanos) {
     this.perSecond = perSecond;
     this.nanos = nanos;
-    dueNanos = nanos.getAsLong();
+    rate = new RateLimiter(perSecond, BURST_SECONDS * perSecond);
   }
 
   /**
@@ -63,19 +62,16 @@ final class SignalOutbox {
   }
 
   private void admit() {
-    long now = nanos.getAsLong();
-    long aheadNanos = Math.max(0, dueNanos - now);
-    if (aheadNanos >= BURST_NANOS) {
+    if (pending == MAX_PENDING) {
+      throw new ProblemException(
+          429, MAX_PENDING + " signals of this peer are still being delivered; retry later");
+    }
+    if (!rate.tryTake(1, nanos.getAsLong())) {
       throw new ProblemException(
           429,
           "a peer may send %d signals per second (kringle.webrtc.signals-per-second); retry later"
               .formatted(perSecond));
     }
-    if (pending == MAX_PENDING) {
-      throw new ProblemException(
-          429, MAX_PENDING + " signals of this peer are still being delivered; retry later");
-    }
     pending++;
-    dueNanos = now + aheadNanos + SECOND_NANOS / perSecond;
   }
 }

@@ -57,11 +57,11 @@ final class ArchitectureTest {
   private static Map<String, List<String>> layers() {
     Map<String, List<String>> layers = new LinkedHashMap<>();
     layers.put("api", List.of());
-    layers.put("auth", List.of("api"));
-    layers.put("http", List.of("api", "auth"));
-    layers.put("console", List.of("api", "auth", "http"));
-    layers.put("webrtc", List.of("api", "auth", "http"));
     layers.put("common", List.of());
+    layers.put("auth", List.of("api", "common"));
+    layers.put("http", List.of("api", "common", "auth"));
+    layers.put("console", List.of("api", "auth", "http"));
+    layers.put("webrtc", List.of("api", "common", "auth", "http"));
     layers.put("ring", List.of("common"));
     layers.put("codec", List.of("common", "ring"));
     layers.put("transport", List.of("common", "ring", "codec"));
@@ -102,7 +102,7 @@ final class ArchitectureTest {
             "routing",
             "replication",
             "node.spi"));
-    layers.put("peers", List.of("api", "auth", "http", "common", "ring", "node.spi"));
+    layers.put("peers", List.of("api", "transport", "auth", "http", "common", "ring", "node.spi"));
     layers.put(
         "node",
         List.of(
@@ -136,16 +136,7 @@ final class ArchitectureTest {
     layers.put("workloads", allBut(layers, "auth", "http", "console", "grpc", "webrtc"));
     layers.put(
         "cli",
-        allBut(
-            layers,
-            "auth",
-            "codec",
-            "routing",
-            "replication",
-            "storage",
-            "testing",
-            "workloads",
-            "grpc"));
+        allBut(layers, "auth", "codec", "routing", "replication", "storage", "testing", "grpc"));
     layers.put("bench", allBut(layers, "sim", "workloads", "cli"));
     layers.put("actors", List.of("api"));
     layers.put("samples", List.of("api", "actors"));

@@ -1,7 +1,7 @@
 package io.kringle.grpc.mesh;
 
 import io.kringle.auth.Grant;
-import io.kringle.common.RateLimit;
+import io.kringle.common.KeyedRateLimiter;
 import io.kringle.grpc.Flood;
 import io.kringle.grpc.GrpcSettings;
 import io.kringle.grpc.Ipv4Range;
@@ -22,8 +22,6 @@ public final class Mesh {
   /** The interval at which {@link #tick} must be called. */
   public static final Duration TICK = Duration.ofMillis(10);
 
-  private static final int MAX_RATE_LIMITS = 4096;
-
   /** The state of a mesh, for metrics. */
   public record Stats(
       long connected, long dropped, long queuedBytes, Map<MeshCounter, Long> counters) {}
@@ -41,13 +39,14 @@ public final class Mesh {
   /** The keys of the latest {@code max-uids} floods, oldest first. */
   private final Set<String> seen = new LinkedHashSet<>();
 
-  /** By the caller's host, least recently used first. */
-  private final Map<String, RateLimit> rates = new LinkedHashMap<>(16, 0.75f, true);
+  /** By the caller's host. */
+  private final KeyedRateLimiter<String> rates;
 
   public Mesh(MeshAddress self, GrpcSettings settings, MeshWorld world) {
     this.self = self;
     this.settings = settings;
     this.world = world;
+    rates = new KeyedRateLimiter<>(settings.maxRate(), settings.maxRate());
     bridge = new TopicBridge(world, settings.maxQueueBytes());
     scan =
         new RangeScan(
@@ -77,12 +76,7 @@ public final class Mesh {
 
   /** Counts a call against the rate limit of the caller's host, and returns whether it may run. */
   public boolean admit(String host) {
-    RateLimit rate =
-        rates.computeIfAbsent(host, key -> new RateLimit(settings.maxRate(), settings.maxRate()));
-    if (rates.size() > MAX_RATE_LIMITS) {
-      rates.remove(rates.keySet().iterator().next());
-    }
-    boolean isAdmitted = rate.tryTake(1, world.nanos());
+    boolean isAdmitted = rates.tryTake(host, 1, world.nanos());
     if (!isAdmitted) {
       count(MeshCounter.REFUSED);
     }

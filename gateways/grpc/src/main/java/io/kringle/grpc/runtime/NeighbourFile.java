@@ -1,12 +1,15 @@
 package io.kringle.grpc.runtime;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.stream.Collectors.joining;
+
+import io.kringle.common.io.AtomicFile;
 import io.kringle.grpc.GrpcSettings;
 import io.kringle.grpc.mesh.MeshAddress;
 import io.kringle.ring.Endpoint;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -16,7 +19,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Stores the mesh neighbours in the data directory, as lines of {@code NAME TARGET}. The file is a
- * hint and is not synced: if it is damaged, the node starts with its seeds.
+ * hint: if it is damaged, the node starts with its seeds.
  */
 final class NeighbourFile {
   private static final Logger LOG = LoggerFactory.getLogger(NeighbourFile.class);
@@ -57,10 +60,9 @@ final class NeighbourFile {
     }
     written = neighbours;
     try {
-      // Only the owner may read a temporary file, as the data directory requires.
-      Path temporary = Files.createTempFile(file.get().resolveSibling("."), "mesh-", ".tmp");
-      Files.write(temporary, neighbours.stream().map(n -> n.name() + " " + n.target()).toList());
-      Files.move(temporary, file.get(), StandardCopyOption.ATOMIC_MOVE);
+      String lines =
+          neighbours.stream().map(n -> n.name() + " " + n.target() + "\n").collect(joining());
+      AtomicFile.write(file.get(), lines.getBytes(UTF_8));
     } catch (IOException failure) {
       LOG.warn("cannot store the mesh neighbours in {}: {}", file.get(), failure.toString());
     }

@@ -1,6 +1,6 @@
 package io.kringle.http.server;
 
-import io.kringle.auth.ClientNetwork;
+import io.kringle.common.io.ClientNetwork;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;

@@ -1,6 +1,6 @@
 package io.kringle.http.server;
 
-import io.kringle.auth.ClientNetwork;
+import io.kringle.common.io.ClientNetwork;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;

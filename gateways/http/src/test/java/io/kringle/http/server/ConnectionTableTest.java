@@ -2,7 +2,7 @@ package io.kringle.http.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.kringle.auth.ClientNetwork;
+import io.kringle.common.io.ClientNetwork;
 import io.kringle.http.server.ConnectionTable.Phase;
 import java.util.ArrayList;
 import java.util.List;

@@ -3,6 +3,7 @@ package io.kringle.node.files;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.kringle.KringleException;
+import io.kringle.common.io.AtomicFile;
 import io.kringle.node.spi.ApiFailures;
 import io.kringle.ring.Endpoint;
 import io.kringle.ring.Id;

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.kringle.KringleException;
+import io.kringle.common.io.AtomicFile;
 import io.kringle.node.spi.ApiFailures;
 import io.kringle.ring.Id;
 import java.io.IOException;

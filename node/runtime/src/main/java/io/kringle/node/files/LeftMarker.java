@@ -2,6 +2,7 @@ package io.kringle.node.files;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.kringle.common.io.AtomicFile;
 import io.kringle.node.spi.ApiFailures;
 import java.io.IOException;
 import java.nio.file.Files;

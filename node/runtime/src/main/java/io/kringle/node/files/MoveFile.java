@@ -2,6 +2,7 @@ package io.kringle.node.files;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
+import io.kringle.common.io.AtomicFile;
 import io.kringle.node.spi.ApiFailures;
 import io.kringle.ring.Id;
 import java.io.IOException;

@@ -3,6 +3,7 @@ package io.kringle.node.files;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
 import io.kringle.KringleException;
+import io.kringle.common.io.AtomicFile;
 import io.kringle.node.spi.ApiFailures;
 import io.kringle.ring.Id;
 import io.kringle.ring.Peer;

@@ -1,7 +1,6 @@
 package io.kringle.transport.nat;
 
-import io.kringle.common.BoundedMap;
-import io.kringle.common.RateLimit;
+import io.kringle.common.KeyedRateLimiter;
 import io.kringle.ring.Endpoint;
 import io.kringle.ring.Id;
 import io.kringle.ring.Peer;
@@ -13,11 +12,10 @@ import java.util.List;
  * network. Only IP addresses pass: 32 at once for each peer, and then one a second.
  */
 final class AddressCandidates {
-  private static final int MAX_PEERS = 4096;
   private static final int BURST = 32;
 
   private final World world;
-  private final BoundedMap<Id, RateLimit> limits = BoundedMap.lru(MAX_PEERS);
+  private final KeyedRateLimiter<Id> limits = new KeyedRateLimiter<>(1, BURST);
 
   AddressCandidates(World world) {
     this.world = world;
@@ -37,6 +35,6 @@ final class AddressCandidates {
   }
 
   private boolean mayDial(Id peer) {
-    return limits.computeIfAbsent(peer, id -> new RateLimit(1, BURST)).tryTake(1, world.now());
+    return limits.tryTake(peer, 1, world.now());
   }
 }

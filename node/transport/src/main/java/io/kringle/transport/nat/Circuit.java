@@ -1,6 +1,6 @@
 package io.kringle.transport.nat;
 
-import io.kringle.common.RateLimit;
+import io.kringle.common.RateLimiter;
 import io.kringle.ring.Id;
 import java.time.Duration;
 
@@ -15,13 +15,13 @@ public final class Circuit {
   final Id caller;
   final Id target;
   private final int bufferBytes;
-  private final RateLimit rate;
+  private final RateLimiter rate;
 
   Circuit(Id caller, Id target, RelayConfig config) {
     this.caller = caller;
     this.target = target;
     this.bufferBytes = config.bufferBytes();
-    this.rate = new RateLimit(config.rateBytes(), config.rateBytes() / 4);
+    this.rate = new RateLimiter(config.rateBytes(), config.rateBytes() / 4);
   }
 
   /** Returns how many bytes may wait in each direction before the relay stops reading. */

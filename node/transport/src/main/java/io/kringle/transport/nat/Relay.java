@@ -1,8 +1,7 @@
 package io.kringle.transport.nat;
 
-import io.kringle.common.BoundedMap;
 import io.kringle.common.Invariant;
-import io.kringle.common.RateLimit;
+import io.kringle.common.KeyedRateLimiter;
 import io.kringle.ring.Endpoint;
 import io.kringle.ring.Event;
 import io.kringle.ring.Id;
@@ -31,7 +30,6 @@ import java.util.Optional;
  * of their address. Each peer may make 100 requests a second, after a burst of 400.
  */
 final class Relay {
-  private static final int MAX_LIMITED_PEERS = 4096;
   private static final int RATE = 100;
   private static final int BURST = 400;
   private static final int DIAL_BACK_COST = 200;
@@ -43,7 +41,7 @@ final class Relay {
   private final RelayConfig config;
   private final Circuits circuits;
   private final Map<Id, Reservation> reservations = new LinkedHashMap<>();
-  private final BoundedMap<Id, RateLimit> rates = BoundedMap.lru(MAX_LIMITED_PEERS);
+  private final KeyedRateLimiter<Id> rates = new KeyedRateLimiter<>(RATE, BURST);
   private int dialBacks;
   private long refusals;
 
@@ -56,8 +54,8 @@ final class Relay {
   }
 
   void received(Peer from, Request request) {
-    RateLimit rate = rates.computeIfAbsent(from.id(), id -> new RateLimit(RATE, BURST));
-    if (!rate.tryTake(request instanceof DialBack ? DIAL_BACK_COST : 1, context.world.now())) {
+    if (!rates.tryTake(
+        from.id(), request instanceof DialBack ? DIAL_BACK_COST : 1, context.world.now())) {
       refuse(from, request, "more than " + RATE + " requests a second");
     } else if (!context.ring.isActive() || !context.self().endpoint().isDialable()) {
       refuse(from, request, "this node is not a member that can be dialled");

@@ -1,5 +1,6 @@
 package io.kringle.transport.tcp;
 
+import io.kringle.common.io.ClientNetwork;
 import io.kringle.ring.Endpoint;
 import io.kringle.transport.tcp.Greeting.Hello;
 import io.netty.util.NetUtil;
@@ -34,6 +35,6 @@ final class AddressCheck {
   /** One machine has many loopback addresses, and many addresses in its IPv6 network. */
   static boolean isSame(InetAddress one, InetAddress other) {
     return one.isLoopbackAddress() && other.isLoopbackAddress()
-        || HandshakeRate.network(one).equals(HandshakeRate.network(other));
+        || ClientNetwork.of(one).equals(ClientNetwork.of(other));
   }
 }

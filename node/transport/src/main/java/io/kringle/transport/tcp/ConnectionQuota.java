@@ -3,6 +3,8 @@ package io.kringle.transport.tcp;
 import static java.util.stream.Collectors.groupingBy;
 import static java.util.stream.Collectors.toList;
 
+import io.kringle.common.KeyedRateLimiter;
+import io.kringle.common.io.ClientNetwork;
 import io.kringle.ring.Endpoint;
 import io.kringle.ring.Id;
 import io.kringle.ring.Peer;
@@ -24,12 +26,18 @@ import java.util.function.Predicate;
  * members and clients never displace each other.
  */
 final class ConnectionQuota {
+  /** Handshakes are limited per address, because each costs milliseconds of CPU time. */
+  static final int HANDSHAKE_BURST = 100;
+
+  private static final int HANDSHAKES_PER_SECOND = 50;
+
   private static final int RESERVED_PART = 4;
 
   private final TcpConfig config;
   private final Collection<Connection> connections;
   private final Closing closing;
-  private final HandshakeRate rate = new HandshakeRate();
+  private final KeyedRateLimiter<ClientNetwork> handshakeRate =
+      new KeyedRateLimiter<>(HANDSHAKES_PER_SECOND, HANDSHAKE_BURST);
   private Map<Id, Peer> pinned = new LinkedHashMap<>();
 
   /** Closes connections on behalf of the quota. */
@@ -62,7 +70,7 @@ final class ConnectionQuota {
   }
 
   boolean mayBeginHandshake(InetAddress from) {
-    return isExempt(from) || rate.mayBegin(from, System.nanoTime());
+    return isExempt(from) || handshakeRate.tryTake(ClientNetwork.of(from), 1, System.nanoTime());
   }
 
   /**

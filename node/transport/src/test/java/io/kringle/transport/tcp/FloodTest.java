@@ -179,7 +179,7 @@ class FloodTest {
     slowest();
     Duration elsewhere = floodElsewhere(hello);
     CompletableFuture<Long> flood = flood(node.endpoint().port(), hello);
-    eventually(() -> node.stats().refusedHandshakes() > 2 * HandshakeRate.BURST);
+    eventually(() -> node.stats().refusedHandshakes() > 2 * ConnectionQuota.HANDSHAKE_BURST);
     Duration here = slowest();
 
     long begun = System.nanoTime();

@@ -1,5 +1,6 @@
 package io.kringle.peers.runtime;
 
+import io.kringle.common.io.AtomicFile;
 import io.kringle.peers.protocol.PeerDirectory.Entry;
 import io.kringle.ring.Endpoint;
 import io.kringle.ring.Id;
@@ -10,9 +11,6 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.time.DateTimeException;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -87,12 +85,6 @@ final class PeerFile {
       }
       text.append('\n');
     }
-    Path temporary = file.resolveSibling(file.getFileName() + ".new");
-    Files.write(temporary, new byte[0]);
-    if (temporary.getFileSystem().supportedFileAttributeViews().contains("posix")) {
-      Files.setPosixFilePermissions(temporary, PosixFilePermissions.fromString("rw-------"));
-    }
-    Files.writeString(temporary, text, StandardOpenOption.WRITE, StandardOpenOption.SYNC);
-    Files.move(temporary, file, StandardCopyOption.ATOMIC_MOVE);
+    AtomicFile.write(file, text.toString().getBytes(StandardCharsets.UTF_8));
   }
 }

@@ -4,6 +4,7 @@ import io.kringle.KringleBlobs;
 import io.kringle.KringleException;
 import io.kringle.KringleException.Kind;
 import io.kringle.blobs.messages.Manifest;
+import io.kringle.common.io.AtomicFile;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
@@ -14,7 +15,6 @@ import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.FileAttribute;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -151,10 +151,10 @@ final class FileIo {
     }
   }
 
-  /** Renames a file atomically, replacing the target. */
+  /** Renames a file atomically and durably, replacing the target. */
   static void rename(Path from, Path to) {
     try {
-      Files.move(from, to, StandardCopyOption.ATOMIC_MOVE);
+      AtomicFile.rename(from, to);
     } catch (IOException e) {
       throw failure("cannot write", to, e);
     }

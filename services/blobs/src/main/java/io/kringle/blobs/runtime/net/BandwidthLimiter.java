@@ -1,5 +1,6 @@
 package io.kringle.blobs.runtime.net;
 
+import io.kringle.common.RateLimiter;
 import java.util.ArrayDeque;
 import java.util.Queue;
 import java.util.concurrent.ScheduledExecutorService;
@@ -12,17 +13,14 @@ import java.util.function.LongSupplier;
  * most 100 ms of unused rate are saved up. Confined to the event loop.
  */
 final class BandwidthLimiter {
-  private static final long BURST_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+  private static final int BURSTS_PER_SECOND = 10;
   private static final int TURNS_PER_SECOND = 100;
 
   private final ScheduledExecutorService loop;
   private final LongSupplier nanos;
-  private final double nanosPerByte;
+  private final RateLimiter rate;
   private final int bytesPerTurn;
   private final Queue<IntUnaryOperator> waiting = new ArrayDeque<>();
-
-  /** The time until which the bytes of earlier turns use up the rate. */
-  private long paidUntil;
 
   private boolean isScheduled;
 
@@ -30,10 +28,12 @@ final class BandwidthLimiter {
   BandwidthLimiter(ScheduledExecutorService loop, LongSupplier nanos, long bytesPerSecond) {
     this.loop = loop;
     this.nanos = nanos;
-    nanosPerByte = bytesPerSecond == 0 ? 0 : 1e9 / bytesPerSecond;
+    long burst = bytesPerSecond / BURSTS_PER_SECOND;
+    rate = new RateLimiter(bytesPerSecond == 0 ? Double.POSITIVE_INFINITY : bytesPerSecond, burst);
     long turn = bytesPerSecond == 0 ? Long.MAX_VALUE : bytesPerSecond / TURNS_PER_SECOND;
     bytesPerTurn = (int) Math.max(SwarmFrames.MIN_CHUNK, Math.min(Integer.MAX_VALUE, turn));
-    paidUntil = nanos.getAsLong();
+    // No time has been saved up yet.
+    rate.take(burst, nanos.getAsLong());
   }
 
   /**
@@ -52,15 +52,12 @@ final class BandwidthLimiter {
   /** Serves one round, so that the loop reads its sockets between rounds. */
   private void serve() {
     long now = nanos.getAsLong();
-    if (now - paidUntil > BURST_NANOS) {
-      paidUntil = now - BURST_NANOS;
-    }
-    for (int turns = waiting.size(); turns > 0 && paidUntil - now <= 0; turns--) {
-      paidUntil += (long) (waiting.remove().applyAsInt(bytesPerTurn) * nanosPerByte);
+    for (int turns = waiting.size(); turns > 0 && rate.delay(now) == 0; turns--) {
+      rate.take(waiting.remove().applyAsInt(bytesPerTurn), now);
     }
     isScheduled = !waiting.isEmpty();
     if (isScheduled) {
-      var unused = loop.schedule(this::serve, paidUntil - now, TimeUnit.NANOSECONDS);
+      var unused = loop.schedule(this::serve, rate.delay(now), TimeUnit.NANOSECONDS);
     }
   }
 }

@@ -1,4 +1,4 @@
-package io.kringle.auth;
+package io.kringle.common.io;
 
 import java.net.InetAddress;
 import java.util.HexFormat;

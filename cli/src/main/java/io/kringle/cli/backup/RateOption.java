@@ -1,16 +1,15 @@
 package io.kringle.cli.backup;
 
 import io.kringle.cli.support.CommandFailure;
+import io.kringle.common.RateLimiter;
 import java.util.Optional;
 import java.util.function.LongConsumer;
 import picocli.CommandLine.Option;
 
 /** The option {@code --rate}, which limits the bytes per second of a backup or restore. */
-final class RateLimit {
+final class RateOption {
   /** At this rate, the largest page takes a sixth of the time for which a snapshot is kept. */
   private static final double MIN_RATE = 0.1;
-
-  private static final double NANOS_PER_BYTE_AT_ONE_MIB = 1e9 / (1 << 20);
 
   @Option(
       names = "--rate",
@@ -26,23 +25,24 @@ final class RateLimit {
     if (rate.get().isNaN() || rate.get() < MIN_RATE) {
       throw CommandFailure.usage("--rate must be at least " + MIN_RATE + ", was " + rate.get());
     }
-    return new Pacer(NANOS_PER_BYTE_AT_ONE_MIB / rate.get());
+    return new Pacer(rate.get() * (1 << 20));
   }
 
   /** Time lost in a stall is not made up, so that no burst follows. */
   private static final class Pacer implements LongConsumer {
-    private final double nanosPerByte;
+    private final RateLimiter limiter;
     private long previousBytes;
     private long previousAt = System.nanoTime();
 
-    Pacer(double nanosPerByte) {
-      this.nanosPerByte = nanosPerByte;
+    Pacer(double bytesPerSecond) {
+      limiter = new RateLimiter(bytesPerSecond, 0);
     }
 
     @Override
     public void accept(long bytes) {
-      long due = previousAt + (long) ((bytes - previousBytes) * nanosPerByte);
-      HttpBackupEndpoint.sleep(due - System.nanoTime());
+      // The transfer of these bytes began when the previous call returned.
+      limiter.take(bytes - previousBytes, previousAt);
+      HttpBackupEndpoint.sleep(limiter.delay(System.nanoTime()));
       previousBytes = bytes;
       previousAt = System.nanoTime();
     }

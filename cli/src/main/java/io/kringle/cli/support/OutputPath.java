@@ -1,0 +1,23 @@
+package io.kringle.cli.support;
+
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Objects;
+
+/** Checks the name of an output file before a command starts its work. */
+public final class OutputPath {
+  private OutputPath() {}
+
+  /** Returns the path; fails with a usage error if no file can be created there. */
+  public static Path of(String file) {
+    Path target = Path.of(file).toAbsolutePath();
+    if (Files.exists(target) && !Files.isRegularFile(target)) {
+      throw CommandFailure.usage("'" + file + "' is not a regular file; use - for a pipe");
+    }
+    Path directory = Objects.requireNonNull(target.getParent());
+    if (!Files.isDirectory(directory) || !Files.isWritable(directory)) {
+      throw CommandFailure.usage("cannot create a file in '" + directory + "'");
+    }
+    return target;
+  }
+}

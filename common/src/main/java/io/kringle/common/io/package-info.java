@@ -1,0 +1,5 @@
+/** Utilities for files and network addresses, which protocol code must not use. */
+@NullMarked
+package io.kringle.common.io;
+
+import org.jspecify.annotations.NullMarked;
