@@ -17,7 +17,7 @@ import java.util.List;
  * @param tags the setting {@code kringle.tags}, sorted and without duplicates
  * @param version the release of Kringle that the node runs
  * @param state what the node is doing
- * @param zone the setting {@code kringle.zone}, by default the host of the endpoint; since 0.5.0
+ * @param zone the setting {@code kringle.zone}, by default the host of the endpoint
  */
 public record RingMember(
     String id,

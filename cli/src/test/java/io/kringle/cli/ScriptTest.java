@@ -326,7 +326,7 @@ class ScriptTest {
     Path built = homes.create(home);
     List<String> lines = new ArrayList<>();
     lines.add("printf '\\e[0m\\e[0m[INFO] Scanning for projects...\\n'");
-    lines.add("echo '[INFO] Building Kringle ring 0.1.0                  [2/8]'");
+    lines.add("echo '[INFO] Building Kringle ring 1.0.0                  [2/8]'");
     lines.add("echo '[WARNING] noise'; echo 'Downloaded from central: x (1 kB at 1 kB/s)'");
     lines.add("printf '[\\e[1;31mERROR\\e[m] it does not compile\\n'; echo 'Error: no such JDK'");
     lines.add("printf '\\e[0m\\e[0m'");

@@ -19,7 +19,7 @@ public record UpdateAttempt(int number, boolean moreFollow) {
    * The outcome of an attempt.
    *
    * @param current after a conflict, the record as a linearizable read found it afterwards; empty
-   *     if that read failed, or if the leader is older than 0.5.0
+   *     if that read failed
    */
   public record Outcome(WriteOutcome write, Optional<Versioned> current) {}
 }

@@ -180,7 +180,7 @@ final class BlobBackup {
             predicate);
       }
     } catch (CommandFailure failure) {
-      // A node of version 0.1.0 has no such route, and no blobs.
+      // A node without the feature has no such route, and no blobs.
       if (failure.exit() != Exit.NOT_FOUND) {
         System.err.println("note: the content of blobs, if there are any, " + predicate);
       }

@@ -3,7 +3,6 @@ package io.kringle.cli.store;
 import io.kringle.cli.client.ClientOptions;
 import io.kringle.cli.client.NodeClient;
 import io.kringle.cli.client.NodeRequest;
-import io.kringle.cli.client.NodeResponse;
 import io.kringle.cli.support.ArgumentChecks;
 import io.kringle.cli.support.CommandFailure;
 import io.kringle.cli.support.PartialReads;
@@ -89,12 +88,7 @@ final class ScanCommand implements Runnable {
   }
 
   private Optional<String> printKeys(NodeClient client, Optional<String> cursor) {
-    NodeResponse response = request(client, "/v1/kv:keys", cursor).exchange();
-    if (response.status() == 404 && !keysOnly) {
-      // Nodes before 0.5.0 lack the route.
-      return printRecords(client, cursor);
-    }
-    StoreJson.Keys page = response.requireSuccess().as(StoreJson.Keys.class);
+    StoreJson.Keys page = request(client, "/v1/kv:keys", cursor).read(StoreJson.Keys.class);
     page.keys().forEach(key -> node.print(Map.of("key", key), TerminalEscapes.text(key)));
     page.missing().ifPresent(missing::addAll);
     remaining -= page.keys().size();

@@ -67,7 +67,7 @@ class GoldenBytesTest {
   }
 
   @Test
-  void everyMessageIsWrittenAsItAlwaysWas() throws IOException {
+  void everyMessageHasItsCommittedEncoding() throws IOException {
     List<String> lines = everything();
     if ("write".equals(System.getProperty("kringle.golden"))) {
       Files.createDirectories(FILE.getParent());

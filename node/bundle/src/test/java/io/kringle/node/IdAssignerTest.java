@@ -225,7 +225,7 @@ final class IdAssignerTest {
   }
 
   @Test
-  void aSeedOfAnOlderVersionLeavesTheIdAsItIs() {
+  void aSeedThatAssignsNoIdsLeavesTheIdAsItIs() {
     found(3);
     network =
         message ->

@@ -15,16 +15,16 @@ import org.junit.jupiter.api.Test;
 final class MovePreconditionsTest {
 
   @Test
-  void anOldAStoppedOrANewMemberPreventsAMove() {
+  void aMemberThatIsStoppedNewOrOfAnotherVersionPreventsAMove() {
     try (var ring = SimulatedRing.builder().nodes(3).seed(1).start()) {
       ring.run(Duration.ofSeconds(30));
       MemberList healthy = ring.node(0).members().list().await();
       assertThat(MoveOperation.problem(healthy, 3)).isEmpty();
 
       List<RingMember> mixed = new ArrayList<>(healthy.members());
-      mixed.set(1, new RingMember("1", "a:1", "a", List.of(), "0.4.0", RingMember.State.UP));
+      mixed.set(1, new RingMember("1", "a:1", "a", List.of(), "99.0.0", RingMember.State.UP));
       assertThat(MoveOperation.problem(new MemberList(mixed, healthy.reports(), false), 3))
-          .contains("a runs version 0.4.0");
+          .contains("a runs version 99.0.0");
 
       ring.joined(ring.add()).await();
       assertThat(problem(ring)).isPresent();

@@ -140,9 +140,6 @@ final class IdAssigner {
               responder.fail(failed.failure());
             }
           });
-    } else if (nodes.stream().anyMatch(node -> node.reserved().isEmpty())) {
-      // An old member would not accept the joiner's key as proof of an assigned id.
-      responder.fail(Failure.of(Failure.Kind.REFUSED, "a member runs a version before 0.5.0"));
     } else {
       IdClaim joiner = next.request().joiner();
       Id id = choose(next.request(), nodes);
@@ -155,7 +152,7 @@ final class IdAssigner {
   private Id choose(AssignId request, Collection<NodeDescription> nodes) {
     IdClaim joiner = request.joiner();
     List<IdClaim> claims = new ArrayList<>(reserved().claims());
-    nodes.forEach(node -> node.reserved().ifPresent(other -> claims.addAll(other.claims())));
+    nodes.forEach(node -> claims.addAll(node.reserved().claims()));
     for (IdClaim claim : claims) {
       if (EvenIds.haveSameKey(claim.id(), joiner.id())) {
         // A repeated request gets the same id, since the joiner may take either reply.

@@ -30,7 +30,7 @@ final class NodeInfos {
         node.arcs().stream().map(NodeInfos::of).toList(),
         node.resources().stream()
             .collect(toMap(Resources::kind, Resources::names, (first, repeated) -> first)),
-        of(node.vitals().orElse(NodeMessage.NodeVitals.UNKNOWN)));
+        of(node.vitals()));
   }
 
   private static NodeInfo.Vitals of(NodeMessage.NodeVitals vitals) {

@@ -90,9 +90,7 @@ sealed interface NodeMessage extends Message {
    * @param arcs its replicas
    * @param stopped the former leaves that announced a temporary stop, and have not returned
    * @param resources the names that its features report
-   * @param vitals empty if the node's release does not report them
-   * @param reserved the ids that it has assigned to nodes that are about to join; empty if its
-   *     release knows no assigned ids
+   * @param reserved the ids that it has assigned to nodes that are about to join
    */
   record NodeDescription(
       Peer self,
@@ -107,8 +105,8 @@ sealed interface NodeMessage extends Message {
       Profile profile,
       List<Peer> stopped,
       List<Resources> resources,
-      Optional<NodeVitals> vitals,
-      Optional<ReservedIds> reserved)
+      NodeVitals vitals,
+      ReservedIds reserved)
       implements NodeMessage {
 
     public NodeDescription {
@@ -150,8 +148,8 @@ sealed interface NodeMessage extends Message {
           stack.resources().entrySet().stream()
               .map(kind -> new Resources(kind.getKey(), kind.getValue()))
               .toList(),
-          Optional.of(vitals),
-          Optional.of(reserved));
+          vitals,
+          reserved);
     }
   }
 
@@ -164,8 +162,6 @@ sealed interface NodeMessage extends Message {
       long storedBytes,
       long freeDiskBytes,
       long certificateExpiryMillis) {
-    static final NodeVitals UNKNOWN =
-        new NodeVitals(true, List.of(), List.of(), List.of(), -1, -1, -1);
     private static final int MAX_LINES = 32;
 
     public NodeVitals {

@@ -86,7 +86,7 @@ final class RocksTables implements AutoCloseable {
             Durability.OS, RocksMemory.DEFAULT, WALRecoveryMode.SkipAnyCorruptedRecords);
     try {
       List<ColumnFamilyHandle> families = new ArrayList<>();
-      // A directory from before 0.5.0 has no key index, which is the last table.
+      // The key index, which is the last table, is not needed here.
       List<ColumnFamilyDescriptor> tables = descriptors(tuning).subList(0, Table.values().length);
       RocksDB database =
           RocksDB.openReadOnly(tuning.database, directory.toString(), tables, families);

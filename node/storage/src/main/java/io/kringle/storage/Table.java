@@ -8,11 +8,7 @@ enum Table {
   LOG("log"),
   RECORDS("records"),
 
-  /**
-   * An older version, which would not maintain the index, refuses a directory with this table, and
-   * prints its name.
-   */
-  KEYS("key-index-of-kringle-0.5.0-or-newer");
+  KEYS("keys");
 
   private final String label;
 

@@ -8,10 +8,7 @@ import java.util.Optional;
 
 /** Encodes the key at which a scan continues as URL-safe Base64 (RFC 4648, section 5). */
 final class ScanCursor {
-  /**
-   * Before 0.5.0, a cursor was a position in hash order, in plain Base64. The dot makes each
-   * version reject the cursors of the other, instead of skipping or repeating keys.
-   */
+  /** Makes other text, such as a key, fail as a cursor, instead of skipping or repeating keys. */
   private static final String MARK = "k.";
 
   private ScanCursor() {}

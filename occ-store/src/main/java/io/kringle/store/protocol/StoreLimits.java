@@ -52,9 +52,7 @@ final class StoreLimits {
   /** Checks the options of a scan; {@code cursor} is empty if theirs is absent or malformed. */
   static Optional<Failure> ofScan(ScanOptions options, Optional<String> cursor) {
     if (options.after().isPresent() && cursor.isEmpty()) {
-      return invalid(
-          "the cursor is not valid; pass the cursor of the previous page, or start the"
-              + " scan again if that page came from a node older than 0.5.0");
+      return invalid("the cursor is not valid; pass the cursor of the previous page");
     }
     int limit = options.limit();
     if (limit < 1 || limit > KeyScan.MAX_LIMIT) {

@@ -50,7 +50,7 @@ final class FakeRecords implements Records {
    */
   final FakeWatches watches = new FakeWatches();
 
-  /** False imitates a leader that is older than 0.5.0. */
+  /** False imitates a leader whose read after a conflict fails. */
   boolean conflictsBringTheRecord = true;
 
   /** Every operation that was called for, in order. */

@@ -81,7 +81,7 @@ final class QueuedUpdatesTest {
 
   @ParameterizedTest
   @CsvSource({"true, 1", "false, 2"})
-  void aRetryReadsOnlyIfTheLeaderIsOld(boolean conflictsBringTheRecord, int reads) {
+  void aRetryReadsOnlyIfTheConflictLacksTheRecord(boolean conflictsBringTheRecord, int reads) {
     records.conflictsBringTheRecord = conflictsBringTheRecord;
     records.overtakeNextWrites("k", 1);
     start(append("!"));

@@ -172,8 +172,7 @@ final class StoreTest {
 
   @Test
   void aCursorThatNoPageHasToldIsInvalid() {
-    String ofVersion040 = "A".repeat(27);
-    for (String cursor : List.of("", "?", "k.?", "k.____", ofVersion040)) {
+    for (String cursor : List.of("", "?", "k.?", "k.____", "AAAA")) {
       Failure refused =
           failure(
               fixture.<Page>await(
@@ -184,7 +183,7 @@ final class StoreTest {
                           List.of(),
                           done)));
       assertThat(refused.kind()).as(cursor).isEqualTo(Failure.Kind.INVALID);
-      assertThat(refused.message()).contains("older than 0.5.0");
+      assertThat(refused.message()).contains("the cursor of the previous page");
     }
     assertThat(records.calls).isEmpty();
   }

@@ -22,8 +22,8 @@ public sealed interface GroupMessage extends Message {
    * @param delayed those of them that had to wait for the handler, whose timeouts start again
    * @param done the acknowledgements that are not known to be committed
    * @param returned the messages that the member could not handle
-   * @param attempts the maximum number of deliveries of a message; 0 for the default
-   * @param pauseMillis the mean delay after the first failure; 0 for the default
+   * @param attempts the maximum number of deliveries of a message
+   * @param pauseMillis the mean delay after the first failure
    */
   record MemberReport(
       GroupName name,
@@ -56,7 +56,7 @@ public sealed interface GroupMessage extends Message {
       delayed = numbers("delayed", delayed);
       done = numbers("done", done);
       returned = numbers("returned", returned);
-      Ranges.within("attempts", attempts, 0, GroupOptions.MAX_ATTEMPTS);
+      Ranges.within("attempts", attempts, 1, GroupOptions.MAX_ATTEMPTS);
       Ranges.millis("pauseMillis", pauseMillis);
     }
 
@@ -83,7 +83,7 @@ public sealed interface GroupMessage extends Message {
       GroupName name, long member, NumberedMessage message, LedgerEpochs epochs, int delivery)
       implements GroupMessage {
     public Deliver {
-      Ranges.within("delivery", delivery, 0, Integer.MAX_VALUE);
+      Ranges.within("delivery", delivery, 1, Integer.MAX_VALUE);
     }
   }
 

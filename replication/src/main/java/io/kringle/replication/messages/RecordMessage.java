@@ -59,23 +59,16 @@ public sealed interface RecordMessage extends ClientMessage {
   }
 
   /**
-   * Reads at most {@code limit} records after a position, ordered by id and then by key.
-   *
-   * @param order asks for a {@link KeyPage} instead. A leader without a key index, such as one
-   *     before 0.5.0, ignores it
+   * Requests a {@link KeyPage}: the keys from {@code from} on, with ids from {@code id} up to
+   * {@code to}. See {@link KeyScan}.
    */
-  record ScanRequest(Id id, String key, String prefix, int limit, Optional<InKeyOrder> order)
+  record ScanRequest(
+      Id id, Id to, String prefix, String from, int limit, boolean keysOnly, boolean countOnly)
       implements RecordMessage, SentOnce {
     public ScanRequest {
       FieldRanges.require(FieldRanges.validatePrefix(prefix));
-      Ranges.atLeast("a limit", 1, limit);
-    }
-  }
-
-  /** Asks for the keys from {@code from} on, with ids up to {@code to}; see {@link KeyScan}. */
-  record InKeyOrder(Id to, String from, boolean keysOnly, boolean countOnly) implements Message {
-    public InKeyOrder {
       FieldRanges.require(FieldRanges.validateStart(from));
+      Ranges.atLeast("a limit", 1, limit);
     }
   }
 
@@ -193,17 +186,6 @@ public sealed interface RecordMessage extends ClientMessage {
         next = at.position() + 1;
       }
       return next <= asked && !(full && found.isEmpty());
-    }
-  }
-
-  /**
-   * A page of a scan in id order, with the position to continue after; {@code next} is empty at the
-   * end.
-   */
-  record ScanReply(List<KeyScan.Listed> records, Optional<Id> next, String nextKey)
-      implements RecordMessage, Reply {
-    public ScanReply {
-      records = List.copyOf(records);
     }
   }
 

@@ -19,8 +19,7 @@ public sealed interface WatchMessage extends ClientMessage {
    * @param after the exclusive lower log index; 0: all records; or {@link #FROM_NOW}
    * @param target the inclusive upper log index; 0: the applied index
    * @param hold whether to wait for a change if there is none
-   * @param fromKey lets the leader send the first state of a prefix in key order, from this key on.
-   *     A leader may ignore it
+   * @param fromKey the key at which the first state of a prefix continues; it is sent in key order
    */
   record WatchRequest(
       Id at,
@@ -31,11 +30,11 @@ public sealed interface WatchMessage extends ClientMessage {
       long after,
       long target,
       boolean hold,
-      Optional<String> fromKey)
+      String fromKey)
       implements WatchMessage {
     public WatchRequest {
       FieldRanges.require(FieldRanges.validatePrefix(text));
-      FieldRanges.require(fromKey.flatMap(FieldRanges::validateStart));
+      FieldRanges.require(FieldRanges.validateStart(fromKey));
       Ranges.atLeast("an index", FROM_NOW, after);
       Ranges.notNegative("an index", target);
     }

@@ -96,14 +96,6 @@ final class AppendBundleTest {
   }
 
   @Test
-  void anOldLeaderGetsSingleAppendsAfterOneRefusal() {
-    leader.routing.forget(LedgerMessage.AddAll.class);
-    assertThat(numbers(begin(LEDGERS, 1))).containsExactly(1L, 1L, 1L);
-    assertThat(numbers(begin(LEDGERS, 1))).containsExactly(2L, 2L, 2L);
-    assertThat(requests).containsExactly(3, 1, 1, 1, 1, 1, 1);
-  }
-
-  @Test
   void nothingIsAppendedTwiceIfTheLeaderDiesBeforeItReplies() {
     cluster.simulation.network().cut(leader.peer.id(), client.peer.id());
     List<Cluster.Answer<Appended>> answers = begin(LEDGERS, 1);

@@ -117,14 +117,9 @@ public final class Disk {
     return opened.orElseThrow().keyWrites;
   }
 
-  /** The key index, without its markers. */
+  /** The key index, without its marker. */
   List<String> keys() {
     return opened.orElseThrow().keys.stream().filter(key -> !StorageKeys.isReserved(key)).toList();
-  }
-
-  /** Makes the disk one that a version without a key index has written. The node must be down. */
-  void dropKeyIndex() {
-    flushed.keys.clear();
   }
 
   /** The node dies; the first few unflushed batches may have made it. */

@@ -96,11 +96,6 @@ public final class FakeRouting implements Routing {
     }
   }
 
-  /** Makes this node one of an earlier release, which does not know a request. */
-  void forget(Class<? extends Message> type) {
-    handlers.remove(type);
-  }
-
   void unreachable(Peer peer) {
     for (Map.Entry<Long, Asked> each : new ArrayList<>(asked.entrySet())) {
       if (each.getValue().peer().id().equals(peer.id())) {

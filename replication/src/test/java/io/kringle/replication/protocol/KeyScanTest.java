@@ -8,7 +8,6 @@ import io.kringle.common.Failure;
 import io.kringle.common.Result;
 import io.kringle.replication.KeyScan;
 import io.kringle.replication.Ledgers;
-import io.kringle.replication.SpaceLevel;
 import io.kringle.replication.WatchTarget;
 import io.kringle.replication.Write;
 import io.kringle.replication.WriteOutcome;
@@ -115,17 +114,6 @@ class KeyScanTest {
   private WatchObserver current(WatchObserver watch) {
     assertThat(cluster.run(() -> watch.isCurrent, Duration.ofSeconds(30))).isTrue();
     return watch;
-  }
-
-  /** A node without space does not build the index, and so replies as version 0.4.0 does. */
-  private void restartWithoutIndex(List<Cluster.Node> nodes) {
-    cluster.live().forEach(node -> node.disk.level(SpaceLevel.FULL));
-    for (Cluster.Node node : nodes) {
-      node.kill();
-      node.disk.dropKeyIndex();
-    }
-    nodes.forEach(Cluster.Node::restart);
-    cluster.run(A_WHILE);
   }
 
   private void assertIndexesHaveExactly(List<String> keys) {
@@ -272,54 +260,6 @@ class KeyScanTest {
     assertThat(rowsReadBy(() -> cluster.run(A_WHILE))).isZero();
     put(List.of("m/new"));
     assertThat(cluster.run(() -> watch.last.containsKey("m/new"), A_WHILE)).isTrue();
-  }
-
-  @Test
-  void aWatchGetsEachKeyOnceIfItsLeaderLosesTheIndexMidway() {
-    grow(1);
-    List<String> keys = put(keys("k", 2_500));
-    grow(2);
-    WatchObserver watch = watch("k");
-    assertThat(cluster.run(() -> !watch.last.isEmpty(), A_WHILE)).isTrue();
-    assertThat(watch.isCurrent).isFalse();
-    restartWithoutIndex(List.of(cluster.node(1)));
-    assertThat(current(watch).last.keySet()).containsExactlyElementsOf(keys);
-  }
-
-  @Test
-  void leadersWithoutAnIndexServeScansUntilTheyHaveBuiltIt() {
-    grow(4);
-    List<String> keys = put(keys("k", 50));
-    put(List.of(".kringle/token"));
-    write(put(List.of("deleted")), key -> Optional.empty());
-    cluster.run(A_WHILE);
-    restartWithoutIndex(cluster.live().subList(0, 3));
-    assertThat(cluster.node(0).disk.keys()).isEmpty();
-    assertThat(list("", 7)).isEqualTo(keys);
-    assertThat(count("", "k10040")).isEqualTo(10);
-
-    cluster.live().forEach(node -> node.disk.level(SpaceLevel.OK));
-    cluster.node(0).delete(".kringle/token");
-    cluster.run(A_WHILE);
-    assertIndexesHaveExactly(keys);
-    assertThat(list("", 7)).isEqualTo(keys);
-  }
-
-  @Test
-  void anInterruptedBuildStartsOver() {
-    grow(1);
-    Cluster.Node node = cluster.node(0);
-    List<String> keys = write(keys("k", 40), key -> Optional.of(Bytes.of(new byte[20_000])));
-    cluster.run(A_WHILE);
-    restartWithoutIndex(List.of(node));
-    node.disk.level(SpaceLevel.OK);
-    assertThat(cluster.run(() -> node.disk.keys().size() > 10, A_WHILE)).isTrue();
-    assertThat(node.disk.keys()).hasSizeLessThan(keys.size());
-    node.kill();
-    node.restart();
-    assertThat(count("", "")).isEqualTo(keys.size());
-    cluster.run(A_WHILE);
-    assertIndexesHaveExactly(keys);
   }
 
   @Test

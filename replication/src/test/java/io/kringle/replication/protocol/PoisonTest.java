@@ -52,7 +52,7 @@ final class PoisonTest {
 
   @ParameterizedTest
   @ValueSource(longs = {Long.MAX_VALUE, Long.MAX_VALUE / 1_000, Long.MIN_VALUE})
-  void whatAnOlderBuildHasLoggedIsAppliedAlikeEverywhere(long seconds) {
+  void aLoggedTimeToLiveOutOfRangeIsAppliedAlikeEverywhere(long seconds) {
     RaftGroup leader = leader();
     Write write = living(Duration.ofSeconds(seconds));
     leader.replica.append(

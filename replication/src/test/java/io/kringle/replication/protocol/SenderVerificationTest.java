@@ -432,7 +432,7 @@ final class SenderVerificationTest {
   }
 
   @Test
-  void aTermThatAnOlderBuildHasTakenOverFromAStrangerEndsWithItsLineage() {
+  void aStoredTermBeyondItsLineageIsCapped() {
     cluster.grow(1);
     cluster.run(Duration.ofSeconds(1));
     RaftGroup group = cluster.node(0).groups().get(0);

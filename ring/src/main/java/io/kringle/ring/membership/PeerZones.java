@@ -10,7 +10,7 @@ import java.util.Map;
 /**
  * Remembers the zones that other nodes have declared in their liveness probes. A node becomes a
  * leaf only through such a probe, so the zone of every leaf is known. A node that declares no valid
- * zone, like one of an older release, is in the zone of its host.
+ * zone is in the zone of its host.
  *
  * <p>Invariant: at most {@value #CAPACITY} zones. Beyond that, the zone of the non-leaf that was
  * heard least recently is forgotten.

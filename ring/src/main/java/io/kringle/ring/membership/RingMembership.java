@@ -298,7 +298,7 @@ final class RingMembership {
     } else if (message instanceof RingMessage.IdReply reply && idRequest.isPresent()) {
       onIdReply(reply);
     } else if (message instanceof RingMessage.JoinReply && idRequest.isPresent()) {
-      onIdReply(new RingMessage.IdReply(Optional.empty(), "the seed runs a version before 0.5.0"));
+      onIdReply(new RingMessage.IdReply(Optional.empty(), "the seed assigns no ids"));
     } else if (message instanceof RingMessage.JoinReply reply) {
       onJoinReply(from, reply);
     } else if (message instanceof RingMessage.JoinRefused refused) {

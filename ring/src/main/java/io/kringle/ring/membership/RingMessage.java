@@ -21,7 +21,7 @@ public sealed interface RingMessage extends Message {
    * @param joiner a joining node, or a member that searches for partitions
    * @param path the nodes that have forwarded the request, the first hops only
    * @param idRequest present if the joiner wants an {@link IdReply} first. A node that assigns no
-   *     ids, as in an older release, ignores it
+   *     ids, as in a public ring, ignores it
    */
   record JoinRequest(Peer joiner, int hopsLeft, List<Peer> path, Optional<IdRequest> idRequest)
       implements RingMessage {

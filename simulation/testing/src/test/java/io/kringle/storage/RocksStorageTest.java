@@ -31,7 +31,6 @@ import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.rocksdb.ColumnFamilyDescriptor;
 import org.rocksdb.ColumnFamilyHandle;
-import org.rocksdb.DBOptions;
 import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.TableProperties;
@@ -364,35 +363,6 @@ final class RocksStorageTest extends StorageContract {
               }
             });
     storage.close();
-  }
-
-  /**
-   * Opens and closes a directory with the tables of version 0.4.0, and stores one arc's metadata.
-   */
-  private static void runWithoutKeyIndex(Path directory) throws RocksDBException {
-    List<ColumnFamilyDescriptor> families =
-        Stream.of("default", "meta", "log", "records")
-            .map(name -> new ColumnFamilyDescriptor(bytes(name).array()))
-            .toList();
-    List<ColumnFamilyHandle> handles = new ArrayList<>();
-    try (DBOptions options =
-            new DBOptions().setCreateIfMissing(true).setCreateMissingColumnFamilies(true);
-        RocksDB database = RocksDB.open(options, directory.toString(), families, handles)) {
-      database.put(handles.get(1), Keys.meta(1).array(), bytes("old").array());
-      handles.forEach(ColumnFamilyHandle::close);
-    }
-  }
-
-  @Test
-  void aDirectoryWithoutKeyIndexIsReadAndThenRefusedByOlderVersions() throws Exception {
-    Path directory = temporary.resolve("old");
-    List<ArcStorage.Meta> metas = List.of(new ArcStorage.Meta(1, bytes("old")));
-    runWithoutKeyIndex(directory);
-    assertThat(RocksStorage.remainingMetas(directory)).contains(metas);
-    RocksStorage storage = open(directory, Durability.OS);
-    assertThat(storage.metas()).isEqualTo(metas);
-    storage.close();
-    assertThatThrownBy(() -> runWithoutKeyIndex(directory)).hasMessageContaining("0.5.0-or-newer");
   }
 
   private static List<TableProperties> tables(Path directory, Table table) throws RocksDBException {

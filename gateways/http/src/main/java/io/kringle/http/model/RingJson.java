@@ -78,7 +78,7 @@ public final class RingJson {
     }
   }
 
-  /** The response of {@code GET /v1/ring}. A client or an older node reports no {@code zone}. */
+  /** The response of {@code GET /v1/ring}. A client reports no {@code zone}. */
   public record Node(
       String id,
       String endpoint,

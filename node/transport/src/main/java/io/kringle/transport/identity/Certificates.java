@@ -29,11 +29,7 @@ import java.util.stream.Stream;
 final class Certificates {
   static final String NODE = "kringle:node:";
 
-  /**
-   * Marks a client; a colon and the id may follow. Releases without roles read it as a malformed
-   * node id and reject the certificate. Under another prefix they would derive an id from a DNS
-   * name instead, and admit a member.
-   */
+  /** Marks a client; a colon and the id may follow. */
   static final String CLIENT = NODE + "client";
 
   static final String TAG = "kringle:tag:";

@@ -214,9 +214,8 @@ class CredentialsTest {
         .hasMessageContaining("not a revocation");
   }
 
-  /** Releases without roles take the first URI with this prefix, and reject a malformed id. */
   @Test
-  void aClientsCertificateHasNoIdThatAnOlderReleaseCanRead() throws CertificateParsingException {
+  void aClientsCertificateProvesItsIdAndRole() {
     Admission admission =
         new Admission(
             node.publicHalf(),
@@ -230,14 +229,6 @@ class CredentialsTest {
     assertThat(client.id()).isEqualTo(Id.MAX);
     assertThat(check(client, client, NOW))
         .isInstanceOfSatisfying(Proven.class, proven -> assertThat(proven.isClient()).isTrue());
-    String first =
-        client.chain().get(0).getSubjectAlternativeNames().stream()
-            .map(name -> String.valueOf(name.get(1)))
-            .filter(name -> name.startsWith("kringle:node:"))
-            .findFirst()
-            .orElseThrow();
-    assertThatThrownBy(() -> Id.ofHex(first.substring("kringle:node:".length())))
-        .isInstanceOf(IllegalArgumentException.class);
   }
 
   @Test

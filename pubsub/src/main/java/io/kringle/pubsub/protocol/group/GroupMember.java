@@ -163,8 +163,7 @@ final class GroupMember implements Membership {
       confirm();
       returned.remove(sequence);
       reportedFailures.remove(sequence);
-      inFlight.putNewest(
-          sequence, new Delivery(Math.max(1, request.delivery()), context.world().now()));
+      inFlight.putNewest(sequence, new Delivery(request.delivery(), context.world().now()));
       context.later(() -> handle(message, request.epochs().current()));
     }
     return true;

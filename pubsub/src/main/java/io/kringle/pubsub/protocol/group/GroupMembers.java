@@ -53,10 +53,8 @@ final class GroupMembers {
     member.node = report.node();
     member.concurrency = report.concurrency();
     member.ackTimeoutNanos = report.ackTimeoutMillis() * 1_000_000;
-    GroupOptions defaults = GroupOptions.DEFAULT;
-    member.attempts = report.attempts() == 0 ? defaults.maxAttempts() : report.attempts();
-    member.pauseMillis =
-        report.pauseMillis() == 0 ? defaults.retryDelay().toMillis() : report.pauseMillis();
+    member.attempts = report.attempts();
+    member.pauseMillis = report.pauseMillis();
     member.lastSeen = context.world().now();
     return member;
   }

@@ -7,6 +7,7 @@ import io.kringle.replication.internal.consensus.Replica;
 import io.kringle.replication.messages.RecordMessage;
 import io.kringle.replication.messages.StoredState;
 import io.kringle.ring.Arc;
+import io.kringle.ring.Id;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -17,8 +18,7 @@ final class KeyPageReader {
   private static final String AFTER_INTERNAL = Names.INTERNAL.replace('/', (char) ('/' + 1));
 
   private final Replica replica;
-  private final String prefix;
-  private final RecordMessage.InKeyOrder order;
+  private final RecordMessage.ScanRequest request;
   private final List<String> expired;
   private final Arc ids;
   private final int limit;
@@ -26,26 +26,28 @@ final class KeyPageReader {
   private int count;
 
   /** {@code expired} collects the omitted expired keys, which must be deleted before the reply. */
-  KeyPageReader(
-      Replica replica,
-      RecordMessage.ScanRequest request,
-      RecordMessage.InKeyOrder order,
-      List<String> expired) {
+  KeyPageReader(Replica replica, RecordMessage.ScanRequest request, List<String> expired) {
     this.replica = replica;
-    this.prefix = request.prefix();
-    this.order = order;
+    this.request = request;
     this.expired = expired;
-    Arc here = PageReader.part(replica.range(), request.id());
-    this.ids = here.canSplit(order.to()) ? new Arc(here.from(), order.to()) : here;
+    Arc here = restOf(replica.range(), request.id());
+    this.ids = here.canSplit(request.to()) ? new Arc(here.from(), request.to()) : here;
     this.limit = Math.min(request.limit(), KeyScan.MAX_LIMIT);
+  }
+
+  /** Returns the rest of the arc from {@code id} on, without wrapping around. */
+  private static Arc restOf(Arc arc, Id id) {
+    boolean wraps = arc.isCircle() || arc.to().compareTo(id) <= 0;
+    return new Arc(id, wraps ? Id.ZERO : arc.to());
   }
 
   /** Returns the page; empty if a record is corrupt. */
   Optional<RecordMessage.KeyPage> page() {
-    boolean withValues = !order.keysOnly() && !order.countOnly();
-    int wanted = order.countOnly() ? limit : share();
+    boolean withValues = !request.keysOnly() && !request.countOnly();
+    int wanted = request.countOnly() ? limit : share();
+    String prefix = request.prefix();
     KeyWalk walk = new KeyWalk(replica, ids, wanted, withValues, this::list);
-    Optional<String> next = walk.run(prefix, order.from(), key -> !KeyScan.matches(prefix, key));
+    Optional<String> next = walk.run(prefix, request.from(), key -> !KeyScan.matches(prefix, key));
     if (next.filter(key -> !KeyScan.matches(prefix, key)).isPresent() && !walk.isDamaged()) {
       next = walk.run(prefix, AFTER_INTERNAL, key -> false);
     }
@@ -71,8 +73,8 @@ final class KeyPageReader {
       return false;
     }
     count++;
-    if (!order.countOnly()) {
-      Bytes value = order.keysOnly() ? Bytes.EMPTY : state.value().orElseThrow();
+    if (!request.countOnly()) {
+      Bytes value = request.keysOnly() ? Bytes.EMPTY : state.value().orElseThrow();
       found.add(
           new KeyScan.Listed(
               key,

@@ -97,9 +97,7 @@ final class RecordChanges {
       return recentChanges(arc, request);
     }
     // The index has no tombstones, which only the first state can do without.
-    return after == 0 && request.fromKey().isPresent() && replica.node.keyIndex.isComplete()
-        ? walkByKey(arc, request)
-        : walk(arc, request);
+    return after == 0 ? walkByKey(arc, request) : walk(arc, request);
   }
 
   private static WatchMessage.WatchReply reply(
@@ -188,7 +186,7 @@ final class RecordChanges {
             MAX_KEYS,
             request.values(),
             (key, state) -> state.changed() <= target && changes.add(change(key, state, request)));
-    Optional<String> next = walk.run(request.text(), request.fromKey().orElseThrow(), key -> false);
+    Optional<String> next = walk.run(request.text(), request.fromKey(), key -> false);
     boolean all = request.target() == 0 && next.isEmpty();
     return walk.isDamaged()
         ? Optional.empty()

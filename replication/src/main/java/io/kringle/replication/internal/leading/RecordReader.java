@@ -84,8 +84,10 @@ final class RecordReader {
 
   void scan(RecordMessage.ScanRequest scan, Consumer<ClientMessage.Reply> done) {
     List<String> expired = new ArrayList<>();
-    Optional<? extends ClientMessage.Reply> page =
-        replica.range().contains(scan.id()) ? page(scan, expired) : Optional.empty();
+    Optional<RecordMessage.KeyPage> page =
+        replica.range().contains(scan.id())
+            ? new KeyPageReader(replica, scan, expired).page()
+            : Optional.empty();
     if (page.isEmpty()) {
       done.accept(ClientMessage.NotLeader.UNKNOWN);
     } else if (expired.isEmpty()) {
@@ -93,13 +95,6 @@ final class RecordReader {
     } else {
       expireFirst(expired, reply -> scan(scan, reply), done);
     }
-  }
-
-  private Optional<? extends ClientMessage.Reply> page(
-      RecordMessage.ScanRequest scan, List<String> expired) {
-    return scan.order().isPresent() && replica.node.keyIndex.isComplete()
-        ? new KeyPageReader(replica, scan, scan.order().get(), expired).page()
-        : new PageReader(replica, scan, expired).page();
   }
 
   /** Commits the expiry before replying, or another leader might still return the record. */

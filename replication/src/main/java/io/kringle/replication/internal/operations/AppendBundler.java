@@ -1,7 +1,5 @@
 package io.kringle.replication.internal.operations;
 
-import io.kringle.common.BoundedMap;
-import io.kringle.common.Failure;
 import io.kringle.common.Result;
 import io.kringle.replication.messages.LedgerMessage;
 import io.kringle.ring.Arc;
@@ -12,7 +10,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.function.Consumer;
 
 /**
@@ -29,13 +26,8 @@ final class AppendBundler {
   /** The approximate size of an item without its payload, and of an append without its items. */
   private static final int OVERHEAD = 48;
 
-  private static final int MAX_OLD_LEADERS = 1_024;
-
   private final OperationClient client;
   private final Map<Destination, List<Attempt>> waiting = new LinkedHashMap<>();
-
-  /** The leaders that run a release before 0.5.0. An upgraded node is another incarnation. */
-  private final Set<Peer> oldLeaders = BoundedMap.newSet(MAX_OLD_LEADERS);
 
   private boolean isBundling;
 
@@ -62,7 +54,7 @@ final class AppendBundler {
 
   /** Sends one attempt of an append to another node. */
   void send(Peer leader, LedgerMessage.Add add, long deadline, Consumer<Result<Message>> done) {
-    if (isBundling && !oldLeaders.contains(leader)) {
+    if (isBundling) {
       Optional<Arc> arc = client.known(add.ledger()).map(LeaderCache.Known::arc);
       waiting
           .computeIfAbsent(new Destination(leader, arc), none -> new ArrayList<>())
@@ -120,10 +112,6 @@ final class AppendBundler {
       for (int i = 0; i < attempts.size(); i++) {
         attempts.get(i).done().accept(Result.ok(all.get(i)));
       }
-    } else if (result instanceof Result.Failed<Message> failed
-        && failed.failure().kind() == Failure.Kind.NO_SERVICE) {
-      oldLeaders.add(leader);
-      attempts.forEach(attempt -> sendAlone(leader, attempt));
     } else {
       attempts.forEach(attempt -> attempt.done().accept(result));
     }

@@ -106,8 +106,6 @@ final class OpenWatch implements Watch {
   }
 
   private void take(WatchRange range, long sentAt, WatchMessage.WatchReply reply) {
-    List<WatchMessage.Change> changes =
-        reply.changes().stream().filter(change -> !range.hasCovered(change.key())).toList();
     range
         .took(reply)
         .ifPresent(
@@ -121,7 +119,7 @@ final class OpenWatch implements Watch {
       last = Optional.empty();
       events.add(new WatchEvent.Reset(range.arc()));
     }
-    changes.forEach(change -> event(change).ifPresent(events::add));
+    reply.changes().forEach(change -> event(change).ifPresent(events::add));
     if (!isCurrent && ranges.values().stream().allMatch(WatchRange::isConfirmed)) {
       isCurrent = true;
       events.add(new WatchEvent.Current());

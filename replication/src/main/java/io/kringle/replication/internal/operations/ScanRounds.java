@@ -19,8 +19,7 @@ import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 
 /**
- * Reads the keys with a prefix from the leaders of all arcs, in rounds of concurrent requests. A
- * leader without a key index replies in id order, and its part is then read to the end.
+ * Reads the keys with a prefix from the leaders of all arcs, in rounds of concurrent requests.
  *
  * <p>Invariant: each pair of id and key is either reported, or in exactly one part. The parts only
  * approximate the arcs: a reply says which ids it covers, so splits and merges lose nothing.
@@ -105,10 +104,7 @@ final class ScanRounds {
 
   private void proceed() {
     while (inFlight < MAX_CONCURRENCY && !due.isEmpty()) {
-      Part part = withinKnownArc(due.remove());
-      RecordMessage.InKeyOrder order =
-          new RecordMessage.InKeyOrder(part.ids().to(), part.from(), scan.keysOnly(), countOnly);
-      request(part, part.ids().from(), "", scan.limit(), Optional.of(order));
+      request(withinKnownArc(due.remove()));
     }
     if (inFlight == 0) {
       ended.run();
@@ -129,12 +125,19 @@ final class ScanRounds {
     return new Part(new Arc(part.ids().from(), at), part.from());
   }
 
-  private void request(
-      Part part, Id at, String key, int limit, Optional<RecordMessage.InKeyOrder> order) {
+  private void request(Part part) {
     inFlight++;
+    Arc ids = part.ids();
     client.execute(
-        at,
-        new RecordMessage.ScanRequest(at, key, scan.prefix(), limit, order),
+        ids.from(),
+        new RecordMessage.ScanRequest(
+            ids.from(),
+            ids.to(),
+            scan.prefix(),
+            part.from(),
+            scan.limit(),
+            scan.keysOnly(),
+            countOnly),
         deadline.getAsLong(),
         result -> onReply(part, result));
   }
@@ -158,22 +161,8 @@ final class ScanRounds {
       page.next().ifPresent(next -> unread.add(new Part(covered.ids(), next)));
       page.records().forEach(each);
       count += page.count();
-    } else if (reply instanceof RecordMessage.ScanReply byId) {
-      for (KeyScan.Listed record : byId.records()) {
-        if (part.ids().contains(Id.ofKey(record.key()))
-            && KeyScan.matches(scan.prefix(), record.key())
-            && KeyScan.ORDER.compare(record.key(), part.from()) >= 0) {
-          each.accept(record);
-          count++;
-        }
-      }
-      byId.next()
-          .filter(part.ids()::contains)
-          .ifPresent(
-              next -> request(part, next, byId.nextKey(), KeyScan.MAX_LIMIT, Optional.empty()));
-    } else {
-      return Result.failed(UNEXPECTED);
+      return Result.ok(part);
     }
-    return Result.ok(part);
+    return Result.failed(UNEXPECTED);
   }
 }

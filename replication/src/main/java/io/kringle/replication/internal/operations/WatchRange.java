@@ -1,6 +1,5 @@
 package io.kringle.replication.internal.operations;
 
-import io.kringle.replication.KeyScan;
 import io.kringle.replication.WatchTarget;
 import io.kringle.replication.messages.WatchMessage;
 import io.kringle.ring.Arc;
@@ -51,12 +50,7 @@ final class WatchRange {
         index,
         target,
         confirmed,
-        Optional.of(doneKey).filter(key -> what.isPrefix() && index == 0));
-  }
-
-  /** Whether an earlier reply covered a key. A leader without a key index sends it again. */
-  boolean hasCovered(String key) {
-    return KeyScan.ORDER.compare(key, doneKey) < 0;
+        doneKey);
   }
 
   /** Advances by a reply; returns the rest of the range beyond the leader's arc, if any. */

@@ -281,8 +281,7 @@ public final class ResponseCollection implements LedCollections.Led {
   }
 
   private void keep(Complete end, RequestRecord known, Consumer<Message> answer) {
-    // Without a time, the expiry set at the start of the request stands.
-    long until = end.keepMillis() == 0 ? known.until() : now() + end.keepMillis();
+    long until = now() + end.keepMillis();
     RequestRecord over =
         new RequestRecord(known.token(), true, until, end.isWithdrawn(), known.unknown());
     WriteBatch draft = items.draft();
