@@ -110,9 +110,9 @@ tests:
 
   - interval: 1m
     input_series:
-      - series: 'kringle_build_info{job="kringle", instance="a", version="0.1.0"}'
+      - series: 'kringle_build_info{job="kringle", instance="a", version="1.0.0"}'
         values: 1x140
-      - series: 'kringle_build_info{job="kringle", instance="b", version="0.2.0"}'
+      - series: 'kringle_build_info{job="kringle", instance="b", version="1.1.0"}'
         values: 1x140
     alert_rule_test:
       - alertname: KringleMixedVersions

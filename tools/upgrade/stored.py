@@ -46,9 +46,7 @@ class StoredData:
             for name in ('reader', 'revoked'))
         call('DELETE', f'/v1/tokens/{self.revoked["id"]}', expect=(204, 404))
 
-        self.has_blobs = call('GET', '/v1/blobs', expect=(200, 404)).status == 200  # Since 0.2.0.
-        if self.has_blobs:
-            call('POST', '/v1/blobs?name=blob', BLOB, expect=(201,))
+        call('POST', '/v1/blobs?name=blob', BLOB, expect=(201,))
 
         self.run_saga(home, 'begin')
 
@@ -82,8 +80,7 @@ class StoredData:
         call('GET', '/v1/kv/counter', token=self.reader['token'], expect=(403,))
         call('GET', '/v1/kv/record/0', token=self.revoked['token'], expect=(401,))
         check_equal(call('GET', '/v1/sagas/trip/1').json()['state'], 'running', 'the state of the saga')
-        if self.has_blobs:
-            check(call('GET', '/v1/blobs/blob').text == BLOB, 'the content of the blob has changed')
+        check(call('GET', '/v1/blobs/blob').text == BLOB, 'the content of the blob has changed')
 
     def resume(self, home):
         """Continues the work that the old version left unfinished."""
@@ -112,7 +109,7 @@ class StoredData:
                 path = json.loads(event['data'])['acknowledge']
             elif event.get('event') == 'message' and event['id'] == '5':
                 self.ring.send('POST', f'{path}?upto=5', node=self.ring.nodes[0])
-                # A position is committed within a second, and nothing reports it in every version.
+                # A position is committed within a second, and no event reports it.
                 time.sleep(3)
                 return True
         return False
