@@ -8,7 +8,7 @@
        other systems' clients. -->
   <groupId>io.kringle</groupId>
   <artifactId>kringle-beside</artifactId>
-  <version>0.5.0</version>
+  <version>0.6.0</version>
 
   <name>Beside Kringle</name>
   <description>Stores, brokers, queues and executors that Kringle is measured beside. Not shipped.</description>

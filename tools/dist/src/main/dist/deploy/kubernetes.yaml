@@ -71,7 +71,7 @@ spec:
       initContainers:
         # Only this container mounts the Secret, so a node cannot read the keys of the others.
         - name: credentials
-          image: kringle:0.5.0
+          image: kringle:0.6.0
           command:
             - sh
             - -euc
@@ -92,7 +92,7 @@ spec:
             - {name: nodes, mountPath: /mnt/nodes, readOnly: true}
       containers:
         - name: kringle
-          image: kringle:0.5.0
+          image: kringle:0.6.0
           args:
             - node
             - --name=$(POD)
