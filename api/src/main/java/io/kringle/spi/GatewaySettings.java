@@ -15,10 +15,8 @@ import java.util.regex.Pattern;
  * @param maxEventStreams the maximum number of open event streams; at least 0
  * @param reservedConnections the number of connections allowed in addition to the event streams; at
  *     least 1
- * @param queueShare the fraction of the heap available to request bodies, and separately to the
- *     buffers of slow subscribers; more than 0, at most 0.25
- * @param anycastTimeout the timeout of an anycast; 1 ms to 365 d
- * @param walkTimeout the timeout of a ring walk or a broadcast; 1 ms to 365 d
+ * @param timeout the timeout of a ring walk or a broadcast, and the default timeout of an anycast
+ *     or a call; 1 ms to 365 d
  * @param allowedHosts the names accepted in the {@code Host} header; {@code *} accepts any
  * @param allowedOrigins the origins of web pages that may use the node, such as {@code
  *     https://a.example}
@@ -32,15 +30,12 @@ public record GatewaySettings(
     int eventBuffer,
     int maxEventStreams,
     int reservedConnections,
-    double queueShare,
-    Duration anycastTimeout,
-    Duration walkTimeout,
+    Duration timeout,
     List<String> allowedHosts,
     List<String> allowedOrigins,
     Optional<String> access,
     boolean console,
     Tls tls) {
-  private static final double MAX_SHARE = 0.25;
   private static final Duration SHORTEST = Duration.ofMillis(1);
   private static final Duration LONGEST = Duration.ofDays(365);
   private static final Pattern ORIGIN = Pattern.compile("[a-z][a-z0-9+.-]*://[^/?#\\s]+");
@@ -74,10 +69,7 @@ public record GatewaySettings(
         "reserved-connections",
         "must be at least 1",
         reservedConnections);
-    boolean inRange = queueShare > 0 && queueShare <= MAX_SHARE;
-    require(inRange, "queue-share", "must be more than 0 and at most 0.25", queueShare);
-    requireTime("anycast-timeout", anycastTimeout);
-    requireTime("walk-timeout", walkTimeout);
+    requireTime("timeout", timeout);
   }
 
   /**

@@ -10,12 +10,12 @@ import io.kringle.common.settings.SettingsReader;
 import java.time.Duration;
 
 /**
- * The replication settings of a node.
+ * The replication settings of a node. Only tests and simulations change {@code auditEvery}, {@code
+ * log} and the concurrency of transfers, which are not in {@code reference.conf}.
  *
  * @param replicas the replication factor, 1 to {@link #MAX_REPLICAS}; odd numbers use nodes best
  * @param stop the settings of a graceful stop
  * @param replaceAfter how long a member must be dead before another node replaces it
- * @param quorumTimeout how long a busy leader continues without replies from a majority
  * @param readLease how long a leader serves reads without contacting the members, 0 (no lease) to
  *     500 ms; a failover waits for the lease to end
  * @param tombstoneAge the minimum lifetime of a tombstone; at most 100 years
@@ -29,7 +29,6 @@ public record ReplicationConfig(
     int replicas,
     Stop stop,
     Duration replaceAfter,
-    Duration quorumTimeout,
     Duration readLease,
     Duration tombstoneAge,
     Duration auditEvery,
@@ -45,18 +44,23 @@ public record ReplicationConfig(
   /** The maximum lease. A restarted voter assumes that it is bound for this long. */
   public static final Duration MAX_LEASE = Duration.ofMillis(500);
 
+  /** The time for which a busy leader continues without replies from a majority. */
+  public static final Duration QUORUM_TIMEOUT = Duration.ofSeconds(2);
+
   /** The defaults of {@code reference.conf}. */
   public static final ReplicationConfig DEFAULT =
       SettingsReader.defaults(
           "replication.",
           ReplicationConfig.class,
           SettingsReader.REFERENCE.getInt("replicas"),
-          Stop.DEFAULT);
+          Stop.DEFAULT,
+          Duration.ofMinutes(10),
+          new Log(4_096, 8 << 20),
+          Transfer.DEFAULT);
 
   public ReplicationConfig {
     Ranges.within("replicas", replicas, 1, MAX_REPLICAS);
     requireTime("replace-after", replaceAfter);
-    requireTime("quorum-timeout", quorumTimeout);
     require(
         !readLease.isNegative() && readLease.compareTo(MAX_LEASE) <= 0,
         "read-lease",
@@ -67,7 +71,6 @@ public record ReplicationConfig(
         "tombstone-age",
         "must be between 0s and 100 years",
         tombstoneAge);
-    requireTime("audit-every", auditEvery);
     requireTimeOrZero("merge-after", mergeAfter);
   }
 
@@ -77,13 +80,7 @@ public record ReplicationConfig(
    * @param entries the maximum number of entries
    * @param bytes their maximum total size
    */
-  public record Log(int entries, int bytes) {
-
-    public Log {
-      requirePositive("entries", entries);
-      requirePositive("bytes", bytes);
-    }
-  }
+  public record Log(int entries, int bytes) {}
 
   /**
    * Limits the snapshots that a node sends to members that cannot catch up from the log.
@@ -93,11 +90,12 @@ public record ReplicationConfig(
    * @param concurrency the maximum number of concurrent transfers; others wait in a queue
    */
   public record Transfer(long bytesPerSecond, int chunkBytes, int concurrency) {
+    private static final Transfer DEFAULT =
+        SettingsReader.defaults("replication.transfer.", Transfer.class, 16);
 
     public Transfer {
       requirePositive("bytes-per-second", bytesPerSecond);
       requirePositive("chunk-bytes", chunkBytes);
-      requirePositive("concurrency", concurrency);
     }
   }
 
@@ -132,16 +130,7 @@ public record ReplicationConfig(
   /** Returns a copy with another replication factor and other stop settings. */
   public ReplicationConfig with(int count, Stop way) {
     return new ReplicationConfig(
-        count,
-        way,
-        replaceAfter,
-        quorumTimeout,
-        readLease,
-        tombstoneAge,
-        auditEvery,
-        mergeAfter,
-        log,
-        transfer);
+        count, way, replaceAfter, readLease, tombstoneAge, auditEvery, mergeAfter, log, transfer);
   }
 
   /** Returns a copy with other stop settings. */
@@ -152,76 +141,31 @@ public record ReplicationConfig(
   /** Returns a copy with another {@code replaceAfter}. */
   public ReplicationConfig withReplaceAfter(Duration timeout) {
     return new ReplicationConfig(
-        replicas,
-        stop,
-        timeout,
-        quorumTimeout,
-        readLease,
-        tombstoneAge,
-        auditEvery,
-        mergeAfter,
-        log,
-        transfer);
+        replicas, stop, timeout, readLease, tombstoneAge, auditEvery, mergeAfter, log, transfer);
   }
 
   /** Returns a copy with another {@code readLease}. */
   public ReplicationConfig withReadLease(Duration lease) {
     return new ReplicationConfig(
-        replicas,
-        stop,
-        replaceAfter,
-        quorumTimeout,
-        lease,
-        tombstoneAge,
-        auditEvery,
-        mergeAfter,
-        log,
-        transfer);
+        replicas, stop, replaceAfter, lease, tombstoneAge, auditEvery, mergeAfter, log, transfer);
   }
 
   /** Returns a copy with another {@code tombstoneAge}. */
   public ReplicationConfig withTombstoneAge(Duration age) {
     return new ReplicationConfig(
-        replicas,
-        stop,
-        replaceAfter,
-        quorumTimeout,
-        readLease,
-        age,
-        auditEvery,
-        mergeAfter,
-        log,
-        transfer);
+        replicas, stop, replaceAfter, readLease, age, auditEvery, mergeAfter, log, transfer);
   }
 
   /** Returns a copy with another {@code auditEvery}. */
   public ReplicationConfig withAuditEvery(Duration time) {
     return new ReplicationConfig(
-        replicas,
-        stop,
-        replaceAfter,
-        quorumTimeout,
-        readLease,
-        tombstoneAge,
-        time,
-        mergeAfter,
-        log,
-        transfer);
+        replicas, stop, replaceAfter, readLease, tombstoneAge, time, mergeAfter, log, transfer);
   }
 
   /** Returns a copy with another {@code mergeAfter}. */
   public ReplicationConfig withMergeAfter(Duration time) {
     return new ReplicationConfig(
-        replicas,
-        stop,
-        replaceAfter,
-        quorumTimeout,
-        readLease,
-        tombstoneAge,
-        auditEvery,
-        time,
-        log,
-        transfer);
+        replicas, stop, replaceAfter, readLease, tombstoneAge, auditEvery, time, log, transfer);
   }
 
   /** Returns a copy with other log limits. */
@@ -230,7 +174,6 @@ public record ReplicationConfig(
         replicas,
         stop,
         replaceAfter,
-        quorumTimeout,
         readLease,
         tombstoneAge,
         auditEvery,
@@ -242,15 +185,6 @@ public record ReplicationConfig(
   /** Returns a copy with other limits on snapshot transfers. */
   public ReplicationConfig withTransfer(Transfer limits) {
     return new ReplicationConfig(
-        replicas,
-        stop,
-        replaceAfter,
-        quorumTimeout,
-        readLease,
-        tombstoneAge,
-        auditEvery,
-        mergeAfter,
-        log,
-        limits);
+        replicas, stop, replaceAfter, readLease, tombstoneAge, auditEvery, mergeAfter, log, limits);
   }
 }

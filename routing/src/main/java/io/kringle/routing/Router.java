@@ -91,7 +91,7 @@ public final class Router implements Routing {
     this.ring = ring;
     this.config = config;
     this.trust = security.trust();
-    trips = new RoundTrips(config.ackDelay());
+    trips = new RoundTrips(RouterConfig.ACK_DELAY);
     sequences = new SequenceGenerator(world.random());
     deferred = new DeferredCalls(world);
     deadlines = new Deadlines(world);
@@ -99,8 +99,8 @@ public final class Router implements Routing {
     nextHop = new NextHop(ring, table);
     maintenance =
         new TableMaintenance(
-            world, ring, table, trips, deadlines, sequences, config.tableSilence());
-    acknowledgements = new Acknowledgements(world, config.ackDelay());
+            world, ring, table, trips, deadlines, sequences, RouterConfig.TABLE_SILENCE);
+    acknowledgements = new Acknowledgements(world, RouterConfig.ACK_DELAY);
     unacknowledged =
         new UnacknowledgedHops(
             world, trips, deadlines, sequences, 2 * config.maxInFlight(), this::silent);

@@ -1,43 +1,28 @@
 package io.kringle.routing;
 
-import static io.kringle.common.SettingRules.require;
-import static io.kringle.common.SettingRules.requireNotNegative;
-import static io.kringle.common.SettingRules.requirePositive;
-import static io.kringle.common.SettingRules.requireTime;
-import static io.kringle.common.SettingRules.requireTimeOrZero;
-
-import io.kringle.common.settings.SettingsReader;
 import java.time.Duration;
 
 /**
- * Settings for how a node routes messages to the owners of their keys.
+ * The limits of a router. Nodes use {@link #DEFAULT}; tests use smaller ones.
  *
  * @param maxBodyBytes the maximum encoded size of an application message; a larger request fails
  *     with {@code TOO_LARGE}
  * @param maxInFlight the maximum number of outstanding requests; one more fails with {@code
  *     OVERLOADED}. Twice as many hops may be unacknowledged; one more is lost
- * @param ackDelay how long an acknowledgement waits for a reply to carry it; at most a second
- * @param tableSilence the maximum silence of a table entry before it is pinged; shorter under churn
  */
-public record RouterConfig(
-    int maxBodyBytes, int maxInFlight, Duration ackDelay, Duration tableSilence, Replies replies) {
-
-  private static final Duration MAX_ACK_DELAY = Duration.ofSeconds(1);
-
-  /** The defaults of {@code reference.conf}. */
+public record RouterConfig(int maxBodyBytes, int maxInFlight, Replies replies) {
+  /** The limits of a node. */
   public static final RouterConfig DEFAULT =
-      SettingsReader.defaults("routing.", RouterConfig.class, 1_000_000);
+      new RouterConfig(
+          1_000_000,
+          100_000,
+          new Replies(65_536, 65_536, 16 << 20, 64 << 10, Duration.ofMinutes(1)));
 
-  public RouterConfig {
-    requirePositive("max-body-bytes", maxBodyBytes);
-    requirePositive("max-in-flight", maxInFlight);
-    require(
-        !ackDelay.isNegative() && ackDelay.compareTo(MAX_ACK_DELAY) <= 0,
-        "ack-delay",
-        "must be between 0s and 1s",
-        ackDelay);
-    requireTime("table-silence", tableSilence);
-  }
+  /** The time for which an acknowledgement waits for a reply to carry it. */
+  static final Duration ACK_DELAY = Duration.ofMillis(10);
+
+  /** The maximum silence of a table entry before it is pinged; shorter under churn. */
+  static final Duration TABLE_SILENCE = Duration.ofMinutes(30);
 
   /**
    * Limits of the cache that deduplicates requests and keeps their replies. Eviction is oldest
@@ -47,16 +32,7 @@ public record RouterConfig(
    * @param count the maximum number of replies
    * @param bytes the maximum total size of replies
    * @param maxReplyBytes the maximum size of a cached reply
-   * @param keep how long a reply is cached
+   * @param keep how long a reply is cached; longer than a node retransmits
    */
-  public record Replies(int ids, int count, long bytes, int maxReplyBytes, Duration keep) {
-
-    public Replies {
-      requirePositive("ids", ids);
-      requireNotNegative("count", count);
-      requireNotNegative("bytes", bytes);
-      requireNotNegative("max-reply", maxReplyBytes);
-      requireTimeOrZero("keep", keep);
-    }
-  }
+  public record Replies(int ids, int count, long bytes, int maxReplyBytes, Duration keep) {}
 }

@@ -281,13 +281,7 @@ class AskTest {
 
   @Test
   void moreRequestsThanMayBeInFlightAreOverloadAndRoomComesBack() {
-    RouterConfig two =
-        new RouterConfig(
-            1_000,
-            2,
-            Duration.ofMillis(10),
-            Duration.ofMinutes(10),
-            RouterConfig.DEFAULT.replies());
+    RouterConfig two = new RouterConfig(1_000, 2, RouterConfig.DEFAULT.replies());
     TestRing small = TestRing.of(3, two);
     Node from = small.nodes.get(0);
     Node to = small.nodes.get(1).echo();

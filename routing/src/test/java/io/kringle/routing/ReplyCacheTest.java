@@ -202,12 +202,7 @@ class ReplyCacheTest {
     TestRing three =
         TestRing.of(
             3,
-            new RouterConfig(
-                1_000_000,
-                100,
-                Duration.ofMillis(10),
-                Duration.ofMinutes(10),
-                new RouterConfig.Replies(10, 10, 1_000, 8, MINUTE)));
+            new RouterConfig(1_000_000, 100, new RouterConfig.Replies(10, 10, 1_000, 8, MINUTE)));
     TestRing.Node asker = three.nodes.get(0);
     TestRing.Node owner = three.nodes.get(1).echo();
     // The answer is lost on the way back, until the second try.

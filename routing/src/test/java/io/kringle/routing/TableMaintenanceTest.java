@@ -106,7 +106,7 @@ class TableMaintenanceTest {
     Node gone = ring.nodes.get(4);
     int before = node.router.stats().tableSize();
     ring.simulation.vanish(gone.peer.id());
-    ring.run(RouterConfig.DEFAULT.tableSilence().plusMinutes(3));
+    ring.run(RouterConfig.TABLE_SILENCE.plusMinutes(3));
     assertThat(node.router.stats().tableSize()).isEqualTo(before - 1);
   }
 

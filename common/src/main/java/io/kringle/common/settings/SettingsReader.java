@@ -15,9 +15,9 @@ import java.util.stream.Stream;
 
 /**
  * Reads configuration settings into Java records, matching them by component name. The component
- * {@code ackDelay} is the setting {@code ack-delay}, and a nested record is a nested object. A size
- * may omit {@code bytes} from its name, since its value has a unit: {@code maxValueBytes} is {@code
- * max-value = 900 KiB}.
+ * {@code readLease} is the setting {@code read-lease}, and a nested record is a nested object. A
+ * size may omit {@code bytes} from its name, since its value has a unit: {@code maxValueBytes} is
+ * {@code max-value = 900 KiB}.
  */
 public final class SettingsReader {
   /** The name of the object that holds all settings. */

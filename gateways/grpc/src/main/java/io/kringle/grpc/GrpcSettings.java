@@ -2,7 +2,6 @@ package io.kringle.grpc;
 
 import static io.kringle.common.SettingRules.require;
 import static io.kringle.common.SettingRules.requirePositive;
-import static io.kringle.common.SettingRules.requireTime;
 
 import io.kringle.ring.Endpoint;
 import java.time.Duration;
@@ -16,15 +15,18 @@ public record GrpcSettings(
     Optional<String> advertise,
     List<String> seeds,
     Optional<String> scan,
-    int scanRate,
     List<String> allowedNeighbours,
     boolean insecure,
     TlsFiles tls,
     int maxNeighbours,
     int maxRate,
     long maxQueueBytes,
-    int maxUids,
-    Duration healthInterval) {
+    int maxUids) {
+  /** The number of addresses that the search for peers dials per second. */
+  public static final int SCAN_RATE = 20;
+
+  /** The time between two health checks of a neighbour, and the timeout of each check. */
+  public static final Duration HEALTH_INTERVAL = Duration.ofSeconds(2);
 
   /** The settings below {@code kringle.grpc.tls}, each the path of a file. */
   public record TlsFiles(
@@ -57,7 +59,6 @@ public record GrpcSettings(
         "listen",
         "(--grpc) must be set for --flood-seeds and --flood-scan",
         "empty");
-    require(scanRate >= 1 && scanRate <= 100, "scan-rate", "must be between 1 and 100", scanRate);
     require(
         maxNeighbours >= 1 && maxNeighbours <= 1024,
         "max-neighbours",
@@ -67,7 +68,6 @@ public record GrpcSettings(
     requirePositive("max-rate", maxRate);
     require(maxQueueBytes >= 256 << 10, "max-queue", "must be at least 262144", maxQueueBytes);
     require(maxUids >= 1024, "max-uids", "must be at least 1024", maxUids);
-    requireTime("health-interval", healthInterval);
   }
 
   /** Returns whether connections use TLS and callers need a token. */

@@ -4,6 +4,8 @@ import io.kringle.http.route.BodyReader;
 import io.kringle.http.server.ConnectionLimits;
 import io.kringle.spi.GatewaySettings;
 import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
 import java.util.stream.Stream;
 
 /**
@@ -25,11 +27,11 @@ record ServerLimits(int connections, Duration idle, Duration responseTimeout, lo
 
   private static final int HEARTBEATS = 3;
 
+  /** The share of the heap for request bodies, and again for the buffers of slow subscribers. */
+  private static final double HEAP_SHARE = 0.1;
+
   static ServerLimits of(GatewaySettings gateway, Duration storeTimeout) {
-    Duration work =
-        Stream.of(storeTimeout, gateway.anycastTimeout(), gateway.walkTimeout())
-            .max(Duration::compareTo)
-            .orElseThrow();
+    Duration work = Collections.max(List.of(storeTimeout, gateway.timeout()));
     Duration idle =
         Stream.of(
                 MIN_IDLE,
@@ -41,7 +43,7 @@ record ServerLimits(int connections, Duration idle, Duration responseTimeout, lo
         gateway.maxEventStreams() + gateway.reservedConnections(),
         idle,
         idle.minus(MARGIN),
-        (long) (gateway.queueShare() * Runtime.getRuntime().maxMemory()));
+        (long) (HEAP_SHARE * Runtime.getRuntime().maxMemory()));
   }
 
   Duration maxTimeout() {

@@ -127,8 +127,6 @@ final class BlobFaultsHttpTest {
             1,
             1000,
             1000,
-            0.1,
-            timeout,
             timeout,
             List.of(),
             List.of(),

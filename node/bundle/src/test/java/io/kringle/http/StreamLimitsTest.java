@@ -164,7 +164,7 @@ class StreamLimitsTest {
                     7,
                     "http-gateway.heartbeat",
                     "2m",
-                    "http-gateway.anycast-timeout",
+                    "http-gateway.timeout",
                     "10m")));
     assertThat(limits.connections()).isEqualTo(5_007);
     assertThat(limits.idle()).isGreaterThan(Duration.ofMinutes(10));

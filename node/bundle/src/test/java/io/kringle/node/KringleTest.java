@@ -411,8 +411,7 @@ class KringleTest {
                 .seeds(address)
                 .mayStartRing()
                 .set("start-timeout", "2s")
-                .set("ring.partition-healing.shortest", "500ms")
-                .set("ring.partition-healing.longest", "1s"));
+                .set("ring.partition-healing", "200ms"));
     assertThat(join(early.describe()).ringId()).isPresent();
 
     Kringle seed = start(Kringle.builder().listen(address));

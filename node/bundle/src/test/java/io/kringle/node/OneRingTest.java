@@ -35,8 +35,7 @@ class OneRingTest {
         .listen(address)
         .seeds(seeds.toArray(String[]::new))
         .set("start-timeout", "2s")
-        .set("ring.partition-healing.shortest", "500ms")
-        .set("ring.partition-healing.longest", "1s");
+        .set("ring.partition-healing", "200ms");
   }
 
   private void startTogether(List<KringleBuilder> builders) {

@@ -84,7 +84,7 @@ final class RingIdentityTest {
             .mayStartRing()
             .set("start-timeout", "200ms")
             .set("ring.resume-alone", "1ms")
-            .set("ring.partition-healing.shortest", "200ms");
+            .set("ring.partition-healing", "200ms");
     try (Kringle first = member.startAndWait()) {
       first.store().put("key", "old").await();
     }

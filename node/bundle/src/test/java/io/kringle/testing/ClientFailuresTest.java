@@ -23,7 +23,7 @@ final class ClientFailuresTest {
   private static final Duration TTL = Duration.ofSeconds(5);
 
   private final SimulatedRing<Kringle> ring =
-      SimulatedRing.builder().nodes(3).set("topics.tree.fan-out", 2).start();
+      SimulatedRing.builder().nodes(3).set("topics.fan-out", 2).start();
   private final List<String> seen = new ArrayList<>();
 
   @AfterEach

@@ -37,6 +37,7 @@ import io.kringle.ring.membership.RememberedPeers;
 import io.kringle.ring.membership.Ring;
 import io.kringle.ring.membership.RingMessage;
 import io.kringle.routing.Router;
+import io.kringle.routing.RouterConfig;
 import io.kringle.routing.Routing;
 import io.kringle.routing.messages.RoutingMessage;
 import io.kringle.transport.nat.NatMessage;
@@ -104,7 +105,7 @@ public final class NodeStack implements ProtocolStack {
             ? new ClientRing(world, config.ring(), self, remembered)
             : new Ring(
                 world, config.ring(), self, remembered, config.defence().maxLeavesPerSubnet());
-    router = new Router(world, codec, ring, config.routing(), config.defence());
+    router = new Router(world, codec, ring, RouterConfig.DEFAULT, config.defence());
     if (ring instanceof Ring member) {
       member.nextHopFinder(router::towards);
     }

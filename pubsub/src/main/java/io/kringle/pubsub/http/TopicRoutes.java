@@ -319,6 +319,6 @@ public final class TopicRoutes implements RouteProvider {
                 ? broadcasts
                     .flood(payload, hops.get())
                     .thenApply(count -> json(202, new TopicJson.Flooded(count)))
-                : ok(broadcasts.broadcast(payload, request.settings().walkTimeout())));
+                : ok(broadcasts.broadcast(payload, request.settings().timeout())));
   }
 }

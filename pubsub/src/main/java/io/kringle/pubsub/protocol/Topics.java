@@ -76,7 +76,7 @@ import java.util.function.Function;
  * adopts it, and joins the tree itself if necessary (Scribe, section 3.2). Only a parent that is
  * connected to the root confirms a join, so a confirmed subscriber misses nothing. Joins are
  * one-way messages that are resent until confirmed, so intercepting one leaves no request open. A
- * parent with {@link TopicsConfig.Tree#fanOut} children pushes further joins down (section 3.3.3).
+ * parent with {@link TopicsConfig#fanOut} children pushes further joins down (section 3.3.3).
  *
  * <p>A client is always a leaf, and talks only to its parent and to the leaders of ledgers. It
  * joins at the owner of its own id, which spreads the clients over the members.
@@ -116,8 +116,8 @@ public final class Topics implements TopicOperations {
             ledgers,
             config,
             counters,
-            new PageFetcher(ledgers, config.timeouts().publish()),
-            new MessageChunks(ledgers, config.timeouts().publish()),
+            new PageFetcher(ledgers, config.publishTimeout()),
+            new MessageChunks(ledgers, config.publishTimeout()),
             new ChildSender(world),
             new CachedPayloads(memory));
     this.durables = new DurableSubscriptions(context);
@@ -264,7 +264,7 @@ public final class Topics implements TopicOperations {
       refuse(topic, done);
     } else if (payload.size() > TopicsConfig.MAX_PAYLOAD_BYTES) {
       tooLarge(payload, TopicsConfig.MAX_PAYLOAD_BYTES, done);
-    } else if (pending >= context.config().limits().pending()) {
+    } else if (pending >= context.config().maxPending()) {
       String text = pending + " anycasts are already in flight; retry later";
       context.later(() -> done.accept(Result.failed(Failure.Kind.OVERLOADED, text)));
     } else {

@@ -32,7 +32,7 @@ public final class TopicsFeature implements Feature {
 
   @Override
   public List<Record> settings(SettingsReader reader) {
-    return List.of(reader.read("topics.", TopicsConfig.class));
+    return List.of(reader.read("topics.", TopicsConfig.DEFAULT));
   }
 
   @Override

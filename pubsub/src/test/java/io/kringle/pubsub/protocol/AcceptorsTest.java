@@ -217,7 +217,7 @@ class AcceptorsTest {
     Listener listener = node.subscribe(TOPIC);
     cluster.awaitConfirmed(List.of(listener));
     List<TreeMessage.Offer> offers = new ArrayList<>();
-    for (int i = 0; i < BoundsTest.TIGHT.anycasts().remembered(); i++) {
+    for (int i = 0; i < BoundsTest.TIGHT.maxAnycasts(); i++) {
       offers.add(offer(cluster, node, i, 0));
     }
     offers.forEach(offer -> ask(cluster.nodes.get(5), node, offer));
@@ -227,7 +227,7 @@ class AcceptorsTest {
     cluster.run(1);
     assertThat(refused.value()).isEqualTo(new TreeMessage.Declined(TOPIC, 1));
     assertThat(repeated.value()).isEqualTo(taken("done"));
-    assertThat(listener.offers).hasSize(BoundsTest.TIGHT.anycasts().remembered());
+    assertThat(listener.offers).hasSize(BoundsTest.TIGHT.maxAnycasts());
     cluster.run(60);
     Outcome<Message> taken = ask(cluster.nodes.get(5), node, offer(cluster, node, -2, 0));
     cluster.run(1);

@@ -27,17 +27,9 @@ import org.junit.jupiter.api.Test;
 
 /** What happens at each bound: it is named, and nothing that is there already suffers. */
 class BoundsTest {
-  static final TopicsConfig TIGHT = tight();
-
-  private static TopicsConfig tight() {
-    TopicsConfig usual = TopicsConfig.DEFAULT;
-    return new TopicsConfig(
-        usual.tree(),
-        usual.timeouts(),
-        new TopicsConfig.Limits(2, 3, 2),
-        new TopicsConfig.HistorySize(4, usual.history().bytes()),
-        new TopicsConfig.Anycasts(8, usual.anycasts().rememberedFor()));
-  }
+  static final TopicsConfig TIGHT =
+      new TopicsConfig(
+          TopicsConfig.DEFAULT.fanOut(), TopicsConfig.DEFAULT.publishTimeout(), 2, 3, 2, 8, 4);
 
   private final Cluster cluster = Cluster.fixed(1, 1, TIGHT);
   private final Node node = cluster.nodes.get(0);
@@ -121,11 +113,9 @@ class BoundsTest {
                   TIGHT,
                   new TopicsCounters(),
                   new PageFetcher(
-                      new FakeLedgers(world, node.peer, cluster.ledgers),
-                      TIGHT.timeouts().publish()),
+                      new FakeLedgers(world, node.peer, cluster.ledgers), TIGHT.publishTimeout()),
                   new MessageChunks(
-                      new FakeLedgers(world, node.peer, cluster.ledgers),
-                      TIGHT.timeouts().publish()),
+                      new FakeLedgers(world, node.peer, cluster.ledgers), TIGHT.publishTimeout()),
                   new ChildSender(world),
                   new CachedPayloads(new LeaderMemory(world)));
           TopicLog log = new TopicLog(context, message -> taken.add(message.sequence()));

@@ -20,7 +20,7 @@ class CatchingUpTest {
   private static final SubscribeOptions OLDEST = SubscribeOptions.DEFAULT.from(new Start.Oldest());
 
   /** More than a node remembers. */
-  private static final int MANY = 2 * TopicsConfig.DEFAULT.history().messages();
+  private static final int MANY = 2 * TopicsConfig.DEFAULT.historyMessages();
 
   private static SubscribeOptions after(long sequence) {
     return SubscribeOptions.DEFAULT.from(new Start.After(sequence));

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Test;
 
 /** Publish and subscribe on rings that do not change. */
 class PublishTest {
-  private static final int MANY = 2 * TopicsConfig.DEFAULT.history().messages();
+  private static final int MANY = 2 * TopicsConfig.DEFAULT.historyMessages();
 
   @Test
   void publishReachesEverySubscriberOnceThePublisherIncluded() {

@@ -28,7 +28,7 @@ class SlowSubscriberTest {
   private static final SubscribeOptions FEW = SubscribeOptions.DEFAULT.buffer(4, 1_000);
 
   /** More than a node remembers. */
-  private static final int MANY = 2 * TopicsConfig.DEFAULT.history().messages();
+  private static final int MANY = 2 * TopicsConfig.DEFAULT.historyMessages();
 
   private static List<Long> numbers(long first, long last) {
     return LongStream.rangeClosed(first, last).boxed().toList();

@@ -27,8 +27,7 @@ class SubscribersThroughFaultsTest {
   private static final int ROUNDS = 60;
 
   /** Most of what a slow subscriber misses it has to read from the ledger. */
-  private static final TopicsConfig FORGETFUL =
-      TopicsConfig.DEFAULT.withHistory(new TopicsConfig.HistorySize(256, 1 << 20));
+  private static final TopicsConfig FORGETFUL = TopicsConfig.DEFAULT.withHistory(256);
 
   private final List<Taker> acceptors = new ArrayList<>();
   private final List<Node> hosts = new ArrayList<>();
@@ -96,7 +95,7 @@ class SubscribersThroughFaultsTest {
         assertThat(acceptors.get(i).sequences).as("seed %d, acceptor %d", seed, i).isEqualTo(all);
       }
     }
-    assertThat(last).isGreaterThan(2L * FORGETFUL.history().messages());
+    assertThat(last).isGreaterThan(2L * FORGETFUL.historyMessages());
   }
 
   @Test

@@ -112,7 +112,7 @@ class TakenBackTest {
     member.election.campaignNow();
     assertThat(cluster.run(() -> member.replica.isLeader(), Duration.ofSeconds(1))).isTrue();
     cluster.live().stream().filter(node -> node != newcomer).forEach(Cluster.Node::kill);
-    Duration longerThanPatience = ReplicationConfig.DEFAULT.quorumTimeout().multipliedBy(2);
+    Duration longerThanPatience = ReplicationConfig.QUORUM_TIMEOUT.multipliedBy(2);
     boolean taken =
         cluster.run(() -> !member.replica.configuration().votes(newcomer.peer), longerThanPatience);
     assertThat(taken).as("it leads those who do not elect it").isFalse();

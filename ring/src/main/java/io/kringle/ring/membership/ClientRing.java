@@ -83,7 +83,7 @@ public final class ClientRing implements Membership {
     this.config = config;
     this.self = self;
     this.remembered = remembered;
-    members = new KnownMembers(world, config.probe().rememberDead());
+    members = new KnownMembers(world, RingConfig.REMEMBER_DEAD);
     leaves = LeafSet.alone(self, config.leafSetSize());
   }
 
@@ -189,13 +189,13 @@ public final class ClientRing implements Membership {
           if (attempt == 1) {
             reportSuspicion(member);
           }
-          if (attempt < config.probe().tries()) {
+          if (attempt < RingConfig.PROBE_TRIES) {
             probe(member, attempt + 1);
           } else {
             died(member);
           }
         };
-    probes.put(member.id(), world.after(config.probe().timeout(), silent));
+    probes.put(member.id(), world.after(config.probeTimeout(), silent));
     world.send(member, new LeavesRequest(isContact(member) ? digest : 0));
   }
 
@@ -458,7 +458,7 @@ public final class ClientRing implements Membership {
     for (Peer peer : peers) {
       if (isMember(peer)) {
         members.reported(peer);
-        if (isFailed(peer.id()) && !members.diedWithin(peer.id(), config.probe().timeout())) {
+        if (isFailed(peer.id()) && !members.diedWithin(peer.id(), config.probeTimeout())) {
           probe(peer);
         }
       }

@@ -71,7 +71,7 @@ final class FailureDetector {
   /** Checks a new successor early, since it may have died together with the old one. */
   private void watchAnother(Timer timer) {
     timer.cancel();
-    watchFor(config.probe().timeout());
+    watchFor(config.probeTimeout());
   }
 
   private void watchFor(Duration delay) {

@@ -26,6 +26,9 @@ import java.util.Set;
  * <p>Invariant: {@code asked} holds the endpoints of this round, so that each gets a turn.
  */
 final class PartitionSearch {
+  /** The factor by which a healthy ring searches less often than one that has lost leaves. */
+  private static final int HEALTHY_FACTOR = 6;
+
   /** The maximum factor by which a large ring lengthens the interval. */
   private static final int MAX_SIZE_FACTOR = 32;
 
@@ -68,15 +71,14 @@ final class PartitionSearch {
     this.request = request;
     this.leafSet = leafSet;
     this.remembered = remembered;
-    this.interval = config.partitionHealing().shortest();
+    this.interval = config.partitionHealing();
   }
 
   /** Starts searching: soon if the node has no leaves, otherwise at the longest interval. */
   void start(List<Endpoint> seedsToTry) {
     seeds = List.copyOf(seedsToTry);
     running = true;
-    interval =
-        leafSet.leaves().peers().isEmpty() ? config.partitionHealing().shortest() : maxInterval();
+    interval = leafSet.leaves().peers().isEmpty() ? config.partitionHealing() : maxInterval();
     schedule();
   }
 
@@ -99,8 +101,8 @@ final class PartitionSearch {
   }
 
   private void searchSoon() {
-    boolean wasSlow = interval.compareTo(config.partitionHealing().shortest()) > 0;
-    interval = config.partitionHealing().shortest();
+    boolean wasSlow = interval.compareTo(config.partitionHealing()) > 0;
+    interval = config.partitionHealing();
     if (running && wasSlow) {
       schedule();
     }
@@ -166,8 +168,8 @@ final class PartitionSearch {
   /** A node whose leaf set is not full may be in a partition, and searches often. */
   private Duration maxInterval() {
     return leafSet.leaves().isWholeRing()
-        ? config.partitionHealing().shortest().multipliedBy(SMALL_RING_FACTOR)
-        : config.partitionHealing().longest().multipliedBy(factor());
+        ? config.partitionHealing().multipliedBy(SMALL_RING_FACTOR)
+        : config.partitionHealing().multipliedBy(HEALTHY_FACTOR).multipliedBy(factor());
   }
 
   /** Estimates the size of the ring in leaf sets, from the density of the leaves. */

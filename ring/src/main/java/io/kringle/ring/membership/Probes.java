@@ -54,14 +54,14 @@ final class Probes {
   /** Probes a peer, unless a probe is outstanding. */
   void begin(Peer peer) {
     if (!inFlight.containsKey(peer) && inFlight.size() < CAPACITY) {
-      ask(peer, world.now(), config.probe().tries() - 1, 0);
+      ask(peer, world.now(), RingConfig.PROBE_TRIES - 1, 0);
     }
   }
 
   /** Confirms another node's verdict with fewer tries; one refused connection is conclusive. */
   void beginConfirming(Peer peer) {
     if (!inFlight.containsKey(peer) && inFlight.size() < CAPACITY) {
-      ask(peer, world.now(), config.probe().triesInDoubt() - 1, 1);
+      ask(peer, world.now(), RingConfig.PROBE_TRIES_IN_DOUBT - 1, 1);
     }
   }
 
@@ -75,7 +75,7 @@ final class Probes {
   }
 
   private void ask(Peer peer, long startedAt, int triesLeft, int refusals) {
-    Timer timer = world.after(config.probe().timeout(), () -> timedOut(peer));
+    Timer timer = world.after(config.probeTimeout(), () -> timedOut(peer));
     inFlight.put(peer, new Probe(startedAt, timer, triesLeft, refusals));
     traffic.send(peer, request.get());
   }

@@ -111,7 +111,7 @@ final class ReturnAnnouncer {
   }
 
   private void announce() {
-    long longest = config.probe().rememberDead().toNanos();
+    long longest = RingConfig.REMEMBER_DEAD.toNanos();
     unannounced.values().removeIf(since -> world.now() - since > longest);
     new ArrayList<>(unannounced.keySet()).forEach(peer -> traffic.send(peer, probe.get()));
     retry = unannounced.isEmpty() ? Timer.NONE : world.after(RETRY_INTERVAL, this::announce);

@@ -60,7 +60,7 @@ public final class Ring implements Membership {
     this.remembered = remembered;
     this.zone = config.zone();
     traffic = new LeafTraffic(world);
-    failedPeers = new FailedPeers(config.probe().rememberDead());
+    failedPeers = new FailedPeers(RingConfig.REMEMBER_DEAD);
     leafSet =
         new LiveLeafSet(
             world, config, LeafSet.alone(self, config.leafSetSize(), maxLeavesPerSubnet));

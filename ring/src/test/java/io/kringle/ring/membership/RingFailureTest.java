@@ -25,7 +25,7 @@ class RingFailureTest extends OneNode {
     ring.suspect(NEAR);
     for (int i = 0; i < 6; i++) {
       assertThat(world.take(NEAR, Probe.class)).hasSize(1);
-      world.pass(RingConfig.DEFAULT.probe().timeout().minusMillis(1));
+      world.pass(RingConfig.DEFAULT.probeTimeout().minusMillis(1));
       assertThat(world.take(NEAR, Probe.class)).isEmpty();
       assertThat(ring.leafSet().contains(NEAR.id())).isTrue();
       assertThat(ring.probing()).isEqualTo(1);
@@ -40,7 +40,7 @@ class RingFailureTest extends OneNode {
   void aPeerThatIsSaidToBeDeadIsAskedTwice() {
     activeWith(NEAR, FAR);
     ring.received(FAR, new Failed(List.of(NEAR)));
-    world.pass(RingConfig.DEFAULT.probe().timeout().multipliedBy(2).minusMillis(1));
+    world.pass(RingConfig.DEFAULT.probeTimeout().multipliedBy(2).minusMillis(1));
     assertThat(ring.leafSet().contains(NEAR.id())).isTrue();
     world.pass(Duration.ofMillis(1));
     assertThat(ring.leafSet().contains(NEAR.id())).isFalse();
@@ -104,7 +104,7 @@ class RingFailureTest extends OneNode {
     ring.received(FAR, new Suspected(SELF));
     ring.checkInvariants();
     assertThat(world.take(SELF, Probe.class)).isEmpty();
-    world.pass(RingConfig.DEFAULT.probe().timeout().multipliedBy(6));
+    world.pass(RingConfig.DEFAULT.probeTimeout().multipliedBy(6));
     assertThat(lost).isEmpty();
     assertThat(ring.failed()).isZero();
   }
@@ -128,7 +128,7 @@ class RingFailureTest extends OneNode {
     ring.unreachable(NEAR, "connection reset");
     ring.unreachable(NEAR, "connection refused");
     assertThat(ring.failed()).isEqualTo(1);
-    world.pass(RingConfig.DEFAULT.probe().rememberDead().plusSeconds(8));
+    world.pass(RingConfig.REMEMBER_DEAD.plusSeconds(8));
     assertThat(ring.failed()).isZero();
   }
 

@@ -11,9 +11,7 @@ import java.time.Duration;
  * @param cacheSizeBytes the disk quota of the copies that are neither durable nor pinned
  * @param uploadRateBytes the maximum number of bytes sent per second; zero for no limit
  * @param downloadRateBytes the maximum number of bytes received per second; zero for no limit
- * @param maxPeers the maximum number of peers with which a node exchanges one blob
  * @param stallTimeout how long a download may receive no piece before it fails
- * @param reportInterval how often a node reports its copies to the catalog
  * @param repairDelay how long a holder may send no report before its copies are replaced
  */
 public record BlobsConfig(
@@ -21,13 +19,14 @@ public record BlobsConfig(
     long cacheSizeBytes,
     long uploadRateBytes,
     long downloadRateBytes,
-    int maxPeers,
     Duration stallTimeout,
-    Duration reportInterval,
     Duration repairDelay) {
 
-  private static final int MIN_PEERS = 4;
-  private static final int MAX_PEERS = 256;
+  /** The maximum number of peers with which a node exchanges one blob. */
+  public static final int MAX_PEERS = 36;
+
+  /** The interval at which a node reports its copies to the catalog. */
+  public static final Duration REPORT_INTERVAL = Duration.ofSeconds(10);
 
   /** Validates the settings. */
   public BlobsConfig {
@@ -39,15 +38,12 @@ public record BlobsConfig(
     SettingRules.requireNotNegative("cache-size", cacheSizeBytes);
     SettingRules.requireNotNegative("upload-rate", uploadRateBytes);
     SettingRules.requireNotNegative("download-rate", downloadRateBytes);
-    SettingRules.require(
-        maxPeers >= MIN_PEERS && maxPeers <= MAX_PEERS,
-        "max-peers",
-        "must be between " + MIN_PEERS + " and " + MAX_PEERS,
-        maxPeers);
     SettingRules.requireTime("stall-timeout", stallTimeout);
-    SettingRules.requireTime("report-interval", reportInterval);
-    SettingRules.requireTime("repair-delay", repairDelay);
-    SettingRules.requireNotShorter(
-        "repair-delay", repairDelay, "twice report-interval", reportInterval.multipliedBy(2));
+    SettingRules.require(
+        repairDelay.compareTo(REPORT_INTERVAL.multipliedBy(2)) >= 0
+            && repairDelay.compareTo(Duration.ofDays(365)) <= 0,
+        "repair-delay",
+        "must be between 20s and 365d",
+        repairDelay);
   }
 }

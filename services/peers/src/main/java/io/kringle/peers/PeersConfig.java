@@ -8,7 +8,6 @@ import java.time.Duration;
  *
  * @param connectTimeout how long opening a channel may take
  * @param channelTimeout how long the other end of a channel may be silent
- * @param maxChannels the maximum number of channels in each direction
  * @param maxBufferBytes the memory for incoming messages
  * @param maxRemembered the maximum number of remembered peers
  * @param forgetAfter how long an unused peer stays remembered, unless it is pinned
@@ -16,10 +15,12 @@ import java.time.Duration;
 public record PeersConfig(
     Duration connectTimeout,
     Duration channelTimeout,
-    int maxChannels,
     long maxBufferBytes,
     int maxRemembered,
     Duration forgetAfter) {
+
+  /** The maximum number of channels in each direction. */
+  public static final int MAX_CHANNELS = 4096;
 
   private static final int MAX_REMEMBERED = 4096;
 
@@ -31,7 +32,6 @@ public record PeersConfig(
         "channel-timeout",
         "must be between 5 s and 365 d",
         channelTimeout);
-    SettingRules.requirePositive("max-channels", maxChannels);
     SettingRules.requirePositive("max-buffer", maxBufferBytes);
     SettingRules.require(
         maxRemembered >= 0 && maxRemembered <= MAX_REMEMBERED,

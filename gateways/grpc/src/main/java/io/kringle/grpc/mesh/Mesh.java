@@ -52,7 +52,7 @@ public final class Mesh {
         new RangeScan(
             world,
             settings.scan().map(Ipv4Range::scanTargets).orElse(List.of()),
-            settings.scanRate());
+            GrpcSettings.SCAN_RATE);
   }
 
   /** Adds the seeds and the neighbours of the previous run; the next tick dials them. */

@@ -82,7 +82,7 @@ final class MeshNeighbour {
   }
 
   private BackOff newBackOff() {
-    Duration first = BackOff.grow(settings.healthInterval(), 2, MAX_BACK_OFF);
+    Duration first = BackOff.grow(GrpcSettings.HEALTH_INTERVAL, 2, MAX_BACK_OFF);
     return new BackOff(first, MAX_BACK_OFF, world.random());
   }
 
@@ -115,7 +115,7 @@ final class MeshNeighbour {
   }
 
   private void scheduleProbe() {
-    nextProbeNanos = world.nanos() + settings.healthInterval().toNanos();
+    nextProbeNanos = world.nanos() + GrpcSettings.HEALTH_INTERVAL.toNanos();
   }
 
   void remove() {
@@ -150,7 +150,7 @@ final class MeshNeighbour {
       world.report("neighbour " + address.name() + " is dropped after " + misses + " misses");
       drop();
     }
-    Duration delay = isDropped() ? backOff.next() : settings.healthInterval();
+    Duration delay = isDropped() ? backOff.next() : GrpcSettings.HEALTH_INTERVAL;
     nextProbeNanos = world.nanos() + delay.toNanos();
   }
 

@@ -78,7 +78,7 @@ final class GrpcGateway implements Frontend.Server {
     Endpoint listen = Endpoint.parse(settings.listen().orElseThrow());
     MeshSecurity security = new MeshSecurity(settings);
     security.checkSettings(listen);
-    world = new GrpcWorld(context.node(), settings, security, loop);
+    world = new GrpcWorld(context.node(), security, loop);
     file = new NeighbourFile(context.data(), security::mayDial);
     service =
         new MeshService(

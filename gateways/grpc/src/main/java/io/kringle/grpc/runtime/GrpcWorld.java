@@ -46,7 +46,6 @@ final class GrpcWorld implements MeshWorld {
   private static final int MAX_RESPONSE_BYTES = 4 << 10;
 
   private final Kringle node;
-  private final Duration timeout;
   private final ChannelCredentials credentials;
   private final ClientInterceptor token;
   private final Executor loop;
@@ -63,11 +62,9 @@ final class GrpcWorld implements MeshWorld {
 
   private ConnectRequest introduction = ConnectRequest.getDefaultInstance();
 
-  GrpcWorld(Kringle node, GrpcSettings settings, MeshSecurity security, Executor loop)
-      throws IOException {
+  GrpcWorld(Kringle node, MeshSecurity security, Executor loop) throws IOException {
     this.node = node;
     this.loop = loop;
-    timeout = settings.healthInterval();
     credentials = security.channelCredentials();
     token = MetadataUtils.newAttachHeadersInterceptor(security.callHeaders());
   }
@@ -95,7 +92,7 @@ final class GrpcWorld implements MeshWorld {
   public void connect(MeshAddress peer, Consumer<Reply> done) {
     call(
         channels.computeIfAbsent(peer, this::open),
-        timeout,
+        GrpcSettings.HEALTH_INTERVAL,
         NodeGrpc.getConnectMethod(),
         introduction,
         response -> true,

@@ -115,7 +115,7 @@ public final class NodeRoutes implements RouteProvider {
   }
 
   private static CompletionStage<Response> nodes(Request request) {
-    Duration timeout = request.settings().walkTimeout();
+    Duration timeout = request.settings().timeout();
     return ok(request.after(request.node().members().list(timeout)).thenApply(RingJson.Ring::of));
   }
 

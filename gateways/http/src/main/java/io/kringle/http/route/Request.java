@@ -72,10 +72,10 @@ public record Request(
         .filter(given -> given.isZero() || given.compareTo(context.maxTimeout()) > 0)
         .isPresent()) {
       throw badRequest(
-          "timeout must be positive and at most %dms; kringle.http-gateway.anycast-timeout raises the limit"
+          "timeout must be positive and at most %dms; kringle.http-gateway.timeout raises the limit"
               .formatted(context.maxTimeout().toMillis()));
     }
-    return timeout.orElse(settings().anycastTimeout());
+    return timeout.orElse(settings().timeout());
   }
 
   /** Reads a body that is at most as large as a value of the store. */

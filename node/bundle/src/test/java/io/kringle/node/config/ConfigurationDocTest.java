@@ -47,6 +47,11 @@ class ConfigurationDocTest {
   }
 
   @Test
+  void thereAreAtMost130Settings() {
+    assertThat(KnownSettings.read().names()).hasSizeLessThanOrEqualTo(130);
+  }
+
+  @Test
   void theTableListsEverySetting() throws IOException {
     List<String> expected = expected();
 

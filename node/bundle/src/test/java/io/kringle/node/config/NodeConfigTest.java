@@ -142,7 +142,6 @@ class NodeConfigTest {
 
     assertThat(config.layers()).isEqualTo(StackConfig.DEFAULT);
     assertThat(config.storage().rocksdb()).isEqualTo(RocksMemory.DEFAULT);
-    assertThat(config.transport().timeouts()).isEqualTo(TcpConfig.Timeouts.DEFAULT);
     assertThat(config.transport().limits(1 << 30))
         .usingRecursiveComparison()
         .ignoringFields("maxQueuedInAll")
@@ -225,7 +224,7 @@ class NodeConfigTest {
             .filter(name -> !known.isList(name))
             .filter(name -> known.defaults().getString(name).matches("[0-9]+(\\.[0-9]+)?( ?\\w+)?"))
             .toList();
-    assertThat(amounts).hasSizeGreaterThan(60);
+    assertThat(amounts).hasSizeGreaterThan(50);
     return amounts;
   }
 

@@ -143,19 +143,13 @@ class HostileNatTest {
   @Test
   void aFullRelayRefusesAndTheNextClosestMemberServes() {
     StackConfig all = StackConfig.DEFAULT;
-    RelayConfig one = new RelayConfig(1, 0, 1, LIMITS.rateBytes(), LIMITS.bufferBytes());
+    RelayConfig one = new RelayConfig(1, 0, 1, LIMITS.rateBytes());
     ModelInternet small =
         new ModelInternet(
             7,
             4,
             new StackConfig(
-                all.ring(),
-                all.routing(),
-                all.replication(),
-                all.features(),
-                all.defence(),
-                all.nat(),
-                one));
+                all.ring(), all.replication(), all.features(), all.defence(), all.nat(), one));
     List<ModelHost> clients = new ArrayList<>();
     for (int i = 0; i < 3; i++) {
       clients.add(small.client(small.nat(SYMMETRIC)));

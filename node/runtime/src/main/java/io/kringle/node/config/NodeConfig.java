@@ -172,7 +172,7 @@ public record NodeConfig(
     return layers
         .features()
         .find(RequestLimits.class)
-        .orElse(new Widest(MAX_VALUE_BYTES, gateway.walkTimeout()));
+        .orElse(new Widest(MAX_VALUE_BYTES, gateway.timeout()));
   }
 
   public StorageProvider storageProvider() {

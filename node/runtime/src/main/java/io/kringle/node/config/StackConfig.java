@@ -5,7 +5,6 @@ import io.kringle.node.spi.FeatureSettings;
 import io.kringle.node.spi.MemberSettings;
 import io.kringle.replication.ReplicationConfig;
 import io.kringle.ring.membership.RingConfig;
-import io.kringle.routing.RouterConfig;
 import io.kringle.routing.secure.SecureRoutingConfig;
 import io.kringle.transport.nat.NatConfig;
 import io.kringle.transport.nat.RelayConfig;
@@ -18,7 +17,6 @@ import java.time.Duration;
  */
 public record StackConfig(
     RingConfig ring,
-    RouterConfig routing,
     ReplicationConfig replication,
     FeatureSettings features,
     SecureRoutingConfig defence,
@@ -30,7 +28,6 @@ public record StackConfig(
   static StackConfig read(SettingsReader reader) {
     return new StackConfig(
         reader.read("ring.", RingConfig.DEFAULT),
-        reader.read("routing.", RouterConfig.DEFAULT),
         reader.read("replication.", ReplicationConfig.DEFAULT),
         FeatureSettings.read(reader),
         SecureRoutingConfig.NONE,
@@ -40,12 +37,12 @@ public record StackConfig(
 
   /** Returns a copy with other settings of replication. */
   public StackConfig withReplication(ReplicationConfig changed) {
-    return new StackConfig(ring, routing, changed, features, defence, nat, relay);
+    return new StackConfig(ring, changed, features, defence, nat, relay);
   }
 
   /** Returns a copy in which {@code changed} replaces a feature's settings of the same type. */
   public StackConfig withFeature(Record changed) {
-    return new StackConfig(ring, routing, replication, features.with(changed), defence, nat, relay);
+    return new StackConfig(ring, replication, features.with(changed), defence, nat, relay);
   }
 
   /** Returns the layers' settings with the node-wide settings applied. */
@@ -54,7 +51,6 @@ public record StackConfig(
     String zone = layers.features.get(MemberSettings.class).zone().orElse("");
     return new StackConfig(
         layers.ring.withJoinTimeout(node.startTimeout()).withZone(zone),
-        layers.routing,
         layers.replication.with(node.replicas(), stop(node)),
         layers.features,
         layers.defence,
@@ -64,19 +60,17 @@ public record StackConfig(
 
   /** Returns a copy with another {@code ring.resume-alone}. */
   public StackConfig withResumeAlone(Duration time) {
-    return new StackConfig(
-        ring.withResumeAlone(time), routing, replication, features, defence, nat, relay);
+    return new StackConfig(ring.withResumeAlone(time), replication, features, defence, nat, relay);
   }
 
   /** Returns a copy for a node in another zone. */
   public StackConfig withZone(String zone) {
-    return new StackConfig(
-        ring.withZone(zone), routing, replication, features, defence, nat, relay);
+    return new StackConfig(ring.withZone(zone), replication, features, defence, nat, relay);
   }
 
   /** Returns a copy with another protection against hostile nodes. */
   public StackConfig withDefence(SecureRoutingConfig chosen) {
-    return new StackConfig(ring, routing, replication, features, chosen, nat, relay);
+    return new StackConfig(ring, replication, features, chosen, nat, relay);
   }
 
   /** Leaves a fifth of the stop timeout for the last checkpoint and the reply. */

@@ -156,7 +156,7 @@ final class ProcessNode implements NodeInstance {
   private TcpConfig tcp(Endpoint listen) {
     TransportConfig settings = config.transport();
     return new TcpConfig(
-        listen, settings.limits(Runtime.getRuntime().maxMemory()), settings.timeouts());
+        listen, settings.limits(Runtime.getRuntime().maxMemory()), TcpConfig.Timeouts.DEFAULT);
   }
 
   /** Rejects an advertised name that does not resolve here, as it probably resolves nowhere. */

@@ -14,19 +14,12 @@ public final class Circuit {
 
   final Id caller;
   final Id target;
-  private final int bufferBytes;
   private final RateLimiter rate;
 
   Circuit(Id caller, Id target, RelayConfig config) {
     this.caller = caller;
     this.target = target;
-    this.bufferBytes = config.bufferBytes();
     this.rate = new RateLimiter(config.rateBytes(), config.rateBytes() / 4);
-  }
-
-  /** Returns how many bytes may wait in each direction before the relay stops reading. */
-  public int bufferBytes() {
-    return bufferBytes;
   }
 
   /**

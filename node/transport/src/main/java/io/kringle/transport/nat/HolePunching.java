@@ -81,7 +81,7 @@ final class HolePunching {
       // A NAT may seem symmetric just after it was reset. Try once more, with renewed reports.
       upgrade.hopeless = false;
       upgrade.attempt = context.config.punchAttempts() - 1;
-      context.world.after(context.config.renewal().multipliedBy(2), () -> offer(peer, upgrade));
+      context.world.after(NatConfig.RENEWAL.multipliedBy(2), () -> offer(peer, upgrade));
       return;
     }
     upgrade.attempt++;

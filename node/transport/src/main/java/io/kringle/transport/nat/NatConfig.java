@@ -9,7 +9,6 @@ import java.time.Duration;
 /**
  * Settings for reaching nodes that cannot be dialled.
  *
- * @param renewal the interval at which such a node renews its reservations
  * @param requestTimeout how long a node waits for a member's response
  * @param connectTimeout how long a node looks for a path to a peer
  * @param pathTimeout the silence after which a connection of such a node is given up
@@ -17,20 +16,20 @@ import java.time.Duration;
  * @param punchAttempts the attempts to replace a relayed path; 0 to 10
  */
 public record NatConfig(
-    Duration renewal,
     Duration requestTimeout,
     Duration connectTimeout,
     Duration pathTimeout,
     String whenUnreachable,
     int punchAttempts) {
 
+  /** The mean interval at which a node renews its reservations, which last three times as long. */
+  public static final Duration RENEWAL = Duration.ofSeconds(10);
+
   /** The defaults of {@code reference.conf}. */
   public static final NatConfig DEFAULT = SettingsReader.defaults("nat.", NatConfig.class);
 
   public NatConfig {
-    requireTime("renewal", renewal);
     requireTime("path-timeout", pathTimeout);
-
     require(
         whenUnreachable.matches("auto|client|member|fail"),
         "when-unreachable",

@@ -13,10 +13,12 @@ import io.kringle.common.settings.SettingsReader;
  * @param maxCircuits the connections that it relays; 0 turns relaying off
  * @param maxCircuitsPerPeer the circuits that one node may open
  * @param rateBytes the bytes per second of one circuit, in both directions together
- * @param bufferBytes the bytes that wait in one direction of a circuit
  */
 public record RelayConfig(
-    int maxReservations, int maxCircuits, int maxCircuitsPerPeer, int rateBytes, int bufferBytes) {
+    int maxReservations, int maxCircuits, int maxCircuitsPerPeer, int rateBytes) {
+  /** The bytes that may wait in one direction of a circuit. */
+  public static final int BUFFER_BYTES = 64 << 10;
+
   private static final int MIN_BYTES = 16 << 10;
 
   /** The defaults of {@code reference.conf}. */
@@ -27,6 +29,5 @@ public record RelayConfig(
     requireNotNegative("max-circuits", maxCircuits);
     requirePositive("max-circuits-per-peer", maxCircuitsPerPeer);
     require(rateBytes >= MIN_BYTES, "rate", "must be at least 16 KiB", rateBytes);
-    require(bufferBytes >= MIN_BYTES, "buffer", "must be at least 16 KiB", bufferBytes);
   }
 }

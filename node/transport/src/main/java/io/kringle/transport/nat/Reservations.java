@@ -53,8 +53,7 @@ final class Reservations {
     skipped.clear();
     relays().forEach(this::reserve);
     choose();
-    renewAfter(
-        held.isEmpty() ? RETRY : BackOff.jitter(context.config.renewal(), context.world.random()));
+    renewAfter(held.isEmpty() ? RETRY : BackOff.jitter(NatConfig.RENEWAL, context.world.random()));
   }
 
   private void renewAfter(Duration delay) {
@@ -94,7 +93,7 @@ final class Reservations {
 
   private void reserve(Peer member) {
     if (asking.add(member.id())) {
-      long millis = context.config.renewal().multipliedBy(RENEWALS_PER_LIFETIME).toMillis();
+      long millis = NatConfig.RENEWAL.multipliedBy(RENEWALS_PER_LIFETIME).toMillis();
       context.ask(
           member,
           number -> new Reserve(number, millis, address.dialable()),

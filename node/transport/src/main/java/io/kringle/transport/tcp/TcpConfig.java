@@ -1,8 +1,5 @@
 package io.kringle.transport.tcp;
 
-import static io.kringle.common.SettingRules.require;
-import static io.kringle.common.SettingRules.requireTime;
-
 import io.kringle.common.settings.SettingsReader;
 import io.kringle.ring.Endpoint;
 import java.time.Duration;
@@ -96,27 +93,18 @@ public record TcpConfig(Endpoint listen, Limits limits, Timeouts timeouts) {
       Duration silence,
       Duration idle,
       Duration close) {
-    /** The defaults of {@code reference.conf}. */
+    /** The timeouts of a node. Only tests use others. */
     public static final Timeouts DEFAULT =
-        SettingsReader.defaults("transport.timeouts.", Timeouts.class);
-
-    public Timeouts {
-      requireTime("connect", connect);
-      requireTime("duplicate-check", duplicateCheck);
-      requireTime("handshake", handshake);
-      requireTime("frame", frame);
-      requireTime("ping", ping);
-      requireTime("stalled", stalled);
-      requireTime("silence", silence);
-      requireTime("idle", idle);
-      requireTime("close", close);
-      require(
-          duplicateCheck.compareTo(handshake) < 0,
-          "duplicate-check",
-          "must be shorter than the handshake timeout",
-          duplicateCheck);
-      require(silence.compareTo(ping) > 0, "silence", "must be longer than 'ping'", silence);
-    }
+        new Timeouts(
+            /* connect= */ Duration.ofSeconds(3),
+            /* handshake= */ Duration.ofSeconds(5),
+            /* duplicateCheck= */ Duration.ofMillis(2_500),
+            /* frame= */ Duration.ofSeconds(10),
+            /* ping= */ Duration.ofSeconds(5),
+            /* stalled= */ Duration.ofSeconds(15),
+            /* silence= */ Duration.ofSeconds(15),
+            /* idle= */ Duration.ofMinutes(1),
+            /* close= */ Duration.ofSeconds(3));
 
     Duration shortest() {
       return Collections.min(List.of(handshake, frame, ping, stalled, silence, idle));

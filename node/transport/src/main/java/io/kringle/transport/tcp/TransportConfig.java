@@ -3,29 +3,16 @@ package io.kringle.transport.tcp;
 import io.kringle.common.SettingRules;
 
 /** The settings below {@code kringle.transport}, as {@code reference.conf} describes them. */
-public record TransportConfig(
-    double queueShare,
-    int maxQueuedBytes,
-    int maxHandshakes,
-    int maxConnections,
-    int maxConnectionsPerAddress,
-    int maxClients,
-    TcpConfig.Timeouts timeouts) {
+public record TransportConfig(int maxConnections, int maxConnectionsPerAddress, int maxClients) {
   private static final int MAX_FRAME_BYTES = 1 << 20;
-  private static final double MAX_SHARE = 0.5;
-  private static final int MIN_QUEUED = 2 << 20;
+  private static final int MAX_QUEUED_BYTES = 8 << 20;
+  private static final int MAX_HANDSHAKES = 64;
   private static final int MIN_CONNECTIONS = 16;
 
+  /** The share of the heap for the send queues of all members. Clients have half as much again. */
+  private static final double QUEUE_SHARE = 0.125;
+
   public TransportConfig {
-    boolean inRange = queueShare > 0 && queueShare <= MAX_SHARE;
-    SettingRules.require(
-        inRange, "queue-share", "must be more than 0 and at most " + MAX_SHARE, queueShare);
-    SettingRules.require(
-        maxQueuedBytes >= MIN_QUEUED,
-        "max-queued",
-        "must be at least 2 MiB",
-        maxQueuedBytes + " bytes");
-    SettingRules.requirePositive("max-handshakes", maxHandshakes);
     SettingRules.require(
         maxConnections >= MIN_CONNECTIONS,
         "max-connections",
@@ -39,9 +26,9 @@ public record TransportConfig(
   public TcpConfig.Limits limits(long heapBytes) {
     return new TcpConfig.Limits(
         MAX_FRAME_BYTES,
-        maxQueuedBytes,
-        Math.max(2L * maxQueuedBytes, (long) (heapBytes * queueShare)),
-        maxHandshakes,
+        MAX_QUEUED_BYTES,
+        Math.max(2L * MAX_QUEUED_BYTES, (long) (heapBytes * QUEUE_SHARE)),
+        MAX_HANDSHAKES,
         maxConnections,
         maxConnectionsPerAddress,
         maxClients,

@@ -55,8 +55,7 @@ final class TraversingNode implements World, RingView {
             loop,
             new TcpIdentity(id, 1, Optional.of(advertised.apply(id)), proof),
             Optional.of(TestNode.RING));
-    NatConfig config =
-        new NatConfig(Duration.ofSeconds(10), PATIENCE, PATIENCE, pathTimeout, "auto", 10);
+    NatConfig config = new NatConfig(PATIENCE, PATIENCE, pathTimeout, "auto", 10);
     nat = new NatTraversal(this, this, () -> members, config, RelayConfig.DEFAULT);
     node.on(
         transport -> {

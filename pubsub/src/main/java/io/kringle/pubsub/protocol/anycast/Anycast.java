@@ -5,6 +5,7 @@ import io.kringle.common.BackOff;
 import io.kringle.common.Bytes;
 import io.kringle.common.Failure;
 import io.kringle.common.Result;
+import io.kringle.pubsub.TopicsConfig;
 import io.kringle.pubsub.messages.MessageId;
 import io.kringle.pubsub.messages.TreeMessage.Accepted;
 import io.kringle.pubsub.messages.TreeMessage.AskClient;
@@ -89,8 +90,7 @@ public final class Anycast {
     this.outcome = new AnycastOutcome(request.topic(), request.wanted());
     this.done = done;
     this.backOff =
-        new BackOff(
-            INITIAL_RETRY_DELAY, context.config().tree().joinRetry(), context.world().random());
+        new BackOff(INITIAL_RETRY_DELAY, TopicsConfig.JOIN_RETRY, context.world().random());
   }
 
   private static TreeWalk walk(TopicsContext context, AnycastOptions.Order order) {
@@ -207,7 +207,7 @@ public final class Anycast {
 
   /** Returns the timeout for one node, which leaves time for the others. */
   private AskOptions timeout() {
-    return AskOptions.within(shorter(context.config().timeouts().offer(), left()));
+    return AskOptions.within(shorter(TopicsConfig.OFFER_TIMEOUT, left()));
   }
 
   private void probe(Peer peer) {
@@ -256,7 +256,7 @@ public final class Anycast {
   private void onProbed(Result<Message> answer, long begun) {
     probing--;
     if (answer instanceof Result.Ok<Message> ok && ok.value() instanceof ProbeResponse below) {
-      long settled = context.config().tree().joinRetry().toMillis() * JOINS_TO_A_NEW_ROOT;
+      long settled = TopicsConfig.JOIN_RETRY.toMillis() * JOINS_TO_A_NEW_ROOT;
       isWhole |= below.rootMillis() >= settled;
       noteClients(below);
       walk.onProbed(below, context.world().now() - begun);
@@ -266,8 +266,7 @@ public final class Anycast {
 
   private void offer(TreeWalk.Candidate candidate) {
     offering++;
-    Duration timeout =
-        options.idempotent() ? shorter(context.config().timeouts().offer(), left()) : left();
+    Duration timeout = options.idempotent() ? shorter(TopicsConfig.OFFER_TIMEOUT, left()) : left();
     Offer offer =
         new Offer(
             request.topic(),

@@ -41,8 +41,8 @@ import org.slf4j.LoggerFactory;
  *   <li>A repeated offer (same message and number) has no effect and gets the same response, or an
  *       unknown outcome if the response was too large for {@link AcceptorReplies}.
  *   <li>A message is remembered for as long as its origin may retry, plus {@link
- *       TopicsConfig.Anycasts#rememberedFor}. Beyond {@link TopicsConfig.Anycasts#remembered}
- *       messages, new ones are declined without reaching any subscriber.
+ *       TopicsConfig#ANYCAST_RETENTION}. Beyond {@link TopicsConfig#maxAnycasts} messages, new ones
+ *       are declined without reaching any subscriber.
  *   <li>An offer with an old boot id, or of an expired message ({@link SeenMessages#isPast}), has
  *       no effect, because it may have had one earlier.
  * </ul>
@@ -60,8 +60,7 @@ final class AnycastOffers {
     this.context = context;
     this.bootId = context.world().random().nextLong();
     this.messages =
-        new SeenMessages<>(
-            context.config().anycasts().remembered(), context.world().now(), Offered::forget);
+        new SeenMessages<>(context.config().maxAnycasts(), context.world().now(), Offered::forget);
   }
 
   long bootId() {
@@ -93,11 +92,7 @@ final class AnycastOffers {
 
   private Duration longest(Duration repeated) {
     Duration max = AnycastOptions.MAX_TIMEOUT;
-    return context
-        .config()
-        .anycasts()
-        .rememberedFor()
-        .plus(repeated.compareTo(max) < 0 ? repeated : max);
+    return TopicsConfig.ANYCAST_RETENTION.plus(repeated.compareTo(max) < 0 ? repeated : max);
   }
 
   private Deque<Subscribers.Local> order(List<Subscribers.Local> candidates) {

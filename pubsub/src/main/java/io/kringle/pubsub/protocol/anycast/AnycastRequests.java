@@ -2,6 +2,7 @@ package io.kringle.pubsub.protocol.anycast;
 
 import io.kringle.common.Failure;
 import io.kringle.common.Result;
+import io.kringle.pubsub.TopicsConfig;
 import io.kringle.pubsub.messages.TreeMessage;
 import io.kringle.pubsub.messages.TreeMessage.AskClient;
 import io.kringle.pubsub.messages.TreeMessage.Offer;
@@ -59,7 +60,7 @@ public final class AnycastRequests {
         request
             .offer()
             .map(offer -> Duration.ofMillis(Math.max(1, offer.timeoutMillis())))
-            .orElse(context.config().timeouts().offer());
+            .orElse(TopicsConfig.OFFER_TIMEOUT);
     context
         .routing()
         .ask(client.get(), body, AskOptions.within(timeout), result -> answer(responder, result));

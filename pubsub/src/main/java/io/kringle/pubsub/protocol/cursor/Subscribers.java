@@ -7,6 +7,7 @@ import io.kringle.common.Result;
 import io.kringle.common.Timer;
 import io.kringle.pubsub.TopicOperations.Subscriber;
 import io.kringle.pubsub.TopicOperations.Subscription;
+import io.kringle.pubsub.TopicsConfig;
 import io.kringle.pubsub.messages.NumberedMessage;
 import io.kringle.pubsub.protocol.durable.DurableState;
 import io.kringle.pubsub.protocol.durable.DurableSubscription;
@@ -60,7 +61,7 @@ public final class Subscribers {
 
   public void add(
       Subscriber subscriber, SubscribeOptions options, Consumer<Result<Subscription>> done) {
-    if (all.size() >= context.config().limits().subscribers()) {
+    if (all.size() >= context.config().maxSubscribers()) {
       context.later(
           () ->
               done.accept(
@@ -160,7 +161,7 @@ public final class Subscribers {
     private void waitToBeConfirmed() {
       Waiting now = waiting;
       if (now != null) {
-        now.timeout = context.after(context.config().timeouts().subscribe(), this::giveUp);
+        now.timeout = context.after(TopicsConfig.SUBSCRIBE_TIMEOUT, this::giveUp);
       }
     }
 

@@ -27,7 +27,7 @@ public final class TopicLog {
     this.taken = taken;
     this.history =
         new RecentMessages(
-            config.history().messages(), config.history().bytes(), context.payloads()::add);
+            config.historyMessages(), TopicsConfig.HISTORY_BYTES, context.payloads()::add);
   }
 
   /** Returns the last sequence number before any gap, or {@link NumberedMessage#UNSET}. */
@@ -81,7 +81,7 @@ public final class TopicLog {
     }
     early.put(message.sequence(), message);
     drain();
-    if (early.size() > context.config().history().messages()) {
+    if (early.size() > context.config().historyMessages()) {
       early.pollLastEntry();
     }
   }

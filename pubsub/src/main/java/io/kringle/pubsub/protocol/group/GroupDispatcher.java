@@ -10,6 +10,7 @@ import io.kringle.pubsub.GroupName;
 import io.kringle.pubsub.TopicOperations;
 import io.kringle.pubsub.TopicOperations.Event;
 import io.kringle.pubsub.TopicOperations.Subscription;
+import io.kringle.pubsub.TopicsConfig;
 import io.kringle.pubsub.messages.GroupMessage.Deliver;
 import io.kringle.pubsub.messages.GroupMessage.DeliverAck;
 import io.kringle.pubsub.messages.GroupMessage.MemberReport;
@@ -193,7 +194,7 @@ final class GroupDispatcher implements RelaySubscriber {
 
   /** Applies a member's report, and responds once the result is committed. */
   void report(MemberReport report, Responder responder) {
-    if (hasEnded || !isOpen && early.size() >= context.config().limits().pending()) {
+    if (hasEnded || !isOpen && early.size() >= context.config().maxPending()) {
       reject(responder);
     } else if (!isOpen) {
       early.add(() -> report(report, responder));
@@ -383,7 +384,7 @@ final class GroupDispatcher implements RelaySubscriber {
   }
 
   private Duration lease() {
-    return context.config().tree().beat().multipliedBy(4);
+    return TopicsConfig.BEAT.multipliedBy(4);
   }
 
   /** Checks all timeouts. Returns false if this dispatcher has ended. */

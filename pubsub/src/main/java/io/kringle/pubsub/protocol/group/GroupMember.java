@@ -11,6 +11,7 @@ import io.kringle.pubsub.GroupName;
 import io.kringle.pubsub.TopicOperations.Event;
 import io.kringle.pubsub.TopicOperations.Member;
 import io.kringle.pubsub.TopicOperations.Membership;
+import io.kringle.pubsub.TopicsConfig;
 import io.kringle.pubsub.messages.GroupMessage;
 import io.kringle.pubsub.messages.GroupMessage.MemberReport;
 import io.kringle.pubsub.messages.GroupMessage.Redirect;
@@ -115,7 +116,7 @@ final class GroupMember implements Membership {
   }
 
   void begin() {
-    timeout = context.after(context.config().timeouts().subscribe(), this::giveUp);
+    timeout = context.after(TopicsConfig.SUBSCRIBE_TIMEOUT, this::giveUp);
     report();
   }
 
@@ -331,7 +332,7 @@ final class GroupMember implements Membership {
     if (answer instanceof Result.Ok<Message> ok && ok.value() instanceof ReportAck reported) {
       dispatcher = Optional.of(reported.dispatcher());
       recorded(report);
-      pause = isNews ? Duration.ZERO : context.config().tree().beat();
+      pause = isNews ? Duration.ZERO : TopicsConfig.BEAT;
     } else if (answer instanceof Result.Ok<Message> ok && ok.value() instanceof Redirect other) {
       boolean isNew = !dispatcher.equals(Optional.of(other.dispatcher()));
       dispatcher = isNew ? Optional.of(other.dispatcher()) : Optional.empty();
@@ -380,7 +381,7 @@ final class GroupMember implements Membership {
       returned.addAll(inFlight.keySet());
       inFlight.clear();
       reportSoon();
-      context.after(context.config().timeouts().subscribe(), this::end);
+      context.after(TopicsConfig.SUBSCRIBE_TIMEOUT, this::end);
     }
   }
 

@@ -39,8 +39,7 @@ final class GroupMembers {
   }
 
   boolean isFullFor(MemberReport report) {
-    return members.size() >= context.config().limits().subscribers()
-        && !members.containsKey(key(report));
+    return members.size() >= context.config().maxSubscribers() && !members.containsKey(key(report));
   }
 
   private static Key key(MemberReport report) {

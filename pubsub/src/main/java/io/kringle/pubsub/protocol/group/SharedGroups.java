@@ -25,7 +25,7 @@ import java.util.function.Consumer;
 
 /**
  * Manages one node's part in consumer groups: its local consumers, and the dispatchers of the
- * groups that it leads. {@link TopicsConfig.Limits} bounds both.
+ * groups that it leads. {@link TopicsConfig} bounds both.
  *
  * <p>Invariant: exactly one timer runs while there are dispatchers.
  */
@@ -49,7 +49,7 @@ public final class SharedGroups {
 
   public void join(
       GroupName name, Member handler, GroupOptions options, Consumer<Result<Membership>> done) {
-    if (members.size() >= context.config().limits().subscribers()) {
+    if (members.size() >= context.config().maxSubscribers()) {
       Result<Membership> full =
           Result.failed(
               Failure.Kind.OVERLOADED,
@@ -104,7 +104,7 @@ public final class SharedGroups {
     GroupDispatcher known = dispatchers.get(report.name());
     if (known != null) {
       known.report(report, responder);
-    } else if (dispatchers.size() >= context.config().limits().topics()) {
+    } else if (dispatchers.size() >= context.config().maxTopics()) {
       responder.fail(
           Failure.of(
               Failure.Kind.OVERLOADED,
@@ -125,7 +125,7 @@ public final class SharedGroups {
   private void tickLater() {
     if (!ticking) {
       ticking = true;
-      context.after(context.config().tree().beat(), this::tick);
+      context.after(TopicsConfig.BEAT, this::tick);
     }
   }
 

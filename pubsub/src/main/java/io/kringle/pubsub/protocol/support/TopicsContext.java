@@ -44,7 +44,7 @@ public record TopicsContext(
   }
 
   public Duration ledgerTimeout() {
-    return config.timeouts().publish();
+    return config.publishTimeout();
   }
 
   public void read(Id ledger, long after, Consumer<Result<Ledgers.Page>> done) {

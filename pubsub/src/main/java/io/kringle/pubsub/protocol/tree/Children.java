@@ -12,7 +12,7 @@ import java.util.Optional;
 
 /**
  * The child nodes to which this node forwards a topic's messages, with their subscriber counts. At
- * most {@link TopicsConfig.Tree#fanOut} children are members of the ring. Clients are leaves of the
+ * most {@link TopicsConfig#fanOut} children are members of the ring. Clients are leaves of the
  * tree, and cannot relieve a full parent, so they have a limit of their own.
  */
 public final class Children {
@@ -44,9 +44,7 @@ public final class Children {
   boolean hasRoomFor(Peer peer) {
     int members = members().size();
     return contains(peer.id())
-        || (peer.isClient()
-            ? size() - members < MAX_CLIENTS
-            : members < context.config().tree().fanOut());
+        || (peer.isClient() ? size() - members < MAX_CLIENTS : members < context.config().fanOut());
   }
 
   /** Returns the children that are not clients. */
@@ -93,7 +91,7 @@ public final class Children {
   }
 
   void dropLost() {
-    long limit = SILENT_REFRESHES * context.config().tree().refresh().toNanos();
+    long limit = SILENT_REFRESHES * TopicsConfig.REFRESH.toNanos();
     long now = context.world().now();
     children
         .values()
@@ -108,7 +106,7 @@ public final class Children {
   }
 
   void checkInvariants() {
-    if (members().size() > context.config().tree().fanOut() || contains(context.self().id())) {
+    if (members().size() > context.config().fanOut() || contains(context.self().id())) {
       throw new IllegalStateException(
           "this node's children in a topic's delivery tree must be within the fan-out limit and"
               + " exclude the node itself, but are "

@@ -1,6 +1,7 @@
 package io.kringle.pubsub.protocol.tree;
 
 import io.kringle.common.Timer;
+import io.kringle.pubsub.TopicsConfig;
 import io.kringle.pubsub.messages.TreeMessage.Adopt;
 import io.kringle.pubsub.messages.TreeMessage.JoinTree;
 import io.kringle.pubsub.messages.TreeMessage.Leave;
@@ -62,7 +63,7 @@ final class ParentLink {
   private void send() {
     attempts++;
     depth = 0;
-    retry = context.after(context.config().tree().joinRetry(), this::send);
+    retry = context.after(TopicsConfig.JOIN_RETRY, this::send);
     boolean triesHome = context.self().isClient() && attempts <= JOINS_ON_THE_WAY;
     context.routing().route(triesHome ? context.self().id() : key, request());
   }
@@ -79,7 +80,7 @@ final class ParentLink {
     if (retry != null && deep > depth) {
       depth = deep;
       retry.cancel();
-      retry = context.after(context.config().tree().joinRetry(), this::send);
+      retry = context.after(TopicsConfig.JOIN_RETRY, this::send);
       context.world().send(by, new Adopt(request(), deep));
     }
   }
@@ -100,7 +101,7 @@ final class ParentLink {
   /** Handles the confirmation by a connected parent. Returns whether the path has changed. */
   boolean connected(Peer by, List<Id> itsPath) {
     if (parent == null) {
-      long refresh = context.config().tree().refresh().toNanos();
+      long refresh = TopicsConfig.REFRESH.toNanos();
       refreshAt =
           context.world().now() + refresh / 2 + context.world().random().nextLong(refresh / 2 + 1);
     }
@@ -129,7 +130,7 @@ final class ParentLink {
     long now = context.world().now();
     boolean isNews = below.getAsInt() != reportedBelow;
     if (parent != null && (isNews || now - refreshAt >= 0)) {
-      refreshAt = now + context.config().tree().refresh().toNanos();
+      refreshAt = now + TopicsConfig.REFRESH.toNanos();
       reportedBelow = below.getAsInt();
       context.world().send(parent, new Refresh(topic, reportedBelow));
     }
@@ -139,7 +140,7 @@ final class ParentLink {
     return parent != null
         && (context.ring().isFailed(parent.id())
             || context.world().now() - lastSeen
-                > SILENT_REFRESHES * context.config().tree().refresh().toNanos());
+                > SILENT_REFRESHES * TopicsConfig.REFRESH.toNanos());
   }
 
   boolean isParent(Peer peer) {

@@ -1,6 +1,7 @@
 package io.kringle.pubsub.protocol.tree;
 
 import io.kringle.common.Result;
+import io.kringle.pubsub.TopicsConfig;
 import io.kringle.pubsub.messages.NumberedMessage;
 import io.kringle.pubsub.messages.TreeMessage.FetchRequest;
 import io.kringle.pubsub.messages.TreeMessage.FetchResponse;
@@ -74,7 +75,7 @@ final class TopicFlow {
    * Returns whether messages arrived recently, so that children need heartbeats to detect a loss.
    */
   boolean isBusy() {
-    return context.world().now() - usedAt <= BUSY_BEATS * context.config().tree().beat().toNanos();
+    return context.world().now() - usedAt <= BUSY_BEATS * TopicsConfig.BEAT.toNanos();
   }
 
   /** Catches up with the local ledger as the root. Returns whether it was read to its end. */

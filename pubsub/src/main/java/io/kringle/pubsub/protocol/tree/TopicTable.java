@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Holds the topics that this node takes part in, and notifies them when the ring or their stored
- * messages change. There are at most {@link TopicsConfig.Limits#topics} topics.
+ * messages change. There are at most {@link TopicsConfig#maxTopics} topics.
  *
  * <p>Invariant: exactly one timer runs while there are topics.
  */
@@ -47,7 +47,7 @@ public final class TopicTable implements RingListener, Ledgers.Listener {
   /** Returns null if the topic is new and the table is full. */
   public @Nullable TopicNode findOrCreate(String name) {
     TopicNode known = topics.get(name);
-    if (known != null || topics.size() >= context.config().limits().topics()) {
+    if (known != null || topics.size() >= context.config().maxTopics()) {
       return known;
     }
     TopicNode topic = new TopicNode(context, durables, name);
@@ -64,7 +64,7 @@ public final class TopicTable implements RingListener, Ledgers.Listener {
   private void tickLater() {
     if (!ticking) {
       ticking = true;
-      context.after(context.config().tree().beat(), this::tick);
+      context.after(TopicsConfig.BEAT, this::tick);
     }
   }
 
@@ -110,7 +110,7 @@ public final class TopicTable implements RingListener, Ledgers.Listener {
 
   public void checkInvariants() {
     topics.values().forEach(TopicNode::checkInvariants);
-    if (topics.size() > context.config().limits().topics()
+    if (topics.size() > context.config().maxTopics()
         || ticking == topics.isEmpty()
         || byKey.size() != topics.size()) {
       throw new IllegalStateException(topics.size() + " topics, ticking: " + ticking);

@@ -1,6 +1,7 @@
 package io.kringle.replication.internal.consensus;
 
 import io.kringle.common.Timer;
+import io.kringle.replication.ReplicationConfig;
 import io.kringle.replication.internal.ReplicationContext;
 import io.kringle.replication.messages.Configuration;
 import io.kringle.replication.messages.Entry;
@@ -397,7 +398,7 @@ public final class Leadership {
 
   /** CheckQuorum (Ongaro 2014, section 6.2): waiting callers should try another node. */
   private boolean hasActiveQuorum() {
-    long timeout = node.config.quorumTimeout().toNanos();
+    long timeout = ReplicationConfig.QUORUM_TIMEOUT.toNanos();
     long now = node.world.now();
     return members.agree(progress -> now - Math.max(progress.heardAt, busySince) <= timeout);
   }

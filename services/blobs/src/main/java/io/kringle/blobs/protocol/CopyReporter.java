@@ -43,7 +43,6 @@ final class CopyReporter {
   private final LayerContext node;
   private final CatalogClient catalog;
   private final LocalStore store;
-  private final Duration interval;
   private final Duties duties;
   private final BlobRetention retention;
 
@@ -73,8 +72,7 @@ final class CopyReporter {
     this.node = node;
     this.catalog = catalog;
     this.store = store;
-    interval = node.settings().get(BlobsConfig.class).reportInterval();
-    duties = new Duties(node.world(), catalog, store, interval, this::prompt);
+    duties = new Duties(node.world(), catalog, store, BlobsConfig.REPORT_INTERVAL, this::prompt);
     retention = new BlobRetention(node.world());
     hasReconciled = node.ring().self().isClient();
     owesReport = !hasReconciled;
@@ -93,7 +91,7 @@ final class CopyReporter {
     }
     timer.cancel();
     if (!node.ring().isActive()) {
-      timer = node.world().after(interval, this::report);
+      timer = node.world().after(BlobsConfig.REPORT_INTERVAL, this::report);
       return;
     }
     isBusy = true;
@@ -189,7 +187,10 @@ final class CopyReporter {
             pause,
             () -> {
               isBusy = false;
-              Duration delay = owesReport || intent != Intent.STAY ? SHORT_INTERVAL : interval;
+              Duration delay =
+                  owesReport || intent != Intent.STAY
+                      ? SHORT_INTERVAL
+                      : BlobsConfig.REPORT_INTERVAL;
               timer = node.world().after(isPrompted ? Duration.ZERO : delay, this::report);
             });
   }

@@ -20,8 +20,9 @@ final class NodeStates {
   /** How late a periodic report may be. */
   private static final Duration TOLERANCE = Duration.ofSeconds(2);
 
+  private static final long REPORT_LIFETIME = BlobsConfig.REPORT_INTERVAL.plus(TOLERANCE).toNanos();
+
   private final LayerContext node;
-  private final long reportLifetime;
 
   /** The nodes whose latest report said that they stop or leave. */
   private final BoundedMap<Id, Announcement> intents = new BoundedMap<>(KringleMembers.MAX_MEMBERS);
@@ -33,8 +34,6 @@ final class NodeStates {
 
   NodeStates(LayerContext node) {
     this.node = node;
-    reportLifetime =
-        node.settings().get(BlobsConfig.class).reportInterval().plus(TOLERANCE).toNanos();
   }
 
   void reported(Peer sender, Intent intent) {
@@ -57,7 +56,7 @@ final class NodeStates {
 
   /** Returns whether a report of this time is still the latest that a live node would have sent. */
   boolean isCurrent(long reportedAt) {
-    return node.world().now() - reportedAt <= reportLifetime;
+    return node.world().now() - reportedAt <= REPORT_LIFETIME;
   }
 
   /** An intent expires with its report, so it cannot outlast the return of the node. */

@@ -263,7 +263,7 @@ final class Placement {
   /** Returns whether the leader is waiting for a report of this holder. */
   boolean awaitsReport(Holder holder) {
     return !observations.isConfirmed(holder)
-        || age(observations.of(holder)) > config.reportInterval().toNanos()
+        || age(observations.of(holder)) > BlobsConfig.REPORT_INTERVAL.toNanos()
         || isPutting();
   }
 

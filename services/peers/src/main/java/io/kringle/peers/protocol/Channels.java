@@ -31,8 +31,8 @@ final class Channels {
   }
 
   void connect(Id peer, Consumer<Result<OutgoingChannel>> done) {
-    if (outgoing.size() >= config.maxChannels()) {
-      String reason = outgoing.size() + " channels are already open (kringle.peers.max-channels)";
+    if (outgoing.size() >= PeersConfig.MAX_CHANNELS) {
+      String reason = outgoing.size() + " channels are already open; close some";
       done.accept(Result.failed(Failure.Kind.OVERLOADED, reason));
       return;
     }

@@ -66,7 +66,7 @@ final class IncomingChannels {
     Channel channel = sender.channels.get(number);
     if (channel == null
         && !stopped
-        && count < config.maxChannels()
+        && count < PeersConfig.MAX_CHANNELS
         && sender.channels.size() < MAX_PER_PEER) {
       channel = new Channel(peer, sender, number);
       senders.put(peer, sender);

@@ -69,7 +69,7 @@ final class PeerDialer implements PeerNetwork {
     this.world = world;
     this.lookup = lookup;
     this.directory = directory;
-    long capacity = 2L * config.maxChannels() + config.maxRemembered();
+    long capacity = 2L * PeersConfig.MAX_CHANNELS + config.maxRemembered();
     contacts = BoundedMap.lru((int) Math.min(capacity, Integer.MAX_VALUE));
   }
 

@@ -26,7 +26,7 @@ import java.util.random.RandomGenerator;
 final class ModelNetwork {
   static final PeersConfig CONFIG =
       new PeersConfig(
-          Duration.ofSeconds(10), Duration.ofMinutes(1), 100, 16 << 20, 2, Duration.ofDays(30));
+          Duration.ofSeconds(10), Duration.ofMinutes(1), 16 << 20, 2, Duration.ofDays(30));
 
   final RandomGenerator random;
   final List<Message> sent = new ArrayList<>();

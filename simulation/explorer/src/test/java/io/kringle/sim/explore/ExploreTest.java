@@ -75,7 +75,7 @@ class ExploreTest {
 
   @Test
   void aProbeThatIsNeverGivenUpIsFound() {
-    Duration timeout = RingConfig.DEFAULT.probe().timeout();
+    Duration timeout = RingConfig.DEFAULT.probeTimeout();
     assertFound(Faulty.withoutTimers(timeout::equals), 5, "still disagreed");
   }
 

@@ -188,7 +188,7 @@ final class TopicsRun {
       measured.max(TopicsChecker.MAX_FAN_OUT, stats.maxChildren());
     }
     long maxChildren = measured.count(TopicsChecker.MAX_FAN_OUT);
-    if (maxChildren > settings.stack().features().get(TopicsConfig.class).tree().fanOut()) {
+    if (maxChildren > settings.stack().features().get(TopicsConfig.class).fanOut()) {
       checker.violation(
           "a node forwards a topic's messages to "
               + maxChildren

@@ -22,11 +22,7 @@ record TopicsSettings(StackConfig stack, Retention limited) {
   static TopicsSettings draw(SeededRandom random) {
     StackConfig store = StackSettings.draw(random).stack();
     TopicsConfig topics =
-        TopicsConfig.DEFAULT
-            .withFanOut(random.pick(FAN_OUTS))
-            .withHistory(
-                new TopicsConfig.HistorySize(
-                    random.pick(HISTORIES), TopicsConfig.DEFAULT.history().bytes()));
+        TopicsConfig.DEFAULT.withFanOut(random.pick(FAN_OUTS)).withHistory(random.pick(HISTORIES));
     Retention plain = Retention.DEFAULT;
     return new TopicsSettings(
         store.withFeature(topics), new Retention(random.pick(KEPT), plain.bytes(), plain.age()));
@@ -36,8 +32,8 @@ record TopicsSettings(StackConfig stack, Retention limited) {
   public String toString() {
     return "each node forwards to at most %d nodes and buffers %d recent messages; topics with a low retention keep %d messages; replicas are compared every %d ms"
         .formatted(
-            stack.features().get(TopicsConfig.class).tree().fanOut(),
-            stack.features().get(TopicsConfig.class).history().messages(),
+            stack.features().get(TopicsConfig.class).fanOut(),
+            stack.features().get(TopicsConfig.class).historyMessages(),
             limited.items(),
             stack.replication().auditEvery().toMillis());
   }

@@ -1,6 +1,7 @@
 package io.kringle.transport.tcp.path;
 
 import io.kringle.transport.nat.Circuit;
+import io.kringle.transport.nat.RelayConfig;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
@@ -39,7 +40,7 @@ final class Splice extends ChannelInboundHandlerAdapter {
 
   /** Starts to copy in one direction. Must be called on the event loop of both channels. */
   static void start(Circuit circuit, Channel from, Channel to) {
-    int buffer = circuit.bufferBytes();
+    int buffer = RelayConfig.BUFFER_BYTES;
     from.config()
         .setWriteBufferWaterMark(new WriteBufferWaterMark(buffer / 2, buffer))
         .setRecvByteBufAllocator(new FixedRecvByteBufAllocator(READ_BYTES));

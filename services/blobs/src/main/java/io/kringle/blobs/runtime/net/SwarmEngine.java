@@ -84,7 +84,7 @@ public final class SwarmEngine implements BlobEngine {
     this.directory = directory;
     this.reserveBytes = reserveBytes;
     int max = SwarmConfig.DEFAULT.maxConnections();
-    limits = new SwarmConfig(config.maxPeers(), max, config.stallTimeout());
+    limits = new SwarmConfig(BlobsConfig.MAX_PEERS, max, config.stallTimeout());
     // The swarm makes room for a connection only after it has arrived, so it needs a margin.
     protocol =
         new SideProtocol(

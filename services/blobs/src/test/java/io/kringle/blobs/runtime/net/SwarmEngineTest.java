@@ -61,8 +61,7 @@ class SwarmEngineTest {
 
   private static BlobsConfig config(long uploadRate, long downloadRate, Duration stall) {
     Duration day = Duration.ofDays(1);
-    return new BlobsConfig(
-        1, 1L << 30, uploadRate, downloadRate, 8, stall, day, day.multipliedBy(2));
+    return new BlobsConfig(1, 1L << 30, uploadRate, downloadRate, stall, day);
   }
 
   @AfterEach
@@ -116,8 +115,7 @@ class SwarmEngineTest {
   void aBlobThatExceedsTheCacheCanBeReadAndPinnedButNotCached() {
     Manifest blob = put(announced(UNLIMITED), 3 * PIECE);
     Duration day = Duration.ofDays(1);
-    EngineNode small =
-        node(new BlobsConfig(1, PIECE, 0, 0, 8, EngineNode.TIMEOUT, day, day.multipliedBy(2)));
+    EngineNode small = node(new BlobsConfig(1, PIECE, 0, 0, EngineNode.TIMEOUT, day));
 
     assertFails(small.engine.fetch(blob, Purpose.CACHE), Kind.NO_SPACE);
 
