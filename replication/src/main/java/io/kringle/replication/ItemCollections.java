@@ -12,9 +12,10 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
- * Replicated sorted maps, in which features such as task queues keep their state. A collection
- * holds small items in key order, and is replicated by the arc of its id. One log entry changes
- * several items atomically; a removed item leaves no tombstone.
+ * Replicated sorted maps, which features use through {@link
+ * io.kringle.replication.service.ReplicatedService}. A collection holds small items in key order,
+ * and is replicated by the arc of its id. One log entry changes several items atomically; a removed
+ * item leaves no tombstone.
  *
  * <p>Only the leader changes a collection. Other nodes send a {@link #request} to the leader's
  * {@link Handler}. A handler's in-memory state is valid for one {@link LeaderTerm}; a later term
@@ -35,6 +36,12 @@ public interface ItemCollections {
   /** The maximum size of one change, including keys. */
   int MAX_CHANGE_BYTES = ReplicationConfig.MAX_RECORD_BYTES;
 
+  /** The rejection of a change while too many others are pending, which soon passes. */
+  Failure BUSY =
+      Failure.of(
+          Failure.Kind.OVERLOADED,
+          "too many changes are pending at the leader of the key range; retry later");
+
   /**
    * Sends a request to the handler at the collection's leader. The request may arrive several
    * times, and at successive leaders, so the handler must deduplicate it. A reply is delivered only
@@ -44,6 +51,14 @@ public interface ItemCollections {
    *     OUTCOME_UNKNOWN} if it may have one
    */
   void request(Id collection, Message request, Duration timeout, Consumer<Result<Message>> done);
+
+  /** Sends a request with an id, by which the handler recognizes its copies. */
+  void command(
+      Id collection,
+      CommandId id,
+      Message request,
+      Duration timeout,
+      Consumer<Result<Message>> done);
 
   /**
    * Sends a request whose reply the handler may hold back for up to {@link #LONG_POLL_TIMEOUT}. An
@@ -94,13 +109,13 @@ public interface ItemCollections {
 
   /**
    * Runs code of a collection's handler, and suspends the collection if that code throws. The calls
-   * of {@link Handler#onRequest} and {@link Handler#onItemsFound} are guarded already. {@link
-   * io.kringle.replication.collection.LedCollections} guards all other uses of a handler's state.
+   * of {@link Handler#onRequest} and {@link Handler#onItemsFound} are guarded already. A service
+   * guards all other uses of a handler's state.
    */
   void guard(Id collection, Runnable action);
 
   /** Returns the suspended collections of a kind that this node leads. Their items can be read. */
-  List<Id> suspended(Kind kind);
+  List<Id> suspended(CollectionKind kind);
 
   /**
    * Registers the handler for the item collections of one kind that this node leads. The handler
@@ -109,45 +124,7 @@ public interface ItemCollections {
    *
    * @throws IllegalStateException if the kind already has a handler
    */
-  void register(Kind kind, Handler handler);
-
-  /**
-   * A namespace of item collections, such as task queues or remembered replies. The kind is the
-   * last byte of an item collection's id, so item collections of different kinds never share an id,
-   * whatever their names. The id is part of every request, log entry and stored item, so all of
-   * these identify their kind.
-   *
-   * @param number 0 to 255; persisted, so a kind keeps its number for good
-   */
-  record Kind(int number) {
-    private static final int MASK = 0xff;
-
-    public Kind {
-      if (number < 0 || number > MASK) {
-        throw new IllegalArgumentException(
-            "the number that identifies a kind of replicated collection must be between 0 and 255,"
-                + " was "
-                + number);
-      }
-    }
-
-    public static Kind of(Id collection) {
-      return new Kind(collection.low() & MASK);
-    }
-
-    /**
-     * Returns the id of the collection of this kind with the given name. It differs from {@link
-     * Id#ofKey} of the name in the last byte only, so in practice both have the same owner.
-     */
-    public Id collection(String name) {
-      return collection(Id.ofKey(name));
-    }
-
-    /** Returns the id of this kind that differs from the given id in the last byte only. */
-    public Id collection(Id id) {
-      return Id.fromWords(id.high(), id.middle(), (id.low() & ~MASK) | number);
-    }
-  }
+  void register(CollectionKind kind, Handler handler);
 
   /** Handles the requests for the item collections of one kind that this node leads. */
   interface Handler {
@@ -163,9 +140,15 @@ public interface ItemCollections {
     /**
      * Handles a request. If the term ends before the reply, the sender retries at the next leader.
      *
-     * @param answer must be called once, in this step or a later one
+     * @param answer must be called once, in this step or a later one: with a reply, or a {@code
+     *     CollectionRejected}
      */
     void onRequest(Id collection, Message request, Consumer<Message> answer);
+
+    /** Handles a request that was sent with an id. */
+    default void onCommand(Id collection, CommandId id, Message request, Consumer<Message> answer) {
+      onRequest(collection, request, answer);
+    }
 
     /** Called when this node has gained or lost the leadership of some collections. */
     void onLeadershipChanged();
@@ -201,14 +184,6 @@ public interface ItemCollections {
       return List.of();
     }
   }
-
-  /**
-   * Identifies a period of leadership by the arc's number and its Raft term.
-   *
-   * @param recoveries how often the arc was recovered; each recovery may have lost committed
-   *     changes. A restore from a backup counts as more recoveries than the original ring has had
-   */
-  record LeaderTerm(long arc, long term, int recoveries) {}
 
   /** An item, whose key has 1 to 1 024 bytes of UTF-8. */
   record Item(String key, Bytes value) {}

@@ -30,7 +30,9 @@ class DocSnippetsTest {
   @Test
   void everySnippetComesFromASample() throws IOException {
     StringBuilder samples = new StringBuilder();
-    for (Path file : files("samples", ".java")) {
+    List<Path> sources = new ArrayList<>(files("samples", ".java"));
+    sources.addAll(files("simulation/testing/src/test/java/io/kringle/testing/example", ".java"));
+    for (Path file : sources) {
       samples.append(dense(Files.readString(file)));
     }
     List<Path> documents = new ArrayList<>(files("docs", ".md"));

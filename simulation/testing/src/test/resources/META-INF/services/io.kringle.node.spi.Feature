@@ -1,1 +1,2 @@
 io.kringle.testing.example.CounterFeature
+io.kringle.testing.example.TallyFeature

@@ -111,7 +111,7 @@ class ClientGateTest {
   }
 
   private static Message inCollection(Message request) {
-    return new CollectionRequest(Id.ZERO, encoded(request), false);
+    return new CollectionRequest(Id.ZERO, encoded(request), false, Optional.empty());
   }
 
   private void assertRefused(Message message, String reason) {

@@ -15,12 +15,14 @@ import io.kringle.replication.ArcStatus;
 import io.kringle.replication.ArcStorage;
 import io.kringle.replication.Backups;
 import io.kringle.replication.ItemCollections;
+import io.kringle.replication.Ledgers;
 import io.kringle.replication.Records;
 import io.kringle.replication.Recovery;
 import io.kringle.replication.SuspendedCollections;
 import io.kringle.replication.UnavailableArc;
 import io.kringle.replication.messages.ReplicationMessage;
 import io.kringle.replication.protocol.Replication;
+import io.kringle.replication.service.ServiceHost;
 import io.kringle.ring.Arc;
 import io.kringle.ring.Codec;
 import io.kringle.ring.Endpoint;
@@ -66,6 +68,7 @@ public final class NodeStack implements ProtocolStack {
   private final Router router;
   private final NatTraversal nat;
   private final Replication replication;
+  private final ServiceHost services;
   private final List<Layer> layers;
   private final Departure departure;
   private final HealthCheck health;
@@ -111,17 +114,11 @@ public final class NodeStack implements ProtocolStack {
     }
     nat = new NatTraversal(world, ring, this::knownMembers, config.nat(), config.relay());
     replication = new Replication(world, codec, ring, router, config.replication(), storage);
+    services = new ServiceHost(world, codec, ring, between.apply(replication.collections()));
+    Ledgers ledgers = replication.ledgers();
     LayerContext context =
         new LayerContext(
-            world,
-            codec,
-            ring,
-            router,
-            replication.records(),
-            replication.ledgers(),
-            between.apply(replication.collections()),
-            config.features(),
-            nat);
+            world, codec, ring, router, records(), ledgers, services, config.features(), nat);
     layers = Features.all().stream().map(feature -> feature.layer(context)).toList();
     Duration stopWithin = config.replication().stop().within();
     departure = new Departure(world, ring, replication, layers, stopWithin, members()::enter);
@@ -132,6 +129,11 @@ public final class NodeStack implements ProtocolStack {
 
   private List<Peer> knownMembers() {
     return Stream.concat(ring.leafSet().peers().stream(), router.contacts().stream()).toList();
+  }
+
+  /** Returns the replicated services, for their contract test. */
+  public ServiceHost services() {
+    return services;
   }
 
   /** Returns the NAT traversal, to which a real node attaches its sockets. */

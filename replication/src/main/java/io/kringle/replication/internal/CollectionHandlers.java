@@ -1,5 +1,6 @@
 package io.kringle.replication.internal;
 
+import io.kringle.replication.CollectionKind;
 import io.kringle.replication.ItemCollections;
 import io.kringle.ring.Arc;
 import io.kringle.ring.Id;
@@ -13,15 +14,15 @@ import java.util.function.Function;
 /** Holds this node's request handlers for replicated collections, at most one per kind. */
 public final class CollectionHandlers {
   private final World world;
-  private final Map<ItemCollections.Kind, ItemCollections.Handler> byKind =
-      new TreeMap<>(Comparator.comparingInt(ItemCollections.Kind::number));
+  private final Map<CollectionKind, ItemCollections.Handler> byKind =
+      new TreeMap<>(Comparator.comparingInt(CollectionKind::number));
 
   CollectionHandlers(World world) {
     this.world = world;
   }
 
   /** Registers the handler of a kind, as {@link ItemCollections#register} specifies. */
-  public void register(ItemCollections.Kind kind, ItemCollections.Handler handler) {
+  public void register(CollectionKind kind, ItemCollections.Handler handler) {
     if (byKind.putIfAbsent(kind, handler) != null) {
       throw new IllegalStateException(kind + " already has a handler");
     }
@@ -29,7 +30,7 @@ public final class CollectionHandlers {
 
   /** Returns the handler of a collection; empty if its kind is not registered here. */
   public Optional<ItemCollections.Handler> of(Id collection) {
-    return Optional.ofNullable(byKind.get(ItemCollections.Kind.of(collection)));
+    return Optional.ofNullable(byKind.get(CollectionKind.of(collection)));
   }
 
   /** Asks the handler of a collection; returns {@code fallback} if there is none, or it throws. */

@@ -2,16 +2,23 @@ package io.kringle.replication.messages;
 
 import io.kringle.common.Bytes;
 import io.kringle.common.Failure;
+import io.kringle.replication.CommandId;
 import io.kringle.ring.Id;
 import io.kringle.routing.SentOnce;
+import java.util.Optional;
 
 /**
  * Carries a service's request to the node that leads one of its replicated collections (a set of
  * stored items, such as a task queue's partition), or carries the reply back.
  */
 public sealed interface CollectionMessage extends ClientMessage {
-  /** Carries a request, which the handler must deduplicate; {@code held} marks a long poll. */
-  record CollectionRequest(Id collection, Bytes request, boolean held)
+  /**
+   * Carries a request, which may arrive several times.
+   *
+   * @param held whether it is a long poll
+   * @param id the session and sequence number of a command that is deduplicated
+   */
+  record CollectionRequest(Id collection, Bytes request, boolean held, Optional<CommandId> id)
       implements CollectionMessage, Mutation, SentOnce {
     @Override
     public CollectionRequest bornAt(long applied) {
@@ -30,6 +37,16 @@ public sealed interface CollectionMessage extends ClientMessage {
     }
   }
 
-  /** Fails a request for good, because its type is unknown or its collection is suspended. */
-  record CollectionRejected(Failure.Kind kind, String reason) implements CollectionMessage, Reply {}
+  /**
+   * Rejects a request to any collection.
+   *
+   * @param isTransient whether the attempt had no effect, and the sender retries until its timeout
+   */
+  record CollectionRejected(Failure.Kind kind, String reason, boolean isTransient)
+      implements CollectionMessage, Reply {
+    /** Creates a rejection that is not retried. */
+    public CollectionRejected(Failure.Kind kind, String reason) {
+      this(kind, reason, false);
+    }
+  }
 }

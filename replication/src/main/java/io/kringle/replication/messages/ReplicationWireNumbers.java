@@ -5,6 +5,7 @@ import io.kringle.Retention;
 import io.kringle.WriteCondition;
 import io.kringle.replication.ArcHealth;
 import io.kringle.replication.ArcStatus;
+import io.kringle.replication.CommandId;
 import io.kringle.replication.Edit;
 import io.kringle.replication.Epochs;
 import io.kringle.replication.ItemCollections;
@@ -19,8 +20,8 @@ import io.kringle.ring.Schema;
 import io.kringle.spi.RestorePlan;
 
 /**
- * Assigns the numbers that identify replication's message types on the wire: 100 to 199, and 300 to
- * 349. The ring registers {@code Peer} and {@code Endpoint}.
+ * Assigns the numbers that identify replication's message types on the wire: 100 to 199, 300 to
+ * 349, and 500 to 549. The ring registers {@code Peer} and {@code Endpoint}.
  */
 public final class ReplicationWireNumbers {
 
@@ -176,7 +177,9 @@ public final class ReplicationWireNumbers {
         .add(321, Epochs.class)
         .addCarried(322, SetAsideReplica.class)
         .addCarried(180, BackupMessage.CreateEmpty.class)
-        .add(349, UpdateAttempt.class);
+        .add(349, UpdateAttempt.class)
+        .addCarried(500, Receipt.class)
+        .add(501, CommandId.class);
     schema.allowFromClients(
         ClientMessage.Locate.class,
         WatchMessage.WatchRequest.class,

@@ -14,6 +14,7 @@ import io.kringle.replication.internal.group.RaftGroup;
 import io.kringle.replication.messages.Configuration;
 import io.kringle.replication.messages.ReplicationMessage;
 import io.kringle.replication.messages.ReplicationWireNumbers;
+import io.kringle.replication.service.ServiceHost;
 import io.kringle.ring.Endpoint;
 import io.kringle.ring.Id;
 import io.kringle.ring.Inbound;
@@ -106,6 +107,7 @@ public final class Cluster {
     Schema schema = new Schema().add(1, Peer.class).add(2, Endpoint.class);
     ReplicationWireNumbers.register(schema);
     schema.add(1_000, FakeRouting.Request.class).add(1_001, FakeRouting.Reply.class);
+    ServiceMessages.register(schema);
     return new KryoCodec(schema);
   }
 
@@ -189,6 +191,10 @@ public final class Cluster {
         @Override
         public void contactFailed(Endpoint endpoint, String reason) {}
       };
+    }
+
+    ServiceHost serviceHost() {
+      return new ServiceHost(world, codec(), ring, replication.collections());
     }
 
     /** The node's replicas. */

@@ -1,7 +1,9 @@
 package io.kringle.replication.protocol;
 
 import io.kringle.common.Bytes;
+import io.kringle.replication.CollectionKind;
 import io.kringle.replication.ItemCollections;
+import io.kringle.replication.LeaderTerm;
 import io.kringle.replication.messages.LedgerMessage;
 import io.kringle.ring.Arc;
 import io.kringle.ring.Id;
@@ -21,7 +23,7 @@ import java.util.function.Consumer;
  * decides by changes that are under way, as a handler may.
  */
 final class CountingHandler implements ItemCollections.Handler {
-  static final ItemCollections.Kind KIND = new ItemCollections.Kind(7);
+  static final CollectionKind KIND = new CollectionKind(7);
 
   private static final String COUNT = "count";
   private final ItemCollections collections;
@@ -36,12 +38,12 @@ final class CountingHandler implements ItemCollections.Handler {
 
   /** What is known of an item collection in one term. */
   private final class Counter {
-    final ItemCollections.LeaderTerm term;
+    final LeaderTerm term;
     final Id collection;
     long count;
     final Map<Long, List<Consumer<Message>>> inFlight = new HashMap<>();
 
-    Counter(Id collection, ItemCollections.LeaderTerm term) {
+    Counter(Id collection, LeaderTerm term) {
       this.collection = collection;
       this.term = term;
       this.count = collections.item(collection, COUNT).map(CountingHandler::number).orElse(0L);
@@ -120,7 +122,7 @@ final class CountingHandler implements ItemCollections.Handler {
 
   @Override
   public void onRequest(Id collection, Message request, Consumer<Message> answer) {
-    ItemCollections.LeaderTerm now = collections.term(collection).orElseThrow();
+    LeaderTerm now = collections.term(collection).orElseThrow();
     Counter counter = counters.get(collection);
     if (counter == null || !counter.term.equals(now)) {
       counter = new Counter(collection, now);

@@ -7,9 +7,11 @@ import io.kringle.RecoveryConsent;
 import io.kringle.common.Bytes;
 import io.kringle.common.Failure;
 import io.kringle.common.Result;
+import io.kringle.replication.CollectionKind;
 import io.kringle.replication.ItemCollections;
 import io.kringle.replication.ItemCollections.Change;
 import io.kringle.replication.ItemCollections.Item;
+import io.kringle.replication.LeaderTerm;
 import io.kringle.replication.ReplicationConfig;
 import io.kringle.replication.messages.StorageKeys;
 import io.kringle.ring.Arc;
@@ -118,7 +120,7 @@ final class ItemCollectionsTest {
     assertThat(change(leader(), items)).isEmpty();
     grow(7);
     assertThat(all(leader())).isEqualTo(items);
-    ItemCollections.LeaderTerm term = collections(leader()).term(COLLECTION).orElseThrow();
+    LeaderTerm term = collections(leader()).term(COLLECTION).orElseThrow();
     leader().kill();
     cluster.run(Duration.ofSeconds(30));
     assertThat(all(leader())).isEqualTo(items);
@@ -287,7 +289,7 @@ final class ItemCollectionsTest {
   void aHandlerSeesOnlyCollectionsOfItsKind() {
     grow(1);
     ItemCollections collections = collections(leader());
-    ItemCollections.Kind otherKind = new ItemCollections.Kind(8);
+    CollectionKind otherKind = new CollectionKind(8);
     Id other = otherKind.collection("collection");
     CountingHandler first = new CountingHandler(collections);
     CountingHandler second = new CountingHandler(collections);

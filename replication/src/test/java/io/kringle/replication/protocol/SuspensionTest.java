@@ -6,21 +6,21 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.kringle.common.Bytes;
 import io.kringle.common.Failure;
 import io.kringle.common.Result;
-import io.kringle.replication.ItemCollections;
 import io.kringle.replication.ItemCollections.Change;
 import io.kringle.replication.ItemCollections.Item;
 import io.kringle.replication.Suspension;
-import io.kringle.replication.collection.CollectionContext;
-import io.kringle.replication.collection.CollectionView;
-import io.kringle.replication.collection.LedCollections;
 import io.kringle.replication.messages.ClientMessage;
-import io.kringle.replication.messages.LedgerMessage;
-import io.kringle.ring.Arc;
+import io.kringle.replication.protocol.ServiceMessages.Add;
+import io.kringle.replication.protocol.ServiceMessages.Await;
+import io.kringle.replication.protocol.ServiceMessages.Sum;
+import io.kringle.replication.service.CollectionView;
+import io.kringle.replication.service.ReplicatedService;
+import io.kringle.replication.service.ServiceContext;
+import io.kringle.replication.service.ServiceState;
 import io.kringle.ring.Id;
 import io.kringle.ring.Message;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -36,12 +36,12 @@ final class SuspensionTest {
   private static final Id FAULTY = CountingHandler.KIND.collection("faulty");
   private static final Id HEALTHY = CountingHandler.KIND.collection("healthy");
   private static final Duration LONG = Duration.ofSeconds(60);
-  private static final Message STORE = CountingHandler.request(0);
-  private static final Message IGNORED = CountingHandler.request(1);
-  private static final Item COUNTER = new Item("counter", Bytes.utf8("kept"));
+  private static final Message STORE = new Add(1);
+  private static final Message IGNORED = new Await(1);
+  private static final Message KEPT = new Sum(7);
+  private static final Item COUNTER = new Item("counter", Bytes.of(Cluster.codec().encode(KEPT)));
 
   private final Cluster cluster = new Cluster(5);
-  private final Map<Replication, Handler> handlers = new HashMap<>();
   private final List<RuntimeException> contained = new ArrayList<>();
   private Optional<Path> failing = Optional.empty();
   private int ticks;
@@ -61,117 +61,46 @@ final class SuspensionTest {
     }
   }
 
-  /** Ticks for ever, as a state does whose {@code end} has failed. */
-  private final class State implements LedCollections.Led {
-    private final CollectionContext scope;
-    private final Id collection;
-    private final ItemCollections.LeaderTerm term;
+  /** Ticks for ever, unless its timers end with it. */
+  private final class State implements ServiceState {
+    private final ServiceContext context;
 
-    State(CollectionContext scope, Id collection, ItemCollections.LeaderTerm term) {
-      this.scope = scope;
-      this.collection = collection;
-      this.term = term;
+    State(ServiceContext context) {
+      this.context = context;
       tick();
-      pass(collection, Path.LOAD);
+      pass(context.id(), Path.LOAD);
     }
 
     private void tick() {
-      ticks += collection.equals(FAULTY) ? 1 : 0;
-      scope.world().after(Duration.ofMillis(100), this::tick);
-      scope.world().after(Duration.ofMillis(1), () -> pass(collection, Path.TIMER));
+      ticks += context.id().equals(FAULTY) ? 1 : 0;
+      context.world().after(Duration.ofMillis(100), this::tick);
+      context.world().after(Duration.ofMillis(1), () -> pass(context.id(), Path.TIMER));
     }
 
-    void store(Consumer<Message> answer) {
-      pass(collection, Path.REQUEST);
-      Change change = new Change(List.of(new Item("stored", Bytes.EMPTY)), List.of());
-      Consumer<Boolean> committed =
-          any -> {
-            pass(collection, Path.COMMIT);
-            answer.accept(STORE);
-          };
-      assertThat(scope.collections().change(collection, change, committed)).isEmpty();
-    }
-
-    @Override
-    public Id collection() {
-      return collection;
-    }
-
-    @Override
-    public ItemCollections.LeaderTerm term() {
-      return term;
-    }
-
-    @Override
-    public CollectionView view() {
-      return new CollectionView(scope, collection);
-    }
-
-    @Override
-    public long heapBytes() {
-      return 0;
+    Result<Sum> store(Add request) {
+      pass(context.id(), Path.REQUEST);
+      CollectionView.WriteBatch batch = context.items().batch();
+      batch.put("stored", request);
+      Result<Sum> result = context.items().change(batch, new Sum(0));
+      context.items().whenCommitted(() -> pass(context.id(), Path.COMMIT));
+      return result;
     }
 
     @Override
     public boolean isIdle() {
-      pass(collection, Path.INSPECTION);
+      pass(context.id(), Path.INSPECTION);
       return false;
     }
 
     @Override
     public boolean hasDeadline() {
-      pass(collection, Path.DEADLINE);
+      pass(context.id(), Path.DEADLINE);
       return false;
     }
 
     @Override
     public void end() {
-      pass(collection, Path.REQUEST);
-    }
-  }
-
-  private final class Handler implements ItemCollections.Handler {
-    final LedCollections<State> states;
-
-    Handler(CollectionContext node) {
-      states = new LedCollections<>(node, State::new);
-    }
-
-    @Override
-    public List<Class<? extends Message>> requestTypes() {
-      return List.of(LedgerMessage.ReadLedger.class);
-    }
-
-    @Override
-    public String describe(Id collection) {
-      return "counter 'c'";
-    }
-
-    @Override
-    public List<Item> remainder(Id collection, int recoveries) {
-      return List.of(COUNTER);
-    }
-
-    @Override
-    public void onRequest(Id collection, Message request, Consumer<Message> answer) {
-      if (request.equals(STORE)) {
-        states.with(collection, state -> state.store(answer));
-      }
-    }
-
-    @Override
-    public void onLeadershipChanged() {
-      states.changed();
-    }
-
-    @Override
-    public void onItemsFound(Id collection) {
-      states.load(collection);
-    }
-
-    @Override
-    public boolean hasDeadline(Arc range) {
-      return states.hasDeadline(range);
+      pass(context.id(), Path.REQUEST);
     }
   }
 
@@ -182,10 +111,12 @@ final class SuspensionTest {
     cluster.grow(3);
     assertThat(cluster.settles(LONG)).isTrue();
     for (Cluster.Node node : cluster.live()) {
-      ItemCollections collections = node.replication.collections();
-      Handler handler = new Handler(new CollectionContext(node.world, null, null, collections));
-      handlers.put(node.replication, handler);
-      collections.register(CountingHandler.KIND, handler);
+      ReplicatedService.of(CountingHandler.KIND, State::new)
+          .idempotent(Add.class, State::store)
+          .longPoll(Await.class, (state, request, open) -> {})
+          .describedAs(items -> "counter 'c'")
+          .keepOnDelete((items, recoveries) -> Map.of("counter", KEPT))
+          .start(node.serviceHost());
     }
     leader = leader();
   }
@@ -236,9 +167,7 @@ final class SuspensionTest {
     failIn(path);
     ask(FAULTY, STORE);
     cluster.run(Duration.ofMillis(200));
-    handlers.get(leader.replication).states.map(State::isIdle);
-    handlers.get(leader.replication).hasDeadline(Arc.CIRCLE);
-
+    cluster.run(() -> !contained.isEmpty(), LONG);
     int ticksBefore = ticks;
     Failure rejection = failure(ask(FAULTY, STORE));
     assertThat(rejection.kind()).isEqualTo(Failure.Kind.UNAVAILABLE);

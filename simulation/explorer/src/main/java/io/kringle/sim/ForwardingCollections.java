@@ -3,8 +3,11 @@ package io.kringle.sim;
 import io.kringle.common.Bytes;
 import io.kringle.common.Failure;
 import io.kringle.common.Result;
+import io.kringle.replication.CollectionKind;
+import io.kringle.replication.CommandId;
 import io.kringle.replication.ItemCollections;
 import io.kringle.replication.LeaderMemory;
+import io.kringle.replication.LeaderTerm;
 import io.kringle.ring.Arc;
 import io.kringle.ring.Id;
 import io.kringle.ring.Message;
@@ -29,6 +32,16 @@ public class ForwardingCollections implements ItemCollections {
   public void request(
       Id collection, Message request, Duration timeout, Consumer<Result<Message>> done) {
     collections.request(collection, request, timeout, done);
+  }
+
+  @Override
+  public void command(
+      Id collection,
+      CommandId id,
+      Message request,
+      Duration timeout,
+      Consumer<Result<Message>> done) {
+    collections.command(collection, id, request, timeout, done);
   }
 
   @Override
@@ -68,7 +81,7 @@ public class ForwardingCollections implements ItemCollections {
   }
 
   @Override
-  public List<Id> suspended(Kind kind) {
+  public List<Id> suspended(CollectionKind kind) {
     return collections.suspended(kind);
   }
 
@@ -78,7 +91,7 @@ public class ForwardingCollections implements ItemCollections {
   }
 
   @Override
-  public void register(Kind kind, Handler handler) {
+  public void register(CollectionKind kind, Handler handler) {
     collections.register(
         kind,
         new Handler() {
@@ -104,7 +117,17 @@ public class ForwardingCollections implements ItemCollections {
 
           @Override
           public void onRequest(Id collection, Message request, Consumer<Message> answer) {
-            pass(handler, collection, request, answer);
+            pass(handler::onRequest, collection, request, answer);
+          }
+
+          @Override
+          public void onCommand(
+              Id collection, CommandId id, Message request, Consumer<Message> answer) {
+            pass(
+                (to, altered, reply) -> handler.onCommand(to, id, altered, reply),
+                collection,
+                request,
+                answer);
           }
 
           @Override
@@ -124,8 +147,14 @@ public class ForwardingCollections implements ItemCollections {
         });
   }
 
+  /** Receives a request, and keeps the id of a command. */
+  @FunctionalInterface
+  protected interface Receiver {
+    void onRequest(Id collection, Message request, Consumer<Message> answer);
+  }
+
   /** Passes an incoming request to the handler. */
-  protected void pass(Handler handler, Id collection, Message request, Consumer<Message> answer) {
+  protected void pass(Receiver handler, Id collection, Message request, Consumer<Message> answer) {
     handler.onRequest(collection, request, answer);
   }
 }

@@ -153,6 +153,10 @@ final class SimulatedInstance {
     parts.stack().checkInvariants();
   }
 
+  NodeStack stack() {
+    return parts.stack();
+  }
+
   World world() {
     return parts.world();
   }

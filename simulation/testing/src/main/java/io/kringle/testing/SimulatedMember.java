@@ -85,6 +85,10 @@ final class SimulatedMember<S> {
     return instance.ring();
   }
 
+  SimulatedInstance instance() {
+    return instance;
+  }
+
   Kringle kringle() {
     return instance.kringle();
   }

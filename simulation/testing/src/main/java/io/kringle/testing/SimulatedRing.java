@@ -423,7 +423,7 @@ public final class SimulatedRing<S> implements AutoCloseable {
     return nodes.stream().map(node -> member(node).id()).toList();
   }
 
-  private SimulatedMember<S> member(int node) {
+  SimulatedMember<S> member(int node) {
     return members.get(node);
   }
 

@@ -8,7 +8,7 @@ import io.kringle.Kringle;
 import io.kringle.blobs.messages.BlobMessage;
 import io.kringle.blobs.messages.Manifest;
 import io.kringle.common.Bytes;
-import io.kringle.replication.ItemCollections;
+import io.kringle.replication.CollectionKind;
 import io.kringle.ring.Endpoint;
 import io.kringle.ring.Id;
 import io.kringle.ring.Message;
@@ -138,7 +138,7 @@ final class FuzzedRing {
     Manifest blob = Manifest.of(1, new byte[Manifest.HASH_BYTES]);
     Peer self = hostile.get(0);
     BlobMessage.Copy copy = new BlobMessage.Copy(blob.id(), 1, BlobMessage.CopyState.COMPLETE);
-    Optional<Id> catalog = Optional.of(new ItemCollections.Kind(30).collection("blobs"));
+    Optional<Id> catalog = Optional.of(CollectionKind.BLOBS.collection("blobs"));
     Optional<Bytes> manifest = Optional.of(Bytes.of(blob.encode()));
     Optional<String> name = Optional.of("blob");
     corpus.learn(

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kringle.common.Bytes;
 import io.kringle.common.Failure;
+import io.kringle.replication.CommandId;
 import io.kringle.replication.messages.CollectionMessage.CollectionRequest;
 import io.kringle.ring.Endpoint;
 import io.kringle.ring.Id;
@@ -93,7 +94,9 @@ final class HostileClient implements Inbound {
             : sample.or(() -> corpus.relative(type)).flatMap(Corpus.Sample::collection);
     Bytes body =
         collection
-            .map(id -> new CollectionRequest(id, Bytes.of(forged), random.nextBoolean()))
+            .map(
+                id ->
+                    new CollectionRequest(id, Bytes.of(forged), random.nextBoolean(), commandId()))
             .map(request -> Bytes.of(Corpus.CODEC.encode(request)))
             .orElse(Bytes.of(forged));
     Kind kind = random.nextInt(8) > 0 ? Kind.DIRECT : Kind.ASK;
@@ -106,6 +109,13 @@ final class HostileClient implements Inbound {
         unrefused.put(requests, type);
       }
     }
+  }
+
+  /** Returns few different ids, so that a command may meet the receipt of any other. */
+  private Optional<CommandId> commandId() {
+    return random.nextInt(4) == 0
+        ? Optional.of(new CommandId(random.nextInt(4), requests / 64))
+        : Optional.empty();
   }
 
   private boolean send(Peer member, Message message) {

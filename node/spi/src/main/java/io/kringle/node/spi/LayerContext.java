@@ -3,7 +3,8 @@ package io.kringle.node.spi;
 import io.kringle.replication.ItemCollections;
 import io.kringle.replication.Ledgers;
 import io.kringle.replication.Records;
-import io.kringle.replication.collection.CollectionContext;
+import io.kringle.replication.service.CollectionContext;
+import io.kringle.replication.service.ServiceHost;
 import io.kringle.ring.Codec;
 import io.kringle.ring.RingView;
 import io.kringle.ring.World;
@@ -18,9 +19,13 @@ public record LayerContext(
     Routing routing,
     Records records,
     Ledgers ledgers,
-    ItemCollections collections,
+    ServiceHost services,
     FeatureSettings settings,
     NodeLookup nodes) {
+  public ItemCollections collections() {
+    return services.collections();
+  }
+
   /** Returns a copy that uses the world and the collections of a collection's scope. */
   public LayerContext in(CollectionContext scope) {
     return new LayerContext(
@@ -30,7 +35,7 @@ public record LayerContext(
         routing,
         records,
         ledgers,
-        scope.collections(),
+        new ServiceHost(scope.world(), codec, ring, scope.collections()),
         settings,
         nodes);
   }

@@ -13,7 +13,7 @@ import io.kringle.pubsub.messages.IndexMessage.UpdateIndex;
 import io.kringle.replication.ItemCollections;
 import io.kringle.replication.ItemCollections.Change;
 import io.kringle.replication.ItemCollections.Item;
-import io.kringle.replication.collection.CollectionView;
+import io.kringle.replication.service.CollectionView;
 import io.kringle.ring.Arc;
 import io.kringle.ring.Codec;
 import io.kringle.ring.Id;

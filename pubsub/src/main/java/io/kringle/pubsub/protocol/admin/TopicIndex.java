@@ -14,6 +14,7 @@ import io.kringle.pubsub.messages.IndexMessage.MemberCount;
 import io.kringle.pubsub.messages.IndexMessage.ReadIndex;
 import io.kringle.pubsub.messages.IndexMessage.UpdateIndex;
 import io.kringle.pubsub.protocol.support.TopicsContext;
+import io.kringle.replication.CollectionKind;
 import io.kringle.replication.ItemCollections;
 import io.kringle.ring.Id;
 import io.kringle.ring.Message;
@@ -31,7 +32,7 @@ import java.util.function.Consumer;
  * the names of topics that no longer exist.
  */
 public final class TopicIndex {
-  static final ItemCollections.Kind KIND = new ItemCollections.Kind(20);
+  static final CollectionKind KIND = CollectionKind.TOPIC_INDEX;
 
   /** Keyed by name. */
   static final Id TOPICS = KIND.collection("topics");

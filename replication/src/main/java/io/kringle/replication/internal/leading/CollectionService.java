@@ -74,7 +74,7 @@ final class CollectionService {
     slots
         .admit(sender, collection, ask.request().size(), done)
         .ifPresentOrElse(
-            open -> pass(handler.get(), collection, request.get(), open),
+            open -> pass(handler.get(), ask, request.get(), open),
             () -> done.accept(new ClientMessage.Busy()));
   }
 
@@ -104,11 +104,25 @@ final class CollectionService {
   }
 
   private void pass(
-      ItemCollections.Handler handler, Id collection, Message request, RequestSlots.Request open) {
+      ItemCollections.Handler handler,
+      CollectionMessage.CollectionRequest ask,
+      Message request,
+      RequestSlots.Request open) {
+    Id collection = ask.collection();
     Codec codec = replica.node.codec;
     Consumer<Message> answer =
-        reply -> open.answer(new CollectionMessage.CollectionReply(Bytes.of(codec.encode(reply))));
-    guard(collection, () -> handler.onRequest(collection, request, answer));
+        reply ->
+            open.answer(
+                reply instanceof CollectionRejected rejection
+                    ? rejection
+                    : new CollectionMessage.CollectionReply(Bytes.of(codec.encode(reply))));
+    guard(
+        collection,
+        () ->
+            ask.id()
+                .ifPresentOrElse(
+                    id -> handler.onCommand(collection, id, request, answer),
+                    () -> handler.onRequest(collection, request, answer)));
   }
 
   /** Tells the handler that a collection has items, unless the collection is closed. */
@@ -245,9 +259,7 @@ final class CollectionService {
     Optional<ClientMessage.Reply> refusal = proposals.refusal(entry);
     if (refusal.isPresent()) {
       return refusal.get() instanceof ClientMessage.Busy
-          ? refused(
-              Failure.Kind.OVERLOADED,
-              "too many changes are pending at the leader of the key range; retry later")
+          ? Optional.of(ItemCollections.BUSY)
           : refused(
               Failure.Kind.UNAVAILABLE,
               refusal.get() instanceof ClientMessage.OutOfSpace outOfSpace

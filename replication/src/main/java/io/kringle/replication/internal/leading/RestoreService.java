@@ -14,6 +14,7 @@ import io.kringle.replication.messages.BackupRows;
 import io.kringle.replication.messages.ClientMessage;
 import io.kringle.replication.messages.Entry;
 import io.kringle.replication.messages.LedgerItems;
+import io.kringle.replication.messages.Receipt;
 import io.kringle.replication.messages.RecordChecksum;
 import io.kringle.replication.messages.RestoreMark;
 import io.kringle.replication.messages.RestoreMark.Step;
@@ -154,6 +155,9 @@ public final class RestoreService {
     List<ArcStorage.StoredRecord> chunk =
         storage.scan(replica.range(), Optional.empty(), EMPTINESS_CHECK_BYTES);
     for (ArcStorage.StoredRecord each : chunk) {
+      if (isReceipt(each.key())) {
+        continue;
+      }
       if (!(RecordChecksum.open(replica.node.codec, each.record()).orElse(null)
           instanceof StoredState state)) {
         return Optional.of("topics, queues, leases or other state");
@@ -168,6 +172,13 @@ public final class RestoreService {
                 .scan(replica.range(), Optional.of(ArcStorage.StoredRecord.lastKey(chunk)), 1)
                 .isEmpty();
     return hasMore ? Optional.of("many recently deleted keys") : Optional.empty();
+  }
+
+  /** Even a command that changes nothing leaves a receipt. */
+  private static boolean isReceipt(String key) {
+    return StorageKeys.keyOnCollection(key)
+        .filter(own -> own.startsWith(Receipt.KEY_PREFIX))
+        .isPresent();
   }
 
   /** Writes the leading rows that lie in this arc, and replies once they are committed. */

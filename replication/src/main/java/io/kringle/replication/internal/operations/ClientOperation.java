@@ -196,15 +196,23 @@ final class ClientOperation extends Deadline {
     } else if (reply instanceof ClientMessage.Restoring) {
       refused(RESTORING);
     } else if (reply instanceof CollectionMessage.CollectionRejected rejected) {
-      boolean isInDoubt = maybeAppended && rejected.kind() == Failure.Kind.UNAVAILABLE;
-      finish(
-          Result.failed(
-              isInDoubt ? Failure.Kind.OUTCOME_UNKNOWN : rejected.kind(), rejected.reason()));
+      rejected(rejected);
     } else if (reply instanceof ClientMessage.NoMajority) {
       backOff();
     } else {
       learn(reply);
       finish(Result.ok(reply));
+    }
+  }
+
+  private void rejected(CollectionMessage.CollectionRejected rejection) {
+    Failure.Kind kind = rejection.kind();
+    if (rejection.isTransient()) {
+      refused(Failure.of(kind, rejection.reason()));
+    } else {
+      boolean isInDoubt =
+          maybeAppended && (kind == Failure.Kind.UNAVAILABLE || kind == Failure.Kind.OVERLOADED);
+      finish(Result.failed(isInDoubt ? Failure.Kind.OUTCOME_UNKNOWN : kind, rejection.reason()));
     }
   }
 

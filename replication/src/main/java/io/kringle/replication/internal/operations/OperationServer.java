@@ -1,6 +1,6 @@
 package io.kringle.replication.internal.operations;
 
-import io.kringle.replication.ItemCollections;
+import io.kringle.replication.LeaderTerm;
 import io.kringle.replication.Ledgers;
 import io.kringle.replication.Suspension;
 import io.kringle.replication.Versioned;
@@ -129,14 +129,14 @@ public final class OperationServer {
     return groups.at(id).filter(group -> group.replica.isLeader()).isPresent();
   }
 
-  Optional<ItemCollections.LeaderTerm> term(Id id) {
+  Optional<LeaderTerm> term(Id id) {
     return groups
         .at(id)
         .filter(
             group -> group.service().filter(it -> it.isSettled() && !it.isClosed(id)).isPresent())
         .map(
             group ->
-                new ItemCollections.LeaderTerm(
+                new LeaderTerm(
                     group.replica.arc, group.replica.term(), group.replica.recoveries()));
   }
 

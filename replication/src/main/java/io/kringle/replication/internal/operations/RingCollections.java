@@ -4,8 +4,11 @@ import io.kringle.common.Bytes;
 import io.kringle.common.DeferredCalls;
 import io.kringle.common.Failure;
 import io.kringle.common.Result;
+import io.kringle.replication.CollectionKind;
+import io.kringle.replication.CommandId;
 import io.kringle.replication.ItemCollections;
 import io.kringle.replication.LeaderMemory;
+import io.kringle.replication.LeaderTerm;
 import io.kringle.replication.SuspendedCollections;
 import io.kringle.replication.Suspension;
 import io.kringle.replication.internal.ReplicationContext;
@@ -46,25 +49,36 @@ public final class RingCollections implements ItemCollections, SuspendedCollecti
   @Override
   public void request(
       Id collection, Message request, Duration timeout, Consumer<Result<Message>> done) {
-    ask(collection, request, false, timeout, done);
+    ask(collection, request, false, Optional.empty(), timeout, done);
+  }
+
+  @Override
+  public void command(
+      Id collection,
+      CommandId id,
+      Message request,
+      Duration timeout,
+      Consumer<Result<Message>> done) {
+    ask(collection, request, false, Optional.of(id), timeout, done);
   }
 
   @Override
   public void longPoll(
       Id collection, Message request, Duration timeout, Consumer<Result<Message>> done) {
-    ask(collection, request, true, timeout, done);
+    ask(collection, request, true, Optional.empty(), timeout, done);
   }
 
   private void ask(
       Id collection,
       Message request,
       boolean isHeld,
+      Optional<CommandId> id,
       Duration timeout,
       Consumer<Result<Message>> done) {
     Bytes encoded = Bytes.of(node.codec.encode(request));
     client.execute(
         collection,
-        new CollectionMessage.CollectionRequest(collection, encoded, isHeld),
+        new CollectionMessage.CollectionRequest(collection, encoded, isHeld, id),
         timeout,
         result -> callbacks.add(() -> done.accept(result.then(this::answer))));
   }
@@ -77,7 +91,7 @@ public final class RingCollections implements ItemCollections, SuspendedCollecti
           reply);
     } catch (MalformedMessageException unreadable) {
       return Result.failed(
-          Failure.Kind.INVALID,
+          Failure.Kind.OUTCOME_UNKNOWN,
           "cannot decode the reply from the leader of a replicated collection: "
               + unreadable.getMessage());
     }
@@ -135,11 +149,11 @@ public final class RingCollections implements ItemCollections, SuspendedCollecti
   }
 
   @Override
-  public List<Id> suspended(Kind kind) {
+  public List<Id> suspended(CollectionKind kind) {
     return server.suspensions().stream()
         .filter(each -> each.state() == Suspension.State.SUSPENDED)
         .map(Suspension::collection)
-        .filter(collection -> Kind.of(collection).equals(kind))
+        .filter(collection -> CollectionKind.of(collection).equals(kind))
         .toList();
   }
 
@@ -179,7 +193,7 @@ public final class RingCollections implements ItemCollections, SuspendedCollecti
   }
 
   @Override
-  public void register(Kind kind, Handler handler) {
+  public void register(CollectionKind kind, Handler handler) {
     node.collectionHandlers.register(kind, handler);
   }
 }

@@ -6,7 +6,7 @@ import io.kringle.node.spi.HealthReport;
 import io.kringle.node.spi.Layer;
 import io.kringle.node.spi.LayerContext;
 import io.kringle.node.spi.MetricsSnapshot;
-import io.kringle.replication.ItemCollections;
+import io.kringle.replication.CollectionKind;
 import io.kringle.ring.Message;
 import io.kringle.ring.Peer;
 import io.kringle.ring.RingListener;
@@ -36,7 +36,7 @@ public final class BlobsLayer implements Layer, RingListener {
     server = new CatalogServer(node, nodes, this::prompt);
     tracker = new TrackerService(node, catalog);
     remote = new RemoteCopies(node, catalog, tracker);
-    node.collections().register(ItemCollections.Kind.of(CatalogTable.COLLECTION), server);
+    node.collections().register(CollectionKind.of(CatalogTable.COLLECTION), server);
     tracker.listen();
   }
 

@@ -9,10 +9,10 @@ import io.kringle.blobs.messages.Manifest;
 import io.kringle.common.Bytes;
 import io.kringle.common.Failure;
 import io.kringle.node.spi.LayerContext;
-import io.kringle.replication.ItemCollections;
-import io.kringle.replication.collection.CollectionContext;
-import io.kringle.replication.collection.CollectionView;
-import io.kringle.replication.collection.LedCollections;
+import io.kringle.replication.LeaderTerm;
+import io.kringle.replication.service.CollectionContext;
+import io.kringle.replication.service.CollectionView;
+import io.kringle.replication.service.LedCollections;
 import io.kringle.ring.Id;
 import io.kringle.ring.Message;
 import java.util.ArrayList;
@@ -32,7 +32,7 @@ final class CatalogLeader implements LedCollections.Led {
   private static final int MAX_PAGE_NAME_CHARS = 200_000;
 
   private final LayerContext node;
-  private final ItemCollections.LeaderTerm term;
+  private final LeaderTerm term;
   private final CatalogTable table;
   private final CopySupervisor supervisor;
   private final ReportHandler reports;
@@ -47,7 +47,7 @@ final class CatalogLeader implements LedCollections.Led {
   CatalogLeader(
       LayerContext node,
       CatalogTable table,
-      ItemCollections.LeaderTerm term,
+      LeaderTerm term,
       NodeStates nodes,
       Runnable promptSelf) {
     this.node = node;
@@ -286,7 +286,7 @@ final class CatalogLeader implements LedCollections.Led {
   }
 
   @Override
-  public ItemCollections.LeaderTerm term() {
+  public LeaderTerm term() {
     return term;
   }
 

@@ -7,9 +7,10 @@ import io.kringle.common.Failure;
 import io.kringle.node.spi.HealthReport;
 import io.kringle.node.spi.LayerContext;
 import io.kringle.node.spi.MetricsSnapshot;
+import io.kringle.replication.CollectionKind;
 import io.kringle.replication.ItemCollections;
-import io.kringle.replication.collection.CollectionContext;
-import io.kringle.replication.collection.LedCollections;
+import io.kringle.replication.service.CollectionContext;
+import io.kringle.replication.service.LedCollections;
 import io.kringle.ring.Arc;
 import io.kringle.ring.Id;
 import io.kringle.ring.MalformedMessageException;
@@ -135,7 +136,7 @@ final class CatalogServer implements ItemCollections.Handler {
     if (load() && leaders.with(catalog, leader -> census(leader).report(report))) {
       return;
     }
-    if (node.collections().suspended(ItemCollections.Kind.of(catalog)).contains(catalog)) {
+    if (node.collections().suspended(CollectionKind.of(catalog)).contains(catalog)) {
       report.risk("blobs are not accounted for, because their catalog is suspended");
     } else if (isChangingLeader()) {
       report.risk("blobs are not yet accounted for, because the leader of their catalog changes");

@@ -10,9 +10,9 @@ import io.kringle.blobs.messages.Manifest;
 import io.kringle.common.Bytes;
 import io.kringle.common.Failure;
 import io.kringle.common.Invariant;
-import io.kringle.replication.ItemCollections;
-import io.kringle.replication.collection.CollectionContext;
-import io.kringle.replication.collection.CollectionView;
+import io.kringle.replication.CollectionKind;
+import io.kringle.replication.service.CollectionContext;
+import io.kringle.replication.service.CollectionView;
 import io.kringle.ring.Id;
 import io.kringle.ring.UnknownFields;
 import java.util.ArrayList;
@@ -32,7 +32,7 @@ import java.util.TreeMap;
  */
 final class CatalogTable {
   /** The collection of the catalog. The number of its kind is persisted. */
-  static final Id COLLECTION = new ItemCollections.Kind(30).collection("blobs");
+  static final Id COLLECTION = CollectionKind.BLOBS.collection("blobs");
 
   /** Keeps one change within its size limit. */
   private static final int MAX_FREED_AT_ONCE = 256;
@@ -84,7 +84,7 @@ final class CatalogTable {
             .limit(MAX_FREED_AT_ONCE)
             .map(each -> each.withFreed(node))
             .toList();
-    CollectionView.WriteBatch batch = view.draft();
+    CollectionView.WriteBatch batch = view.batch();
     changed.forEach(each -> batch.put(Tombstone.PREFIX + each.id(), each));
     if (!batch.isEmpty() && view.change(batch).isEmpty()) {
       changed.forEach(this::index);
@@ -125,7 +125,7 @@ final class CatalogTable {
           Failure.of(Failure.Kind.NO_SPACE, reason.formatted(CatalogItem.MAX_BLOBS)));
     }
     BlobId id = manifest.id();
-    CollectionView.WriteBatch batch = view.draft();
+    CollectionView.WriteBatch batch = view.batch();
     batch.markAddsData();
     batch.remove(Tombstone.PREFIX + id);
     batch.put(StoredManifest.key(id), new StoredManifest(Bytes.of(manifest.encode())));
@@ -136,7 +136,7 @@ final class CatalogTable {
   }
 
   Optional<Failure> update(Entry entry) {
-    return write(view.draft(), List.of(entry));
+    return write(view.batch(), List.of(entry));
   }
 
   /** Takes a name from the entry that has it, and stores the target with the name, atomically. */
@@ -184,7 +184,7 @@ final class CatalogTable {
 
   /** Removes an entry without a tombstone, so that no node takes it for a deletion. */
   Optional<Failure> remove(BlobId id) {
-    return remove(view.draft(), id);
+    return remove(view.batch(), id);
   }
 
   private Optional<Failure> remove(CollectionView.WriteBatch batch, BlobId id) {
@@ -199,7 +199,7 @@ final class CatalogTable {
 
   /** Runs an action once all changes so far are committed; never, if the term ends first. */
   void whenCommitted(Runnable action) {
-    view.whenDecided(action);
+    view.whenCommitted(action);
   }
 
   private AppliedRequests applied() {
@@ -208,7 +208,7 @@ final class CatalogTable {
   }
 
   private CollectionView.WriteBatch remember(long requestId) {
-    CollectionView.WriteBatch batch = view.draft();
+    CollectionView.WriteBatch batch = view.batch();
     batch.put(AppliedRequests.KEY, applied().with(requestId));
     return batch;
   }

@@ -10,6 +10,7 @@ import io.kringle.common.Failure;
 import io.kringle.common.Result;
 import io.kringle.node.spi.LayerContext;
 import io.kringle.replication.ItemCollections;
+import io.kringle.replication.service.ServiceHost;
 import io.kringle.ring.Message;
 import io.kringle.ring.UnknownFields;
 import io.kringle.ring.World;
@@ -54,7 +55,16 @@ class CatalogClientTest {
             });
     World world = proxy(World.class, (self, now, none) -> 0L);
     return new CatalogClient(
-        new LayerContext(world, null, null, null, null, null, catalog, null, null));
+        new LayerContext(
+            world,
+            null,
+            null,
+            null,
+            null,
+            null,
+            new ServiceHost(world, null, null, catalog),
+            null,
+            null));
   }
 
   private static <T> T proxy(Class<T> type, InvocationHandler handler) {

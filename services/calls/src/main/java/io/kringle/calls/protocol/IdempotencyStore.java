@@ -3,9 +3,10 @@ package io.kringle.calls.protocol;
 import io.kringle.calls.messages.IdempotencyMessage;
 import io.kringle.calls.messages.ServiceResponse;
 import io.kringle.common.Result;
+import io.kringle.replication.CollectionKind;
 import io.kringle.replication.ItemCollections;
-import io.kringle.replication.collection.CollectionContext;
-import io.kringle.replication.collection.LedCollections;
+import io.kringle.replication.service.CollectionContext;
+import io.kringle.replication.service.LedCollections;
 import io.kringle.ring.Arc;
 import io.kringle.ring.Id;
 import io.kringle.ring.Message;
@@ -21,7 +22,7 @@ import java.util.function.Consumer;
  */
 public final class IdempotencyStore implements ItemCollections.Handler {
   /** The kind of the collections that hold the responses of one key. The number is persisted. */
-  public static final ItemCollections.Kind KIND = new ItemCollections.Kind(2);
+  public static final CollectionKind KIND = CollectionKind.CALLS;
 
   /** The maximum size of a stored response. For a larger one, only its completion is stored. */
   public static final int MAX_REPLY_BYTES = 256 * 1024;

@@ -11,10 +11,11 @@ import io.kringle.calls.messages.IdempotencyMessage.RequestRecord;
 import io.kringle.common.Failure;
 import io.kringle.replication.ItemCollections;
 import io.kringle.replication.LeaderMemory;
-import io.kringle.replication.collection.CollectionContext;
-import io.kringle.replication.collection.CollectionView;
-import io.kringle.replication.collection.CollectionView.WriteBatch;
-import io.kringle.replication.collection.LedCollections;
+import io.kringle.replication.LeaderTerm;
+import io.kringle.replication.service.CollectionContext;
+import io.kringle.replication.service.CollectionView;
+import io.kringle.replication.service.CollectionView.WriteBatch;
+import io.kringle.replication.service.LedCollections;
 import io.kringle.ring.Id;
 import io.kringle.ring.Message;
 import io.kringle.ring.UnknownFields;
@@ -51,7 +52,7 @@ public final class ResponseCollection implements LedCollections.Led {
 
   private final CollectionContext node;
   private final Id collection;
-  private final ItemCollections.LeaderTerm term;
+  private final LeaderTerm term;
   private final CollectionView items;
 
   /** All requests, in eviction order. */
@@ -64,8 +65,7 @@ public final class ResponseCollection implements LedCollections.Led {
 
   private long requestBytes;
 
-  public ResponseCollection(
-      CollectionContext node, Id collection, ItemCollections.LeaderTerm term) {
+  public ResponseCollection(CollectionContext node, Id collection, LeaderTerm term) {
     this.node = node;
     this.collection = collection;
     this.term = term;
@@ -100,7 +100,7 @@ public final class ResponseCollection implements LedCollections.Led {
   }
 
   @Override
-  public ItemCollections.LeaderTerm term() {
+  public LeaderTerm term() {
     return term;
   }
 
@@ -136,12 +136,12 @@ public final class ResponseCollection implements LedCollections.Led {
       replyStored(begin.request(), answer);
     } else if (known.token() == begin.token()) {
       lastSeen.put(begin.request(), node.world().now());
-      items.whenDecided(() -> answer.accept(new IdempotencyMessage.Granted()));
+      items.whenCommitted(() -> answer.accept(new IdempotencyMessage.Granted()));
     } else if (isLost(begin.request())) {
       if (begin.isIdempotent()) {
         take(begin, answer);
       } else {
-        items.whenDecided(() -> answer.accept(new HandlerLost()));
+        items.whenCommitted(() -> answer.accept(new HandlerLost()));
       }
     } else {
       hold(begin.request(), answer);
@@ -163,7 +163,7 @@ public final class ResponseCollection implements LedCollections.Led {
 
   /** Assigns the request to the sender. */
   private void take(Begin begin, Consumer<Message> answer) {
-    WriteBatch draft = items.draft();
+    WriteBatch draft = items.batch();
     int more = requests.containsKey(begin.request()) ? 0 : 1;
     Set<String> forgotten = forget(draft, MAX_REQUESTS - more);
     if (requests.size() - forgotten.size() + more > MAX_REQUESTS) {
@@ -188,7 +188,7 @@ public final class ResponseCollection implements LedCollections.Led {
       forget(forgotten);
       remember(begin.request(), taken);
       lastSeen.put(begin.request(), node.world().now());
-      items.whenDecided(() -> answer.accept(new IdempotencyMessage.Granted()));
+      items.whenCommitted(() -> answer.accept(new IdempotencyMessage.Granted()));
     }
   }
 
@@ -219,7 +219,7 @@ public final class ResponseCollection implements LedCollections.Led {
   }
 
   public void removeExpired() {
-    WriteBatch draft = items.draft();
+    WriteBatch draft = items.batch();
     Set<String> forgotten = forget(draft, MAX_REQUESTS);
     if (!forgotten.isEmpty() && items.change(draft).isEmpty()) {
       forget(forgotten);
@@ -246,7 +246,7 @@ public final class ResponseCollection implements LedCollections.Led {
             .find(IdempotencyMessage.ResponseRecord.class, ANSWER + request)
             .<Message>map(found -> new Completed(found.response()))
             .orElseGet(HandlerLost::new);
-    items.whenDecided(() -> answer.accept(known));
+    items.whenCommitted(() -> answer.accept(known));
   }
 
   private void hold(String request, Consumer<Message> answer) {
@@ -268,7 +268,7 @@ public final class ResponseCollection implements LedCollections.Led {
   private void end(Complete end, Consumer<Message> answer) {
     RequestRecord known = requests.get(end.request());
     if (end.isWithdrawn() && (known == null || known.isOver() || known.token() != end.token())) {
-      items.whenDecided(() -> answer.accept(new Completed(end.response())));
+      items.whenCommitted(() -> answer.accept(new Completed(end.response())));
     } else if (known == null) {
       answer.accept(new HandlerLost());
     } else if (known.isOver()) {
@@ -284,7 +284,7 @@ public final class ResponseCollection implements LedCollections.Led {
     long until = now() + end.keepMillis();
     RequestRecord over =
         new RequestRecord(known.token(), true, until, end.isWithdrawn(), known.unknown());
-    WriteBatch draft = items.draft();
+    WriteBatch draft = items.batch();
     draft.put(REQUEST + end.request(), over);
     if (!end.isWithdrawn()) {
       draft.put(ANSWER + end.request(), new IdempotencyMessage.ResponseRecord(end.response()));
@@ -301,7 +301,7 @@ public final class ResponseCollection implements LedCollections.Led {
     Message toOthers = end.isWithdrawn() ? new InProgress() : noted;
     List<Consumer<Message>> others =
         Optional.ofNullable(waiting.remove(end.request())).orElse(List.of());
-    items.whenDecided(
+    items.whenCommitted(
         () -> {
           answer.accept(noted);
           others.forEach(each -> each.accept(toOthers));

@@ -13,7 +13,7 @@ import io.kringle.node.spi.MetricsSnapshot;
 import io.kringle.node.spi.NodeContext;
 import io.kringle.node.spi.ProtocolStack;
 import io.kringle.node.spi.admission.FairShare;
-import io.kringle.replication.collection.CollectionContext;
+import io.kringle.replication.service.CollectionContext;
 import io.kringle.ring.Schema;
 import java.util.List;
 import java.util.Map;

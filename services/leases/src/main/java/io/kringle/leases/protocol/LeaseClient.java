@@ -7,7 +7,7 @@ import io.kringle.common.Result;
 import io.kringle.leases.messages.LeaseMessage;
 import io.kringle.leases.protocol.LeaseClaim.State;
 import io.kringle.node.spi.MetricsSnapshot;
-import io.kringle.replication.collection.CollectionContext;
+import io.kringle.replication.service.CollectionContext;
 import io.kringle.ring.World;
 import java.time.Duration;
 import java.util.ArrayList;

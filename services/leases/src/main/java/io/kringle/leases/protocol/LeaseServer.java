@@ -9,9 +9,10 @@ import io.kringle.leases.messages.LeaseMessage;
 import io.kringle.leases.messages.LeaseMessage.ShardRenewal;
 import io.kringle.leases.messages.LeaseMessage.ShardTickets;
 import io.kringle.replication.ItemCollections;
-import io.kringle.replication.collection.CollectionContext;
-import io.kringle.replication.collection.CollectionView;
-import io.kringle.replication.collection.LedCollections;
+import io.kringle.replication.LeaderTerm;
+import io.kringle.replication.service.CollectionContext;
+import io.kringle.replication.service.CollectionView;
+import io.kringle.replication.service.LedCollections;
 import io.kringle.ring.Arc;
 import io.kringle.ring.Id;
 import io.kringle.ring.Message;
@@ -96,7 +97,7 @@ final class LeaseServer implements ItemCollections.Handler, ShardLeader.Observer
 
   @Override
   public void onRequest(Id collection, Message request, Consumer<Message> answer) {
-    Optional<ItemCollections.LeaderTerm> term = node.collections().term(collection);
+    Optional<LeaderTerm> term = node.collections().term(collection);
     if (term.isEmpty() || !LeaseShards.IDS.contains(collection)) {
       answer.accept(
           new LeaseMessage.Denied(
@@ -110,8 +111,7 @@ final class LeaseServer implements ItemCollections.Handler, ShardLeader.Observer
   }
 
   /** Leadership is confirmed only for the addressed arc, so shards of other arcs are left out. */
-  private void renew(
-      ItemCollections.LeaderTerm term, LeaseMessage.Renew renew, Consumer<Message> answer) {
+  private void renew(LeaderTerm term, LeaseMessage.Renew renew, Consumer<Message> answer) {
     List<ShardTickets> here =
         renew.shards().stream()
             .filter(each -> node.collections().term(idOf(each)).equals(Optional.of(term)))

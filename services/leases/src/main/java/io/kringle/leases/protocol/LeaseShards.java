@@ -5,9 +5,9 @@ import io.kringle.common.Result;
 import io.kringle.common.Timer;
 import io.kringle.leases.messages.LeaseFields;
 import io.kringle.leases.messages.LeaseMessage;
-import io.kringle.replication.ItemCollections;
-import io.kringle.replication.collection.CollectionContext;
-import io.kringle.replication.collection.Deliveries;
+import io.kringle.replication.CollectionKind;
+import io.kringle.replication.service.CollectionContext;
+import io.kringle.replication.service.Deliveries;
 import io.kringle.ring.Id;
 import io.kringle.ring.Message;
 import java.time.Duration;
@@ -25,7 +25,7 @@ import java.util.stream.IntStream;
 final class LeaseShards {
 
   /** The kind of the collections that hold leases. The number is persisted. */
-  static final ItemCollections.Kind KIND = new ItemCollections.Kind(3);
+  static final CollectionKind KIND = CollectionKind.LEASES;
 
   /** The collection of each shard. */
   static final List<Id> IDS =
@@ -45,11 +45,11 @@ final class LeaseShards {
           "the release of the lease is not confirmed yet; this node keeps trying");
 
   private final CollectionContext node;
-  private final Deliveries<LeaseMessage> deliveries;
+  private final Deliveries deliveries;
 
   LeaseShards(CollectionContext node) {
     this.node = node;
-    deliveries = new Deliveries<>(node, LeaseShards::unwrap);
+    deliveries = new Deliveries(node.world());
   }
 
   static int of(String name) {
@@ -77,7 +77,7 @@ final class LeaseShards {
 
   /** Sends a request until it is confirmed. */
   void deliver(int shard, LeaseMessage request) {
-    deliveries.deliver(IDS.get(shard), request, confirmed -> {});
+    deliveries.deliver(IDS.get(shard), request, sender(shard, request), confirmed -> {});
   }
 
   /** Sends a release until it is confirmed, but reports to a caller within the timeout. */
@@ -88,6 +88,7 @@ final class LeaseShards {
     deliveries.deliver(
         IDS.get(shard),
         release,
+        sender(shard, release),
         result -> {
           if (!caller.isEmpty()) {
             timer.cancel();
@@ -96,7 +97,17 @@ final class LeaseShards {
         });
   }
 
-  Deliveries<LeaseMessage> deliveries() {
+  private Deliveries.Sender<LeaseMessage> sender(int shard, LeaseMessage request) {
+    return (timeout, done) ->
+        node.collections()
+            .request(
+                IDS.get(shard),
+                request,
+                timeout,
+                result -> done.accept(result.then(LeaseShards::unwrap)));
+  }
+
+  Deliveries deliveries() {
     return deliveries;
   }
 

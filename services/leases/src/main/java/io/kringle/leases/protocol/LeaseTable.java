@@ -8,7 +8,7 @@ import io.kringle.leases.messages.LeaseItem.Silence;
 import io.kringle.leases.messages.LeaseItem.Ticket;
 import io.kringle.leases.messages.LeaseItem.TokenCounter;
 import io.kringle.leases.protocol.LeaseLine.Kind;
-import io.kringle.replication.collection.CollectionView;
+import io.kringle.replication.service.CollectionView;
 import java.util.Collection;
 import java.util.EnumMap;
 import java.util.HashMap;
@@ -141,7 +141,7 @@ final class LeaseTable {
     if (undo.isEmpty()) {
       return Optional.empty();
     }
-    CollectionView.WriteBatch batch = view.draft();
+    CollectionView.WriteBatch batch = view.batch();
     for (String key : undo.keySet()) {
       Optional.ofNullable(items.get(key))
           .ifPresentOrElse(item -> batch.put(key, item), () -> batch.remove(key));
@@ -165,7 +165,7 @@ final class LeaseTable {
 
   /** Runs an action once everything proposed so far is committed; never if the term ends first. */
   void whenCommitted(Runnable action) {
-    view.whenDecided(action);
+    view.whenCommitted(action);
   }
 
   private void index(LeaseItem item) {

@@ -11,7 +11,7 @@ import io.kringle.leases.messages.LeaseMessage.Listing;
 import io.kringle.node.spi.HealthReport;
 import io.kringle.node.spi.Layer;
 import io.kringle.node.spi.MetricsSnapshot;
-import io.kringle.replication.collection.CollectionContext;
+import io.kringle.replication.service.CollectionContext;
 import io.kringle.ring.Message;
 import io.kringle.ring.Peer;
 import java.util.ArrayList;

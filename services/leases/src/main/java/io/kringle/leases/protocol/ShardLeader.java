@@ -21,10 +21,10 @@ import io.kringle.leases.messages.LeaseMessage.Granted;
 import io.kringle.leases.messages.LeaseMessage.ShardRenewal;
 import io.kringle.leases.messages.LeaseMessage.ShardTickets;
 import io.kringle.leases.protocol.LeaseLine.Kind;
-import io.kringle.replication.ItemCollections;
-import io.kringle.replication.collection.CollectionContext;
-import io.kringle.replication.collection.CollectionView;
-import io.kringle.replication.collection.LedCollections;
+import io.kringle.replication.LeaderTerm;
+import io.kringle.replication.service.CollectionContext;
+import io.kringle.replication.service.CollectionView;
+import io.kringle.replication.service.LedCollections;
 import io.kringle.ring.Id;
 import io.kringle.ring.Message;
 import io.kringle.ring.UnknownFields;
@@ -57,7 +57,7 @@ final class ShardLeader implements LedCollections.Led {
 
   private final CollectionContext node;
   private final Id collection;
-  private final ItemCollections.LeaderTerm term;
+  private final LeaderTerm term;
   private final Observer observer;
   private final LeaseTable table;
   private final LeaseExpiry expiry;
@@ -86,7 +86,7 @@ final class ShardLeader implements LedCollections.Led {
   ShardLeader(
       CollectionContext node,
       Id collection,
-      ItemCollections.LeaderTerm term,
+      LeaderTerm term,
       Duration recoveryDelay,
       Map<Silence, Long> knownSilences,
       Observer observer) {
@@ -406,7 +406,7 @@ final class ShardLeader implements LedCollections.Led {
   }
 
   @Override
-  public ItemCollections.LeaderTerm term() {
+  public LeaderTerm term() {
     return term;
   }
 

@@ -1,7 +1,7 @@
 package io.kringle.sagas.protocol;
 
 import io.kringle.common.Result;
-import io.kringle.replication.collection.CollectionContext;
+import io.kringle.replication.service.CollectionContext;
 import io.kringle.ring.MalformedMessageException;
 import io.kringle.sagas.messages.PlannedStep;
 import io.kringle.sagas.messages.SagaMessage;

@@ -9,8 +9,8 @@ import io.kringle.common.Bytes;
 import io.kringle.common.Failure;
 import io.kringle.common.Result;
 import io.kringle.common.Timer;
-import io.kringle.replication.ItemCollections;
-import io.kringle.replication.collection.CollectionContext;
+import io.kringle.replication.CollectionKind;
+import io.kringle.replication.service.CollectionContext;
 import io.kringle.ring.Id;
 import io.kringle.ring.Message;
 import io.kringle.sagas.messages.PlannedStep;
@@ -36,7 +36,7 @@ import java.util.stream.IntStream;
  */
 public final class SagaClient {
   /** The kind of the collections that hold sagas, one for each name. The number is persisted. */
-  static final ItemCollections.Kind KIND = new ItemCollections.Kind(10);
+  static final CollectionKind KIND = CollectionKind.SAGAS;
 
   static final Duration RETRY_DELAY = Duration.ofMillis(250);
   private static final Duration TIMEOUT = Duration.ofSeconds(10);

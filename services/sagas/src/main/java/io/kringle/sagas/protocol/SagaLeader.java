@@ -4,11 +4,11 @@ import io.kringle.SagaState;
 import io.kringle.common.Bytes;
 import io.kringle.common.Failure;
 import io.kringle.common.Timer;
-import io.kringle.replication.ItemCollections;
-import io.kringle.replication.collection.CollectionContext;
-import io.kringle.replication.collection.CollectionView;
-import io.kringle.replication.collection.CollectionView.WriteBatch;
-import io.kringle.replication.collection.LedCollections;
+import io.kringle.replication.LeaderTerm;
+import io.kringle.replication.service.CollectionContext;
+import io.kringle.replication.service.CollectionView;
+import io.kringle.replication.service.CollectionView.WriteBatch;
+import io.kringle.replication.service.LedCollections;
 import io.kringle.ring.Id;
 import io.kringle.ring.Message;
 import io.kringle.sagas.SagasConfig;
@@ -57,7 +57,7 @@ final class SagaLeader implements LedCollections.Led {
   private final Tasks tasks;
   private final SagasConfig config;
   private final Id collection;
-  private final ItemCollections.LeaderTerm term;
+  private final LeaderTerm term;
   private final Consumer<SagaState> finished;
 
   /** Invariant: exactly the running and compensating sagas have a supervisor. */
@@ -75,7 +75,7 @@ final class SagaLeader implements LedCollections.Led {
       Tasks tasks,
       SagasConfig config,
       Id collection,
-      ItemCollections.LeaderTerm term,
+      LeaderTerm term,
       Consumer<SagaState> finished) {
     this.node = node;
     this.tasks = tasks;
@@ -103,7 +103,7 @@ final class SagaLeader implements LedCollections.Led {
   }
 
   private void respond(Message response, Consumer<Message> reply) {
-    table.items.whenDecided(() -> reply.accept(response));
+    table.items.whenCommitted(() -> reply.accept(response));
   }
 
   private Message handle(Message request) {
@@ -206,7 +206,7 @@ final class SagaLeader implements LedCollections.Led {
   }
 
   private Message store(SagaRecord saga) {
-    return store(saga, table.items.draft());
+    return store(saga, table.items.batch());
   }
 
   private Message store(SagaRecord changed, WriteBatch draft) {
@@ -227,7 +227,7 @@ final class SagaLeader implements LedCollections.Led {
       waiting.remove(saga.id()).forEach(reply -> respond(outcome, reply));
     }
     if (saga.state().isFinished()) {
-      table.items.whenDecided(() -> finished.accept(saga.state()));
+      table.items.whenCommitted(() -> finished.accept(saga.state()));
       expire();
     }
     return new SagaAck(true);
@@ -244,7 +244,7 @@ final class SagaLeader implements LedCollections.Led {
             reason -> store(saga.failed(reason)));
     supervisorBytes += supervisor.heapBytes;
     supervisors.put(saga.id(), supervisor);
-    table.items.whenDecided(() -> supervisor.start(delay));
+    table.items.whenCommitted(() -> supervisor.start(delay));
   }
 
   private void expire() {
@@ -324,7 +324,7 @@ final class SagaLeader implements LedCollections.Led {
   }
 
   @Override
-  public ItemCollections.LeaderTerm term() {
+  public LeaderTerm term() {
     return term;
   }
 

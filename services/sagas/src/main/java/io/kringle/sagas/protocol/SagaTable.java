@@ -4,9 +4,9 @@ import io.kringle.SagaState;
 import io.kringle.common.Bytes;
 import io.kringle.common.Failure;
 import io.kringle.replication.LeaderMemory;
-import io.kringle.replication.collection.CollectionContext;
-import io.kringle.replication.collection.CollectionView;
-import io.kringle.replication.collection.CollectionView.WriteBatch;
+import io.kringle.replication.service.CollectionContext;
+import io.kringle.replication.service.CollectionView;
+import io.kringle.replication.service.CollectionView.WriteBatch;
 import io.kringle.ring.Id;
 import io.kringle.sagas.SagasConfig;
 import io.kringle.sagas.messages.SagaMessage;
@@ -156,7 +156,7 @@ final class SagaTable {
 
   /** Returns a batch that stores the result of a step. */
   WriteBatch withResult(String id, String step, Bytes result) {
-    WriteBatch draft = items.draft();
+    WriteBatch draft = items.batch();
     draft.put(payloadKey(id, step), new SagaPayload(result));
     return draft;
   }
@@ -193,7 +193,7 @@ final class SagaTable {
 
   /** Removes one batch of the finished sagas that are too old or too many. */
   void removeExpired(long now) {
-    WriteBatch draft = items.draft();
+    WriteBatch draft = items.batch();
     int removed = 0;
     for (Finished oldest : finished) {
       boolean isExpired =

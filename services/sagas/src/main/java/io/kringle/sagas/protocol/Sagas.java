@@ -7,9 +7,10 @@ import io.kringle.SagaState;
 import io.kringle.node.spi.HealthReport;
 import io.kringle.node.spi.Layer;
 import io.kringle.node.spi.MetricsSnapshot;
+import io.kringle.replication.CollectionKind;
 import io.kringle.replication.ItemCollections;
-import io.kringle.replication.collection.CollectionContext;
-import io.kringle.replication.collection.LedCollections;
+import io.kringle.replication.service.CollectionContext;
+import io.kringle.replication.service.LedCollections;
 import io.kringle.ring.Arc;
 import io.kringle.ring.Id;
 import io.kringle.ring.Message;
@@ -46,7 +47,7 @@ public final class Sagas implements Layer {
   public static final String UNREADABLE = "unreadable-sagas";
 
   /** The kind of the collections that hold the tasks of sagas. The number is persisted. */
-  private static final ItemCollections.Kind QUEUES = new ItemCollections.Kind(11);
+  private static final CollectionKind QUEUES = CollectionKind.SAGA_TASKS;
 
   /** An ended task matters only until its supervisor has seen it. */
   private static final int RETAINED_TASKS = 1_000;

@@ -6,7 +6,7 @@ import io.kringle.TaskStatus;
 import io.kringle.common.Bytes;
 import io.kringle.common.Result;
 import io.kringle.common.Timer;
-import io.kringle.replication.collection.CollectionContext;
+import io.kringle.replication.service.CollectionContext;
 import io.kringle.ring.Id;
 import io.kringle.sagas.messages.SagaMessage;
 import io.kringle.sagas.messages.SagaRecord;

@@ -6,7 +6,7 @@ import io.kringle.node.spi.FeatureRuntime;
 import io.kringle.node.spi.Layer;
 import io.kringle.node.spi.LayerContext;
 import io.kringle.node.spi.NodeContext;
-import io.kringle.replication.collection.CollectionContext;
+import io.kringle.replication.service.CollectionContext;
 import io.kringle.ring.Schema;
 import io.kringle.sagas.SagasConfig;
 import io.kringle.sagas.messages.SagaWireNumbers;

@@ -3,8 +3,11 @@ package io.kringle.tasks.protocol;
 import io.kringle.common.Bytes;
 import io.kringle.common.Failure;
 import io.kringle.common.Result;
+import io.kringle.replication.CollectionKind;
+import io.kringle.replication.CommandId;
 import io.kringle.replication.ItemCollections;
 import io.kringle.replication.LeaderMemory;
+import io.kringle.replication.LeaderTerm;
 import io.kringle.ring.Arc;
 import io.kringle.ring.Id;
 import io.kringle.ring.Message;
@@ -23,12 +26,22 @@ import java.util.function.Consumer;
  *
  * @param owner names that feature in messages
  */
-record IsolatedCollections(ItemCollections all, ItemCollections.Kind kind, String owner)
+record IsolatedCollections(ItemCollections all, CollectionKind kind, String owner)
     implements ItemCollections {
   @Override
   public void request(
       Id collection, Message request, Duration timeout, Consumer<Result<Message>> done) {
     all.request(kind.collection(collection), request, timeout, done);
+  }
+
+  @Override
+  public void command(
+      Id collection,
+      CommandId id,
+      Message request,
+      Duration timeout,
+      Consumer<Result<Message>> done) {
+    all.command(kind.collection(collection), id, request, timeout, done);
   }
 
   @Override
@@ -71,7 +84,7 @@ record IsolatedCollections(ItemCollections all, ItemCollections.Kind kind, Strin
   }
 
   @Override
-  public List<Id> suspended(Kind visible) {
+  public List<Id> suspended(CollectionKind visible) {
     return all.suspended(kind).stream().map(visible::collection).toList();
   }
 
@@ -81,7 +94,7 @@ record IsolatedCollections(ItemCollections all, ItemCollections.Kind kind, Strin
   }
 
   @Override
-  public void register(Kind visible, Handler handler) {
+  public void register(CollectionKind visible, Handler handler) {
     all.register(
         kind,
         new Handler() {

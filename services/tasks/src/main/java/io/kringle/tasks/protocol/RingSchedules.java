@@ -7,7 +7,7 @@ import io.kringle.TaskOptions;
 import io.kringle.common.Bytes;
 import io.kringle.common.Failure;
 import io.kringle.common.Result;
-import io.kringle.replication.collection.CollectionContext;
+import io.kringle.replication.service.CollectionContext;
 import io.kringle.tasks.messages.TaskMessage;
 import io.kringle.tasks.protocol.origin.PartitionClient;
 import io.kringle.tasks.protocol.origin.Producer;

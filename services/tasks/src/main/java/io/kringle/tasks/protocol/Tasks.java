@@ -14,9 +14,10 @@ import io.kringle.TaskStatus;
 import io.kringle.common.Bytes;
 import io.kringle.common.Failure;
 import io.kringle.common.Result;
+import io.kringle.replication.CollectionKind;
 import io.kringle.replication.ItemCollections;
-import io.kringle.replication.collection.CollectionContext;
-import io.kringle.replication.collection.LedCollections;
+import io.kringle.replication.service.CollectionContext;
+import io.kringle.replication.service.LedCollections;
 import io.kringle.ring.Arc;
 import io.kringle.ring.Codec;
 import io.kringle.ring.Id;
@@ -101,7 +102,7 @@ public final class Tasks {
    * @param owner names the feature in messages
    */
   public static Tasks isolated(
-      CollectionContext node, ItemCollections.Kind kind, String owner, TasksConfig config) {
+      CollectionContext node, CollectionKind kind, String owner, TasksConfig config) {
     Tasks tasks =
         new Tasks(
             node.world(),

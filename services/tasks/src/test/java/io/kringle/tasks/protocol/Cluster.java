@@ -9,7 +9,7 @@ import io.kringle.common.Bytes;
 import io.kringle.common.Result;
 import io.kringle.common.settings.SettingsReader;
 import io.kringle.replication.LeaderMemory;
-import io.kringle.replication.collection.CollectionContext;
+import io.kringle.replication.service.CollectionContext;
 import io.kringle.ring.Endpoint;
 import io.kringle.ring.Id;
 import io.kringle.ring.Inbound;

@@ -3,8 +3,12 @@ package io.kringle.tasks.protocol;
 import io.kringle.common.Bytes;
 import io.kringle.common.Failure;
 import io.kringle.common.Result;
+import io.kringle.replication.CollectionKind;
+import io.kringle.replication.CommandId;
 import io.kringle.replication.ItemCollections;
 import io.kringle.replication.LeaderMemory;
+import io.kringle.replication.LeaderTerm;
+import io.kringle.replication.messages.CollectionMessage.CollectionRejected;
 import io.kringle.ring.Codec;
 import io.kringle.ring.Id;
 import io.kringle.ring.Message;
@@ -32,6 +36,7 @@ final class FakeCollections implements ItemCollections {
   private static final Duration TO_DECIDE = Duration.ofMillis(2);
   private static final Duration TO_ELECT = Duration.ofMillis(200);
   private static final Duration RETRY = Duration.ofMillis(50);
+  private static final Duration LAST_RETRY = Duration.ofSeconds(1);
 
   /** As many bytes as routing carries in one answer. */
   private static final int MAX_BYTES = 1_000_000;
@@ -40,7 +45,7 @@ final class FakeCollections implements ItemCollections {
   private final Codec codec;
   private final Shared shared;
   private final LeaderMemory memory;
-  private final Map<Kind, Handler> handlers = new LinkedHashMap<>();
+  private final Map<CollectionKind, Handler> handlers = new LinkedHashMap<>();
 
   /** What all nodes have in common. */
   static final class Shared {
@@ -117,7 +122,7 @@ final class FakeCollections implements ItemCollections {
       collections.forEach(
           (id, collection) ->
               collection.leader.ifPresent(
-                  leader -> leader.handlers.get(Kind.of(id)).onItemsFound(id)));
+                  leader -> leader.handlers.get(CollectionKind.of(id)).onItemsFound(id)));
     }
 
     /** Each arc is merged with one whose clock is so much behind; the leaders stay. */
@@ -186,6 +191,7 @@ final class FakeCollections implements ItemCollections {
     final Duration patience;
     final long deadline;
     final Consumer<Result<Message>> done;
+    Optional<CommandId> command = Optional.empty();
     int tries;
     boolean isOver;
 
@@ -253,26 +259,34 @@ final class FakeCollections implements ItemCollections {
 
     private void arrive(FakeCollections leader, int mine) {
       if (shared.collection(id).isLedBy(leader)) {
-        leader
-            .handlers
-            .get(Kind.of(id))
-            .onRequest(
-                id,
-                codec.decode(request.array()),
-                answer -> {
-                  byte[] told = codec.encode(answer);
-                  if (told.length > MAX_BYTES) {
-                    throw new IllegalStateException("an answer has " + told.length + " bytes");
-                  }
-                  world.after(ONE_WAY, () -> answered(mine, codec.decode(told)));
-                });
+        Handler handler = leader.handlers.get(CollectionKind.of(id));
+        Message copy = codec.decode(request.array());
+        command.ifPresentOrElse(
+            op -> handler.onCommand(id, op, copy, answer -> reply(mine, answer)),
+            () -> handler.onRequest(id, copy, answer -> reply(mine, answer)));
       }
     }
 
+    private void reply(int mine, Message answer) {
+      byte[] told = codec.encode(answer);
+      if (told.length > MAX_BYTES) {
+        throw new IllegalStateException("an answer has " + told.length + " bytes");
+      }
+      world.after(ONE_WAY, () -> answered(mine, codec.decode(told)));
+    }
+
     private void answered(int mine, Message answer) {
-      if (!isOver && tries == mine) {
+      if (isOver || tries != mine) {
+        return;
+      }
+      if (!(answer instanceof CollectionRejected rejected)) {
         isOver = true;
         done.accept(Result.ok(answer));
+      } else if (rejected.isTransient() && deadline - world.now() > LAST_RETRY.toNanos()) {
+        world.after(RETRY, () -> again(mine));
+      } else {
+        isOver = true;
+        done.accept(Result.failed(rejected.kind(), rejected.reason()));
       }
     }
   }
@@ -282,6 +296,19 @@ final class FakeCollections implements ItemCollections {
       Id collection, Message request, Duration timeout, Consumer<Result<Message>> done) {
     shared.requests++;
     new Asking(collection, request, Duration.ofSeconds(1), timeout, done).ask();
+  }
+
+  @Override
+  public void command(
+      Id collection,
+      CommandId id,
+      Message request,
+      Duration timeout,
+      Consumer<Result<Message>> done) {
+    shared.requests++;
+    Asking asking = new Asking(collection, request, Duration.ofSeconds(1), timeout, done);
+    asking.command = Optional.of(id);
+    asking.ask();
   }
 
   @Override
@@ -352,7 +379,7 @@ final class FakeCollections implements ItemCollections {
   }
 
   @Override
-  public List<Id> suspended(Kind kind) {
+  public List<Id> suspended(CollectionKind kind) {
     return List.of();
   }
 
@@ -362,7 +389,7 @@ final class FakeCollections implements ItemCollections {
   }
 
   @Override
-  public void register(Kind kind, Handler handler) {
+  public void register(CollectionKind kind, Handler handler) {
     handlers.put(kind, handler);
   }
 }

@@ -43,7 +43,7 @@ final class ClaimChecker extends ForwardingCollections {
   }
 
   @Override
-  protected void pass(Handler handler, Id collection, Message request, Consumer<Message> answer) {
+  protected void pass(Receiver handler, Id collection, Message request, Consumer<Message> answer) {
     if (request instanceof TaskMessage.PollRequest take) {
       heard
           .computeIfAbsent(new Worker(collection, take.node()), none -> new HashMap<>())

@@ -64,7 +64,7 @@ final class MixedVersionChecker extends ForwardingCollections {
   }
 
   @Override
-  protected void pass(Handler handler, Id collection, Message request, Consumer<Message> answer) {
+  protected void pass(Receiver handler, Id collection, Message request, Consumer<Message> answer) {
     isDefining = request instanceof TaskMessage.PutSchedule;
     super.pass(handler, collection, request, answer);
     isDefining = false;

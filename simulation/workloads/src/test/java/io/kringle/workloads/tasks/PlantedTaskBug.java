@@ -56,7 +56,7 @@ enum PlantedTaskBug {
       return new ForwardingCollections(collections) {
         @Override
         protected void pass(
-            Handler handler, Id collection, Message request, Consumer<Message> answer) {
+            Receiver handler, Id collection, Message request, Consumer<Message> answer) {
           super.pass(
               handler,
               collection,
@@ -135,7 +135,7 @@ enum PlantedTaskBug {
       return new ForwardingCollections(collections) {
         @Override
         protected void pass(
-            Handler handler, Id collection, Message request, Consumer<Message> answer) {
+            Receiver handler, Id collection, Message request, Consumer<Message> answer) {
           if (!(request instanceof TaskMessage.PollRequest take) || take.holding().isEmpty()) {
             super.pass(handler, collection, request, answer);
           }
@@ -270,7 +270,7 @@ enum PlantedTaskBug {
       return new ForwardingCollections(collections) {
         @Override
         protected void pass(
-            Handler handler, Id collection, Message request, Consumer<Message> answer) {
+            Receiver handler, Id collection, Message request, Consumer<Message> answer) {
           if (request instanceof TaskMessage.CancelOrRetry) {
             answer.accept(new TaskMessage.Ack(true));
           } else {
@@ -383,7 +383,7 @@ enum PlantedTaskBug {
     return new ForwardingCollections(collections) {
       @Override
       protected void pass(
-          Handler handler, Id collection, Message request, Consumer<Message> answer) {
+          Receiver handler, Id collection, Message request, Consumer<Message> answer) {
         super.pass(handler, collection, altered.apply(request), answer);
       }
     };

@@ -2,7 +2,7 @@ package io.kringle.tasks.protocol.origin;
 
 import io.kringle.EnqueuedTask;
 import io.kringle.common.Result;
-import io.kringle.replication.collection.CollectionContext;
+import io.kringle.replication.service.CollectionContext;
 import io.kringle.ring.Id;
 import io.kringle.ring.Message;
 import io.kringle.tasks.messages.TaskMessage;

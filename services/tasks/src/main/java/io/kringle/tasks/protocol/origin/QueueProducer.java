@@ -3,7 +3,7 @@ package io.kringle.tasks.protocol.origin;
 import io.kringle.EnqueuedTask;
 import io.kringle.common.Failure;
 import io.kringle.common.Result;
-import io.kringle.replication.collection.CollectionContext;
+import io.kringle.replication.service.CollectionContext;
 import io.kringle.tasks.messages.TaskItem;
 import io.kringle.tasks.messages.TaskMessage;
 import io.kringle.tasks.protocol.support.Partitions;

@@ -1,7 +1,7 @@
 package io.kringle.tasks.protocol.partition;
 
 import io.kringle.common.Failure;
-import io.kringle.replication.collection.CollectionView;
+import io.kringle.replication.service.CollectionView;
 import io.kringle.ring.Message;
 import io.kringle.tasks.BulkAction;
 import io.kringle.tasks.messages.TaskItem;
@@ -102,7 +102,7 @@ final class BulkJobs {
 
   private Optional<Failure> begin(long id, BulkAction action, TaskItem.Metadata metadata) {
     long cutoff = action == BulkAction.PURGE ? partition.sequence() : partition.now();
-    CollectionView.WriteBatch draft = partition.items.draft();
+    CollectionView.WriteBatch draft = partition.items.batch();
     record(draft, partition.job().next(id, action, cutoff));
     Optional<Failure> refused = partition.change(draft, metadata);
     if (refused.isEmpty()) {
@@ -132,7 +132,7 @@ final class BulkJobs {
   private void schedule(Duration delay) {
     if (!isScheduled) {
       isScheduled = true;
-      partition.items.whenDecided(() -> partition.node.world().after(delay, this::step));
+      partition.items.whenCommitted(() -> partition.node.world().after(delay, this::step));
     }
   }
 
@@ -149,7 +149,7 @@ final class BulkJobs {
     if (!partition.job().isDone()) {
       schedule(refusal.isEmpty() ? Duration.ZERO : RETRY_DELAY);
     } else if (partition.isDeleting()) {
-      partition.items.whenDecided(deleted);
+      partition.items.whenCommitted(deleted);
     } else {
       batches = Optional.empty();
     }

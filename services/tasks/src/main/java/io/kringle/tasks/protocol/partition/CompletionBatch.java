@@ -4,7 +4,7 @@ import io.kringle.RetryPolicy;
 import io.kringle.TaskState;
 import io.kringle.common.Bytes;
 import io.kringle.common.Failure;
-import io.kringle.replication.collection.CollectionView;
+import io.kringle.replication.service.CollectionView;
 import io.kringle.tasks.messages.TaskItem;
 import io.kringle.tasks.messages.TaskItem.OpenTask;
 import io.kringle.tasks.messages.TaskMessage;
@@ -54,7 +54,7 @@ final class CompletionBatch {
     this.partition = partition;
     this.outcomes = outcomes;
     this.dead = dead;
-    this.draft = partition.items.draft();
+    this.draft = partition.items.batch();
     this.limiter = new DispatchLimiter(partition);
     this.now = partition.now();
   }

@@ -3,7 +3,7 @@ package io.kringle.tasks.protocol.partition;
 import io.kringle.common.Failure;
 import io.kringle.common.Result;
 import io.kringle.replication.ItemCollections;
-import io.kringle.replication.collection.CollectionView;
+import io.kringle.replication.service.CollectionView;
 import io.kringle.ring.Message;
 import io.kringle.tasks.messages.TaskItem;
 import io.kringle.tasks.messages.TaskMessage;
@@ -66,7 +66,7 @@ final class DeletionJob implements BulkJobs.Batches {
           Failure.of(
               Failure.Kind.UNAVAILABLE, "a partition of the queue does not respond" + lastFailure));
     }
-    CollectionView.WriteBatch draft = partition.items.draft();
+    CollectionView.WriteBatch draft = partition.items.batch();
     BulkJobs.record(draft, job.advanced(1, true));
     // The other partitions were fenced when their deletion started.
     return partition.change(draft, partition.metadata().deleted(isFirst ? layout.next(1) : layout));
@@ -81,7 +81,7 @@ final class DeletionJob implements BulkJobs.Batches {
 
   /** Reads keys only, so that items of a newer release are removed too. */
   private Optional<Failure> removeBatch() {
-    CollectionView.WriteBatch draft = partition.items.draft();
+    CollectionView.WriteBatch draft = partition.items.batch();
     String after = cursor;
     int items = 0;
     boolean isAtEnd = false;

@@ -1,7 +1,7 @@
 package io.kringle.tasks.protocol.partition;
 
 import io.kringle.common.Failure;
-import io.kringle.replication.collection.CollectionView.WriteBatch;
+import io.kringle.replication.service.CollectionView.WriteBatch;
 import io.kringle.ring.Message;
 import io.kringle.ring.UnknownFields;
 import io.kringle.tasks.messages.TaskItem.OpenTask;
@@ -92,7 +92,7 @@ final class EnqueueHandler {
   private void take(Enqueue request, String key, UnknownFields unknown, Consumer<Message> reply) {
     long now = partition.now();
     request.tasks().forEach(this::expireKeyHolder);
-    WriteBatch draft = partition.items.draft();
+    WriteBatch draft = partition.items.batch();
     draft.markAddsData();
     Map<String, OpenTask> waiting = new LinkedHashMap<>();
     List<Accepted> accepted =
@@ -109,7 +109,7 @@ final class EnqueueHandler {
       removeOldSessions();
     } else {
       inFlight.put(request.session(), pending);
-      partition.items.whenDecided(() -> decided(request, pending, accepted));
+      partition.items.whenCommitted(() -> decided(request, pending, accepted));
       old.forEach(sessions::remove);
       sessions.put(key, now);
       waiting.forEach(partition.fairQueue::add);
@@ -159,7 +159,7 @@ final class EnqueueHandler {
   /** Removes expired sessions without waiting for the next task, which may never come. */
   void removeOldSessions() {
     List<String> old = oldSessions(partition.now());
-    WriteBatch draft = partition.items.draft();
+    WriteBatch draft = partition.items.batch();
     old.forEach(draft::remove);
     if (!old.isEmpty() && partition.change(draft, 0).isEmpty()) {
       old.forEach(sessions::remove);

@@ -1,8 +1,8 @@
 package io.kringle.tasks.protocol.partition;
 
-import io.kringle.replication.collection.CollectionView;
-import io.kringle.replication.collection.CollectionView.Found;
-import io.kringle.replication.collection.CollectionView.WriteBatch;
+import io.kringle.replication.service.CollectionView;
+import io.kringle.replication.service.CollectionView.Found;
+import io.kringle.replication.service.CollectionView.WriteBatch;
 import io.kringle.ring.Id;
 import io.kringle.tasks.messages.TaskItem.Lane;
 import io.kringle.tasks.messages.TaskItem.OpenTask;

@@ -2,10 +2,10 @@ package io.kringle.tasks.protocol.partition;
 
 import io.kringle.common.Failure;
 import io.kringle.common.Timer;
-import io.kringle.replication.ItemCollections;
-import io.kringle.replication.collection.CollectionContext;
-import io.kringle.replication.collection.CollectionView;
-import io.kringle.replication.collection.LedCollections;
+import io.kringle.replication.LeaderTerm;
+import io.kringle.replication.service.CollectionContext;
+import io.kringle.replication.service.CollectionView;
+import io.kringle.replication.service.LedCollections;
 import io.kringle.ring.Id;
 import io.kringle.ring.Message;
 import io.kringle.tasks.BulkAction;
@@ -69,7 +69,7 @@ public final class PartitionLeader implements LedCollections.Led {
   private final Scheduler schedules;
   private final TaskQueries queries;
   private final BulkJobs jobs;
-  private final ItemCollections.LeaderTerm term;
+  private final LeaderTerm term;
   private final Map<Class<?>, BiConsumer<TaskMessage, Consumer<Message>>> handlers =
       new HashMap<>();
   private boolean isTickScheduled;
@@ -85,7 +85,7 @@ public final class PartitionLeader implements LedCollections.Led {
       CollectionContext node,
       TasksConfig config,
       Id collection,
-      ItemCollections.LeaderTerm term,
+      LeaderTerm term,
       PartitionClocks clocks,
       Consumer<PartitionLeader> evict) {
     this.term = term;
@@ -180,7 +180,7 @@ public final class PartitionLeader implements LedCollections.Led {
   }
 
   @Override
-  public ItemCollections.LeaderTerm term() {
+  public LeaderTerm term() {
     return term;
   }
 
@@ -279,7 +279,7 @@ public final class PartitionLeader implements LedCollections.Led {
   }
 
   private void change(TaskItem.Metadata metadata, Message response, Consumer<Message> reply) {
-    partition.reply(partition.change(partition.items.draft(), metadata), response, reply);
+    partition.reply(partition.change(partition.items.batch(), metadata), response, reply);
   }
 
   public TaskMessage.TaskCounts counts() {

@@ -1,8 +1,8 @@
 package io.kringle.tasks.protocol.partition;
 
 import io.kringle.common.Failure;
-import io.kringle.replication.collection.CollectionContext;
-import io.kringle.replication.collection.CollectionView;
+import io.kringle.replication.service.CollectionContext;
+import io.kringle.replication.service.CollectionView;
 import io.kringle.ring.Id;
 import io.kringle.ring.Message;
 import io.kringle.tasks.BulkAction;
@@ -180,7 +180,7 @@ final class PartitionState implements TenantQueue.Source {
   void persistClock() {
     if (!metadata.queue().isEmpty() && clock.stamp(metadata).ahead() != metadata.ahead()) {
       // If the change is rejected, the next tick retries.
-      change(items.draft(), 0);
+      change(items.batch(), 0);
     }
   }
 
@@ -296,7 +296,7 @@ final class PartitionState implements TenantQueue.Source {
 
   /** Sends a response once all changes proposed so far are committed. */
   void reply(Message response, Consumer<Message> reply) {
-    items.whenDecided(() -> reply.accept(response));
+    items.whenCommitted(() -> reply.accept(response));
   }
 
   /** Like {@link #reply(Message, Consumer)}, but reports a rejected change immediately. */

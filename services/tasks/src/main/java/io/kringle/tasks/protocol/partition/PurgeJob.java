@@ -1,7 +1,7 @@
 package io.kringle.tasks.protocol.partition;
 
 import io.kringle.common.Failure;
-import io.kringle.replication.collection.CollectionView;
+import io.kringle.replication.service.CollectionView;
 import io.kringle.tasks.messages.TaskItem;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -64,7 +64,7 @@ final class PurgeJob implements BulkJobs.Batches {
 
   /** One change, and its effects on memory if it is accepted. */
   private final class Batch {
-    final CollectionView.WriteBatch draft = partition.items.draft();
+    final CollectionView.WriteBatch draft = partition.items.batch();
     final List<String> positions = new ArrayList<>();
     final Map<String, TaskItem.OpenTask> promoted = new LinkedHashMap<>();
     String from = cursor;

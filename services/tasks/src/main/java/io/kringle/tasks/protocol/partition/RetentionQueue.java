@@ -2,7 +2,7 @@ package io.kringle.tasks.protocol.partition;
 
 import static java.util.stream.Collectors.toCollection;
 
-import io.kringle.replication.collection.CollectionView;
+import io.kringle.replication.service.CollectionView;
 import io.kringle.tasks.TasksConfig;
 import io.kringle.tasks.messages.TaskItem;
 import java.util.ArrayDeque;

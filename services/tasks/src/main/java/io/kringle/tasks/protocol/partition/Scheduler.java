@@ -4,7 +4,7 @@ import io.kringle.Names;
 import io.kringle.common.Bytes;
 import io.kringle.common.Failure;
 import io.kringle.common.Result;
-import io.kringle.replication.collection.CollectionView.WriteBatch;
+import io.kringle.replication.service.CollectionView.WriteBatch;
 import io.kringle.ring.Id;
 import io.kringle.ring.Message;
 import io.kringle.ring.UnknownFields;
@@ -170,7 +170,7 @@ final class Scheduler {
     private final ScheduleState item;
     private final Recurrence times;
     private final long now;
-    private final WriteBatch draft = partition.items.draft();
+    private final WriteBatch draft = partition.items.batch();
     private final Map<String, OpenTask> fresh = new TreeMap<>();
     private long time;
     private long last;
@@ -334,7 +334,7 @@ final class Scheduler {
             before.map(known -> known.item().skipped()).orElse(0L),
             same.map(ScheduleState::caughtUp).orElse(0),
             before.map(known -> known.item().unknown()).orElse(UnknownFields.NONE));
-    WriteBatch draft = partition.items.draft();
+    WriteBatch draft = partition.items.batch();
     boolean isSameTask =
         before.filter(known -> known.item().task().equals(item.task())).isPresent()
             && body(item.name()).equals(request.task().body());
@@ -352,7 +352,7 @@ final class Scheduler {
     if (known.isEmpty()) {
       partition.reply(response, reply);
     } else if (request.ends()) {
-      WriteBatch draft = partition.items.draft();
+      WriteBatch draft = partition.items.batch();
       draft.remove(key(request.name()));
       draft.remove(bodyKey(request.name()));
       reply(partition.change(draft, 0), () -> unindex(request.name()), () -> response, reply);
@@ -362,7 +362,7 @@ final class Scheduler {
       boolean resumes = item.isPaused() && !request.isPaused() && item.next() != 0;
       long next = resumes ? Math.max(item.next(), times.next(now(times))) : item.next();
       ScheduleState changed = item.withPaused(request.isPaused(), next);
-      change(partition.items.draft(), changed, times, () -> response, reply);
+      change(partition.items.batch(), changed, times, () -> response, reply);
     }
   }
 
@@ -386,7 +386,7 @@ final class Scheduler {
       reply.accept(Rejected.of(refusal.get()));
     } else {
       changed.run();
-      partition.items.whenDecided(() -> reply.accept(response.get()));
+      partition.items.whenCommitted(() -> reply.accept(response.get()));
     }
   }
 

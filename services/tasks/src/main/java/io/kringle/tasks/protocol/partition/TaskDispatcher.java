@@ -3,8 +3,8 @@ package io.kringle.tasks.protocol.partition;
 import static java.util.Objects.requireNonNull;
 
 import io.kringle.common.Failure;
-import io.kringle.replication.collection.CollectionContext;
-import io.kringle.replication.collection.CollectionView;
+import io.kringle.replication.service.CollectionContext;
+import io.kringle.replication.service.CollectionView;
 import io.kringle.ring.Id;
 import io.kringle.ring.Message;
 import io.kringle.tasks.messages.TaskItem;
@@ -195,7 +195,7 @@ final class TaskDispatcher {
     if (revoked.isEmpty()) {
       poll.reply().accept(response);
     } else {
-      partition.items.whenDecided(() -> poll.reply().accept(response));
+      partition.items.whenCommitted(() -> poll.reply().accept(response));
     }
   }
 
@@ -247,7 +247,7 @@ final class TaskDispatcher {
    */
   boolean dispatch(Predicate<List<String>> expired) {
     Map<Worker, List<PartitionState.Attempt>> given = new LinkedHashMap<>();
-    CollectionView.WriteBatch draft = partition.items.draft();
+    CollectionView.WriteBatch draft = partition.items.batch();
     List<String> late = new ArrayList<>();
     List<PartitionState.Attempt> dispatched = new ArrayList<>();
     int together = partition.runTime.batchSize();
@@ -308,7 +308,7 @@ final class TaskDispatcher {
       }
     } else {
       dispatched.forEach(partition::begun);
-      partition.items.whenDecided(() -> decided(given));
+      partition.items.whenCommitted(() -> decided(given));
     }
     return refusal.isEmpty();
   }

@@ -3,7 +3,7 @@ package io.kringle.tasks.protocol.partition;
 import io.kringle.KringleQueue;
 import io.kringle.TaskState;
 import io.kringle.common.Bytes;
-import io.kringle.replication.collection.CollectionView;
+import io.kringle.replication.service.CollectionView;
 import io.kringle.tasks.messages.TaskItem;
 import io.kringle.tasks.messages.TaskMessage;
 import io.kringle.tasks.protocol.support.Partitions;

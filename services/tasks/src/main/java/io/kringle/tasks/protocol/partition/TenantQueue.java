@@ -1,6 +1,6 @@
 package io.kringle.tasks.protocol.partition;
 
-import io.kringle.replication.collection.CollectionView;
+import io.kringle.replication.service.CollectionView;
 import io.kringle.tasks.messages.TaskItem;
 import java.util.List;
 import java.util.Map;

@@ -1,7 +1,7 @@
 package io.kringle.tasks.protocol.support;
 
 import io.kringle.KringleQueue;
-import io.kringle.replication.ItemCollections;
+import io.kringle.replication.CollectionKind;
 import io.kringle.ring.Id;
 import java.util.OptionalInt;
 import java.util.regex.Matcher;
@@ -14,7 +14,7 @@ import java.util.stream.IntStream;
  */
 public final class Partitions {
   /** The kind of the collections that hold tasks and schedules. The number is persisted. */
-  public static final ItemCollections.Kind KIND = new ItemCollections.Kind(1);
+  public static final CollectionKind KIND = CollectionKind.TASKS;
 
   private static final Pattern ID = Pattern.compile("(0|[1-9][0-9]?)-[0-7][0-9a-f]{28}");
 

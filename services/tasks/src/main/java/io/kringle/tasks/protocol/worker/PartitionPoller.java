@@ -3,7 +3,7 @@ package io.kringle.tasks.protocol.worker;
 import io.kringle.TaskOptions;
 import io.kringle.common.Result;
 import io.kringle.common.Timer;
-import io.kringle.replication.collection.CollectionContext;
+import io.kringle.replication.service.CollectionContext;
 import io.kringle.ring.Id;
 import io.kringle.ring.Message;
 import io.kringle.tasks.TaskPerformer;

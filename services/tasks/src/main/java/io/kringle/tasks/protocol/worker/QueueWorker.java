@@ -1,7 +1,7 @@
 package io.kringle.tasks.protocol.worker;
 
 import io.kringle.common.Timer;
-import io.kringle.replication.collection.CollectionContext;
+import io.kringle.replication.service.CollectionContext;
 import io.kringle.tasks.TaskPerformer;
 import io.kringle.tasks.messages.TaskMessage;
 import java.time.Duration;

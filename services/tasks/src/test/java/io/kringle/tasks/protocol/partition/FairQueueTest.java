@@ -3,7 +3,7 @@ package io.kringle.tasks.protocol.partition;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kringle.common.Bytes;
-import io.kringle.replication.collection.CollectionView;
+import io.kringle.replication.service.CollectionView;
 import io.kringle.ring.UnknownFields;
 import io.kringle.tasks.messages.TaskItem;
 import io.kringle.tasks.messages.TaskMessage;

@@ -1,23 +1,19 @@
-package io.kringle.replication.collection;
+package io.kringle.replication.service;
 
 import io.kringle.common.Bytes;
 import io.kringle.common.Failure;
 import io.kringle.common.Result;
-import io.kringle.common.Timer;
+import io.kringle.replication.CollectionKind;
+import io.kringle.replication.CommandId;
 import io.kringle.replication.ItemCollections;
 import io.kringle.replication.LeaderMemory;
-import io.kringle.ring.Endpoint;
-import io.kringle.ring.Event;
+import io.kringle.replication.LeaderTerm;
 import io.kringle.ring.Id;
-import io.kringle.ring.Links;
 import io.kringle.ring.Message;
-import io.kringle.ring.Peer;
-import io.kringle.ring.World;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
-import java.util.random.RandomGenerator;
 
 /**
  * The environment of the in-memory state of one collection. Its timers and callbacks run under
@@ -35,7 +31,10 @@ final class CollectionScope {
 
   CollectionContext context() {
     return new CollectionContext(
-        new ScopedWorld(), node.codec(), node.ring(), new ScopedCollections());
+        new GuardedWorld(node.world(), task -> run(own, task)),
+        node.codec(),
+        node.ring(),
+        new ScopedCollections());
   }
 
   /** Silences a state that may be inconsistent, so that it cannot disturb its successor. */
@@ -53,68 +52,21 @@ final class CollectionScope {
     return value -> run(own, () -> callback.accept(value));
   }
 
-  private final class ScopedWorld implements World {
-    @Override
-    public Timer after(Duration delay, Runnable task) {
-      return node.world().after(delay, () -> run(own, task));
-    }
-
-    @Override
-    public long now() {
-      return node.world().now();
-    }
-
-    @Override
-    public long clock() {
-      return node.world().clock();
-    }
-
-    @Override
-    public long wallClock() {
-      return node.world().wallClock();
-    }
-
-    @Override
-    public RandomGenerator random() {
-      return node.world().random();
-    }
-
-    @Override
-    public boolean send(Peer to, Message message) {
-      return node.world().send(to, message);
-    }
-
-    @Override
-    public void contact(Endpoint to, Message message) {
-      node.world().contact(to, message);
-    }
-
-    @Override
-    public void report(Event event) {
-      node.world().report(event);
-    }
-
-    @Override
-    public void contain(String where, RuntimeException fault) {
-      node.world().contain(where, fault);
-    }
-
-    @Override
-    public long maxHeapBytes() {
-      return node.world().maxHeapBytes();
-    }
-
-    @Override
-    public Links links() {
-      return node.world().links();
-    }
-  }
-
   private final class ScopedCollections implements ItemCollections {
     @Override
     public void request(
         Id collection, Message request, Duration timeout, Consumer<Result<Message>> done) {
       node.collections().request(collection, request, timeout, guarded(done));
+    }
+
+    @Override
+    public void command(
+        Id collection,
+        CommandId id,
+        Message request,
+        Duration timeout,
+        Consumer<Result<Message>> done) {
+      node.collections().command(collection, id, request, timeout, guarded(done));
     }
 
     @Override
@@ -134,7 +86,7 @@ final class CollectionScope {
     }
 
     @Override
-    public List<Id> suspended(Kind kind) {
+    public List<Id> suspended(CollectionKind kind) {
       return node.collections().suspended(kind);
     }
 
@@ -164,7 +116,7 @@ final class CollectionScope {
     }
 
     @Override
-    public void register(Kind kind, Handler handler) {
+    public void register(CollectionKind kind, Handler handler) {
       node.collections().register(kind, handler);
     }
   }

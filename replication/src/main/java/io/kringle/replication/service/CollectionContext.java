@@ -1,4 +1,4 @@
-package io.kringle.replication.collection;
+package io.kringle.replication.service;
 
 import io.kringle.replication.ItemCollections;
 import io.kringle.ring.Codec;

@@ -1,8 +1,9 @@
-package io.kringle.replication.collection;
+package io.kringle.replication.service;
 
 import io.kringle.Names;
 import io.kringle.common.Bytes;
 import io.kringle.common.Failure;
+import io.kringle.common.Result;
 import io.kringle.replication.ItemCollections;
 import io.kringle.ring.Codec;
 import io.kringle.ring.Id;
@@ -17,6 +18,8 @@ import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.BiFunction;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -34,7 +37,9 @@ public final class CollectionView {
   /** The assumed heap of the objects around an item. */
   private static final int OBJECT_BYTES = 256;
 
-  private final CollectionContext node;
+  private final Codec codec;
+  private final ItemCollections collections;
+  private final Consumer<Runnable> guard;
   private final Id collection;
 
   /** The uncommitted state of items; an empty item is a removal. */
@@ -43,7 +48,7 @@ public final class CollectionView {
   /** The number of proposed changes, and of committed ones. */
   private long changes;
 
-  private long decided;
+  private long committed;
 
   private final Deque<Waiting> waiting = new ArrayDeque<>();
 
@@ -51,6 +56,10 @@ public final class CollectionView {
   private long pendingBytes;
 
   private Supplier<Optional<Failure>> admission = Optional::empty;
+  private boolean admitsAll;
+
+  /** Proposes a batch with the receipt for its response; present while a command runs. */
+  private Optional<BiFunction<WriteBatch, Message, Optional<Failure>>> recorder = Optional.empty();
 
   private record Waiting(long change, Runnable then) {}
 
@@ -61,8 +70,20 @@ public final class CollectionView {
 
   /** Creates a view without uncommitted changes. */
   public CollectionView(CollectionContext node, Id collection) {
-    this.node = node;
+    this(node.codec(), node.collections(), collection, Runnable::run);
+  }
+
+  CollectionView(
+      Codec codec, ItemCollections collections, Id collection, Consumer<Runnable> guard) {
+    this.codec = codec;
+    this.collections = collections;
     this.collection = collection;
+    this.guard = guard;
+  }
+
+  /** Treats no batch as new data from now on. */
+  void admitAll() {
+    admitsAll = true;
   }
 
   /** Sets the source of {@link #memoryRefusal}. */
@@ -77,7 +98,7 @@ public final class CollectionView {
 
   /** Estimates the heap of an item that is kept in memory. */
   public long bytesOf(Message item) {
-    return OBJECT_BYTES + 3L * node.codec().encode(item).length;
+    return OBJECT_BYTES + 3L * codec.encode(item).length;
   }
 
   /** Estimates the heap of the uncommitted changes, and of the actions that wait for them. */
@@ -86,8 +107,8 @@ public final class CollectionView {
   }
 
   /** Returns an empty batch. */
-  public WriteBatch draft() {
-    return new WriteBatch(node.codec());
+  public WriteBatch batch() {
+    return new WriteBatch(codec);
   }
 
   /** An atomic batch of puts and removals. */
@@ -99,13 +120,14 @@ public final class CollectionView {
     private static final int ENOUGH_BYTES = 240 * 1024;
 
     private final Codec codec;
-    private final Map<String, Drafted> items = new TreeMap<>();
+    private final Map<String, Staged> items = new TreeMap<>();
     private long bytes;
     private boolean addsData;
     private boolean needsMemory;
+    private Optional<Message> response = Optional.empty();
 
-    private record Drafted(Optional<Message> item, Bytes value) {
-      static final Drafted GONE = new Drafted(Optional.empty(), Bytes.EMPTY);
+    private record Staged(Optional<Message> item, Bytes value) {
+      static final Staged GONE = new Staged(Optional.empty(), Bytes.EMPTY);
     }
 
     private WriteBatch(Codec codec) {
@@ -114,7 +136,7 @@ public final class CollectionView {
 
     /** Inserts or replaces an item. */
     public void put(String key, Message item) {
-      set(key, new Drafted(Optional.of(item), Bytes.of(codec.encode(item))));
+      set(key, new Staged(Optional.of(item), Bytes.of(codec.encode(item))));
     }
 
     /** Marks the batch as new data, which is rejected when space or leader memory is low. */
@@ -128,15 +150,23 @@ public final class CollectionView {
       addsData = true;
     }
 
-    /** Removes an item. */
-    public void remove(String key) {
-      set(key, Drafted.GONE);
+    /**
+     * Names the response that the running {@linkplain ServiceBuilder#command command} returns if
+     * this batch is accepted, so that both are stored together. Has no effect outside a command.
+     */
+    public void respondWith(Message response) {
+      this.response = Optional.of(response);
     }
 
-    private void set(String key, Drafted drafted) {
-      Drafted before = items.put(key, drafted);
+    /** Removes an item. */
+    public void remove(String key) {
+      set(key, Staged.GONE);
+    }
+
+    private void set(String key, Staged staged) {
+      Staged before = items.put(key, staged);
       long known = before == null ? -3L * key.length() : before.value().size();
-      bytes += drafted.value().size() - known;
+      bytes += staged.value().size() - known;
     }
 
     /** Whether the batch can take the changes of another task. */
@@ -166,18 +196,16 @@ public final class CollectionView {
     Optional<Message> item =
         proposed != null
             ? proposed.item()
-            : node.collections()
-                .item(collection, key)
-                .map(value -> decode(node.codec(), key, value));
+            : collections.item(collection, key).map(value -> decode(codec, key, value));
     return item.map(found -> cast(type, key, found));
   }
 
   /** Returns the item as it will be after this batch. */
-  public <T extends Message> Optional<T> find(Class<T> type, String key, WriteBatch draft) {
-    WriteBatch.Drafted drafted = draft.items.get(key);
-    return drafted == null
+  public <T extends Message> Optional<T> find(Class<T> type, String key, WriteBatch batch) {
+    WriteBatch.Staged staged = batch.items.get(key);
+    return staged == null
         ? find(type, key)
-        : drafted.item().filter(type::isInstance).map(type::cast);
+        : staged.item().filter(type::isInstance).map(type::cast);
   }
 
   /**
@@ -255,12 +283,12 @@ public final class CollectionView {
   private record Page(Map<String, Message> items, Optional<String> last) {}
 
   private Page page(Class<? extends Message> type, String prefix, String after, int maxBytes) {
-    List<ItemCollections.Item> stored = node.collections().items(collection, after, maxBytes);
+    List<ItemCollections.Item> stored = collections.items(collection, after, maxBytes);
     String last = stored.isEmpty() ? prefix + '\uffff' : stored.get(stored.size() - 1).key();
     Map<String, Message> items = new TreeMap<>();
     for (ItemCollections.Item item : stored) {
       if (item.key().startsWith(prefix) && !inFlight.containsKey(item.key())) {
-        read(node.codec(), type, item).ifPresent(value -> items.put(item.key(), value));
+        read(codec, type, item).ifPresent(value -> items.put(item.key(), value));
       }
     }
     inFlight
@@ -282,39 +310,65 @@ public final class CollectionView {
   }
 
   /** Proposes a batch, which this view then reflects. Returns the failure if it is rejected. */
-  public Optional<Failure> change(WriteBatch draft) {
-    Optional<Failure> full = draft.needsMemory ? memoryRefusal() : Optional.empty();
+  public Optional<Failure> change(WriteBatch batch) {
+    return recorder.isPresent() && batch.response.isPresent()
+        ? recorder.get().apply(batch, batch.response.get())
+        : propose(batch);
+  }
+
+  /** Proposes a batch {@linkplain WriteBatch#respondWith with a response}, and returns that. */
+  public <R extends Message> Result<R> change(WriteBatch batch, R response) {
+    batch.respondWith(response);
+    return change(batch).map(Result::<R>failed).orElseGet(() -> Result.ok(response));
+  }
+
+  /** Runs a command, and passes its batches that have a response to {@code store}. */
+  Message recording(
+      BiFunction<WriteBatch, Message, Optional<Failure>> store, Supplier<Message> command) {
+    recorder = Optional.of(store);
+    try {
+      return command.get();
+    } finally {
+      recorder = Optional.empty();
+    }
+  }
+
+  /** Returns the number of accepted batches. */
+  long changes() {
+    return changes;
+  }
+
+  Optional<Failure> propose(WriteBatch batch) {
+    Optional<Failure> full = batch.needsMemory ? memoryRefusal() : Optional.empty();
     if (full.isPresent()) {
       return full;
     }
     List<ItemCollections.Item> puts = new ArrayList<>();
     List<String> removed = new ArrayList<>();
-    draft.items.forEach(
-        (key, drafted) -> {
-          if (drafted.item().isPresent()) {
-            puts.add(new ItemCollections.Item(key, drafted.value()));
+    batch.items.forEach(
+        (key, staged) -> {
+          if (staged.item().isPresent()) {
+            puts.add(new ItemCollections.Item(key, staged.value()));
           } else {
             removed.add(key);
           }
         });
     long change = changes + 1;
     Optional<Failure> refusal =
-        node.collections()
-            .change(
-                collection,
-                new ItemCollections.Change(puts, removed, draft.addsData),
-                isDecided -> {
-                  if (isDecided) {
-                    pendingBytes -= draft.bytes;
-                    draft.items.keySet().forEach(key -> settled(key, change));
-                    decided(change);
-                  }
-                });
+        collections.change(
+            collection,
+            new ItemCollections.Change(puts, removed, batch.addsData && !admitsAll),
+            isCommitted -> {
+              if (isCommitted) {
+                pendingBytes -= batch.bytes;
+                batch.items.keySet().forEach(key -> settled(key, change));
+                guard.accept(() -> committed(change));
+              }
+            });
     if (refusal.isEmpty()) {
       changes = change;
-      pendingBytes += draft.bytes;
-      draft.items.forEach(
-          (key, drafted) -> inFlight.put(key, new Proposed(drafted.item(), change)));
+      pendingBytes += batch.bytes;
+      batch.items.forEach((key, staged) -> inFlight.put(key, new Proposed(staged.item(), change)));
     }
     return refusal;
   }
@@ -326,24 +380,24 @@ public final class CollectionView {
     }
   }
 
-  private void decided(long change) {
-    decided = change;
-    while (!waiting.isEmpty() && waiting.peekFirst().change() <= decided) {
+  private void committed(long change) {
+    committed = change;
+    while (!waiting.isEmpty() && waiting.peekFirst().change() <= committed) {
       waiting.removeFirst().then().run();
     }
   }
 
   /** Whether all proposed changes are committed. */
   public boolean isSettled() {
-    return decided == changes;
+    return committed == changes;
   }
 
   /**
    * Runs an action once all changes so far are committed; any reply based on this view must wait
    * for that. If a change fails, the term has ended, and the action never runs.
    */
-  public void whenDecided(Runnable then) {
-    if (decided == changes) {
+  public void whenCommitted(Runnable then) {
+    if (committed == changes) {
       then.run();
     } else {
       waiting.add(new Waiting(changes, then));

@@ -1,11 +1,10 @@
-package io.kringle.replication.collection;
+package io.kringle.replication.service;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kringle.common.Failure;
 import io.kringle.common.Result;
 import io.kringle.common.Timer;
-import io.kringle.replication.ItemCollections;
 import io.kringle.ring.Id;
 import io.kringle.ring.Message;
 import io.kringle.ring.World;
@@ -30,18 +29,8 @@ class DeliveriesTest {
   private final Deque<Consumer<Result<Message>>> inFlight = new ArrayDeque<>();
   private final List<Result<Message>> results = new ArrayList<>();
 
-  // Justification: the last argument of a request is its callback.
-  @SuppressWarnings("unchecked")
-  private final Deliveries<Message> deliveries =
-      new Deliveries<>(
-          new CollectionContext(
-              stub(World.class, call -> timers.add((Runnable) call[1]) ? Timer.NONE : null),
-              null,
-              null,
-              stub(
-                  ItemCollections.class,
-                  call -> inFlight.add((Consumer<Result<Message>>) call[3]))),
-          Result::ok);
+  private final Deliveries deliveries =
+      new Deliveries(stub(World.class, call -> timers.add((Runnable) call[1]) ? Timer.NONE : null));
 
   private static <T> T stub(Class<T> type, Function<Object[], Object> method) {
     return type.cast(
@@ -52,7 +41,8 @@ class DeliveriesTest {
   }
 
   private void deliver() {
-    deliveries.deliver(COLLECTION, new Note(), results::add);
+    deliveries.<Message>deliver(
+        COLLECTION, new Note(), (timeout, done) -> inFlight.add(done), results::add);
   }
 
   @Test

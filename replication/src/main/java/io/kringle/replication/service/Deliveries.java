@@ -1,9 +1,10 @@
-package io.kringle.replication.collection;
+package io.kringle.replication.service;
 
 import io.kringle.common.Failure;
 import io.kringle.common.Result;
 import io.kringle.ring.Id;
 import io.kringle.ring.Message;
+import io.kringle.ring.World;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -15,16 +16,13 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
-import java.util.function.Function;
 
 /**
  * Repeats requests to the leaders of collections until they are confirmed, however long an outage
  * lasts. It serves cleanup, which others wait for although its caller has left. Requests must be
  * small and idempotent, and may overtake each other. Call it within a step of the node.
- *
- * @param <R> the type of the responses
  */
-public final class Deliveries<R> {
+public final class Deliveries {
 
   /** The maximum number of unconfirmed requests. */
   static final int MAX_PENDING = 16_384;
@@ -35,36 +33,44 @@ public final class Deliveries<R> {
   private static final Duration ATTEMPT_TIMEOUT = Duration.ofSeconds(5);
   private static final Duration RETRY_DELAY = Duration.ofMillis(200);
 
-  private final CollectionContext node;
-  private final Function<Message, Result<R>> decode;
-  private final Set<Delivery> pending = new LinkedHashSet<>();
+  private final World world;
+  private final Set<Delivery<?>> pending = new LinkedHashSet<>();
 
   /** Invariant: a collection has a lane if and only if one of its requests is pending. */
   private final Map<Id, Lane> lanes = new HashMap<>();
 
   private final List<Runnable> idleListeners = new ArrayList<>();
 
-  private final class Delivery {
+  /**
+   * Sends a request with a timeout.
+   *
+   * @param <R> the type of the response
+   */
+  public interface Sender<R> {
+    void send(Duration timeout, Consumer<Result<R>> done);
+  }
+
+  private static final class Delivery<R> {
     final Id collection;
     final Message request;
+    final Sender<R> sender;
     final Consumer<Result<R>> done;
 
-    Delivery(Id collection, Message request, Consumer<Result<R>> done) {
+    Delivery(Id collection, Message request, Sender<R> sender, Consumer<Result<R>> done) {
       this.collection = collection;
       this.request = request;
+      this.sender = sender;
       this.done = done;
     }
   }
 
-  private final class Lane {
-    final Deque<Delivery> waiting = new ArrayDeque<>();
+  private static final class Lane {
+    final Deque<Delivery<?>> waiting = new ArrayDeque<>();
     int inFlight;
   }
 
-  /** Creates an instance; {@code decode} turns a leader's rejection into a failure. */
-  public Deliveries(CollectionContext node, Function<Message, Result<R>> decode) {
-    this.node = node;
-    this.decode = decode;
+  public Deliveries(World world) {
+    this.world = world;
   }
 
   /**
@@ -73,10 +79,11 @@ public final class Deliveries<R> {
    * @param done called at most once, in a later step: with the response, with a failure that a
    *     retry cannot change, or with the failure of a request that was sent only once
    */
-  public void deliver(Id collection, Message request, Consumer<Result<R>> done) {
-    Delivery delivery = new Delivery(collection, request, done);
+  public <R> void deliver(
+      Id collection, Message request, Sender<R> sender, Consumer<Result<R>> done) {
+    Delivery<R> delivery = new Delivery<>(collection, request, sender, done);
     if (pending.size() >= MAX_PENDING) {
-      send(delivery, done);
+      sender.send(ATTEMPT_TIMEOUT, done);
       return;
     }
     pending.add(delivery);
@@ -87,34 +94,27 @@ public final class Deliveries<R> {
 
   private void advance(Id collection, Lane lane) {
     while (lane.inFlight < WINDOW && !lane.waiting.isEmpty()) {
-      Delivery next = lane.waiting.remove();
       lane.inFlight++;
-      send(next, result -> onResult(lane, next, result));
+      send(lane, lane.waiting.remove());
     }
     if (lane.inFlight == 0) {
       lanes.remove(collection);
     }
   }
 
-  private void send(Delivery delivery, Consumer<Result<R>> done) {
-    node.collections()
-        .request(
-            delivery.collection,
-            delivery.request,
-            ATTEMPT_TIMEOUT,
-            result -> done.accept(result.then(decode)));
+  private <R> void send(Lane lane, Delivery<R> delivery) {
+    delivery.sender.send(ATTEMPT_TIMEOUT, result -> onResult(lane, delivery, result));
   }
 
-  private void onResult(Lane lane, Delivery delivery, Result<R> result) {
+  private <R> void onResult(Lane lane, Delivery<R> delivery, Result<R> result) {
     if (result instanceof Result.Failed<R> failed && isTransient(failed.failure())) {
-      node.world()
-          .after(
-              RETRY_DELAY,
-              () -> {
-                lane.inFlight--;
-                lane.waiting.add(delivery);
-                advance(delivery.collection, lane);
-              });
+      world.after(
+          RETRY_DELAY,
+          () -> {
+            lane.inFlight--;
+            lane.waiting.add(delivery);
+            advance(delivery.collection, lane);
+          });
       return;
     }
     pending.remove(delivery);
@@ -140,14 +140,13 @@ public final class Deliveries<R> {
       return;
     }
     idleListeners.add(action);
-    node.world()
-        .after(
-            timeout,
-            () -> {
-              if (idleListeners.remove(action)) {
-                action.run();
-              }
-            });
+    world.after(
+        timeout,
+        () -> {
+          if (idleListeners.remove(action)) {
+            action.run();
+          }
+        });
   }
 
   /** Visits the unconfirmed requests, so that a restarted instance of the node can repeat them. */

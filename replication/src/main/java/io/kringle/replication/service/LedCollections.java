@@ -1,7 +1,9 @@
-package io.kringle.replication.collection;
+package io.kringle.replication.service;
 
+import io.kringle.replication.CollectionKind;
 import io.kringle.replication.ItemCollections;
 import io.kringle.replication.LeaderMemory;
+import io.kringle.replication.LeaderTerm;
 import io.kringle.ring.Arc;
 import io.kringle.ring.Id;
 import java.time.Duration;
@@ -52,7 +54,7 @@ public final class LedCollections<T extends LedCollections.Led> {
     Id collection();
 
     /** Returns the term in which this state is valid. */
-    ItemCollections.LeaderTerm term();
+    LeaderTerm term();
 
     /** Whether the state has no pending work, and can be rebuilt from the items. */
     boolean isIdle();
@@ -91,7 +93,7 @@ public final class LedCollections<T extends LedCollections.Led> {
      * @param scope the state's access to the node, which guards its timers and callbacks. The state
      *     passes any other callback through {@link ItemCollections#guard} of this scope
      */
-    T load(CollectionContext scope, Id collection, ItemCollections.LeaderTerm term);
+    T load(CollectionContext scope, Id collection, LeaderTerm term);
   }
 
   private record Loaded<T>(T state, CollectionScope scope, LeaderMemory.Account account) {}
@@ -108,7 +110,7 @@ public final class LedCollections<T extends LedCollections.Led> {
    * @return false if this node does not lead the collection, or the collection is or gets suspended
    */
   public boolean with(Id collection, Consumer<T> action) {
-    Optional<ItemCollections.LeaderTerm> term = node.collections().term(collection);
+    Optional<LeaderTerm> term = node.collections().term(collection);
     return term.isPresent()
         && attempt(
                 collection,
@@ -146,7 +148,7 @@ public final class LedCollections<T extends LedCollections.Led> {
 
   // Justification for the broad catch: the exception is rethrown.
   @SuppressWarnings("IllegalCatch")
-  private T of(Id collection, ItemCollections.LeaderTerm term) {
+  private T of(Id collection, LeaderTerm term) {
     Loaded<T> known = all.get(collection);
     if (known != null && known.state().term().equals(term)) {
       known.account().touch();
@@ -280,7 +282,7 @@ public final class LedCollections<T extends LedCollections.Led> {
     Id collection = loaded.state().collection();
     loaded.account().close();
     node.collections().guard(collection, loaded.state()::end);
-    if (node.collections().suspended(ItemCollections.Kind.of(collection)).contains(collection)) {
+    if (node.collections().suspended(CollectionKind.of(collection)).contains(collection)) {
       loaded.scope().fail();
     }
   }

@@ -1,0 +1,9 @@
+package io.kringle.replication;
+
+/**
+ * Identifies a command to a collection across its attempts.
+ *
+ * @param session drawn at random; it has one command in flight at a time
+ * @param sequence rises with each command of the session
+ */
+public record CommandId(long session, long sequence) {}

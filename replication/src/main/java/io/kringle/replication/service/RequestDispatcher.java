@@ -1,0 +1,150 @@
+package io.kringle.replication.service;
+
+import io.kringle.common.Bytes;
+import io.kringle.common.Failure;
+import io.kringle.replication.CommandId;
+import io.kringle.replication.ItemCollections;
+import io.kringle.replication.messages.Receipt;
+import io.kringle.ring.Arc;
+import io.kringle.ring.Id;
+import io.kringle.ring.Message;
+import io.kringle.ring.UnknownMessage;
+import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.function.Consumer;
+
+/** Passes the requests and events of a service's collections to their states and its hooks. */
+final class RequestDispatcher<S extends ServiceState> implements ItemCollections.Handler {
+  private static final Message NOT_LEADER =
+      Rejections.of(
+          Failure.of(Failure.Kind.UNAVAILABLE, "the collection has no leader at the moment"));
+
+  private static final Message FOREIGN =
+      Rejections.of(Failure.of(Failure.Kind.INVALID, "the service has no collection with this id"));
+
+  private final ServiceHost host;
+  private final ServiceBuilder<S> definition;
+  private final StateCache<S> states;
+  private final List<Class<? extends Message>> types;
+  private boolean isLoadScheduled;
+
+  RequestDispatcher(ServiceHost host, ServiceBuilder<S> definition, StateCache<S> states) {
+    this.host = host;
+    this.definition = definition;
+    this.states = states;
+    types = List.copyOf(definition.routes.keySet());
+  }
+
+  @Override
+  public List<Class<? extends Message>> requestTypes() {
+    return types;
+  }
+
+  @Override
+  public void onRequest(Id collection, Message request, Consumer<Message> answer) {
+    serve(collection, Optional.empty(), (Request<?>) request, answer);
+  }
+
+  @Override
+  public void onCommand(Id collection, CommandId id, Message request, Consumer<Message> answer) {
+    serve(collection, Optional.of(id), (Request<?>) request, answer);
+  }
+
+  private void serve(
+      Id collection, Optional<CommandId> id, Request<?> request, Consumer<Message> answer) {
+    if (!isOwn(collection)) {
+      answer.accept(FOREIGN);
+      return;
+    }
+    ServiceBuilder.Handler<S> handler =
+        Objects.requireNonNull(definition.routes.get(request.getClass())).handler();
+    boolean isServed =
+        states.with(
+            collection,
+            (state, context) -> {
+              handler.serve(state, context, id, request, answer);
+              state.afterRequest(request);
+            });
+    if (!isServed) {
+      // A suspension and the end of a term have answered already, with an unknown outcome.
+      answer.accept(NOT_LEADER);
+    }
+  }
+
+  private boolean isOwn(Id collection) {
+    return definition.fixed.isEmpty() || definition.fixed.contains(collection);
+  }
+
+  @Override
+  public void onLeadershipChanged() {
+    states.dropEndedTerms();
+    if (!isLoadScheduled && !definition.fixed.isEmpty()) {
+      isLoadScheduled = true;
+      host.world().after(Duration.ZERO, this::loadFixed);
+    }
+  }
+
+  private void loadFixed() {
+    isLoadScheduled = false;
+    for (Id id : definition.fixed) {
+      host.collections
+          .term(id)
+          .filter(term -> definition.isLoadedAtOnce.test(new StoredItems(host, id), term))
+          .ifPresent(term -> states.load(id));
+    }
+  }
+
+  @Override
+  public void onItemsFound(Id collection) {
+    if (isOwn(collection)) {
+      states.with(
+          collection,
+          (state, context) -> {
+            context.receipts.sweep();
+            state.sweep();
+          });
+    }
+  }
+
+  @Override
+  public boolean hasDeadline(Arc range) {
+    return states.hasDeadline(range);
+  }
+
+  @Override
+  public String describe(Id collection) {
+    return definition.describer.apply(new StoredItems(host, collection));
+  }
+
+  /** No command of the original ring can reach the restored one, so receipts are dropped. */
+  @Override
+  public Optional<Bytes> restoredValue(ItemCollections.Item item) {
+    if (item.key().startsWith(Receipt.KEY_PREFIX)) {
+      return Optional.empty();
+    }
+    Message original =
+        CollectionView.salvage(host.codec(), Message.class, item.value())
+            .orElseGet(() -> new UnknownMessage(0));
+    return definition
+        .restorer
+        .apply(item.key(), original)
+        .map(restored -> restored.equals(original) ? item.value() : encode(restored));
+  }
+
+  @Override
+  public List<ItemCollections.Item> remainder(Id collection, int recoveries) {
+    return definition
+        .remainder
+        .apply(new StoredItems(host, collection), recoveries)
+        .entrySet()
+        .stream()
+        .map(each -> new ItemCollections.Item(each.getKey(), encode(each.getValue())))
+        .toList();
+  }
+
+  private Bytes encode(Message item) {
+    return Bytes.of(host.codec().encode(item));
+  }
+}

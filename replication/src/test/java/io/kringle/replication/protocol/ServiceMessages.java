@@ -1,0 +1,31 @@
+package io.kringle.replication.protocol;
+
+import io.kringle.common.Bytes;
+import io.kringle.replication.service.Request;
+import io.kringle.ring.Message;
+import io.kringle.ring.Schema;
+
+/** The messages of the replicated services in these tests. */
+public final class ServiceMessages {
+  private ServiceMessages() {}
+
+  /** A response, and a stored item. */
+  public record Sum(long value) implements Message {}
+
+  /** A command. */
+  public record Add(long amount) implements Request<Sum> {}
+
+  /** A command with a large response. */
+  public record Echo(Bytes payload) implements Request<Echo> {}
+
+  /** A query. */
+  public record Get() implements Request<Sum> {}
+
+  /** A long poll. */
+  public record Await(long minimum) implements Request<Sum> {}
+
+  static void register(Schema schema) {
+    schema.add(1_010, Sum.class).add(1_011, Add.class).add(1_012, Echo.class);
+    schema.add(1_013, Get.class).add(1_014, Await.class);
+  }
+}
