@@ -3,6 +3,7 @@ package io.kringle.pubsub.messages;
 import io.kringle.Names;
 import io.kringle.common.Ranges;
 import io.kringle.pubsub.GroupName;
+import io.kringle.replication.service.Request;
 import io.kringle.ring.Message;
 import java.util.List;
 
@@ -30,14 +31,15 @@ public sealed interface IndexMessage extends Message {
     }
   }
 
-  /** Adds or removes an entry. Idempotent. */
-  record UpdateIndex(IndexEntry entry, boolean present) implements IndexMessage {}
+  /** Adds an entry, or removes that of a consumer. Idempotent. */
+  record UpdateIndex(IndexEntry entry, boolean present)
+      implements IndexMessage, Request<IndexUpdated> {}
 
-  /** The response to {@link UpdateIndex}; not committed if the leader is overloaded or full. */
-  record IndexUpdated(boolean committed) implements IndexMessage {}
+  /** The response to {@link UpdateIndex}. */
+  record IndexUpdated() implements IndexMessage {}
 
   /** Requests the entries whose keys have a prefix; {@code after} is empty for the first page. */
-  record ReadIndex(String prefix, String after) implements IndexMessage {}
+  record ReadIndex(String prefix, String after) implements IndexMessage, Request<IndexPage> {}
 
   /** The response to {@link ReadIndex}; {@code next} is empty on the last page. */
   record IndexPage(List<IndexEntry> entries, String next) implements IndexMessage {
@@ -47,7 +49,7 @@ public sealed interface IndexMessage extends Message {
   }
 
   /** Asks the leader of a group's ledger for the number of members. */
-  record CountMembers(GroupName group) implements IndexMessage {}
+  record CountMembers(GroupName group) implements IndexMessage, Request<MemberCount> {}
 
   /** The response to {@link CountMembers}. */
   record MemberCount(int members) implements IndexMessage {

@@ -48,10 +48,9 @@ import io.kringle.pubsub.protocol.support.TopicsCounters;
 import io.kringle.pubsub.protocol.tree.TopicNode;
 import io.kringle.pubsub.protocol.tree.TopicTable;
 import io.kringle.pubsub.protocol.tree.TreeJoins;
-import io.kringle.replication.ItemCollections;
 import io.kringle.replication.LeaderMemory;
 import io.kringle.replication.Ledgers;
-import io.kringle.ring.Codec;
+import io.kringle.replication.service.ServiceHost;
 import io.kringle.ring.Id;
 import io.kringle.ring.Message;
 import io.kringle.ring.Peer;
@@ -136,8 +135,8 @@ public final class Topics implements TopicOperations {
   }
 
   /** Creates the part that lists, describes and deletes topics. Call it at most once. */
-  public TopicAdmin createAdmin(ItemCollections collections, Codec codec) {
-    return new TopicAdmin(context, this, collections, codec, groups::memberCount);
+  public TopicAdmin createAdmin(ServiceHost services) {
+    return new TopicAdmin(context, this, services, groups::memberCount);
   }
 
   @Override

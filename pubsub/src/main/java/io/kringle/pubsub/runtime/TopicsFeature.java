@@ -48,7 +48,7 @@ public final class TopicsFeature implements Feature {
             config);
     return new TopicsLayer(
         topics,
-        topics.createAdmin(context.collections(), context.codec()),
+        topics.createAdmin(context.services()),
         new Broadcasts(
             context.world(), context.ring(), context.routing(), TopicsConfig.MAX_PAYLOAD_BYTES));
   }

@@ -10,10 +10,9 @@ import io.kringle.pubsub.messages.IndexMessage.Kind;
 import io.kringle.pubsub.protocol.group.CommittedOffset;
 import io.kringle.pubsub.protocol.support.MessageChunks;
 import io.kringle.pubsub.protocol.support.TopicsContext;
-import io.kringle.replication.ItemCollections;
 import io.kringle.replication.Ledgers;
 import io.kringle.replication.Ledgers.Summary;
-import io.kringle.ring.Codec;
+import io.kringle.replication.service.ServiceHost;
 import io.kringle.ring.Id;
 import java.util.function.Consumer;
 import java.util.function.ToIntFunction;
@@ -36,15 +35,13 @@ public final class TopicAdmin {
   public TopicAdmin(
       TopicsContext context,
       TopicOperations topics,
-      ItemCollections collections,
-      Codec codec,
+      ServiceHost services,
       ToIntFunction<GroupName> members) {
     this.context = context;
     this.topics = topics;
-    index = new TopicIndex(context, collections);
+    index = new TopicIndex(context, services, members);
     inspector = new TopicInspector(context, index);
     lags = new GroupLags(context, index, inspector);
-    collections.register(TopicIndex.KIND, new IndexLeader(collections, codec, members));
   }
 
   public TopicIndex index() {
@@ -136,8 +133,7 @@ public final class TopicAdmin {
         deleted ->
             deleted.proceed(
                 done,
-                existed ->
-                    index.update(entry, false, removed -> done.accept(removed.map(ok -> existed))));
+                existed -> index.remove(entry, removed -> done.accept(removed.map(ok -> existed))));
     if (entry.kind() == Kind.DURABLE) {
       topics.deleteSubscription(entry.topic(), entry.name(), unregister);
       return;

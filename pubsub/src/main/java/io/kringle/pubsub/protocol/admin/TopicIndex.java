@@ -2,7 +2,6 @@ package io.kringle.pubsub.protocol.admin;
 
 import io.kringle.Names;
 import io.kringle.common.BoundedMap;
-import io.kringle.common.Failure;
 import io.kringle.common.Result;
 import io.kringle.pubsub.GroupName;
 import io.kringle.pubsub.messages.IndexMessage.CountMembers;
@@ -15,12 +14,14 @@ import io.kringle.pubsub.messages.IndexMessage.ReadIndex;
 import io.kringle.pubsub.messages.IndexMessage.UpdateIndex;
 import io.kringle.pubsub.protocol.support.TopicsContext;
 import io.kringle.replication.CollectionKind;
-import io.kringle.replication.ItemCollections;
+import io.kringle.replication.service.ReplicatedService;
+import io.kringle.replication.service.Request;
+import io.kringle.replication.service.ServiceHost;
 import io.kringle.ring.Id;
 import io.kringle.ring.Message;
-import java.time.Duration;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.ToIntFunction;
 
 /**
  * Keeps a replicated index of the names of all topics and their consumers, so that they can be
@@ -32,31 +33,24 @@ import java.util.function.Consumer;
  * the names of topics that no longer exist.
  */
 public final class TopicIndex {
-  static final CollectionKind KIND = CollectionKind.TOPIC_INDEX;
-
   /** Keyed by name. */
-  static final Id TOPICS = KIND.collection("topics");
+  static final Id TOPICS = CollectionKind.TOPIC_INDEX.collection("topics");
 
   /** Keyed by the hash of the topic, then by kind and the hash of the name. */
-  static final Id CONSUMERS = KIND.collection("topic consumers");
+  static final Id CONSUMERS = CollectionKind.TOPIC_INDEX.collection("topic consumers");
 
   /** Beyond this, the oldest name is forgotten, and registered again at its next use. */
   private static final int MAX_REMEMBERED = 4_096;
 
-  private static final Duration RETRY_DELAY = Duration.ofSeconds(5);
-
   private final TopicsContext context;
-  private final ItemCollections collections;
+  private final ReplicatedService<IndexLeader> service;
 
   /** The topics that are registered, or being registered. */
   private final Set<String> known = BoundedMap.newSet(MAX_REMEMBERED);
 
-  /** The entries that wait for a retry. */
-  private final Set<IndexEntry> failed = BoundedMap.newSet(MAX_REMEMBERED);
-
-  TopicIndex(TopicsContext context, ItemCollections collections) {
+  TopicIndex(TopicsContext context, ServiceHost host, ToIntFunction<GroupName> members) {
     this.context = context;
-    this.collections = collections;
+    this.service = IndexLeader.start(host, members);
   }
 
   static Id collection(IndexEntry entry) {
@@ -103,75 +97,48 @@ public final class TopicIndex {
   }
 
   private void add(IndexEntry entry) {
-    update(
-        entry,
-        true,
-        result -> {
-          if (!result.isOk()) {
-            if (failed.isEmpty()) {
-              context.after(RETRY_DELAY, this::retry);
-            }
-            failed.add(entry);
-          }
-        });
+    service
+        .client()
+        .deliver(
+            collection(entry),
+            new UpdateIndex(entry, true),
+            result -> {
+              if (!result.isOk()) {
+                known.remove(entry.topic());
+              }
+            });
   }
 
-  private void retry() {
-    failed.forEach(this::add);
-    failed.clear();
-  }
-
-  void update(IndexEntry entry, boolean present, Consumer<Result<Boolean>> done) {
-    Result<Boolean> rejected =
-        Result.failed(
-            Failure.Kind.UNAVAILABLE,
-            "the ring's list of topics cannot be updated now; retry later");
-    request(
-        collection(entry),
-        new UpdateIndex(entry, present),
-        IndexUpdated.class,
-        result ->
-            done.accept(result.then(reply -> reply.committed() ? Result.ok(true) : rejected)));
+  void remove(IndexEntry consumer, Consumer<Result<IndexUpdated>> done) {
+    call(CONSUMERS, new UpdateIndex(consumer, false), done);
   }
 
   void topics(String prefix, String after, Consumer<Result<IndexPage>> done) {
-    request(TOPICS, new ReadIndex(prefix, after), IndexPage.class, done);
+    call(TOPICS, new ReadIndex(prefix, after), done);
   }
 
   void consumers(String topic, String after, Consumer<Result<IndexPage>> done) {
-    request(CONSUMERS, new ReadIndex(Id.ofKey(topic).toString(), after), IndexPage.class, done);
+    call(CONSUMERS, new ReadIndex(Id.ofKey(topic).toString(), after), done);
   }
 
   void allConsumers(String after, Consumer<Result<IndexPage>> done) {
-    request(CONSUMERS, new ReadIndex("", after), IndexPage.class, done);
+    call(CONSUMERS, new ReadIndex("", after), done);
   }
 
   boolean leadsConsumers() {
-    return collections.term(CONSUMERS).isPresent();
+    return service.term(CONSUMERS).isPresent();
   }
 
   /** Addresses the collection next to the group's ledger, whose leader is the dispatcher. */
   void countMembers(GroupName group, Consumer<Result<Integer>> done) {
-    request(
-        KIND.collection(group.ledger()),
+    call(
+        CollectionKind.TOPIC_INDEX.collection(group.ledger()),
         new CountMembers(group),
-        MemberCount.class,
         result -> done.accept(result.map(MemberCount::members)));
   }
 
-  private <R> void request(
-      Id collection, Message request, Class<R> type, Consumer<Result<R>> done) {
-    Result<R> unexpected =
-        Result.failed(
-            Failure.Kind.REFUSED,
-            "unexpected response from the node that stores the ring's list of topics");
-    collections.request(
-        collection,
-        request,
-        context.ledgerTimeout(),
-        result ->
-            done.accept(
-                result.then(
-                    reply -> type.isInstance(reply) ? Result.ok(type.cast(reply)) : unexpected)));
+  private <R extends Message> void call(
+      Id collection, Request<R> request, Consumer<Result<R>> done) {
+    service.client().call(collection, request, context.ledgerTimeout(), done);
   }
 }
