@@ -10,11 +10,10 @@ public final class CallWireNumbers {
     schema
         .addCarried(390, IdempotencyMessage.Begin.class)
         .addCarried(391, IdempotencyMessage.Granted.class)
-        .addCarried(392, IdempotencyMessage.InProgress.class)
+        .addCarried(392, IdempotencyMessage.Heartbeat.class)
         .addCarried(393, IdempotencyMessage.HandlerLost.class)
         .addCarried(394, IdempotencyMessage.Complete.class)
         .addCarried(395, IdempotencyMessage.Completed.class)
-        .addCarried(396, IdempotencyMessage.Rejected.class)
         .add(397, IdempotencyMessage.Response.class)
         .addCarried(398, IdempotencyMessage.RequestRecord.class)
         .addCarried(399, IdempotencyMessage.ResponseRecord.class);

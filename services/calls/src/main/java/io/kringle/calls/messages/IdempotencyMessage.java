@@ -2,6 +2,7 @@ package io.kringle.calls.messages;
 
 import io.kringle.common.Bytes;
 import io.kringle.common.Failure;
+import io.kringle.replication.service.Request;
 import io.kringle.ring.Message;
 import io.kringle.ring.UnknownFields;
 
@@ -12,23 +13,26 @@ import io.kringle.ring.UnknownFields;
  */
 public sealed interface IdempotencyMessage extends Message {
   /**
-   * Asks for permission to handle a request. Resent as a heartbeat while the handler runs.
+   * Asks for permission to handle a request. Waits while another node handles it.
    *
    * @param token a random token; only the response with the stored token counts
    * @param isIdempotent whether the request may be handled again if its node is lost
    * @param keepMillis the time for which the request is stored if no response follows
    */
   record Begin(String request, long token, boolean isIdempotent, long keepMillis)
-      implements IdempotencyMessage {}
+      implements IdempotencyMessage, Request<Verdict> {}
+
+  /** Repeats a {@link Begin} while the handler runs. */
+  record Heartbeat(Begin begin) implements IdempotencyMessage, Request<Verdict> {}
+
+  /** The response to all requests. */
+  sealed interface Verdict extends IdempotencyMessage {}
 
   /** Permits the sender to handle the request. */
-  record Granted() implements IdempotencyMessage {}
-
-  /** Reports that another node is handling the request. */
-  record InProgress() implements IdempotencyMessage {}
+  record Granted() implements Verdict {}
 
   /** Reports that the handling node was lost; the request may have taken effect. */
-  record HandlerLost() implements IdempotencyMessage {}
+  record HandlerLost() implements Verdict {}
 
   /**
    * Stores the result of a request.
@@ -38,13 +42,10 @@ public sealed interface IdempotencyMessage extends Message {
    */
   record Complete(
       String request, long token, Response response, long keepMillis, boolean isWithdrawn)
-      implements IdempotencyMessage {}
+      implements IdempotencyMessage, Request<Verdict> {}
 
   /** The stored result of a request. */
-  record Completed(Response response) implements IdempotencyMessage {}
-
-  /** Reports that the leader cannot commit now, and has changed nothing. */
-  record Rejected(Failure.Kind kind, String reason) implements IdempotencyMessage {}
+  record Completed(Response response) implements Verdict {}
 
   /** A {@link ServiceResponse} if {@code isOk}, otherwise the kind and reason of a failure. */
   record Response(boolean isOk, Bytes answer, Failure.Kind kind, String reason, String errorCode) {}

@@ -1,17 +1,16 @@
 package io.kringle.calls.protocol;
 
-import io.kringle.calls.messages.IdempotencyMessage;
+import io.kringle.calls.messages.IdempotencyMessage.Begin;
+import io.kringle.calls.messages.IdempotencyMessage.Complete;
+import io.kringle.calls.messages.IdempotencyMessage.Heartbeat;
 import io.kringle.calls.messages.ServiceResponse;
 import io.kringle.common.Result;
 import io.kringle.replication.CollectionKind;
-import io.kringle.replication.ItemCollections;
-import io.kringle.replication.service.CollectionContext;
-import io.kringle.replication.service.LedCollections;
-import io.kringle.ring.Arc;
-import io.kringle.ring.Id;
-import io.kringle.ring.Message;
+import io.kringle.replication.service.ReplicatedService;
+import io.kringle.replication.service.ServiceClient;
+import io.kringle.replication.service.ServiceHost;
+import io.kringle.ring.World;
 import java.time.Duration;
-import java.util.List;
 import java.util.function.Consumer;
 
 /**
@@ -20,23 +19,24 @@ import java.util.function.Consumer;
  *
  * <p>Methods are called within steps of the node. Each callback runs once, in a later step.
  */
-public final class IdempotencyStore implements ItemCollections.Handler {
-  /** The kind of the collections that hold the responses of one key. The number is persisted. */
-  public static final CollectionKind KIND = CollectionKind.CALLS;
-
+public final class IdempotencyStore {
   /** The maximum size of a stored response. For a larger one, only its completion is stored. */
   public static final int MAX_REPLY_BYTES = 256 * 1024;
 
-  private static final List<Class<? extends Message>> REQUEST_TYPES =
-      List.of(IdempotencyMessage.Begin.class, IdempotencyMessage.Complete.class);
+  private final World world;
+  private final ServiceClient client;
 
-  private final CollectionContext node;
-  private final LedCollections<ResponseCollection> led;
-
-  /** Creates the store. The caller registers it as the handler of {@link #KIND}. */
-  public IdempotencyStore(CollectionContext node) {
-    this.node = node;
-    this.led = new LedCollections<>(node, ResponseCollection::new);
+  /** Starts to serve the stored responses that this node leads. */
+  public IdempotencyStore(ServiceHost host) {
+    world = host.world();
+    client =
+        ReplicatedService.of(CollectionKind.CALLS, ResponseCollection::new)
+            .longPoll(Begin.class, ResponseCollection::begin)
+            .async(Heartbeat.class, (responses, beat, open) -> responses.begin(beat.begin(), open))
+            .async(Complete.class, ResponseCollection::complete)
+            .describedAs(items -> "the idempotency record of a service key")
+            .start(host)
+            .client();
   }
 
   /**
@@ -56,37 +56,7 @@ public final class IdempotencyStore implements ItemCollections.Handler {
       Memory memory,
       Consumer<Consumer<Result<ServiceResponse>>> handler,
       Consumer<Result<ServiceResponse>> done) {
-    new IdempotentRequest(node, key, name, memory, handler, done).begin();
-  }
-
-  @Override
-  public List<Class<? extends Message>> requestTypes() {
-    return REQUEST_TYPES;
-  }
-
-  @Override
-  public String describe(Id collection) {
-    return "the idempotency record of a service key";
-  }
-
-  @Override
-  public void onRequest(Id collection, Message request, Consumer<Message> answer) {
-    led.with(collection, responses -> responses.onRequest((IdempotencyMessage) request, answer));
-  }
-
-  @Override
-  public void onLeadershipChanged() {
-    led.changed();
-  }
-
-  @Override
-  public void onItemsFound(Id collection) {
-    led.with(collection, ResponseCollection::removeExpired);
-  }
-
-  @Override
-  public boolean hasDeadline(Arc range) {
-    return led.hasDeadline(range);
+    new IdempotentRequest(world, client, key, name, memory, handler, done).begin();
   }
 
   /**

@@ -1,15 +1,18 @@
 package io.kringle.calls.protocol;
 
 import io.kringle.calls.messages.IdempotencyMessage;
+import io.kringle.calls.messages.IdempotencyMessage.Verdict;
 import io.kringle.calls.messages.ServiceResponse;
 import io.kringle.common.Bytes;
 import io.kringle.common.Failure;
 import io.kringle.common.Result;
 import io.kringle.common.Timer;
-import io.kringle.replication.service.CollectionContext;
+import io.kringle.replication.CollectionKind;
+import io.kringle.replication.service.ServiceClient;
 import io.kringle.ring.Id;
-import io.kringle.ring.Message;
+import io.kringle.ring.World;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
@@ -17,9 +20,8 @@ import java.util.function.Consumer;
  * response. It asks the key's leader for permission, sends heartbeats while the handler runs, and
  * stores the response before returning it.
  */
-public final class IdempotentRequest {
+final class IdempotentRequest {
   private static final Duration HEARTBEAT_INTERVAL = Duration.ofSeconds(1);
-  private static final Duration RETRY_DELAY = Duration.ofMillis(50);
 
   /** The minimum time spent trying to store a response, which the next caller will need. */
   private static final Duration MIN_STORE_TIMEOUT = Duration.ofSeconds(10);
@@ -27,7 +29,8 @@ public final class IdempotentRequest {
   /** Keeps a withdrawn token, so that a delayed message with it cannot claim the request again. */
   private static final Duration KEEP_WITHDRAWN = Duration.ofMinutes(1);
 
-  private final CollectionContext node;
+  private final World world;
+  private final ServiceClient client;
   private final Id collection;
   private final IdempotencyMessage.Begin begin;
   private final Consumer<Consumer<Result<ServiceResponse>>> handler;
@@ -36,50 +39,56 @@ public final class IdempotentRequest {
   private Timer heartbeatTimer = () -> {};
   private boolean isHandled;
 
-  public IdempotentRequest(
-      CollectionContext node,
+  IdempotentRequest(
+      World world,
+      ServiceClient client,
       String key,
       String name,
       IdempotencyStore.Memory memory,
       Consumer<Consumer<Result<ServiceResponse>>> handler,
       Consumer<Result<ServiceResponse>> done) {
-    this.node = node;
-    this.collection = IdempotencyStore.KIND.collection(key);
+    this.world = world;
+    this.client = client;
+    this.collection = CollectionKind.CALLS.collection(key);
     this.begin =
         new IdempotencyMessage.Begin(
             Id.ofKey(name).toString(),
-            node.world().random().nextLong(),
+            world.random().nextLong(),
             memory.isIdempotent(),
             memory.keep().toMillis());
     this.handler = handler;
     this.done = done;
-    this.until = node.world().now() + memory.within().toNanos();
+    this.until = world.now() + memory.within().toNanos();
   }
 
   private Duration left() {
-    return Duration.ofNanos(Math.max(1, until - node.world().now()));
+    return Duration.ofNanos(Math.max(1, until - world.now()));
   }
 
-  public void begin() {
-    node.collections().longPoll(collection, begin, left(), this::mayBegin);
+  void begin() {
+    client.call(collection, begin, left(), this::mayBegin);
   }
 
-  private void mayBegin(Result<Message> result) {
-    if (!(result instanceof Result.Ok<Message> ok)) {
-      done.accept(result.then(none -> unknown("")));
-    } else if (ok.value() instanceof IdempotencyMessage.Granted) {
+  private void mayBegin(Result<Verdict> result) {
+    if (result instanceof Result.Failed<Verdict> failed) {
+      boolean isHeld = failed.failure().kind() == Failure.Kind.TIMEOUT;
+      done.accept(
+          isHeld ? unknown("the request is still being handled") : Result.failed(failed.failure()));
+    } else if (result.equals(Result.ok(new IdempotencyMessage.Granted()))) {
       handle();
-    } else if (ok.value() instanceof IdempotencyMessage.Completed known) {
-      done.accept(response(known.response()));
-    } else if (ok.value() instanceof IdempotencyMessage.InProgress && node.world().now() < until) {
-      begin();
-    } else if (ok.value() instanceof IdempotencyMessage.InProgress) {
-      done.accept(unknown("the request is still being handled"));
-    } else if (ok.value() instanceof IdempotencyMessage.Rejected rejected) {
-      done.accept(Result.failed(rejected.kind(), rejected.reason()));
     } else {
-      done.accept(unknown("the node that was handling the request was lost"));
+      done.accept(
+          stored(result)
+              .map(IdempotentRequest::response)
+              .orElse(unknown("the node that was handling the request was lost")));
     }
+  }
+
+  private static Optional<IdempotencyMessage.Response> stored(Result<Verdict> result) {
+    return result instanceof Result.Ok<Verdict> ok
+            && ok.value() instanceof IdempotencyMessage.Completed known
+        ? Optional.of(known.response())
+        : Optional.empty();
   }
 
   private static Result<ServiceResponse> unknown(String reason) {
@@ -93,12 +102,12 @@ public final class IdempotentRequest {
   }
 
   private void handle() {
-    heartbeatTimer = node.world().after(HEARTBEAT_INTERVAL, this::heartbeat);
+    heartbeatTimer = world.after(HEARTBEAT_INTERVAL, this::heartbeat);
     handler.accept(
         result -> {
           isHandled = true;
           heartbeatTimer.cancel();
-          until = Math.max(until, node.world().now() + MIN_STORE_TIMEOUT.toNanos());
+          until = Math.max(until, world.now() + MIN_STORE_TIMEOUT.toNanos());
           remember(end(result), result);
         });
   }
@@ -119,16 +128,15 @@ public final class IdempotentRequest {
   }
 
   private void heartbeat() {
-    node.collections()
-        .request(
-            collection,
-            begin,
-            HEARTBEAT_INTERVAL.multipliedBy(2),
-            answer -> {
-              if (!isHandled) {
-                heartbeatTimer = node.world().after(HEARTBEAT_INTERVAL, this::heartbeat);
-              }
-            });
+    client.call(
+        collection,
+        new IdempotencyMessage.Heartbeat(begin),
+        HEARTBEAT_INTERVAL.multipliedBy(2),
+        answer -> {
+          if (!isHandled) {
+            heartbeatTimer = world.after(HEARTBEAT_INTERVAL, this::heartbeat);
+          }
+        });
   }
 
   private static IdempotencyMessage.Response toRemember(Result<ServiceResponse> result) {
@@ -153,22 +161,16 @@ public final class IdempotentRequest {
    * Returns the stored response to the caller. An oversized one is returned from this node only.
    */
   private void remember(IdempotencyMessage.Complete end, Result<ServiceResponse> result) {
-    node.collections()
-        .request(
-            collection,
-            end,
-            left(),
-            noted -> {
-              if (noted instanceof Result.Ok<Message> ok
-                  && ok.value() instanceof IdempotencyMessage.Completed known) {
-                boolean isMine = known.response().equals(end.response());
-                done.accept(isMine ? result : response(known.response()));
-              } else if (node.world().now() < until) {
-                node.world().after(RETRY_DELAY, () -> remember(end, result));
-              } else {
-                done.accept(
-                    unknown("the request was handled, but its response may not have been stored"));
-              }
-            });
+    Result<ServiceResponse> unstored =
+        unknown("the request was handled, but its response may not have been stored");
+    client.call(
+        collection,
+        end,
+        left(),
+        verdict ->
+            done.accept(
+                stored(verdict)
+                    .map(known -> known.equals(end.response()) ? result : response(known))
+                    .orElse(unstored)));
   }
 }

@@ -13,7 +13,6 @@ import io.kringle.node.spi.MetricsSnapshot;
 import io.kringle.node.spi.NodeContext;
 import io.kringle.node.spi.ProtocolStack;
 import io.kringle.node.spi.admission.FairShare;
-import io.kringle.replication.service.CollectionContext;
 import io.kringle.ring.Schema;
 import java.util.List;
 import java.util.Map;
@@ -48,12 +47,7 @@ public final class CallsFeature implements Feature {
 
   @Override
   public Layer layer(LayerContext context) {
-    IdempotencyStore store =
-        new IdempotencyStore(
-            new CollectionContext(
-                context.world(), context.codec(), context.ring(), context.collections()));
-    context.collections().register(IdempotencyStore.KIND, store);
-    return new CallsLayer(store);
+    return new CallsLayer(new IdempotencyStore(context.services()));
   }
 
   @Override

@@ -33,6 +33,8 @@ class TaskWireNumbersTest {
     expected.addAll(List.of(TaskMessage.class.getPermittedSubclasses()));
     expected.addAll(List.of(TaskItem.class.getPermittedSubclasses()));
     expected.addAll(List.of(IdempotencyMessage.class.getPermittedSubclasses()));
+    expected.addAll(List.of(IdempotencyMessage.Verdict.class.getPermittedSubclasses()));
+    expected.remove(IdempotencyMessage.Verdict.class);
     assertThat(new LinkedHashSet<Class<?>>(schema.types().values())).isEqualTo(expected);
     assertThat(schema.types().keySet()).allMatch(number -> number >= 350 && number < 450);
   }

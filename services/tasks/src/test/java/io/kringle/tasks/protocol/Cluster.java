@@ -9,7 +9,8 @@ import io.kringle.common.Bytes;
 import io.kringle.common.Result;
 import io.kringle.common.settings.SettingsReader;
 import io.kringle.replication.LeaderMemory;
-import io.kringle.replication.service.CollectionContext;
+import io.kringle.replication.messages.ReplicationWireNumbers;
+import io.kringle.replication.service.ServiceHost;
 import io.kringle.ring.Endpoint;
 import io.kringle.ring.Id;
 import io.kringle.ring.Inbound;
@@ -71,6 +72,8 @@ final class Cluster {
     Schema schema = new Schema();
     TaskWireNumbers.register(schema);
     CallWireNumbers.register(schema);
+    schema.add(1, Peer.class).add(2, Endpoint.class);
+    ReplicationWireNumbers.register(schema);
     return new KryoCodec(schema);
   }
 
@@ -103,9 +106,7 @@ final class Cluster {
                     CODEC,
                     collections);
             tasks = new Tasks(bare, CODEC, new Alone(peer), mine, config);
-            replies =
-                new IdempotencyStore(new CollectionContext(bare, CODEC, new Alone(peer), mine));
-            mine.register(IdempotencyStore.KIND, replies);
+            replies = new IdempotencyStore(new ServiceHost(bare, CODEC, new Alone(peer), mine));
             return new Deaf();
           });
       collections.started(mine);
