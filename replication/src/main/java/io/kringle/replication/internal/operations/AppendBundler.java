@@ -95,7 +95,7 @@ final class AppendBundler {
         leader,
         new LedgerMessage.AddAll(adds),
         latest,
-        result -> bundle(() -> onReply(leader, attempts, result)));
+        result -> bundle(() -> onReply(attempts, result)));
   }
 
   /** An append that is past its deadline has already failed. */
@@ -105,7 +105,7 @@ final class AppendBundler {
     }
   }
 
-  private void onReply(Peer leader, List<Attempt> attempts, Result<Message> result) {
+  private void onReply(List<Attempt> attempts, Result<Message> result) {
     if (result instanceof Result.Ok<Message> ok
         && ok.value() instanceof LedgerMessage.AddAllReply all
         && all.each().size() == attempts.size()) {

@@ -1,6 +1,5 @@
 package io.kringle.replication.internal.operations;
 
-import io.kringle.common.Bytes;
 import io.kringle.common.Result;
 import io.kringle.replication.KeyScan;
 import java.time.Duration;
@@ -60,10 +59,8 @@ final class KeyCollector {
     if (cut.filter(key -> KeyScan.ORDER.compare(record.key(), key) >= 0).isPresent()) {
       return;
     }
-    // A leader without an index sends the values in any case.
-    KeyScan.Listed listed = scan.keysOnly() ? record.withValue(Bytes.EMPTY) : record;
-    found.put(listed.key(), listed);
-    bytes += listed.bytes();
+    found.put(record.key(), record);
+    bytes += record.bytes();
     while (found.size() > scan.limit() || bytes > MAX_BYTES) {
       KeyScan.Listed dropped = found.pollLastEntry().getValue();
       bytes -= dropped.bytes();
