@@ -75,11 +75,6 @@ public record KeyScan(String prefix, String from, int limit, boolean keysOnly, L
       MediaType.check(contentType);
     }
 
-    /** Returns a copy with another value. */
-    public Listed withValue(Bytes other) {
-      return new Listed(key, version, other, contentType, timeToLive, fence);
-    }
-
     /** Returns the approximate size. */
     public int bytes() {
       return key.length() + value.size();
