@@ -50,6 +50,7 @@
     <module>routing</module>
     <module>replication</module>
     <module>node/spi</module>
+    <module>node/storage-contract</module>
     <module>node/storage</module>
     <module>occ-store</module>
     <module>pubsub</module>
@@ -67,6 +68,7 @@
     <module>gateways/webrtc</module>
     <module>node/runtime</module>
     <module>simulation/testing</module>
+    <module>simulation/fixtures</module>
     <module>simulation/explorer</module>
     <module>simulation/workloads</module>
     <module>node/bundle</module>
@@ -298,6 +300,16 @@
       <dependency>
         <groupId>io.kringle</groupId>
         <artifactId>kringle-explorer</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.kringle</groupId>
+        <artifactId>kringle-storage-contract</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.kringle</groupId>
+        <artifactId>kringle-fixtures</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

@@ -17,6 +17,8 @@
 
   <properties>
     <protocol.rules.skip>false</protocol.rules.skip>
+    <!-- Its tests on real nodes mostly wait. -->
+    <test.forks>4</test.forks>
   </properties>
 
   <dependencies>
@@ -44,6 +46,11 @@
     <dependency>
       <groupId>io.kringle</groupId>
       <artifactId>kringle-testing</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.kringle</groupId>
+      <artifactId>kringle-fixtures</artifactId>
       <scope>test</scope>
     </dependency>
   </dependencies>

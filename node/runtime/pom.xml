@@ -16,6 +16,11 @@
   <name>Kringle node runtime</name>
   <description>Runs a node with the features on its class path: actor, process, files and builder.</description>
 
+  <properties>
+    <!-- Its tests on real nodes mostly wait. -->
+    <test.forks>3</test.forks>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>io.kringle</groupId>

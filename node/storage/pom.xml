@@ -33,5 +33,10 @@
       <groupId>org.slf4j</groupId>
       <artifactId>slf4j-api</artifactId>
     </dependency>
+    <dependency>
+      <groupId>io.kringle</groupId>
+      <artifactId>kringle-storage-contract</artifactId>
+      <scope>test</scope>
+    </dependency>
   </dependencies>
 </project>

@@ -26,14 +26,14 @@ public final class RouteTable {
   private final PathTree paths = new PathTree();
 
   /** Throws {@link IllegalArgumentException} if a request could match two routes. */
-  RouteTable(List<Route> routes) {
+  public RouteTable(List<Route> routes) {
     routes.forEach(paths::add);
   }
 
   /**
    * Returns the route of a method and a path; rejects the request with 404 or 405 if none matches.
    */
-  Route find(HttpMethod method, RequestPath path) {
+  public Route find(HttpMethod method, RequestPath path) {
     List<Route> matches = paths.find(path);
     for (Route route : matches) {
       if (route.methods().contains(method)) {

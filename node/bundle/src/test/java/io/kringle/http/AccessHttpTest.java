@@ -7,6 +7,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.kringle.Kringle;
 import io.kringle.KringleException;
+import io.kringle.fixtures.GatewayFixture;
 import io.kringle.testkit.Await;
 import java.io.IOException;
 import java.io.InputStream;
@@ -28,7 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** What nodes that need tokens answer to callers with, without, and with the wrong one. */
 final class AccessHttpTest {
-  private static final HttpClient CLIENT = GatewayTest.CLIENT;
+  private static final HttpClient CLIENT = GatewayFixture.CLIENT;
 
   @TempDir static Path directory;
 
@@ -106,7 +107,7 @@ final class AccessHttpTest {
   }
 
   private static void assertUnauthorized(HttpResponse<String> response) {
-    GatewayTest.assertProblem(response, 401);
+    GatewayFixture.assertProblem(response, 401);
     assertThat(response.headers().firstValue("WWW-Authenticate")).contains("Bearer");
   }
 
@@ -126,7 +127,7 @@ final class AccessHttpTest {
   void aHeaderThatComesTwiceIsRefusedWithBothTokensValid() {
     String token = token("\"read\"", "");
 
-    GatewayTest.assertProblem(
+    GatewayFixture.assertProblem(
         send(by(token, first, "/v1/kv/a").header("Authorization", "Bearer " + token)), 400);
     assertUnauthorized(send(by(token + ", Bearer " + token, first, "/v1/kv/a")));
   }
@@ -144,7 +145,7 @@ final class AccessHttpTest {
           .isEqualTo("the token 'test' permits keys that begin with 'shop/', not 'other'");
       for (String path :
           List.of("/v1/kv", "/v1/watch?prefix=sho", "/v1/ring", "/v1/topics/shop", "/metrics")) {
-        GatewayTest.assertProblem(send(by(token, node, path)), 403);
+        GatewayFixture.assertProblem(send(by(token, node, path)), 403);
       }
     }
   }
@@ -156,10 +157,10 @@ final class AccessHttpTest {
     String bad = "{\"get\": \"other\"}";
     String reserved = "{\"get\": \".kringle/tokens/1\"}";
 
-    GatewayTest.assertProblem(batch(token, good + "," + bad), 403);
+    GatewayFixture.assertProblem(batch(token, good + "," + bad), 403);
     assertThat(status(token, first, "/v1/kv/batch/1")).isEqualTo(404);
     assertThat(batch(token, good).statusCode()).isEqualTo(200);
-    GatewayTest.assertProblem(batch(local, good + "," + reserved), 403);
+    GatewayFixture.assertProblem(batch(local, good + "," + reserved), 403);
   }
 
   private static HttpResponse<String> batch(String token, String operations) {
@@ -176,9 +177,9 @@ final class AccessHttpTest {
     assertThat(Await.join(first.store().get(key)).isPresent()).isTrue();
     for (String path :
         List.of("/v1/kv/" + key, "/v1/kv?prefix=.kringle/", "/v1/watch?key=" + key)) {
-      GatewayTest.assertProblem(send(by(local, first, path)), 403);
+      GatewayFixture.assertProblem(send(by(local, first, path)), 403);
     }
-    GatewayTest.assertProblem(send(by(local, first, "/v1/kv/" + key).DELETE()), 403);
+    GatewayFixture.assertProblem(send(by(local, first, "/v1/kv/" + key).DELETE()), 403);
     assertThat(send(by(local, first, "/v1/kv?prefix=.kr")).body()).doesNotContain(id);
     assertThat(send(by(local, first, "/v1/kv")).body()).doesNotContain(id);
     String listed = send(by(local, first, "/v1/tokens")).body();
@@ -261,7 +262,7 @@ final class AccessHttpTest {
             "{\"name\": \"a\", \"roles\": [\"read\"], \"keys\": [1]}",
             "{\"name\": \"a\", \"roles\": [\"read\"], \"expires\": \"soon\"}",
             "{\"name\": \"a\", \"roles\": [\"read\"], \"key\": []}")) {
-      GatewayTest.assertProblem(
+      GatewayFixture.assertProblem(
           send(by(local, first, "/v1/tokens").POST(BodyPublishers.ofString(body))), 400);
     }
   }
@@ -276,7 +277,7 @@ final class AccessHttpTest {
       }
       HttpResponse<String> refused = send(by(wrong, node, "/v1/ring"));
 
-      GatewayTest.assertProblem(refused, 429);
+      GatewayFixture.assertProblem(refused, 429);
       assertThat(Integer.parseInt(refused.headers().firstValue("Retry-After").orElseThrow()))
           .isBetween(1, 60);
       assertThat(status(own, node, "/v1/ring")).isEqualTo(200);

@@ -3,6 +3,7 @@ package io.kringle.http;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kringle.CallOptions;
+import io.kringle.fixtures.GatewayFixture;
 import io.kringle.testkit.Await;
 import java.io.IOException;
 import java.net.http.HttpRequest.BodyPublishers;
@@ -23,7 +24,7 @@ import org.junit.jupiter.api.Test;
 /**
  * What {@code promtool check metrics} looks at, and that docs/monitoring.md lists what there is.
  */
-final class MetricsTest extends GatewayTest {
+final class MetricsTest extends GatewayFixture {
   private static final Pattern ROW = Pattern.compile("\\| `(kringle\\.[a-z.]+)` \\| .+ \\|");
 
   /** Prometheus' base units are seconds, bytes, ratio, …: these are none, nor are short forms. */

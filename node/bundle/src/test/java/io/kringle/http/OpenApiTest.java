@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.kringle.fixtures.Contract;
+import io.kringle.fixtures.GatewayFixture;
 import io.kringle.http.route.Body;
 import io.kringle.http.route.Route;
 import io.swagger.v3.parser.OpenAPIV3Parser;
@@ -19,7 +21,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** The OpenAPI document is valid and complete, and {@link Contract} detects deviations from it. */
-final class OpenApiTest extends GatewayTest {
+final class OpenApiTest extends GatewayFixture {
   private static final String PATH = "/v1/openapi.json";
 
   @Test

@@ -3,6 +3,7 @@ package io.kringle.http;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.kringle.fixtures.GatewayFixture;
 import io.kringle.testkit.Await;
 import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
@@ -14,7 +15,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The ring and its nodes, and requests that are refused. */
-final class RingHttpTest extends GatewayTest {
+final class RingHttpTest extends GatewayFixture {
   @ParameterizedTest
   @CsvSource({
     "POST, /v1/kv/a, 'GET, HEAD, PUT, DELETE'",

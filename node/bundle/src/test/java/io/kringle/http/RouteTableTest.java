@@ -2,6 +2,7 @@ package io.kringle.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.kringle.fixtures.GatewayFixture;
 import io.kringle.http.route.Route;
 import io.netty.handler.codec.http.HttpMethod;
 import java.net.http.HttpRequest.BodyPublishers;
@@ -13,7 +14,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** A real node refuses what the table does not have, for every row of it. */
-final class RouteTableTest extends GatewayTest {
+final class RouteTableTest extends GatewayFixture {
   private static final List<String> METHODS =
       List.of("GET", "HEAD", "PUT", "POST", "DELETE", "PATCH", "OPTIONS");
 

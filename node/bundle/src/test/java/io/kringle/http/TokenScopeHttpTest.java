@@ -1,12 +1,13 @@
 package io.kringle.http;
 
-import static io.kringle.http.GatewayTest.assertProblem;
-import static io.kringle.http.GatewayTest.json;
+import static io.kringle.fixtures.GatewayFixture.assertProblem;
+import static io.kringle.fixtures.GatewayFixture.json;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.kringle.Kringle;
+import io.kringle.fixtures.GatewayFixture;
 import io.kringle.http.route.Route;
 import io.kringle.testkit.Await;
 import io.netty.handler.codec.http.HttpMethod;
@@ -81,12 +82,13 @@ final class TokenScopeHttpTest {
 
   private static HttpResponse<String> send(String token, String method, String path, String body) {
     return Await.join(
-        GatewayTest.CLIENT.sendAsync(request(token, method, path, body), BodyHandlers.ofString()));
+        GatewayFixture.CLIENT.sendAsync(
+            request(token, method, path, body), BodyHandlers.ofString()));
   }
 
   private static HttpResponse<Stream<String>> open(String token, String path) {
     return Await.join(
-        GatewayTest.CLIENT.sendAsync(request(token, "GET", path, ""), BodyHandlers.ofLines()));
+        GatewayFixture.CLIENT.sendAsync(request(token, "GET", path, ""), BodyHandlers.ofLines()));
   }
 
   private static void succeed(String method, String path, String body) {
@@ -248,7 +250,7 @@ final class TokenScopeHttpTest {
             route.path().toString().replace("{topic}", topic).replaceAll("\\{[^}]+}", "x");
         HttpRequest request = request(limited, route.method().name(), path, "");
         HttpResponse<Stream<String>> response =
-            Await.join(GatewayTest.CLIENT.sendAsync(request, BodyHandlers.ofLines()));
+            Await.join(GatewayFixture.CLIENT.sendAsync(request, BodyHandlers.ofLines()));
         response.body().close();
         assertThat(response.statusCode()).as(path).isEqualTo(403);
       }

@@ -8,6 +8,7 @@ import io.kringle.CallOptions;
 import io.kringle.Kringle;
 import io.kringle.KringleException;
 import io.kringle.TaskOptions;
+import io.kringle.fixtures.StreamWorker;
 import io.kringle.testkit.Await;
 import java.io.IOException;
 import java.time.Duration;

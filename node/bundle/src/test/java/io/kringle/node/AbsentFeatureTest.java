@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.kringle.Kringle;
 import io.kringle.testkit.Await;
+import io.kringle.testkit.ChildApplication;
 import java.io.File;
 import java.io.IOException;
 import java.util.List;

@@ -11,6 +11,7 @@ import io.kringle.KringleService;
 import io.kringle.NearCacheOptions;
 import io.kringle.Registration;
 import io.kringle.testkit.Await;
+import io.kringle.testkit.ChildApplication;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.Meter;
 import io.micrometer.core.instrument.MeterRegistry;

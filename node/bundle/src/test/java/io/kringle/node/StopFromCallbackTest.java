@@ -6,6 +6,7 @@ import io.kringle.CallOptions;
 import io.kringle.Kringle;
 import io.kringle.KringleService;
 import io.kringle.testkit.Await;
+import io.kringle.testkit.ChildApplication;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Tag;

@@ -10,7 +10,7 @@ import io.kringle.ring.Id;
 import io.kringle.ring.Message;
 import io.kringle.ring.Peer;
 import io.kringle.ring.World;
-import io.kringle.testing.StorageContract;
+import io.kringle.storage.contract.StorageContract;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

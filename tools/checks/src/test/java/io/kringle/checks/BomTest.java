@@ -14,8 +14,10 @@ import org.junit.jupiter.api.Test;
 
 /** Checks the poms of the published modules against the BOM and Maven Central's requirements. */
 final class BomTest {
+  /** Leaves out test dependencies, which applications do not resolve. */
   private static final String DEPENDENCY =
-      "<dependency>\\s*<groupId>io.kringle</groupId>\\s*<artifactId>([^<]+)<";
+      "<dependency>\\s*<groupId>io.kringle</groupId>\\s*<artifactId>([^<]+)</artifactId>"
+          + "(?!\\s*<scope>test<)";
 
   /** The poms of the published libraries, by artifact id. */
   private static final Map<String, String> published = new LinkedHashMap<>();
