@@ -9,7 +9,7 @@ final class RateLimiterTest {
   private static final long SECOND = 1_000_000_000;
 
   /** The clock overflows during each test. */
-  private static final long START = Long.MAX_VALUE - SECOND / 2;
+  private final long start = Math.subtractExact(Long.MAX_VALUE, SECOND / 2);
 
   private static long admitted(RateLimiter limiter, long now) {
     return IntStream.range(0, 100).filter(i -> limiter.tryTake(1, now)).count();
@@ -19,33 +19,33 @@ final class RateLimiterTest {
   void admitsTheBurstAndThenTheRate() {
     RateLimiter limiter = new RateLimiter(2, 5);
 
-    assertThat(admitted(limiter, START)).isEqualTo(5);
-    assertThat(admitted(limiter, START + SECOND)).isEqualTo(2);
-    assertThat(admitted(limiter, START + 60 * SECOND)).isEqualTo(5);
+    assertThat(admitted(limiter, start)).isEqualTo(5);
+    assertThat(admitted(limiter, start + SECOND)).isEqualTo(2);
+    assertThat(admitted(limiter, start + 60 * SECOND)).isEqualTo(5);
   }
 
   @Test
   void unitsBeyondTheBurstCauseADelay() {
     RateLimiter limiter = new RateLimiter(100, 100);
 
-    assertThat(limiter.take(100, START)).isZero();
-    assertThat(limiter.take(200, START)).isEqualTo(2 * SECOND);
-    assertThat(limiter.delay(START + SECOND)).isEqualTo(SECOND);
+    assertThat(limiter.take(100, start)).isZero();
+    assertThat(limiter.take(200, start)).isEqualTo(2 * SECOND);
+    assertThat(limiter.delay(start + SECOND)).isEqualTo(SECOND);
   }
 
   @Test
   void infiniteRateCausesNoDelay() {
-    assertThat(new RateLimiter(Double.POSITIVE_INFINITY, 0).take(1L << 40, START)).isZero();
+    assertThat(new RateLimiter(Double.POSITIVE_INFINITY, 0).take(1L << 40, start)).isZero();
   }
 
   @Test
   void limitsEachSenderAndForgetsTheLeastRecent() {
     KeyedRateLimiter<Integer> limiter = new KeyedRateLimiter<>(1, 1);
 
-    assertThat(limiter.tryTake(-1, 1, START)).isTrue();
-    assertThat(limiter.tryTake(-1, 1, START)).isFalse();
+    assertThat(limiter.tryTake(-1, 1, start)).isTrue();
+    assertThat(limiter.tryTake(-1, 1, start)).isFalse();
     assertThat(IntStream.range(0, KeyedRateLimiter.MAX_KEYS))
-        .allMatch(sender -> limiter.tryTake(sender, 1, START));
-    assertThat(limiter.tryTake(-1, 1, START)).isTrue();
+        .allMatch(sender -> limiter.tryTake(sender, 1, start));
+    assertThat(limiter.tryTake(-1, 1, start)).isTrue();
   }
 }
