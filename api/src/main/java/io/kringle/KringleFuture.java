@@ -34,7 +34,10 @@ import java.util.function.Function;
  * behind. If a wait for such a result is interrupted or times out, or the future is cancelled, the
  * operation is withdrawn, a late result is closed, and further waits fail with {@code CLOSED}. This
  * also holds for the stages derived from the future, but not for those of other classes, such as
- * {@code CompletableFuture.allOf}. A function that has received the result must close it.
+ * {@code CompletableFuture.allOf}. A function that has received the result must close it. The
+ * result is also closed if its only function is skipped, because the executor rejects it or the
+ * other stage of a {@link #thenCombine} fails. After {@code applyToEither} or {@code acceptEither},
+ * close the result that has lost the race yourself.
  *
  * @param <T> the type of the result
  */

@@ -6,6 +6,7 @@ import io.kringle.KringleFuture;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
@@ -27,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>If the result must be closed, create the future with {@link #own}.
  */
-public final class NodeFuture<T> extends CompletableFuture<T> implements KringleFuture<T> {
+public final class NodeFuture<T> extends StageVariants<T> implements KringleFuture<T> {
   private final Waiter waiter;
   private final Demand demand;
 
@@ -47,6 +48,7 @@ public final class NodeFuture<T> extends CompletableFuture<T> implements Kringle
   /** Completes this future with the outcome of {@code source}, and returns it. */
   public NodeFuture<T> follow(CompletionStage<T> source) {
     ownership = ownershipOf(source);
+    addReaders(source, 1);
     passDemand(source);
     observe(source, this::settle);
     return this;
@@ -103,7 +105,23 @@ public final class NodeFuture<T> extends CompletableFuture<T> implements Kringle
   }
 
   private CompletionStage<T> observed(BiConsumer<T, Throwable> observer) {
-    return super.whenComplete(observer);
+    CompletionStage<T> stage = super.whenComplete(observer);
+    // The JDK has derived a stage, but an observer keeps the result from the application.
+    addReaders(this, -1);
+    return stage;
+  }
+
+  /** Returns the resource of an operation's own future; nothing for a derived stage. */
+  private static Optional<Ownership.Resource<?>> resourceOf(CompletionStage<?> stage) {
+    return stage instanceof NodeFuture<?> future
+            && future.ownership instanceof Ownership.Resource<?> resource
+            && resource.isResultOf(future)
+        ? Optional.of(resource)
+        : Optional.empty();
+  }
+
+  private static void addReaders(CompletionStage<?> stage, int count) {
+    resourceOf(stage).ifPresent(resource -> resource.addReaders(count));
   }
 
   private static @Nullable Ownership ownershipOf(CompletionStage<?> stage) {
@@ -210,6 +228,7 @@ public final class NodeFuture<T> extends CompletableFuture<T> implements Kringle
 
   @Override
   public <U> NodeFuture<U> newIncompleteFuture() {
+    addReaders(this, 1);
     NodeFuture<U> derived = new NodeFuture<>(waiter, demand);
     derived.ownership = ownership;
     return derived;
@@ -219,6 +238,12 @@ public final class NodeFuture<T> extends CompletableFuture<T> implements Kringle
   @Override
   public CompletionStage<T> minimalCompletionStage() {
     return copy();
+  }
+
+  @Override
+  public T getNow(T valueIfAbsent) {
+    addReaders(this, 1);
+    return super.getNow(valueIfAbsent);
   }
 
   @Override
@@ -275,6 +300,7 @@ public final class NodeFuture<T> extends CompletableFuture<T> implements Kringle
 
   /** Returns the real time in nanoseconds for which the thread may block. */
   private long beforeWaiting(long timeoutNanos) throws InterruptedException {
+    addReaders(this, 1);
     if (isDone()) {
       return 0;
     }
@@ -290,9 +316,53 @@ public final class NodeFuture<T> extends CompletableFuture<T> implements Kringle
   private <U> NodeFuture<U> derived(CompletableFuture<U> stage) {
     // The cast holds because the JDK creates each derived stage with newIncompleteFuture.
     NodeFuture<U> derived = (NodeFuture<U>) stage;
+    return ownership instanceof Ownership.Resource<?> ? derived.hidden() : derived;
+  }
+
+  private NodeFuture<T> hidden() {
+    return new NodeFuture<T>(waiter).follow(this);
+  }
+
+  /** Returns an executor that gives up this future's resource if it rejects a task. */
+  private Executor guarded(Executor executor) {
+    Objects.requireNonNull(executor, "the executor is null");
+    return resourceOf(this).map(resource -> resource.guard(executor)).orElse(executor);
+  }
+
+  /** Derives a stage from two, whose function is skipped if one fails or the executor is full. */
+  private <U, V> NodeFuture<V> combined(
+      CompletionStage<? extends U> other,
+      BiFunction<? super T, ? super U, ? extends V> function,
+      Function<BiFunction<T, U, V>, CompletableFuture<V>> combine) {
+    Objects.requireNonNull(function, "the function is null");
+    AtomicBoolean isCalled = new AtomicBoolean();
+    addReaders(other, 1);
+    NodeFuture<V> stage =
+        (NodeFuture<V>)
+            combine.apply(
+                (first, second) -> {
+                  isCalled.set(true);
+                  return function.apply(first, second);
+                });
+    Ownership otherOwnership = ownershipOf(other);
+    if (ownership == null && otherOwnership == null) {
+      return stage;
+    }
+    Ownership.Composed both = new Ownership.Composed(ownership, otherOwnership);
+    stage.ownership = both;
+    observe(
+        stage,
+        (value, failure) -> {
+          both.prune();
+          if (!isCalled.get()) {
+            resourceOf(this).ifPresent(Ownership.Resource::missed);
+            resourceOf(other).ifPresent(Ownership.Resource::missed);
+          }
+        });
     return ownership instanceof Ownership.Resource<?>
-        ? new NodeFuture<U>(waiter).follow(derived)
-        : derived;
+            || otherOwnership instanceof Ownership.Resource<?>
+        ? stage.hidden()
+        : stage;
   }
 
   /** Derives a stage that also waits for the stage that a function returns. */
@@ -300,11 +370,12 @@ public final class NodeFuture<T> extends CompletableFuture<T> implements Kringle
       Function<? super A, ? extends CompletionStage<U>> function,
       Function<Function<A, CompletionStage<U>>, CompletableFuture<U>> compose) {
     Objects.requireNonNull(function, "the function is null");
-    Ownership.Composed both = new Ownership.Composed(ownership);
+    Ownership.Composed both = new Ownership.Composed(ownership, null);
     CompletableFuture<U> stage =
         compose.apply(
             argument -> {
               CompletionStage<U> next = function.apply(argument);
+              addReaders(next, 1);
               both.continueWith(ownershipOf(next));
               passDemand(next);
               return next;
@@ -341,7 +412,16 @@ public final class NodeFuture<T> extends CompletableFuture<T> implements Kringle
   @Override
   public <U, V> NodeFuture<V> thenCombine(
       CompletionStage<? extends U> other, BiFunction<? super T, ? super U, ? extends V> function) {
-    return derived(super.<U, V>thenCombine(other, function));
+    return this.<U, V>combined(other, function, both -> super.thenCombine(other, both));
+  }
+
+  @Override
+  public <U, V> NodeFuture<V> thenCombineAsync(
+      CompletionStage<? extends U> other,
+      BiFunction<? super T, ? super U, ? extends V> function,
+      Executor executor) {
+    return this.<U, V>combined(
+        other, function, both -> super.thenCombineAsync(other, both, executor));
   }
 
   @Override
@@ -368,17 +448,30 @@ public final class NodeFuture<T> extends CompletableFuture<T> implements Kringle
   @Override
   public <U> NodeFuture<U> thenApplyAsync(
       Function<? super T, ? extends U> function, Executor executor) {
-    return derived(super.<U>thenApplyAsync(function, executor));
+    return derived(super.<U>thenApplyAsync(function, guarded(executor)));
   }
 
   @Override
   public NodeFuture<Void> thenAcceptAsync(Consumer<? super T> action, Executor executor) {
-    return derived(super.thenAcceptAsync(action, executor));
+    return derived(super.thenAcceptAsync(action, guarded(executor)));
   }
 
   @Override
   public <U> NodeFuture<U> thenComposeAsync(
       Function<? super T, ? extends CompletionStage<U>> function, Executor executor) {
-    return this.<T, U>composed(function, linked -> super.thenComposeAsync(linked, executor));
+    return this.<T, U>composed(
+        function, linked -> super.thenComposeAsync(linked, guarded(executor)));
+  }
+
+  @Override
+  public <U> NodeFuture<U> handleAsync(
+      BiFunction<? super T, Throwable, ? extends U> function, Executor executor) {
+    return derived(super.<U>handleAsync(function, guarded(executor)));
+  }
+
+  @Override
+  public NodeFuture<T> whenCompleteAsync(
+      BiConsumer<? super T, ? super Throwable> action, Executor executor) {
+    return derived(super.whenCompleteAsync(action, guarded(executor)));
   }
 }

@@ -7,6 +7,8 @@ import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -41,6 +43,9 @@ sealed interface Ownership {
     private final Consumer<? super T> release;
     private final AtomicReference<@Nullable T> unreleased = new AtomicReference<>();
 
+    /** The calls and stages that have asked the operation's own future for its result. */
+    private final AtomicInteger readers = new AtomicInteger();
+
     Resource(CompletableFuture<T> future, Consumer<? super T> release) {
       this.future = future;
       this.release = release;
@@ -48,6 +53,35 @@ sealed interface Ownership {
 
     void arrived(T value) {
       unreleased.set(value);
+    }
+
+    boolean isResultOf(CompletableFuture<?> stage) {
+      return stage == future;
+    }
+
+    void addReaders(int count) {
+      readers.addAndGet(count);
+    }
+
+    /** Releases the resource that one reader has missed, unless there is another reader. */
+    void missed() {
+      if (readers.decrementAndGet() == 0) {
+        discard(unreleased.get());
+      }
+    }
+
+    /** Returns an executor for one reader, which misses the resource if its task is rejected. */
+    // Justification for the broad catch: the exception is rethrown.
+    @SuppressWarnings("IllegalCatch")
+    Executor guard(Executor executor) {
+      return task -> {
+        try {
+          executor.execute(task);
+        } catch (Throwable rejection) {
+          missed();
+          throw rejection;
+        }
+      };
     }
 
     /** Fails the operation's future, and returns false if it is already complete. */
@@ -75,14 +109,21 @@ sealed interface Ownership {
     }
   }
 
-  /** The ownership of a stage that waits for one stage, and then for another. */
+  /** The ownership of a stage that waits for two stages, together or one after the other. */
   final class Composed implements Ownership {
     private volatile @Nullable Ownership first;
     private volatile @Nullable Ownership second;
     private volatile boolean hasLeft;
 
-    Composed(@Nullable Ownership first) {
+    Composed(@Nullable Ownership first, @Nullable Ownership second) {
       this.first = first;
+      this.second = second;
+    }
+
+    /** Forgets all but the latest resources, so that an endless chain of stages needs no memory. */
+    void prune() {
+      first = first instanceof Resource<?> ? first : null;
+      second = second instanceof Resource<?> ? second : null;
     }
 
     /** Adds the second stage, and withdraws it if the caller has already left. */

@@ -9,9 +9,14 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.BiFunction;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Named;
@@ -21,6 +26,11 @@ import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
 class NodeFutureOwnershipTest {
+  private static final Executor FULL =
+      task -> {
+        throw new RejectedExecutionException();
+      };
+
   private final CompletableFuture<String> source = new CompletableFuture<>();
   private final List<String> events = new ArrayList<>();
 
@@ -65,7 +75,9 @@ class NodeFutureOwnershipTest {
             Named.of("chain", future -> future.thenApply(it -> it).exceptionally(failure -> "")),
             Named.of("outer", future -> future.thenCompose(CompletableFuture::completedFuture)),
             Named.of("inner", future -> completed().thenCompose(none -> future)),
-            Named.of("async", future -> future.thenApplyAsync(it -> it, Runnable::run)));
+            Named.of("async", future -> future.thenApplyAsync(it -> it, Runnable::run)),
+            Named.of("first", future -> future.thenCombine(completed(), (it, none) -> it)),
+            Named.of("second", future -> completed().thenCombine(future, (none, it) -> it)));
     return departures().flatMap(leave -> stages.stream().map(each -> Arguments.of(leave, each)));
   }
 
@@ -145,5 +157,106 @@ class NodeFutureOwnershipTest {
     source.complete("value");
 
     assertThat(future.await()).isEqualTo("value");
+  }
+
+  static Stream<Named<Function<NodeFuture<String>, CompletionStage<?>>>> rejectedFunctions() {
+    return Stream.of(
+        Named.of("apply", future -> future.thenApplyAsync(it -> it, FULL)),
+        Named.of("accept", future -> future.thenAcceptAsync(it -> {}, FULL)),
+        Named.of("compose", future -> future.thenComposeAsync(it -> completed(), FULL)),
+        Named.of("handle", future -> future.handleAsync((it, failure) -> it, FULL)),
+        Named.of("whenComplete", future -> future.whenCompleteAsync((it, failure) -> {}, FULL)),
+        Named.of("combine", future -> future.thenCombineAsync(completed(), String::concat, FULL)),
+        Named.of("both", future -> completed().thenAcceptBothAsync(future, (a, b) -> {}, FULL)));
+  }
+
+  @ParameterizedTest
+  @MethodSource("rejectedFunctions")
+  void releasesAResultWhoseFunctionTheExecutorRejects(
+      Function<NodeFuture<String>, CompletionStage<?>> derive) {
+    CompletionStage<?> stage = derive.apply(owning(() -> {}));
+    source.complete("lease");
+
+    assertThat(stage).isCompletedExceptionally();
+    assertThat(events).containsExactly("released lease");
+  }
+
+  static Stream<Named<Function<NodeFuture<String>, Object>>> otherReaders() {
+    return Stream.of(
+        Named.of("await", NodeFuture::await),
+        Named.of("join", NodeFuture::join),
+        Named.of("getNow", future -> future.getNow("")),
+        Named.of("stage", future -> future.thenAccept(lease -> {}).isDone()),
+        Named.of("compose", future -> completed().thenCompose(none -> future).join()),
+        Named.of("combine", future -> completed().thenCombine(future, String::concat).join()));
+  }
+
+  @ParameterizedTest
+  @MethodSource("otherReaders")
+  void keepsAResultThatAnotherReaderHasReceived(Function<NodeFuture<String>, Object> read) {
+    NodeFuture<String> future = owning(() -> {});
+    source.complete("lease");
+    assertThat(read.apply(future)).isNotNull();
+
+    assertThat(future.thenAcceptAsync(lease -> {}, FULL).isCompletedExceptionally()).isTrue();
+    assertThat(events).isEmpty();
+  }
+
+  @Test
+  void leavesAResultToAFunctionThatThrows() {
+    NodeFuture<Integer> stage = owning(() -> {}).thenApplyAsync(Integer::valueOf, Runnable::run);
+    source.complete("lease");
+
+    assertThat(stage.isCompletedExceptionally()).isTrue();
+    assertThat(events).isEmpty();
+  }
+
+  static Stream<Named<BiFunction<NodeFuture<String>, NodeFuture<String>, NodeFuture<String>>>>
+      combinations() {
+    return Stream.of(
+        Named.of("first", (owner, other) -> owner.thenCombine(other, String::concat)),
+        Named.of("second", (owner, other) -> other.thenCombine(owner, String::concat)));
+  }
+
+  @ParameterizedTest
+  @MethodSource("combinations")
+  void releasesAResultThatIsCombinedWithAFailure(
+      BiFunction<NodeFuture<String>, NodeFuture<String>, NodeFuture<String>> combine) {
+    NodeFuture<String> other = new NodeFuture<>(() -> {});
+    NodeFuture<String> both = combine.apply(owning(() -> {}), other);
+    source.complete("lease");
+
+    other.completeExceptionally(new TimeoutException());
+
+    assertThat(both.isCompletedExceptionally()).isTrue();
+    assertThat(events).containsExactly("released lease");
+  }
+
+  @ParameterizedTest
+  @MethodSource("combinations")
+  void releasesOneOfTwoResultsWhenTheCallerLeavesBeforeTheOther(
+      BiFunction<NodeFuture<String>, NodeFuture<String>, NodeFuture<String>> combine) {
+    NodeFuture<String> other =
+        new NodeFuture<String>(() -> {})
+            .own(new CompletableFuture<>(), value -> {}, () -> events.add("other withdrawn"));
+    NodeFuture<String> both = combine.apply(owning(() -> {}), other);
+    source.complete("lease");
+
+    expiredAwait(both);
+
+    assertThat(events).containsExactlyInAnyOrder("other withdrawn", "released lease");
+  }
+
+  @Test
+  void releasesAResultThatWaitsForTheExecutorOfACancelledHandler() {
+    List<Runnable> queued = new ArrayList<>();
+    CompletableFuture<String> stage =
+        owning(() -> {}).handleAsync((it, failure) -> it, queued::add);
+    source.complete("lease");
+
+    stage.cancel(false);
+    queued.forEach(Runnable::run);
+
+    assertThat(events).containsExactly("released lease");
   }
 }
