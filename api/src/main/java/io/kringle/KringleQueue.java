@@ -143,8 +143,8 @@ public interface KringleQueue<T> {
    *
    * @param handler returns a stage. The attempt succeeds when the stage completes, with an optional
    *     result, and fails if the stage fails. The stage is cancelled if it exceeds {@link
-   *     TaskOptions#timeout} or the task is cancelled. A stage that ignores cancellation counts
-   *     towards {@code concurrency} until it completes
+   *     TaskOptions#timeout} or the task is cancelled. Its callbacks then run on a handler thread.
+   *     A stage that ignores cancellation counts towards {@code concurrency} until it completes
    */
   Registration workAsync(
       BiFunction<T, TaskContext, CompletionStage<Optional<?>>> handler, int concurrency);

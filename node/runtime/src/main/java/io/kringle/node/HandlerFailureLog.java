@@ -63,6 +63,17 @@ public final class HandlerFailureLog {
       suppressed = 0;
     }
     String note = skipped == 0 ? "" : " (" + skipped + " earlier handler failures were not logged)";
-    LOG.warn("{} failed{}", handler, note, exception);
+    log(handler, note, exception);
+  }
+
+  // Justification for the broad catch: the logger calls methods of the application's exception,
+  // and the caller must still report the handler's outcome if they throw.
+  @SuppressWarnings("IllegalCatch")
+  private static void log(String handler, String note, Throwable exception) {
+    try {
+      LOG.warn("{} failed{}", handler, note, exception);
+    } catch (RuntimeException | StackOverflowError unprintable) {
+      LOG.warn("{} failed{}: {}", handler, note, ApiFailures.reason(exception));
+    }
   }
 }

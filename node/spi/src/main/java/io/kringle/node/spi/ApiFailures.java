@@ -95,10 +95,23 @@ public final class ApiFailures {
   }
 
   private static String describe(Throwable exception) {
-    String text = exception.toString();
+    String text = text(exception);
     return text.length() <= MAX_DESCRIPTION_LENGTH
         ? text
         : text.substring(0, MAX_DESCRIPTION_LENGTH) + "...";
+  }
+
+  // Justification for the broad catch: the application may override getMessage or toString.
+  @SuppressWarnings("IllegalCatch")
+  private static String text(Throwable exception) {
+    try {
+      return String.valueOf(exception.toString());
+    } catch (RuntimeException | StackOverflowError unprintable) {
+      return exception.getClass().getName()
+          + " (its message threw "
+          + unprintable.getClass().getName()
+          + ")";
+    }
   }
 
   /** Creates the exception of a node that cannot start or continue. The message is one line. */

@@ -40,6 +40,7 @@ final class LiveWorker implements Registration {
   private final WorkerSource source;
   private final AttemptHandler handler;
   private final Executor threads;
+  private final Executor cancellations;
   private final Consumer<Throwable> logFailure;
   private final Consumer<LiveWorker> over;
   private final Map<Long, Attempt> running = new ConcurrentHashMap<>();
@@ -75,6 +76,7 @@ final class LiveWorker implements Registration {
     this.handler = handler;
     String name = "queue '" + queue + "'";
     this.threads = handlers.concurrent(name, concurrency);
+    this.cancellations = call -> handlers.run(name, call);
     this.logFailure = thrown -> handlers.failed("a task of " + name, thrown);
     this.over = over;
   }
@@ -208,6 +210,9 @@ final class LiveWorker implements Registration {
     private boolean isRevoked;
     private CompletableFuture<?> later = CompletableFuture.completedFuture(null);
 
+    /** Completes when the callbacks that the cancellation of {@link #later} runs have returned. */
+    private CompletableFuture<?> cancelled = CompletableFuture.completedFuture(null);
+
     Attempt(TaskPerformer.Run run) {
       this.run = run;
       this.context = new LiveTaskContext(run, clock);
@@ -224,7 +229,10 @@ final class LiveWorker implements Registration {
         CompletionStage<Optional<?>> result =
             Objects.requireNonNull(handler.run(run.body().array(), context), "it returned null");
         goOn(result.toCompletableFuture());
-        return result.thenApply(LiveWorker.this::done).exceptionally(this::failed);
+        return result
+            .thenApply(LiveWorker.this::done)
+            .exceptionally(this::failed)
+            .thenCompose(this::afterCancellation);
       } catch (Throwable thrown) {
         return CompletableFuture.completedFuture(failed(thrown));
       } finally {
@@ -252,11 +260,31 @@ final class LiveWorker implements Registration {
       return !isRevoked;
     }
 
-    private synchronized void goOn(CompletableFuture<?> result) {
-      later = result;
-      if (isRevoked) {
-        later.cancel(true);
+    private void goOn(CompletableFuture<?> result) {
+      synchronized (this) {
+        later = result;
       }
+      cancelIfRevoked();
+    }
+
+    /** Cancels on a handler thread, because the stage runs the application's callbacks. */
+    private void cancelIfRevoked() {
+      CompletableFuture<Boolean> cancelling = new CompletableFuture<>();
+      CompletableFuture<?> stage;
+      synchronized (this) {
+        stage = later;
+        if (!isRevoked || stage.isDone() || !cancelled.isDone()) {
+          return;
+        }
+        cancelled = cancelling;
+      }
+      var unused = cancelling.completeAsync(() -> stage.cancel(true), cancellations);
+    }
+
+    /** Keeps the slot while a callback blocks, which limits the number of such threads. */
+    private synchronized CompletionStage<TaskPerformer.Outcome> afterCancellation(
+        TaskPerformer.Outcome outcome) {
+      return cancelled.handle((result, failure) -> outcome);
     }
 
     /** Prevents an interrupt from reaching the next call on this thread. */
@@ -265,13 +293,15 @@ final class LiveWorker implements Registration {
       Thread.interrupted();
     }
 
-    synchronized void interrupt() {
-      isRevoked = true;
-      context.end();
-      later.cancel(true);
-      if (thread != null) {
-        thread.interrupt();
+    void interrupt() {
+      synchronized (this) {
+        isRevoked = true;
+        context.end();
+        if (thread != null) {
+          thread.interrupt();
+        }
       }
+      cancelIfRevoked();
     }
   }
 

@@ -254,4 +254,43 @@ final class TaskRetriesTest {
     assertThat(RetryPolicy.exponential(Duration.ZERO, HOUR).withFactor(1_000).delayAfter(1_000))
         .isZero();
   }
+
+  @Test
+  void callbackOfACancelledStageMayBlockAndKeepsTheSlot() {
+    List<Long> cleanedUp = new ArrayList<>();
+    work(
+        context -> {
+          CompletableFuture<Optional<?>> stage = new CompletableFuture<>();
+          var unused =
+              stage.whenComplete(
+                  (result, failure) -> {
+                    ring.node(worker).clock().sleep(Duration.ofSeconds(20));
+                    cleanedUp.add(ring.now().toNanos());
+                  });
+          return stage;
+        });
+
+    awaitDeath(enqueue(TaskOptions.DEFAULT.timeout("1s").maxAttempts(2).retryPolicy(fixed(1))));
+
+    assertThat(starts).hasSize(2);
+    assertThat(cleanedUp).isNotEmpty();
+    assertThat(starts.get(1)).isGreaterThanOrEqualTo(cleanedUp.get(0));
+  }
+
+  @Test
+  void exceptionWhoseMessageThrowsEndsTheAttempt() {
+    failWith(new UnprintableException());
+
+    assertThat(awaitDeath(enqueue(TaskOptions.DEFAULT.maxAttempts(1))).reason())
+        .contains("UnprintableException");
+  }
+
+  private static final class UnprintableException extends RuntimeException {
+    private static final long serialVersionUID = 1;
+
+    @Override
+    public String getMessage() {
+      throw new IllegalStateException("a field of the message is missing");
+    }
+  }
 }
