@@ -6,6 +6,7 @@ import io.kringle.cli.client.NodeResponse;
 import io.kringle.cli.support.CommandFailure;
 import io.kringle.cli.support.Exit;
 import io.kringle.cli.support.PartialReads;
+import io.kringle.http.model.AdminPaths;
 import io.kringle.http.model.BackupJson;
 import io.kringle.spi.BackupService;
 import io.kringle.spi.RestorePlan;
@@ -48,7 +49,7 @@ final class HttpBackupEndpoint implements BackupEndpoint {
   @Override
   public BackupService.Page read(Optional<String> cursor) {
     NodeRequest request =
-        node.post("/v1/backup")
+        node.post(AdminPaths.BACKUP)
             .param("partial", Optional.of("true").filter(any -> isPartial))
             .param("setAside", setAside);
     return send(
@@ -60,23 +61,28 @@ final class HttpBackupEndpoint implements BackupEndpoint {
 
   @Override
   public boolean begin(RestorePlan plan) {
-    return send(post("begin", plan).timeout(WALK_TIMEOUT)).as(BackupJson.Begun.class).needsPages();
+    return send(post(AdminPaths.RESTORE_BEGIN, plan).timeout(WALK_TIMEOUT))
+        .as(BackupJson.Begun.class)
+        .needsPages();
   }
 
   @Override
   public int write(RestorePlan plan, Optional<String> prefix, byte[] content) {
-    return send(post("pages", plan).param("prefix", prefix).body(content).timeout(PAGE_TIMEOUT))
+    return send(post(AdminPaths.RESTORE_PAGES, plan)
+            .param("prefix", prefix)
+            .body(content)
+            .timeout(PAGE_TIMEOUT))
         .as(BackupJson.Written.class)
         .merged();
   }
 
   @Override
   public void finish(RestorePlan plan) {
-    send(post("finish", plan).timeout(WALK_TIMEOUT));
+    send(post(AdminPaths.RESTORE_FINISH, plan).timeout(WALK_TIMEOUT));
   }
 
-  private NodeRequest post(String step, RestorePlan plan) {
-    return node.post("/v1/restore/" + step)
+  private NodeRequest post(String path, RestorePlan plan) {
+    return node.post(path)
         .param("backup", plan.backup())
         .param("base", plan.versionBase())
         .param("recoveries", plan.recoveries());

@@ -1,7 +1,9 @@
 package io.kringle.cli.blobs;
 
 import io.kringle.blobs.http.BlobJson;
+import io.kringle.blobs.http.BlobPaths;
 import io.kringle.cli.client.NodeClient;
+import io.kringle.cli.client.Pager;
 import io.kringle.cli.support.CommandFailure;
 import io.kringle.cli.support.Exit;
 import io.kringle.http.model.ProblemJson;
@@ -17,8 +19,6 @@ import java.util.function.LongConsumer;
  * total timeout. The methods block, and report errors as a {@link CommandFailure}.
  */
 public final class BlobClient {
-  static final String PATH = "/v1/blobs/{blob}";
-
   private final NodeClient node;
 
   public BlobClient(NodeClient node) {
@@ -37,7 +37,7 @@ public final class BlobClient {
       Optional<String> name,
       Optional<Integer> copies,
       LongConsumer progress) {
-    return node.post("/v1/blobs")
+    return node.post(BlobPaths.BLOBS)
         .param("name", name)
         .param("copies", copies)
         .body(new Upload(content, progress), length)
@@ -47,17 +47,17 @@ public final class BlobClient {
 
   /** Starts to read a blob. The caller must close the stream. */
   public BlobDownload open(String blob) throws IOException {
-    return new BlobDownload(node.get(PATH, blob).download());
+    return new BlobDownload(node.get(BlobPaths.BLOB, blob).download());
   }
 
   public BlobJson.Status status(String blob) {
-    return node.get(PATH + "/status", blob).read(BlobJson.Status.class);
+    return node.get(BlobPaths.STATUS, blob).read(BlobJson.Status.class);
   }
 
   /** Makes all nodes, or those with a tag, download a blob, and passes on each node's result. */
   public BlobJson.Pushed push(
       String blob, Optional<String> tag, Consumer<BlobJson.Delivery> results) {
-    try (var events = node.post(PATH + "/push", blob).param("tag", tag).stream()) {
+    try (var events = node.post(BlobPaths.PUSH, blob).param("tag", tag).stream()) {
       for (var next = events.next(); next.isPresent(); next = events.next()) {
         var event = next.get();
         switch (event.type()) {
@@ -81,14 +81,13 @@ public final class BlobClient {
 
   /** Passes on the descriptions of all blobs. */
   public void forEach(InfoConsumer action) throws IOException {
-    Optional<String> after = Optional.empty();
-    do {
-      BlobJson.Page page = node.get("/v1/blobs").param("after", after).read(BlobJson.Page.class);
-      for (BlobJson.Info blob : page.blobs()) {
-        action.accept(blob);
-      }
-      after = page.next();
-    } while (after.isPresent());
+    new Pager<>(() -> node.get(BlobPaths.BLOBS), BlobJson.Page.class, BlobJson.Page::next)
+        .forEach(
+            page -> {
+              for (BlobJson.Info blob : page.blobs()) {
+                action.accept(blob);
+              }
+            });
   }
 
   /** Receives the description of a blob. */

@@ -2,6 +2,7 @@ package io.kringle.cli.blobs;
 
 import io.kringle.BlobOptions;
 import io.kringle.blobs.http.BlobJson;
+import io.kringle.blobs.http.BlobPaths;
 import io.kringle.cli.client.ClientOptions;
 import io.kringle.cli.support.ArgumentChecks;
 import io.kringle.cli.support.CommandFailure;
@@ -168,14 +169,14 @@ public final class BlobCommand {
   void pin(
       @Mixin ClientOptions node,
       @Parameters(paramLabel = "ID|NAME", description = BLOB) String blob) {
-    node.singleClient().put(BlobClient.PATH + "/pin", blob).transfer();
+    node.singleClient().put(BlobPaths.PIN, blob).transfer();
   }
 
   @Command(description = "Allow the node to evict a blob again.")
   void unpin(
       @Mixin ClientOptions node,
       @Parameters(paramLabel = "ID|NAME", description = BLOB) String blob) {
-    node.singleClient().delete(BlobClient.PATH + "/pin", blob).send();
+    node.singleClient().delete(BlobPaths.PIN, blob).send();
   }
 
   @Command(
@@ -184,6 +185,6 @@ public final class BlobCommand {
   void delete(
       @Mixin ClientOptions node,
       @Parameters(paramLabel = "ID|NAME", description = BLOB) String blob) {
-    node.client().delete(BlobClient.PATH, blob).send();
+    node.client().delete(BlobPaths.BLOB, blob).send();
   }
 }

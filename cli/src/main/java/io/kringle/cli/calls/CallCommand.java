@@ -1,5 +1,6 @@
 package io.kringle.cli.calls;
 
+import io.kringle.calls.http.CallPaths;
 import io.kringle.calls.http.ServiceErrorJson;
 import io.kringle.cli.client.ClientOptions;
 import io.kringle.cli.client.NodeResponse;
@@ -54,7 +55,7 @@ final class CallCommand implements Runnable {
   public void run() {
     NodeResponse response =
         node.client()
-            .post("/v1/services/{service}/{key}", service, key)
+            .post(CallPaths.CALL, service, key)
             .serverTimeout(timeout)
             .idempotencyKey(idempotencyKey)
             .body(Payloads.read(body))

@@ -1,5 +1,6 @@
 package io.kringle.cli.calls;
 
+import io.kringle.calls.http.CallPaths;
 import io.kringle.cli.client.ClientOptions;
 import io.kringle.cli.client.EventStreamReader;
 import io.kringle.cli.client.NodeClient;
@@ -65,7 +66,7 @@ final class ServeCommand implements Callable<Integer> {
         .run(
             () ->
                 client
-                    .get("/v1/services/{service}", worker.name())
+                    .get(CallPaths.SERVICE, worker.name())
                     .param("deduplicate", deduplicate)
                     .flag("idempotent", isIdempotent)
                     .flag("anywhere", isAnywhere));

@@ -13,8 +13,8 @@ import javax.net.ssl.SSLContext;
  * An HTTP client for one or more nodes of a ring. A request moves on to the next node only if it
  * cannot connect, so no request is executed twice. Thread-safe.
  *
- * <p>Paths are templates as in {@code docs/http.md}: each {@code {name}} is replaced by the next
- * value, percent-encoded. An empty value is a usage error.
+ * <p>Paths are the templates of the routes: each variable, such as {@code {key...:KEY}}, is
+ * replaced by the next value, percent-encoded. An empty value is a usage error.
  */
 public final class NodeClient {
   private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(5);
@@ -86,7 +86,7 @@ public final class NodeClient {
     for (String value : values) {
       int start = path.indexOf("{");
       int end = path.indexOf("}");
-      ArgumentChecks.notEmpty(path.substring(start + 1, end), value);
+      ArgumentChecks.notEmpty(path.substring(start + 1, end).split("[.:]", 2)[0], value);
       path.replace(start, end + 1, PercentEncoding.encode(value));
     }
     return new NodeRequest(http, addresses, method, path.toString())

@@ -3,6 +3,7 @@ package io.kringle.cli.client;
 import io.kringle.cli.support.ArgumentChecks;
 import io.kringle.cli.support.CommandFailure;
 import io.kringle.cli.support.Exit;
+import io.kringle.http.model.AdminPaths;
 import io.kringle.http.model.HttpJson;
 import io.kringle.http.route.PercentEncoding;
 import java.io.IOException;
@@ -221,7 +222,7 @@ public final class NodeRequest {
         try {
           return pending.get(interval.toNanos(), TimeUnit.NANOSECONDS);
         } catch (TimeoutException stillRunning) {
-          new NodeRequest(http, new NodeAddresses(List.of(base)), "GET", "/livez")
+          new NodeRequest(http, new NodeAddresses(List.of(base)), "GET", AdminPaths.LIVENESS)
               .timeout(interval.multipliedBy(4))
               .exchange();
         }

@@ -9,8 +9,10 @@ import io.kringle.cli.node.RingDiagram;
 import io.kringle.cli.support.Progress;
 import io.kringle.cli.support.Terminal;
 import io.kringle.common.Bytes;
+import io.kringle.http.model.AdminPaths;
 import io.kringle.http.model.RingJson;
 import io.kringle.store.http.StoreJson;
+import io.kringle.store.http.StorePaths;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.util.List;
@@ -72,7 +74,7 @@ final class Demo {
 
   private void draw() {
     out.println(
-        RingDiagram.of(ring.clients().get(0).get("/v1/ring/nodes").read(RingJson.Ring.class)));
+        RingDiagram.of(ring.clients().get(0).get(AdminPaths.NODES).read(RingJson.Ring.class)));
   }
 
   private List<UnicodeRecords.Row> load() throws InterruptedException {
@@ -107,7 +109,7 @@ final class Demo {
       NodeClient node = nodes.get(i % nodes.size());
       String key = records.get((int) ((long) i * records.size() / LOOKUPS)).key();
       lookups.submit(
-          node.get("/v1/locate/{key}", key),
+          node.get(AdminPaths.LOCATE, key),
           response -> {
             int hops = response.as(RingJson.Location.class).hops().orElse(-1);
             byHops.merge(hops, 1, Integer::sum);
@@ -181,7 +183,7 @@ final class Demo {
   }
 
   private String leaderOf(String key, NodeClient node) {
-    RingJson.Location location = node.get("/v1/locate/{key}", key).read(RingJson.Location.class);
+    RingJson.Location location = node.get(AdminPaths.LOCATE, key).read(RingJson.Location.class);
     return ring.nameOf(location.leader().map(NodeInfo.Member::id).orElse(""));
   }
 
@@ -213,7 +215,7 @@ final class Demo {
       List<StoreJson.Operation> operations =
           some.stream().map(row -> LoadBatch.get(row.key())).toList();
       reads.submit(
-          node.post("/v1/kv:batch").json(new StoreJson.Batch(operations)),
+          node.post(StorePaths.BATCH).json(new StoreJson.Batch(operations)),
           response -> {
             compare(some, response.as(StoreJson.Results.class).results());
             progress.accept(compared.addAndGet(some.size()));
@@ -264,7 +266,7 @@ final class Demo {
   }
 
   private void printRecordCount(String name) {
-    RingJson.Node view = ring.client(name).get("/v1/ring").read(RingJson.Node.class);
+    RingJson.Node view = ring.client(name).get(AdminPaths.NODE).read(RingJson.Node.class);
     long records = view.arcs().stream().mapToLong(RingJson.Replica::records).sum();
     print("  %s leads its arc and stores about %,d records", name, records);
     DemoFailure.unless(records > 0, name + " has no records");

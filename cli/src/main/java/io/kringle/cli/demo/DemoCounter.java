@@ -3,6 +3,7 @@ package io.kringle.cli.demo;
 import io.kringle.cli.client.NodeClient;
 import io.kringle.cli.client.NodeRequest;
 import io.kringle.cli.client.NodeResponse;
+import io.kringle.store.http.StorePaths;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -12,7 +13,6 @@ import java.util.concurrent.atomic.AtomicLong;
 
 /** The demo's shared counter, incremented with optimistic concurrency control. Thread-safe. */
 final class DemoCounter {
-  private static final String PATH = "/v1/kv/{key}";
   private static final int MAX_ATTEMPTS = 500;
   private static final long MAX_BACK_OFF_MILLIS = 400;
 
@@ -28,7 +28,7 @@ final class DemoCounter {
   }
 
   void create(NodeClient node) {
-    node.put(PATH, key).body("0").send();
+    node.put(StorePaths.RECORD, key).body("0").send();
   }
 
   long read(NodeClient node) {
@@ -70,10 +70,10 @@ final class DemoCounter {
   /** Builds a write of the next value, conditional on the version that was read. */
   NodeRequest incrementRequest(NodeClient node, NodeResponse read) {
     String next = String.valueOf(Long.parseLong(read.text()) + 1);
-    return node.put(PATH, key).ifVersion(Optional.of(read.version())).body(next);
+    return node.put(StorePaths.RECORD, key).ifVersion(Optional.of(read.version())).body(next);
   }
 
   NodeRequest readRequest(NodeClient node) {
-    return node.get(PATH, key);
+    return node.get(StorePaths.RECORD, key);
   }
 }

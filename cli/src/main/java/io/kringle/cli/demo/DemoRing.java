@@ -2,6 +2,7 @@ package io.kringle.cli.demo;
 
 import io.kringle.Kringle;
 import io.kringle.cli.client.NodeClient;
+import io.kringle.http.model.AdminPaths;
 import io.kringle.http.model.RingJson;
 import io.kringle.testkit.JvmNode;
 import java.io.IOException;
@@ -166,10 +167,10 @@ final class DemoRing implements AutoCloseable {
   }
 
   private boolean isSettled(NodeClient node, int members) {
-    if (node.get("/v1/ring/nodes").read(RingJson.Ring.class).nodes().size() != live().size()) {
+    if (node.get(AdminPaths.NODES).read(RingJson.Ring.class).nodes().size() != live().size()) {
       return false;
     }
-    RingJson.Node view = node.get("/v1/ring").read(RingJson.Node.class);
+    RingJson.Node view = node.get(AdminPaths.NODE).read(RingJson.Node.class);
     Optional<String> self = Optional.of(view.id());
     return view.arcs().stream()
             .allMatch(arc -> arc.learners().isEmpty() && arc.leader().isPresent())

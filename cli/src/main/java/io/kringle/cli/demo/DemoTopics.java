@@ -2,6 +2,7 @@ package io.kringle.cli.demo;
 
 import io.kringle.cli.client.EventStreamReader;
 import io.kringle.cli.client.NodeClient;
+import io.kringle.pubsub.http.TopicPaths;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.util.List;
@@ -17,7 +18,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 final class DemoTopics {
   static final int ANYCASTS = 100;
 
-  private static final String TOPIC = "/v1/topics/news";
+  private static final String TOPIC = "news";
   private static final String MESSAGE = "fresh kringles";
 
   private final DemoRing ring;
@@ -35,7 +36,7 @@ final class DemoTopics {
 
   void run() throws InterruptedException, IOException {
     List<EventStreamReader> streams = names.stream().map(this::subscribe).toList();
-    ring.client(names.get(0)).post(TOPIC).body(MESSAGE).send();
+    ring.client(names.get(0)).post(TopicPaths.TOPIC, TOPIC).body(MESSAGE).send();
     DemoFailure.await(
         () -> names.stream().noneMatch(name -> messages(name).isEmpty()),
         () -> "a subscriber did not receive the message");
@@ -52,7 +53,8 @@ final class DemoTopics {
   }
 
   private EventStreamReader subscribe(String name) {
-    EventStreamReader stream = ring.client(name).get(TOPIC).param("accept", "anycast").stream();
+    EventStreamReader stream =
+        ring.client(name).get(TopicPaths.TOPIC, TOPIC).param("accept", "anycast").stream();
     Runnable read =
         () -> stream.forEach(event -> received.add(new Received(name, event.type(), event.data())));
     Thread reader = new Thread(read, "subscriber on " + name);
@@ -77,7 +79,7 @@ final class DemoTopics {
     BoundedOperations offers = new BoundedOperations(10);
     for (int i = 0; i < ANYCASTS; i++) {
       NodeClient node = ring.client(names.get(i % names.size()));
-      offers.submit(node.post(TOPIC + "/anycast").body("job " + i), reply -> {});
+      offers.submit(node.post(TopicPaths.ANYCAST, TOPIC).body("job " + i), reply -> {});
     }
     offers.await();
     DemoFailure.await(

@@ -3,9 +3,11 @@ package io.kringle.cli.leases;
 import io.kringle.DurationText;
 import io.kringle.cli.client.ClientOptions;
 import io.kringle.cli.client.NodeClient;
+import io.kringle.cli.client.Pager;
 import io.kringle.cli.support.Plural;
 import io.kringle.cli.support.TerminalEscapes;
 import io.kringle.leases.http.LeaseJson;
+import io.kringle.leases.http.LeasePaths;
 import java.time.Duration;
 import java.util.Optional;
 import picocli.CommandLine.Command;
@@ -18,9 +20,6 @@ import picocli.CommandLine.Parameters;
     description = "Run a command under a lease; list and revoke leases.",
     subcommands = LeaseRunCommand.class)
 final class LeaseCommand {
-  static final String PATH = "/v1/leases/{lease}";
-  static final String GRANT_PATH = PATH + "/{fence}";
-
   static String describe(LeaseJson.Held lease) {
     Duration age = Duration.ofMillis(lease.ageMillis());
     return "held by %s, token %s, age %s:%02d:%02d, ttl %s%s%s"
@@ -45,24 +44,19 @@ final class LeaseCommand {
       @Parameters(arity = "0..1", paramLabel = "PREFIX", description = "The start of the names.")
           Optional<String> prefix) {
     NodeClient client = node.client();
-    Optional<String> after = Optional.empty();
-    do {
-      LeaseJson.LeasePage page =
-          client
-              .get("/v1/leases")
-              .param("prefix", prefix)
-              .param("after", after)
-              .read(LeaseJson.LeasePage.class);
-      page.leases().forEach(lease -> node.print(lease, format(lease)));
-      after = page.next();
-    } while (after.isPresent());
+    new Pager<>(
+            () -> client.get(LeasePaths.LEASES).param("prefix", prefix),
+            LeaseJson.LeasePage.class,
+            LeaseJson.LeasePage::next)
+        .forEach(page -> page.leases().forEach(lease -> node.print(lease, format(lease))));
   }
 
   @Command(description = "Show the holder of a lease; exit 3 if the lease is free.")
   void show(
       @Mixin ClientOptions node,
       @Parameters(paramLabel = "NAME", description = "The lease.") String name) {
-    node.print(node.client().get(PATH, name), LeaseJson.Held.class, LeaseCommand::format);
+    node.print(
+        node.client().get(LeasePaths.LEASE, name), LeaseJson.Held.class, LeaseCommand::format);
   }
 
   @Command(
@@ -83,7 +77,9 @@ final class LeaseCommand {
                       + " holds it. Required if NAME is a pool of leased resources.")
           Optional<Long> fence) {
     NodeClient client = node.client();
-    long token = fence.orElseGet(() -> client.get(PATH, name).read(LeaseJson.Held.class).token());
-    client.post(GRANT_PATH + "/revoke", name, Long.toString(token)).send();
+    long token =
+        fence.orElseGet(
+            () -> client.get(LeasePaths.LEASE, name).read(LeaseJson.Held.class).token());
+    client.post(LeasePaths.REVOKE, name, Long.toString(token)).send();
   }
 }

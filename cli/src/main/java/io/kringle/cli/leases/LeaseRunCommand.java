@@ -5,7 +5,9 @@ import io.kringle.cli.client.ClientOptions;
 import io.kringle.cli.client.NodeClient;
 import io.kringle.cli.support.CommandFailure;
 import io.kringle.cli.worker.Executables;
+import io.kringle.http.model.AdminPaths;
 import io.kringle.leases.http.LeaseJson;
+import io.kringle.leases.http.LeasePaths;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.time.Duration;
@@ -82,7 +84,7 @@ final class LeaseRunCommand implements Callable<Integer> {
     NodeClient nodes = node.client();
     selectResponsive(nodes);
     String self = holder.orElseGet(() -> ManagementFactory.getRuntimeMXBean().getName());
-    String path = isPool ? PoolCommand.PATH : LeaseCommand.PATH;
+    String path = isPool ? LeasePaths.POOL : LeasePaths.LEASE;
     LeaseJson.Granted grant =
         new LeaseWaiter(
                 nodes, client -> client.post(path, name).param("ttl", ttl).param("holder", self))
@@ -94,7 +96,7 @@ final class LeaseRunCommand implements Callable<Integer> {
   private static void selectResponsive(NodeClient nodes) {
     for (int left = nodes.size() - 1; ; left--) {
       try {
-        nodes.pinned().get("/livez").exchange();
+        nodes.pinned().get(AdminPaths.LIVENESS).exchange();
         return;
       } catch (CommandFailure unreachable) {
         if (left == 0) {

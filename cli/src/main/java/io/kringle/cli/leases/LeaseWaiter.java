@@ -7,6 +7,7 @@ import io.kringle.cli.client.NodeResponse;
 import io.kringle.cli.process.NanoDeadlines;
 import io.kringle.cli.support.CommandFailure;
 import io.kringle.cli.support.Exit;
+import io.kringle.http.model.AdminPaths;
 import io.kringle.http.model.ProblemJson;
 import io.kringle.leases.http.LeaseJson;
 import java.time.Duration;
@@ -66,7 +67,7 @@ final class LeaseWaiter {
     CompletableFuture<NodeResponse> pending = acquire.exchangeAsync();
     try {
       while (!NanoDeadlines.await(pending, System.nanoTime() + PROBE_INTERVAL.toNanos())) {
-        nodes.pinned().get("/livez").exchange();
+        nodes.pinned().get(AdminPaths.LIVENESS).exchange();
       }
     } finally {
       // Closes the connection of an unanswered request, which withdraws it.

@@ -2,8 +2,10 @@ package io.kringle.cli.leases;
 
 import io.kringle.cli.client.ClientOptions;
 import io.kringle.cli.client.NodeClient;
+import io.kringle.cli.client.Pager;
 import io.kringle.cli.support.TerminalEscapes;
 import io.kringle.leases.http.LeaseJson;
+import io.kringle.leases.http.LeasePaths;
 import java.util.List;
 import java.util.Optional;
 import picocli.CommandLine.Command;
@@ -16,9 +18,6 @@ import picocli.CommandLine.Parameters;
     description =
         "Manage resource pools: sets of named resources, each leased to one client at a time.")
 final class PoolCommand {
-  static final String PATH = "/v1/pools/{pool}";
-  private static final String RESOURCE_PATH = PATH + "/resources/{resource}";
-
   static final class ResourceNames {
     @Parameters(index = "0", paramLabel = "POOL", description = "The pool.")
     String pool = "";
@@ -35,7 +34,8 @@ final class PoolCommand {
       description = "Add named resources to a pool for clients to lease; duplicates are ignored.")
   void add(@Mixin ClientOptions node, @Mixin ResourceNames names) {
     NodeClient client = node.client();
-    names.resources.forEach(resource -> client.put(RESOURCE_PATH, names.pool, resource).send());
+    names.resources.forEach(
+        resource -> client.put(LeasePaths.RESOURCE, names.pool, resource).send());
   }
 
   @Command(
@@ -43,7 +43,8 @@ final class PoolCommand {
           "Remove resources from a pool. Clients that currently lease them keep their leases.")
   void remove(@Mixin ClientOptions node, @Mixin ResourceNames names) {
     NodeClient client = node.client();
-    names.resources.forEach(resource -> client.delete(RESOURCE_PATH, names.pool, resource).send());
+    names.resources.forEach(
+        resource -> client.delete(LeasePaths.RESOURCE, names.pool, resource).send());
   }
 
   @Command(
@@ -59,23 +60,18 @@ final class PoolCommand {
       printResources(node, client, pool.get());
       return;
     }
-    Optional<String> after = Optional.empty();
-    do {
-      LeaseJson.PoolPage page =
-          client.get("/v1/pools").param("after", after).read(LeaseJson.PoolPage.class);
-      page.pools().forEach(name -> printResources(node, client, name));
-      after = page.next();
-    } while (after.isPresent());
+    new Pager<>(
+            () -> client.get(LeasePaths.POOLS), LeaseJson.PoolPage.class, LeaseJson.PoolPage::next)
+        .forEach(page -> page.pools().forEach(name -> printResources(node, client, name)));
   }
 
   private static void printResources(ClientOptions node, NodeClient client, String pool) {
-    Optional<String> after = Optional.empty();
-    do {
-      LeaseJson.ResourcePage page =
-          client.get(PATH, pool).param("after", after).read(LeaseJson.ResourcePage.class);
-      page.resources().forEach(resource -> node.print(resource, format(resource)));
-      after = page.next();
-    } while (after.isPresent());
+    new Pager<>(
+            () -> client.get(LeasePaths.POOL, pool),
+            LeaseJson.ResourcePage.class,
+            LeaseJson.ResourcePage::next)
+        .forEach(
+            page -> page.resources().forEach(resource -> node.print(resource, format(resource))));
   }
 
   private static String format(LeaseJson.Pooled resource) {

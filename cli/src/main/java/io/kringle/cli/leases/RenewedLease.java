@@ -5,6 +5,7 @@ import io.kringle.cli.client.NodeRequest;
 import io.kringle.cli.client.NodeResponse;
 import io.kringle.cli.process.NanoDeadlines;
 import io.kringle.leases.http.LeaseJson;
+import io.kringle.leases.http.LeasePaths;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -101,10 +102,7 @@ final class RenewedLease {
 
   private CompletableFuture<Boolean> renew(long sentAt) {
     NodeRequest request =
-        nodes
-            .pinned()
-            .post(LeaseCommand.GRANT_PATH + "/renew", grant.name(), fence())
-            .param("ring", grant.ring());
+        nodes.pinned().post(LeasePaths.RENEW, grant.name(), fence()).param("ring", grant.ring());
     return request
         .exchangeAsync()
         .thenApply(response -> onResponse(response, sentAt))
@@ -143,7 +141,7 @@ final class RenewedLease {
       CompletableFuture<Boolean> released =
           nodes
               .pinned()
-              .delete(LeaseCommand.GRANT_PATH, grant.name(), fence())
+              .delete(LeasePaths.GRANT, grant.name(), fence())
               .param("ring", grant.ring())
               .exchangeAsync()
               .handle(

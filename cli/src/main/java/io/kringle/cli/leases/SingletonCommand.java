@@ -2,9 +2,11 @@ package io.kringle.cli.leases;
 
 import io.kringle.cli.client.ClientOptions;
 import io.kringle.cli.client.NodeClient;
+import io.kringle.cli.client.Pager;
 import io.kringle.cli.support.Plural;
 import io.kringle.cli.support.TerminalEscapes;
 import io.kringle.leases.http.LeaseJson;
+import io.kringle.leases.http.LeasePaths;
 import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -16,7 +18,6 @@ import picocli.CommandLine.Parameters;
  */
 @Command(name = "singleton", description = "List the instances of singletons.")
 final class SingletonCommand {
-
   private static String format(LeaseJson.Slot slot) {
     String empty = "no instance, " + Plural.of(slot.candidates(), "node") + " ready";
     return "%s #%s: %s"
@@ -35,16 +36,10 @@ final class SingletonCommand {
       @Parameters(arity = "0..1", paramLabel = "PREFIX", description = "The start of the names.")
           Optional<String> prefix) {
     NodeClient client = node.client();
-    Optional<String> after = Optional.empty();
-    do {
-      LeaseJson.SlotPage page =
-          client
-              .get("/v1/singletons")
-              .param("prefix", prefix)
-              .param("after", after)
-              .read(LeaseJson.SlotPage.class);
-      page.slots().forEach(slot -> node.print(slot, format(slot)));
-      after = page.next();
-    } while (after.isPresent());
+    new Pager<>(
+            () -> client.get(LeasePaths.SINGLETONS).param("prefix", prefix),
+            LeaseJson.SlotPage.class,
+            LeaseJson.SlotPage::next)
+        .forEach(page -> page.slots().forEach(slot -> node.print(slot, format(slot))));
   }
 }

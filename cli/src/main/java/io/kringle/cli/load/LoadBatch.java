@@ -8,6 +8,7 @@ import io.kringle.cli.support.Exit;
 import io.kringle.common.Bytes;
 import io.kringle.http.model.JsonBytes;
 import io.kringle.store.http.StoreJson;
+import io.kringle.store.http.StorePaths;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -56,7 +57,7 @@ public final class LoadBatch {
     /** Stores each row as a record under its key. */
     Target RECORDS =
         (node, rows) ->
-            node.post("/v1/kv:batch")
+            node.post(StorePaths.BATCH)
                 .json(new StoreJson.Batch(rows.stream().map(Row::put).toList()));
 
     /** Builds the idempotent request for some rows. Its response must bind to {@code Results}. */

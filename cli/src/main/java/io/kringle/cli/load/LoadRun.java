@@ -8,6 +8,7 @@ import io.kringle.cli.support.CommandJson;
 import io.kringle.cli.support.Exit;
 import io.kringle.cli.support.Progress;
 import io.kringle.cli.support.ProgressInputStream;
+import io.kringle.http.model.AdminPaths;
 import java.io.IOException;
 import java.util.List;
 import java.util.Locale;
@@ -41,7 +42,7 @@ public final class LoadRun {
       throws IOException, InterruptedException {
     NodeClient client = node.client();
     // Fails early if the node is unreachable or the token invalid; 403 is a valid, narrower token.
-    NodeResponse probe = client.get("/v1/ring").exchange();
+    NodeResponse probe = client.get(AdminPaths.NODE).exchange();
     if (probe.status() != 403) {
       probe.requireSuccess();
     }

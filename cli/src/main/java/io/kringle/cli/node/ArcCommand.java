@@ -2,6 +2,7 @@ package io.kringle.cli.node;
 
 import io.kringle.cli.client.ClientOptions;
 import io.kringle.cli.support.ArgumentChecks;
+import io.kringle.http.model.AdminPaths;
 import io.kringle.http.model.RingJson;
 import java.util.Map;
 import picocli.CommandLine.Command;
@@ -26,7 +27,7 @@ final class ArcCommand implements Runnable {
           "List the arcs (key ranges) with their leader, replicas and health, and the gaps between"
               + " them.")
   void list(@Mixin ClientOptions node) {
-    RingJson.Ring ring = node.client().get("/v1/ring/nodes").read(RingJson.Ring.class);
+    RingJson.Ring ring = node.client().get(AdminPaths.NODES).read(RingJson.Ring.class);
     ring.arcs().forEach(arc -> node.print(arc, ArcFormatter.format(arc)));
     for (RingJson.Range gap : ring.gaps()) {
       node.print(
@@ -48,7 +49,7 @@ final class ArcCommand implements Runnable {
           String number) {
     ArgumentChecks.matches(
         "[0-9A-Fa-f]{1,16}", "NUMBER", "a hexadecimal number from 'status'", number);
-    node.singleClient().delete("/v1/set-aside/{number}", number).exchange().requireSuccess();
+    node.singleClient().delete(AdminPaths.SET_ASIDE, number).exchange().requireSuccess();
     node.print(Map.of("discarded", number), "discarded");
   }
 }

@@ -5,6 +5,7 @@ import io.kringle.cli.client.NodeClient;
 import io.kringle.cli.support.ArgumentChecks;
 import io.kringle.cli.support.Exit;
 import io.kringle.cli.support.LineWrapper;
+import io.kringle.http.model.AdminPaths;
 import io.kringle.http.model.RingJson;
 import io.kringle.ring.Id;
 import java.time.Duration;
@@ -66,7 +67,7 @@ final class ArcRecoverCommand implements Callable<Integer> {
     ArgumentChecks.matches("[0-9A-Fa-f]{1,16}", "ARC", "a hexadecimal number from 'arc list'", arc);
     RingJson.Recovery recovery =
         node.singleClient()
-            .post("/v1/arcs/{arc}/recover", arc)
+            .post(AdminPaths.ARC_RECOVERY, arc)
             .json(new RingJson.RecoveryRequest(acceptDataLoss, acceptIncomplete))
             .read(RingJson.Recovery.class);
     node.print(recovery, format(recovery));
@@ -85,13 +86,13 @@ final class ArcRecoverCommand implements Callable<Integer> {
     NodeClient client = node.singleClient();
     // The node explains why a range that matches no gap is refused.
     RingJson.Range range =
-        client.get("/v1/ring/nodes").read(RingJson.Ring.class).gaps().stream()
+        client.get(AdminPaths.NODES).read(RingJson.Ring.class).gaps().stream()
             .filter(each -> each.from().startsWith(from) && each.to().startsWith(to))
             .findFirst()
             .orElse(new RingJson.Range(padded(from), padded(to), Optional.empty()));
     RingJson.RecoveredGap gap =
         client
-            .post("/v1/gaps/recover")
+            .post(AdminPaths.GAP_RECOVERY)
             .json(new RingJson.GapRequest(range.from(), range.to(), acceptDataLoss))
             .timeout(Duration.ofMinutes(1))
             .read(RingJson.RecoveredGap.class);

@@ -2,6 +2,7 @@ package io.kringle.cli.node;
 
 import io.kringle.cli.client.ClientOptions;
 import io.kringle.cli.support.ArgumentChecks;
+import io.kringle.http.model.AdminPaths;
 import java.time.Duration;
 import java.util.Map;
 import picocli.CommandLine.Command;
@@ -22,7 +23,7 @@ final class CollectionCommand {
           String id) {
     ArgumentChecks.matches("[0-9a-f]{40}", "ID", "40 hexadecimal digits from 'status'", id);
     node.singleClient()
-        .delete("/v1/collections/{id}", id)
+        .delete(AdminPaths.COLLECTION, id)
         .timeout(Duration.ofMinutes(1))
         .exchange()
         .requireSuccess();

@@ -6,6 +6,7 @@ import io.kringle.cli.client.NodeClient;
 import io.kringle.cli.support.CommandFailure;
 import io.kringle.cli.support.Exit;
 import io.kringle.cli.support.Progress;
+import io.kringle.http.model.AdminPaths;
 import io.kringle.http.model.RingJson;
 import io.kringle.testkit.Pause;
 import java.time.Duration;
@@ -27,7 +28,6 @@ import picocli.CommandLine.Option;
           + " from leaving; use --cancel for that."
     })
 final class LeaveCommand implements Callable<Integer> {
-  private static final String PATH = "/v1/leave";
   private static final Duration POLL_INTERVAL = Duration.ofMillis(300);
 
   @Mixin private final ClientOptions node = new ClientOptions();
@@ -57,13 +57,13 @@ final class LeaveCommand implements Callable<Integer> {
     NodeClient client = node.singleClient();
     if (cancel) {
       node.print(
-          client.delete(PATH),
+          client.delete(AdminPaths.LEAVE),
           LeaveProgress.class,
           status -> status.state().name().toLowerCase(Locale.ROOT).replace('_', '-'));
       return Exit.DONE;
     }
     var request = new RingJson.LeaveRequest(force, Optional.of(timeout.toMillis() + "ms"));
-    LeaveProgress status = client.post(PATH).json(request).read(LeaveProgress.class);
+    LeaveProgress status = client.post(AdminPaths.LEAVE).json(request).read(LeaveProgress.class);
     status.obstacles().forEach(obstacle -> System.err.println("kringle: warning: " + obstacle));
     boolean hasArcs = status.initialArcs() > 0;
     int total = Math.max(1, status.initialArcs());
@@ -71,7 +71,7 @@ final class LeaveCommand implements Callable<Integer> {
     while (status.state() == LeaveProgress.State.DRAINING) {
       progress.accept(total - status.arcs());
       Pause.of(POLL_INTERVAL);
-      status = client.get(PATH).read(LeaveProgress.class);
+      status = client.get(AdminPaths.LEAVE).read(LeaveProgress.class);
     }
     if (hasArcs) {
       progress.finish();
@@ -87,7 +87,7 @@ final class LeaveCommand implements Callable<Integer> {
   private static void awaitShutdown(NodeClient client) throws InterruptedException {
     try {
       while (true) {
-        client.get(PATH).send();
+        client.get(AdminPaths.LEAVE).send();
         Pause.of(POLL_INTERVAL);
       }
     } catch (CommandFailure stopped) {

@@ -3,6 +3,7 @@ package io.kringle.cli.node;
 import io.kringle.cli.client.ClientOptions;
 import io.kringle.cli.support.LineWrapper;
 import io.kringle.cli.support.TerminalEscapes;
+import io.kringle.http.model.AdminPaths;
 import io.kringle.http.model.RingJson;
 import java.util.ArrayList;
 import java.util.List;
@@ -26,7 +27,7 @@ final class LocateCommand implements Runnable {
   @Override
   public void run() {
     node.print(
-        node.client().get("/v1/locate/{key}", key), RingJson.Location.class, LocateCommand::format);
+        node.client().get(AdminPaths.LOCATE, key), RingJson.Location.class, LocateCommand::format);
   }
 
   static String format(RingJson.Location location) {

@@ -10,7 +10,9 @@ import io.kringle.cli.support.CommandFailure;
 import io.kringle.cli.support.Exit;
 import io.kringle.cli.support.Plural;
 import io.kringle.cli.support.TerminalEscapes;
+import io.kringle.http.model.AdminPaths;
 import io.kringle.http.model.RingJson;
+import io.kringle.leases.http.LeasePaths;
 import io.kringle.ring.Id;
 import io.kringle.spi.MoveService;
 import io.kringle.spi.MoveService.State;
@@ -35,8 +37,6 @@ import picocli.CommandLine.Option;
           + " others."
     })
 final class RebalanceCommand implements Callable<Integer> {
-
-  private static final String MOVE = "/v1/moves/{node}";
   private static final Duration POLL_INTERVAL = Duration.ofMillis(500);
 
   @Mixin private final ClientOptions node = new ClientOptions();
@@ -105,7 +105,7 @@ final class RebalanceCommand implements Callable<Integer> {
     while (isMoving(client, retries)) {
       Pause.of(POLL_INTERVAL);
     }
-    RingJson.Ring ring = retries.read(client.get("/v1/ring/nodes"), RingJson.Ring.class);
+    RingJson.Ring ring = retries.read(client.get(AdminPaths.NODES), RingJson.Ring.class);
     if (ring.nodes().isEmpty()) {
       throw new TransientFailure("no member of the ring has responded");
     } else if (isMoving(client, retries)) {
@@ -114,7 +114,8 @@ final class RebalanceCommand implements Callable<Integer> {
       requireHealthy(ring);
       certificates.recordCurrent(ring.nodes().stream().map(RingJson.Node::id).toList());
     }
-    return RebalancePlan.of(ring, rest, id -> retries.read(client.get(MOVE, id), Status.class));
+    return RebalancePlan.of(
+        ring, rest, id -> retries.read(client.get(AdminPaths.MOVE, id), Status.class));
   }
 
   /** A node that is cut off between its two ids has left the ring, so health does not miss it. */
@@ -132,7 +133,7 @@ final class RebalanceCommand implements Callable<Integer> {
 
   private boolean isMoving(NodeClient client, Retries retries) {
     boolean isHeld =
-        retries.exchange(client.get("/v1/leases/{lease}", MoveService.LEASE)).status() == 200;
+        retries.exchange(client.get(LeasePaths.LEASE, MoveService.LEASE)).status() == 200;
     if (isHeld) {
       progress("waiting for a move that is in progress");
     }
@@ -144,14 +145,15 @@ final class RebalanceCommand implements Callable<Integer> {
     String label = "%s%s to %s: ".formatted(left, step.name(), RebalancePlan.brief(step.to()));
     Optional<String> certificate =
         retries
-            .read(client.get(MOVE, step.from()), Status.class)
+            .read(client.get(AdminPaths.MOVE, step.from()), Status.class)
             .certificate()
             .map(current -> certificates.issue(current, Id.ofHex(step.to())));
     var request =
         new RingJson.MoveRequest(
             Optional.of(step.to()), certificate, Optional.of(timeout.toMillis() + "ms"));
     try {
-      Status status = retries.read(client.post(MOVE, step.from()).json(request), Status.class);
+      Status status =
+          retries.read(client.post(AdminPaths.MOVE, step.from()).json(request), Status.class);
       while (status.state() == State.LEAVING || status.state() == State.JOINING) {
         String stage = status.state() == State.LEAVING ? "leaving" : "joining";
         progress(label + stage + ", stores " + Plural.of(status.arcs(), "arc"));
@@ -186,7 +188,7 @@ final class RebalanceCommand implements Callable<Integer> {
   /** Returns empty while the member, or the node that this command asks, restarts. */
   private static Optional<Status> status(NodeClient client, String id) {
     try {
-      return Optional.of(client.get(MOVE, id).read(Status.class));
+      return Optional.of(client.get(AdminPaths.MOVE, id).read(Status.class));
     } catch (CommandFailure absent) {
       return Optional.empty();
     }

@@ -1,6 +1,7 @@
 package io.kringle.cli.node;
 
 import io.kringle.cli.client.ClientOptions;
+import io.kringle.http.model.AdminPaths;
 import io.kringle.http.model.RingJson;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -16,6 +17,6 @@ final class RingCommand implements Runnable {
 
   @Override
   public void run() {
-    node.print(node.client().get("/v1/ring/nodes"), RingJson.Ring.class, RingDiagram::of);
+    node.print(node.client().get(AdminPaths.NODES), RingJson.Ring.class, RingDiagram::of);
   }
 }

@@ -8,6 +8,7 @@ import io.kringle.cli.support.LineWrapper;
 import io.kringle.cli.support.Plural;
 import io.kringle.cli.support.TerminalEscapes;
 import io.kringle.cli.support.TextTable;
+import io.kringle.http.model.AdminPaths;
 import io.kringle.http.model.RingJson;
 import io.kringle.testkit.Pause;
 import java.time.Duration;
@@ -64,7 +65,7 @@ final class StatusCommand implements Callable<Integer> {
     while (true) {
       boolean isLast = wait.compareTo(Duration.ofNanos(System.nanoTime() - start)) <= 0;
       try {
-        RingStatus status = RingStatus.of(client.get("/v1/ring/nodes").read(RingJson.Ring.class));
+        RingStatus status = RingStatus.of(client.get(AdminPaths.NODES).read(RingJson.Ring.class));
         if (isLast || status.exitCode() == Exit.DONE) {
           return status;
         }

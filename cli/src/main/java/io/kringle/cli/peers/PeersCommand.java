@@ -4,6 +4,7 @@ import io.kringle.cli.client.ClientOptions;
 import io.kringle.cli.support.TerminalEscapes;
 import io.kringle.cli.support.TextTable;
 import io.kringle.peers.http.PeerJson;
+import io.kringle.peers.http.PeerPaths;
 import java.util.Locale;
 import java.util.Optional;
 import picocli.CommandLine.Command;
@@ -15,8 +16,6 @@ import picocli.CommandLine.Option;
     name = "peers",
     description = "List a node's peers: direct, punched or relayed, and their round trips.")
 public final class PeersCommand implements Runnable {
-  private static final String PEER = "/v1/peers/{id}";
-
   @Mixin private final ClientOptions node = new ClientOptions();
 
   @Option(
@@ -33,9 +32,10 @@ public final class PeersCommand implements Runnable {
 
   @Override
   public void run() {
-    forget.ifPresent(id -> node.singleClient().delete(PEER, id).send());
-    remember.ifPresent(id -> node.singleClient().put(PEER, id).send());
-    node.print(node.singleClient().get("/v1/peers"), PeerJson.Listing.class, PeersCommand::format);
+    forget.ifPresent(id -> node.singleClient().delete(PeerPaths.PEER, id).send());
+    remember.ifPresent(id -> node.singleClient().put(PeerPaths.PEER, id).send());
+    node.print(
+        node.singleClient().get(PeerPaths.PEERS), PeerJson.Listing.class, PeersCommand::format);
   }
 
   private static String format(PeerJson.Listing listing) {

@@ -6,10 +6,12 @@ import io.kringle.KringleSagas;
 import io.kringle.cli.client.ClientOptions;
 import io.kringle.cli.client.NodeClient;
 import io.kringle.cli.client.NodeRequest;
+import io.kringle.cli.client.Pager;
 import io.kringle.cli.support.ArgumentChecks;
 import io.kringle.cli.support.Payloads;
 import io.kringle.cli.support.TerminalEscapes;
 import io.kringle.sagas.http.SagaJson;
+import io.kringle.sagas.http.SagaPaths;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
@@ -22,7 +24,6 @@ import picocli.CommandLine.Parameters;
 /** Starts, inspects and repairs sagas. */
 @Command(name = "saga", description = "Start, inspect and repair sagas.")
 public final class SagaCommand {
-  private static final String PATH = "/v1/sagas/{saga}/{id}";
   private static final String STATES = "running|compensating|stuck|completed|compensated";
 
   /** Selects one saga. */
@@ -49,7 +50,7 @@ public final class SagaCommand {
           Optional<String> input) {
     node.print(
         node.client()
-            .put(PATH, saga.name, saga.id)
+            .put(SagaPaths.SAGA, saga.name, saga.id)
             .body(Payloads.read(input, "input", KringleSagas.MAX_INPUT_BYTES)),
         SagaJson.Started.class,
         result -> result.started() ? "started" : "already started");
@@ -85,28 +86,19 @@ public final class SagaCommand {
     NodeClient client = node.client();
     for (String each :
         name.map(List::of)
-            .orElseGet(() -> client.get("/v1/sagas").read(SagaJson.NameList.class).names())) {
-      Optional<String> after = Optional.empty();
-      long remaining = limit;
-      List<SagaJson.Saga> page;
-      do {
-        page =
-            client
-                .get("/v1/sagas/{saga}", each)
-                .param("state", state)
-                .param("after", after)
-                .param("limit", Math.min(remaining, KringleSaga.MAX_PAGE_SIZE))
-                .read(SagaJson.SagaList.class)
-                .sagas();
-        for (SagaJson.Saga saga : page) {
-          String reason = saga.reason().isEmpty() ? saga.failure() : saga.reason();
-          node.print(
-              saga, summary(saga) + (reason.isEmpty() ? "" : "; " + TerminalEscapes.text(reason)));
-          after = Optional.of(saga.id());
-        }
-        remaining -= page.size();
-      } while (remaining > 0 && page.size() == KringleSaga.MAX_PAGE_SIZE);
+            .orElseGet(() -> client.get(SagaPaths.NAMES).read(SagaJson.NameList.class).names())) {
+      new Pager<>(
+              () -> client.get(SagaPaths.SAGAS, each).param("state", state),
+              SagaJson.SagaList.class,
+              page -> Pager.afterLast(page.sagas(), KringleSaga.MAX_PAGE_SIZE, SagaJson.Saga::id))
+          .limit(limit, KringleSaga.MAX_PAGE_SIZE, SagaJson.SagaList::sagas)
+          .forEach(page -> page.sagas().forEach(saga -> node.print(saga, line(saga))));
     }
+  }
+
+  private static String line(SagaJson.Saga saga) {
+    String reason = saga.reason().isEmpty() ? saga.failure() : saga.reason();
+    return summary(saga) + (reason.isEmpty() ? "" : "; " + TerminalEscapes.text(reason));
   }
 
   @Command(description = "Show the steps of a saga and why it waits; exit 3 if it is unknown.")
@@ -121,14 +113,16 @@ public final class SagaCommand {
                       + " completed, compensated or stuck.")
           Optional<Duration> wait) {
     NodeRequest request =
-        node.client().get(PATH, saga.name, saga.id).param("wait", wait.map(DurationText::of));
+        node.client()
+            .get(SagaPaths.SAGA, saga.name, saga.id)
+            .param("wait", wait.map(DurationText::of));
     node.print(
         wait.isPresent() ? request.noTimeout() : request, SagaJson.Saga.class, SagaCommand::format);
   }
 
   @Command(description = "Retry the failed compensation of a stuck saga; fail if it is not stuck.")
   void retry(@Mixin ClientOptions node, @Mixin SagaId saga) {
-    node.client().post(PATH + "/retry", saga.name, saga.id).send();
+    node.client().post(SagaPaths.RETRY, saga.name, saga.id).send();
   }
 
   @Command(
@@ -136,7 +130,7 @@ public final class SagaCommand {
           "Skip the failed compensation (undo step) of a stuck saga, and run its remaining"
               + " compensations; exit 4 if the saga is not stuck.")
   void skip(@Mixin ClientOptions node, @Mixin SagaId saga) {
-    node.client().post(PATH + "/skip", saga.name, saga.id).send();
+    node.client().post(SagaPaths.SKIP, saga.name, saga.id).send();
   }
 
   private static String summary(SagaJson.Saga saga) {

@@ -2,7 +2,9 @@ package io.kringle.cli.security;
 
 import io.kringle.cli.client.ClientOptions;
 import io.kringle.cli.client.NodeClient;
+import io.kringle.cli.client.Pager;
 import io.kringle.cli.support.TerminalEscapes;
+import io.kringle.http.model.AdminPaths;
 import io.kringle.http.model.TokenJson;
 import java.util.List;
 import java.util.Optional;
@@ -17,8 +19,6 @@ import picocli.CommandLine.Parameters;
     description = "Create, list and revoke access tokens for the HTTP API.",
     subcommands = TokenCommand.Create.class)
 final class TokenCommand {
-  private static final String PATH = "/v1/tokens";
-
   @Command(
       name = "create",
       description = {
@@ -64,7 +64,7 @@ final class TokenCommand {
     public void run() {
       var creation = new TokenJson.Creation(name, roles, split(keys), split(topics), lifetime);
       node.print(
-          node.client().post(PATH).json(creation),
+          node.client().post(AdminPaths.TOKENS).json(creation),
           TokenJson.Description.class,
           created -> created.token().orElseThrow());
     }
@@ -80,12 +80,8 @@ final class TokenCommand {
   @Command(description = "List the tokens with their roles and prefixes, but not their secrets.")
   void list(@Mixin ClientOptions node) {
     NodeClient client = node.client();
-    Optional<String> cursor = Optional.empty();
-    do {
-      TokenJson.Page page = client.get(PATH).param("after", cursor).read(TokenJson.Page.class);
-      page.tokens().forEach(token -> node.print(token, format(token)));
-      cursor = page.next();
-    } while (cursor.isPresent());
+    new Pager<>(() -> client.get(AdminPaths.TOKENS), TokenJson.Page.class, TokenJson.Page::next)
+        .forEach(page -> page.tokens().forEach(token -> node.print(token, format(token))));
   }
 
   private static String format(TokenJson.Description token) {
@@ -116,7 +112,7 @@ final class TokenCommand {
           String token) {
     // URLs end up in the logs of proxies, so the secret is not sent.
     node.client()
-        .delete(PATH + "/{id}", token.replaceFirst("(?s)^\\s*kringle_([^_]+)_.*", "$1"))
+        .delete(AdminPaths.TOKEN, token.replaceFirst("(?s)^\\s*kringle_([^_]+)_.*", "$1"))
         .send();
   }
 }

@@ -2,6 +2,7 @@ package io.kringle.cli.store;
 
 import io.kringle.cli.client.ClientOptions;
 import io.kringle.store.http.StoreJson;
+import io.kringle.store.http.StorePaths;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -21,7 +22,7 @@ final class CountCommand implements Runnable {
   public void run() {
     StoreJson.Count keys =
         node.client()
-            .get("/v1/kv:count")
+            .get(StorePaths.COUNT)
             .param("prefix", prefix)
             .transfer()
             .as(StoreJson.Count.class);

@@ -4,12 +4,15 @@ import io.kringle.ScanOptions;
 import io.kringle.cli.client.ClientOptions;
 import io.kringle.cli.client.NodeClient;
 import io.kringle.cli.client.NodeResponse;
+import io.kringle.cli.client.Pager;
 import io.kringle.cli.support.ArgumentChecks;
 import io.kringle.cli.support.CommandFailure;
 import io.kringle.cli.support.Plural;
 import io.kringle.cli.support.Progress;
 import io.kringle.store.http.StoreJson;
+import io.kringle.store.http.StorePaths;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicLong;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -53,7 +56,7 @@ final class DeleteCommand implements Runnable {
 
   private void deleteKey(String name) {
     NodeResponse response =
-        fence.addTo(node.client().delete("/v1/kv/{key}", name)).ifVersion(version).send();
+        fence.addTo(node.client().delete(StorePaths.RECORD, name)).ifVersion(version).send();
     PutCommand.printVersion(node, name, response.version());
   }
 
@@ -64,27 +67,25 @@ final class DeleteCommand implements Runnable {
     }
     NodeClient client = node.client();
     Progress progress = Progress.of("deleted");
-    long deleted = 0;
-    Optional<String> cursor = Optional.empty();
+    AtomicLong deleted = new AtomicLong();
     try {
-      do {
-        StoreJson.Deleted page =
-            fence
-                .addTo(client.delete("/v1/kv"))
-                .param("prefix", start)
-                .param("limit", ScanOptions.MAX_LIMIT)
-                .param("after", cursor)
-                .transfer()
-                .as(StoreJson.Deleted.class);
-        deleted += page.deleted();
-        progress.accept(deleted);
-        cursor = page.next();
-      } while (cursor.isPresent());
+      new Pager<>(
+              () ->
+                  fence
+                      .addTo(client.delete(StorePaths.RECORDS))
+                      .param("prefix", start)
+                      .param("limit", ScanOptions.MAX_LIMIT),
+              StoreJson.Deleted.class,
+              StoreJson.Deleted::next)
+          .noTimeout()
+          .forEach(page -> progress.accept(deleted.addAndGet(page.deleted())));
     } finally {
-      if (deleted >= ScanOptions.MAX_LIMIT) {
+      if (deleted.get() >= ScanOptions.MAX_LIMIT) {
         progress.finish();
       }
     }
-    node.print(new StoreJson.Deleted(deleted, cursor), "deleted " + Plural.of(deleted, "key"));
+    node.print(
+        new StoreJson.Deleted(deleted.get(), Optional.empty()),
+        "deleted " + Plural.of(deleted.get(), "key"));
   }
 }

@@ -6,6 +6,7 @@ import io.kringle.cli.client.NodeRequest;
 import io.kringle.cli.client.NodeResponse;
 import io.kringle.cli.support.CommandFailure;
 import io.kringle.store.http.StoreJson;
+import io.kringle.store.http.StorePaths;
 import java.time.Duration;
 import java.util.Optional;
 import picocli.CommandLine.ArgGroup;
@@ -19,8 +20,6 @@ import picocli.CommandLine.Parameters;
     name = "expiry",
     description = "Print, set or remove the time to live of a key; exit 3 if it has no value.")
 final class ExpiryCommand implements Runnable {
-  private static final String PATH = "/v1/expiry/{key}";
-
   @Mixin private final ClientOptions node = new ClientOptions();
   @Mixin private final FenceOption fence = new FenceOption();
   @ArgGroup private final Change change = new Change();
@@ -44,8 +43,8 @@ final class ExpiryCommand implements Runnable {
     if (change.remove || change.timeToLive.isPresent()) {
       NodeRequest request =
           change.remove
-              ? node.client().delete(PATH, key)
-              : node.client().put(PATH, key).param("ttl", change.timeToLive);
+              ? node.client().delete(StorePaths.EXPIRY, key)
+              : node.client().put(StorePaths.EXPIRY, key).param("ttl", change.timeToLive);
       PutCommand.printVersion(node, key, fence.addTo(request).send().version());
       return;
     }
@@ -53,7 +52,7 @@ final class ExpiryCommand implements Runnable {
       throw CommandFailure.usage(
           "--fence applies only when the expiry is changed; add --ttl or --remove");
     }
-    NodeResponse response = node.client().get(PATH, key).send();
+    NodeResponse response = node.client().get(StorePaths.EXPIRY, key).send();
     Optional<Duration> left =
         response.as(StoreJson.Expiry.class).ttlMillis().map(Duration::ofMillis);
     System.out.println(

@@ -6,6 +6,7 @@ import io.kringle.cli.client.NodeResponse;
 import io.kringle.cli.support.ArgumentChecks;
 import io.kringle.cli.support.CommandJson;
 import io.kringle.store.http.StoreJson;
+import io.kringle.store.http.StorePaths;
 import java.util.Optional;
 import picocli.CommandLine.ArgGroup;
 import picocli.CommandLine.Command;
@@ -23,8 +24,6 @@ import picocli.CommandLine.Parameters;
         "Print, raise or remove the highest fencing token recorded for a key; exit 3 if"
             + " there is none.")
 final class FenceCommand implements Runnable {
-  private static final String PATH = "/v1/fences/{key}";
-
   @Mixin private final ClientOptions node = new ClientOptions();
   @ArgGroup private final Change change = new Change();
 
@@ -50,17 +49,17 @@ final class FenceCommand implements Runnable {
   @Override
   public void run() {
     if (change.remove) {
-      node.client().delete(PATH, key).send();
+      node.client().delete(StorePaths.FENCE, key).send();
       print(Optional.empty());
     } else if (change.token.isPresent()) {
       ArgumentChecks.atLeast(1, "--raise", change.token.get());
       node.client()
-          .put(PATH, key)
+          .put(StorePaths.FENCE, key)
           .header(StoreJson.FENCE_HEADER, change.token.map(String::valueOf))
           .send();
       print(change.token);
     } else {
-      NodeResponse response = node.client().get(PATH, key).send();
+      NodeResponse response = node.client().get(StorePaths.FENCE, key).send();
       print(Optional.of(response.as(StoreJson.Fence.class).fence()));
     }
   }

@@ -2,6 +2,7 @@ package io.kringle.cli.store;
 
 import io.kringle.cli.client.ClientOptions;
 import io.kringle.cli.client.NodeResponse;
+import io.kringle.store.http.StorePaths;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -27,7 +28,8 @@ final class GetCommand implements Runnable {
 
   @Override
   public void run() {
-    NodeResponse response = node.client().get("/v1/kv/{key}", key).flag("stale-ok", staleOk).send();
+    NodeResponse response =
+        node.client().get(StorePaths.RECORD, key).flag("stale-ok", staleOk).send();
     node.printValue(
         response.body(), json -> json.put("key", key).put("version", response.version()));
   }

@@ -3,6 +3,7 @@ package io.kringle.cli.store;
 import io.kringle.cli.client.ClientOptions;
 import io.kringle.cli.client.NodeResponse;
 import io.kringle.store.http.StoreJson;
+import io.kringle.store.http.StorePaths;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
@@ -28,7 +29,7 @@ final class IncrementCommand implements Runnable {
   @Override
   public void run() {
     NodeResponse response =
-        fence.addTo(node.client().post("/v1/counters/{key}", key)).param("by", delta).send();
+        fence.addTo(node.client().post(StorePaths.COUNTER, key)).param("by", delta).send();
     System.out.println(
         node.json() ? response.text().strip() : response.as(StoreJson.Counter.class).value());
   }

@@ -4,6 +4,7 @@ import io.kringle.cli.client.ClientOptions;
 import io.kringle.cli.client.NodeRequest;
 import io.kringle.cli.support.CommandJson;
 import io.kringle.cli.support.Payloads;
+import io.kringle.store.http.StorePaths;
 import java.time.Duration;
 import java.util.Optional;
 import picocli.CommandLine.ArgGroup;
@@ -53,7 +54,7 @@ final class PutCommand implements Runnable {
   public void run() {
     NodeRequest request =
         node.client()
-            .put("/v1/kv/{key}", key)
+            .put(StorePaths.RECORD, key)
             .param("ttl", timeToLive)
             .ifVersion(condition.version)
             .header("If-None-Match", condition.absent ? Optional.of("*") : Optional.empty())

@@ -3,6 +3,7 @@ package io.kringle.cli.store;
 import io.kringle.cli.client.ClientOptions;
 import io.kringle.cli.client.NodeClient;
 import io.kringle.cli.client.NodeRequest;
+import io.kringle.cli.client.Pager;
 import io.kringle.cli.support.ArgumentChecks;
 import io.kringle.cli.support.CommandFailure;
 import io.kringle.cli.support.PartialReads;
@@ -10,6 +11,7 @@ import io.kringle.cli.support.Terminal;
 import io.kringle.cli.support.TerminalEscapes;
 import io.kringle.http.model.RingJson;
 import io.kringle.store.http.StoreJson;
+import io.kringle.store.http.StorePaths;
 import java.util.LinkedHashSet;
 import java.util.Map;
 import java.util.Optional;
@@ -56,21 +58,21 @@ final class ScanCommand implements Runnable {
   private boolean partial;
 
   private final Set<RingJson.Range> missing = new LinkedHashSet<>();
-  private long remaining;
 
   @Override
   public void run() {
-    remaining = ArgumentChecks.atLeast(1, "--limit", limit);
+    ArgumentChecks.atLeast(1, "--limit", limit);
     if (keysOnly && values) {
       throw CommandFailure.usage("give either --keys-only or --values, not both");
     }
     NodeClient client = node.client();
     boolean needsValues = values || (node.json() && !keysOnly);
-    Optional<String> cursor = Optional.empty();
     try {
-      do {
-        cursor = needsValues ? printRecords(client, cursor) : printKeys(client, cursor);
-      } while (cursor.isPresent() && remaining > 0);
+      if (needsValues) {
+        printRecords(client);
+      } else {
+        printKeys(client);
+      }
     } catch (CommandFailure failure) {
       throw partial ? failure : PartialReads.withHint(failure);
     }
@@ -79,30 +81,29 @@ final class ScanCommand implements Runnable {
     }
   }
 
-  private Optional<String> printRecords(NodeClient client, Optional<String> cursor) {
-    StoreJson.Page page = request(client, "/v1/kv", cursor).read(StoreJson.Page.class);
-    page.records().stream().limit(remaining).forEach(this::print);
-    page.missing().ifPresent(missing::addAll);
-    remaining -= page.records().size();
-    return page.next();
+  private void printRecords(NodeClient client) {
+    new Pager<>(
+            () -> request(client, StorePaths.RECORDS), StoreJson.Page.class, StoreJson.Page::next)
+        .limit(limit, PAGE_SIZE, StoreJson.Page::records)
+        .forEach(
+            page -> {
+              page.records().forEach(this::print);
+              page.missing().ifPresent(missing::addAll);
+            });
   }
 
-  private Optional<String> printKeys(NodeClient client, Optional<String> cursor) {
-    StoreJson.Keys page = request(client, "/v1/kv:keys", cursor).read(StoreJson.Keys.class);
-    page.keys().forEach(key -> node.print(Map.of("key", key), TerminalEscapes.text(key)));
-    page.missing().ifPresent(missing::addAll);
-    remaining -= page.keys().size();
-    return page.next();
+  private void printKeys(NodeClient client) {
+    new Pager<>(() -> request(client, StorePaths.KEYS), StoreJson.Keys.class, StoreJson.Keys::next)
+        .limit(limit, PAGE_SIZE, StoreJson.Keys::keys)
+        .forEach(
+            page -> {
+              page.keys().forEach(key -> node.print(Map.of("key", key), TerminalEscapes.text(key)));
+              page.missing().ifPresent(missing::addAll);
+            });
   }
 
-  private NodeRequest request(NodeClient client, String path, Optional<String> cursor) {
-    return client
-        .get(path)
-        .param("limit", Math.min(PAGE_SIZE, remaining))
-        .param("prefix", prefix)
-        .param("from", from)
-        .param("partial", Optional.of("true").filter(any -> partial))
-        .param("after", cursor);
+  private NodeRequest request(NodeClient client, String path) {
+    return client.get(path).param("prefix", prefix).param("from", from).flag("partial", partial);
   }
 
   private void print(StoreJson.Entry entry) {

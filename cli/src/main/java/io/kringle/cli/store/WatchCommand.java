@@ -11,6 +11,7 @@ import io.kringle.cli.support.JsonValues;
 import io.kringle.cli.support.Terminal;
 import io.kringle.cli.support.TerminalEscapes;
 import io.kringle.store.http.StoreJson;
+import io.kringle.store.http.StorePaths;
 import java.nio.charset.StandardCharsets;
 import java.util.Optional;
 import java.util.concurrent.Callable;
@@ -52,7 +53,7 @@ final class WatchCommand implements Callable<Integer> {
     NodeClient client = node.client();
     String parameter = prefix.isPresent() ? "prefix" : "key";
     return ReconnectingStream.read(
-        () -> client.get("/v1/watch").param(parameter, prefix.orElse(key)),
+        () -> client.get(StorePaths.WATCH).param(parameter, prefix.orElse(key)),
         this::print,
         () -> {
           isStartingOver = true;

@@ -9,6 +9,7 @@ import io.kringle.cli.support.CommandFailure;
 import io.kringle.cli.support.Plural;
 import io.kringle.cli.support.TerminalEscapes;
 import io.kringle.tasks.http.TaskJson;
+import io.kringle.tasks.http.TaskPaths;
 import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -22,7 +23,7 @@ import picocli.CommandLine.Option;
 final class QueueCommand {
   @Command(description = "List the queues, with the reason why their tasks are waiting.")
   void list(@Mixin ClientOptions node) {
-    TaskJson.QueueList list = node.client().get("/v1/queues").read(TaskJson.QueueList.class);
+    TaskJson.QueueList list = node.client().get(TaskPaths.QUEUES).read(TaskJson.QueueList.class);
     list.queues().forEach(queue -> node.print(queue, format(queue)));
   }
 
@@ -53,7 +54,7 @@ final class QueueCommand {
               description =
                   "Number of partitions, 1 to " + KringleQueue.MAX_PARTITIONS + ". Default: 1.")
           Optional<Integer> partitions) {
-    node.client().put(QueueName.PATH, queue.name).param("partitions", partitions).send();
+    node.client().put(TaskPaths.QUEUE, queue.name).param("partitions", partitions).send();
   }
 
   @Command(
@@ -71,19 +72,19 @@ final class QueueCommand {
     if (isNone != policy.isEmpty()) {
       throw CommandFailure.usage("give either --none, or at least one of the --retry options");
     }
-    String path = QueueName.PATH + "/retry-policy";
+    String path = TaskPaths.RETRY_POLICY;
     NodeClient client = node.client();
     (isNone ? client.delete(path, queue.name) : policy.addTo(client.put(path, queue.name))).send();
   }
 
   @Command(description = "Pause a queue. Running tasks continue, but no new task starts.")
   void pause(@Mixin ClientOptions node, @Mixin QueueName queue) {
-    node.client().put(QueueName.PATH + "/pause", queue.name).send();
+    node.client().put(TaskPaths.PAUSE, queue.name).send();
   }
 
   @Command(description = "Resume a paused queue.")
   void resume(@Mixin ClientOptions node, @Mixin QueueName queue) {
-    node.client().delete(QueueName.PATH + "/pause", queue.name).send();
+    node.client().delete(TaskPaths.PAUSE, queue.name).send();
   }
 
   @Command(
@@ -91,7 +92,7 @@ final class QueueCommand {
           "Remove all waiting tasks of a queue. Running tasks continue. Dead tasks (those with no"
               + " attempts left), schedules and limits remain.")
   void purge(@Mixin ClientOptions node, @Mixin QueueName queue) {
-    TaskCommand.printRemoved(node, node.client().post(QueueName.PATH + "/purge", queue.name));
+    TaskCommand.printRemoved(node, node.client().post(TaskPaths.PURGE, queue.name));
   }
 
   @Command(
@@ -99,7 +100,7 @@ final class QueueCommand {
           "Delete a queue with its tasks, outcomes, schedules and limits, and terminate its running"
               + " tasks; exit 3 if it does not exist.")
   void delete(@Mixin ClientOptions node, @Mixin QueueName queue) {
-    node.client().delete(QueueName.PATH, queue.name).noTimeout().send();
+    node.client().delete(TaskPaths.QUEUE, queue.name).noTimeout().send();
   }
 
   @Command(
@@ -130,7 +131,7 @@ final class QueueCommand {
       if (isNone == (running.isPresent() || rate.isPresent())) {
         throw CommandFailure.usage("give either --none, or at least one of --running and --rate");
       }
-      NodeRequest request = node.client().put(QueueName.PATH + "/limits", queue.name);
+      NodeRequest request = node.client().put(TaskPaths.LIMITS, queue.name);
       request.param("running", running).param("rate", rate).send();
     }
   }

@@ -4,8 +4,6 @@ import picocli.CommandLine.Parameters;
 
 /** The queue name that most task, queue and schedule commands take as their first argument. */
 final class QueueName {
-  static final String PATH = "/v1/queues/{queue}";
-
   @Parameters(index = "0", paramLabel = "QUEUE", description = "The queue.")
   String name = "";
 }

@@ -7,6 +7,7 @@ import io.kringle.cli.client.NodeRequest;
 import io.kringle.cli.support.Plural;
 import io.kringle.cli.support.TerminalEscapes;
 import io.kringle.tasks.http.TaskJson;
+import io.kringle.tasks.http.TaskPaths;
 import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -18,8 +19,6 @@ import picocli.CommandLine.Parameters;
     description = "Manage schedules, which add recurring tasks to a queue.",
     subcommands = SchedulePutCommand.class)
 final class ScheduleCommand {
-  static final String PATH = QueueName.PATH + "/schedules/{schedule}";
-
   static final class ScheduleName {
     @Parameters(index = "0", paramLabel = "QUEUE", description = "The queue.")
     String queue = "";
@@ -48,8 +47,8 @@ final class ScheduleCommand {
     NodeClient client = node.client();
     NodeRequest request =
         queue.isEmpty()
-            ? client.get("/v1/schedules")
-            : client.get(QueueName.PATH + "/schedules", queue.get());
+            ? client.get(TaskPaths.ALL_SCHEDULES)
+            : client.get(TaskPaths.SCHEDULES, queue.get());
     for (TaskJson.QueueSchedule schedule : request.read(TaskJson.ScheduleList.class).schedules()) {
       String prefix = queue.isEmpty() ? TerminalEscapes.text(schedule.queue()) + ": " : "";
       node.print(schedule, prefix + format(schedule.status()));
@@ -58,16 +57,16 @@ final class ScheduleCommand {
 
   @Command(description = "Pause a schedule; exit 3 if it does not exist.")
   void pause(@Mixin ClientOptions node, @Mixin ScheduleName schedule) {
-    node.client().put(PATH + "/pause", schedule.queue, schedule.name).send();
+    node.client().put(TaskPaths.SCHEDULE_PAUSE, schedule.queue, schedule.name).send();
   }
 
   @Command(description = "Resume a paused schedule; exit 3 if it does not exist.")
   void resume(@Mixin ClientOptions node, @Mixin ScheduleName schedule) {
-    node.client().delete(PATH + "/pause", schedule.queue, schedule.name).send();
+    node.client().delete(TaskPaths.SCHEDULE_PAUSE, schedule.queue, schedule.name).send();
   }
 
   @Command(description = "Remove a schedule but keep its tasks; exit 3 if it does not exist.")
   void remove(@Mixin ClientOptions node, @Mixin ScheduleName schedule) {
-    node.client().delete(PATH, schedule.queue, schedule.name).send();
+    node.client().delete(TaskPaths.SCHEDULE, schedule.queue, schedule.name).send();
   }
 }

@@ -5,6 +5,7 @@ import io.kringle.ScheduleStatus;
 import io.kringle.cli.client.ClientOptions;
 import io.kringle.cli.client.NodeRequest;
 import io.kringle.cli.support.Payloads;
+import io.kringle.tasks.http.TaskPaths;
 import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -66,7 +67,7 @@ final class SchedulePutCommand implements Runnable {
   public void run() {
     NodeRequest request =
         node.client()
-            .put(ScheduleCommand.PATH, schedule.queue, schedule.name)
+            .put(TaskPaths.SCHEDULE, schedule.queue, schedule.name)
             .param("cron", cron)
             .param("zone", zone)
             .param("every", every)

@@ -5,6 +5,7 @@ import io.kringle.KringleQueue;
 import io.kringle.cli.client.ClientOptions;
 import io.kringle.cli.client.NodeRequest;
 import io.kringle.cli.support.Payloads;
+import io.kringle.tasks.http.TaskPaths;
 import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -36,7 +37,7 @@ final class TaskAddCommand implements Runnable {
   public void run() {
     NodeRequest request =
         node.client()
-            .post(QueueName.PATH + "/tasks", queue.name)
+            .post(TaskPaths.TASKS, queue.name)
             .param("unique", unique)
             .body(Payloads.read(body, "task", KringleQueue.MAX_TASK_BYTES));
     node.print(options.addTo(request), EnqueuedTask.class, EnqueuedTask::id);

@@ -10,6 +10,7 @@ import io.kringle.cli.support.Terminal;
 import io.kringle.cli.support.TerminalEscapes;
 import io.kringle.http.model.JsonBytes;
 import io.kringle.tasks.http.TaskJson;
+import io.kringle.tasks.http.TaskPaths;
 import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -27,8 +28,6 @@ import picocli.CommandLine.Parameters;
       TaskWorkCommand.class
     })
 final class TaskCommand {
-  private static final String PATH = QueueName.PATH + "/tasks/{id}";
-
   /** Selects one dead task, or all dead tasks of a queue. */
   static final class DeadTasks {
     @Parameters(index = "0", paramLabel = "QUEUE", description = "The queue.")
@@ -57,7 +56,7 @@ final class TaskCommand {
       @Mixin QueueName queue,
       @Parameters(index = "1", paramLabel = "ID", description = "The task id.") String id,
       @Option(names = "--body", description = "Print only the body, unchanged.") boolean bodyOnly) {
-    NodeRequest request = node.client().get(PATH, queue.name, id);
+    NodeRequest request = node.client().get(TaskPaths.TASK, queue.name, id);
     if (bodyOnly) {
       Terminal.printRaw(body(request.read(TaskJson.Task.class)));
     } else {
@@ -92,7 +91,7 @@ final class TaskCommand {
       @Mixin ClientOptions node,
       @Mixin QueueName queue,
       @Parameters(index = "1", paramLabel = "ID", description = "The task id.") String id) {
-    node.client().delete(PATH, queue.name, id).send();
+    node.client().delete(TaskPaths.TASK, queue.name, id).send();
   }
 
   @Command(
@@ -102,11 +101,11 @@ final class TaskCommand {
   void retry(@Mixin ClientOptions node, @Mixin DeadTasks tasks) {
     if (tasks.isAll()) {
       node.print(
-          node.client().post(QueueName.PATH + "/dead:retry", tasks.queue).noTimeout(),
+          node.client().post(TaskPaths.RETRY_DEAD, tasks.queue).noTimeout(),
           TaskJson.Retried.class,
           result -> "retried " + Plural.of(result.retried(), "task"));
     } else {
-      node.client().post(PATH + "/retry", tasks.queue, tasks.id.orElseThrow()).send();
+      node.client().post(TaskPaths.RETRY, tasks.queue, tasks.id.orElseThrow()).send();
     }
   }
 
@@ -116,11 +115,9 @@ final class TaskCommand {
               + " that ID.")
   void remove(@Mixin ClientOptions node, @Mixin DeadTasks tasks) {
     if (tasks.isAll()) {
-      printRemoved(node, node.client().delete(QueueName.PATH + "/dead", tasks.queue));
+      printRemoved(node, node.client().delete(TaskPaths.DEAD_TASKS, tasks.queue));
     } else {
-      node.client()
-          .delete(QueueName.PATH + "/dead/{id}", tasks.queue, tasks.id.orElseThrow())
-          .send();
+      node.client().delete(TaskPaths.DEAD_TASK, tasks.queue, tasks.id.orElseThrow()).send();
     }
   }
 

@@ -2,12 +2,12 @@ package io.kringle.cli.tasks;
 
 import io.kringle.cli.client.ClientOptions;
 import io.kringle.cli.client.NodeClient;
+import io.kringle.cli.client.Pager;
 import io.kringle.cli.support.ArgumentChecks;
 import io.kringle.cli.support.TerminalEscapes;
 import io.kringle.tasks.http.TaskJson;
-import java.util.List;
+import io.kringle.tasks.http.TaskPaths;
 import java.util.Locale;
-import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -37,26 +37,19 @@ final class TaskListCommand implements Runnable {
   @Override
   public void run() {
     ArgumentChecks.matches("open|ended|dead", "--state", "open, ended or dead", state);
-    long remaining = ArgumentChecks.atLeast(1, "--limit", limit);
+    ArgumentChecks.atLeast(1, "--limit", limit);
     NodeClient client = node.client();
-    Optional<String> after = Optional.empty();
-    List<TaskJson.Task> page;
-    do {
-      page =
-          client
-              .get(QueueName.PATH + "/tasks", queue.name)
-              .param("kind", state)
-              .param("after", after)
-              .param("limit", Math.min(remaining, PAGE_SIZE))
-              .read(TaskJson.TaskList.class)
-              .tasks();
-      for (TaskJson.Task task : page) {
-        String reason = task.reason().isEmpty() ? "" : ": " + TerminalEscapes.text(task.reason());
-        node.print(task, task.id() + " " + summary(task) + reason);
-        after = Optional.of(task.id());
-      }
-      remaining -= page.size();
-    } while (remaining > 0 && page.size() == PAGE_SIZE);
+    new Pager<>(
+            () -> client.get(TaskPaths.TASKS, queue.name).param("kind", state),
+            TaskJson.TaskList.class,
+            page -> Pager.afterLast(page.tasks(), PAGE_SIZE, TaskJson.Task::id))
+        .limit(limit, PAGE_SIZE, TaskJson.TaskList::tasks)
+        .forEach(page -> page.tasks().forEach(this::print));
+  }
+
+  private void print(TaskJson.Task task) {
+    String reason = task.reason().isEmpty() ? "" : ": " + TerminalEscapes.text(task.reason());
+    node.print(task, task.id() + " " + summary(task) + reason);
   }
 
   static String summary(TaskJson.Task task) {

@@ -12,6 +12,7 @@ import io.kringle.cli.support.ProgressInputStream;
 import io.kringle.common.Bytes;
 import io.kringle.http.model.JsonBytes;
 import io.kringle.tasks.http.TaskJson;
+import io.kringle.tasks.http.TaskPaths;
 import java.io.BufferedInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -82,7 +83,7 @@ final class TaskLoadCommand implements Callable<Integer> {
         tasks.add(new TaskJson.NewTask(body.value(), body.base64(), Optional.of(row.key())));
       }
       return options
-          .addTo(client.post(QueueName.PATH + "/tasks:batch", queue.name))
+          .addTo(client.post(TaskPaths.BATCH, queue.name))
           .json(new TaskJson.Batch(tasks));
     }
   }

@@ -6,6 +6,7 @@ import io.kringle.cli.client.NodeClient;
 import io.kringle.cli.worker.CommandWorker;
 import io.kringle.cli.worker.WorkerOptions;
 import io.kringle.http.model.WorkJson;
+import io.kringle.tasks.http.TaskPaths;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Map;
@@ -44,7 +45,7 @@ final class TaskWorkCommand implements Callable<Integer> {
   public Integer call() throws IOException, InterruptedException {
     NodeClient client = node.client();
     return new CommandWorker(client, CommandWorker.Kind.TASKS, worker, this::input)
-        .run(() -> client.get(QueueName.PATH + "/work", worker.name()));
+        .run(() -> client.get(TaskPaths.WORK, worker.name()));
   }
 
   private CommandWorker.Input input(EventStreamReader.Event event) {

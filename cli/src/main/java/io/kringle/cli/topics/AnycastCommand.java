@@ -5,6 +5,7 @@ import io.kringle.cli.client.NodeResponse;
 import io.kringle.cli.support.ArgumentChecks;
 import io.kringle.cli.support.Exit;
 import io.kringle.pubsub.http.TopicJson;
+import io.kringle.pubsub.http.TopicPaths;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.Callable;
@@ -64,7 +65,7 @@ final class AnycastCommand implements Callable<Integer> {
     acceptors.ifPresent(count -> ArgumentChecks.atLeast(1, "--acceptors", count));
     NodeResponse response =
         node.client()
-            .post("/v1/topics/{topic}/anycast", topic)
+            .post(TopicPaths.ANYCAST, topic)
             .param("order", order)
             .serverTimeout(timeout)
             .flag("idempotent", idempotent)

@@ -6,6 +6,7 @@ import io.kringle.cli.client.NodeRequest;
 import io.kringle.cli.support.ArgumentChecks;
 import io.kringle.cli.support.Plural;
 import io.kringle.pubsub.http.TopicJson;
+import io.kringle.pubsub.http.TopicPaths;
 import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -34,7 +35,8 @@ final class BroadcastCommand implements Runnable {
   @Override
   public void run() {
     hops.ifPresent(max -> ArgumentChecks.atLeast(1, "--flood", max));
-    NodeRequest request = node.client().post("/v1/broadcast").param("flood", hops).body(message);
+    NodeRequest request =
+        node.client().post(TopicPaths.BROADCAST).param("flood", hops).body(message);
     if (hops.isPresent()) {
       node.print(
           request,

@@ -2,9 +2,11 @@ package io.kringle.cli.topics;
 
 import io.kringle.cli.client.ClientOptions;
 import io.kringle.cli.client.NodeClient;
+import io.kringle.cli.client.Pager;
 import io.kringle.cli.support.ArgumentChecks;
 import io.kringle.cli.support.TerminalEscapes;
 import io.kringle.pubsub.http.TopicJson;
+import io.kringle.pubsub.http.TopicPaths;
 import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -20,8 +22,6 @@ import picocli.CommandLine.Parameters;
           + " text, with control characters escaped."
     })
 final class DeadLettersCommand implements Runnable {
-  private static final String PATH = "/v1/topics/{topic}/groups/{group}/dead-letters";
-
   @Mixin private final ClientOptions node = new ClientOptions();
 
   @Parameters(index = "0", paramLabel = "TOPIC", description = "The topic.")
@@ -44,21 +44,20 @@ final class DeadLettersCommand implements Runnable {
     if (republish.isPresent()) {
       ArgumentChecks.atLeast(1, "--republish", republish.get());
       node.print(
-          client.post(PATH, topic, group).param("message", republish),
+          client.post(TopicPaths.DEAD_LETTERS, topic, group).param("message", republish),
           TopicJson.Republished.class,
           result -> "published: message " + result.sequence());
       return;
     }
-    long after = 0;
-    TopicJson.DeadLetterPage page;
-    do {
-      page =
-          client.get(PATH, topic, group).param("after", after).read(TopicJson.DeadLetterPage.class);
-      for (TopicJson.DeadLetter letter : page.messages()) {
-        after = letter.message();
-        String text = letter.content().value().or(letter.content()::base64).orElse("");
-        node.print(letter, after + "\t" + TerminalEscapes.text(text));
-      }
-    } while (!page.messages().isEmpty());
+    new Pager<>(
+            () -> client.get(TopicPaths.DEAD_LETTERS, topic, group),
+            TopicJson.DeadLetterPage.class,
+            page -> Pager.afterLast(page.messages(), 1, TopicJson.DeadLetter::message))
+        .forEach(page -> page.messages().forEach(this::print));
+  }
+
+  private void print(TopicJson.DeadLetter letter) {
+    String text = letter.content().value().or(letter.content()::base64).orElse("");
+    node.print(letter, letter.message() + "\t" + TerminalEscapes.text(text));
   }
 }

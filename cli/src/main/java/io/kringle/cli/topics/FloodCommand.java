@@ -2,6 +2,7 @@ package io.kringle.cli.topics;
 
 import io.kringle.PublishResult;
 import io.kringle.cli.client.ClientOptions;
+import io.kringle.grpc.http.FloodPaths;
 import java.time.Duration;
 import java.util.Optional;
 import picocli.CommandLine.Command;
@@ -26,7 +27,7 @@ final class FloodCommand implements Runnable {
   @Override
   public void run() {
     node.print(
-        node.client().post("/v1/flood").param("ttl", timeToLive).body(message),
+        node.client().post(FloodPaths.FLOOD).param("ttl", timeToLive).body(message),
         PublishResult.class,
         result -> "sequence " + result.sequence() + " in the topic flood");
   }

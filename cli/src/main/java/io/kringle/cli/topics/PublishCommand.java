@@ -2,6 +2,7 @@ package io.kringle.cli.topics;
 
 import io.kringle.PublishResult;
 import io.kringle.cli.client.ClientOptions;
+import io.kringle.pubsub.http.TopicPaths;
 import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -30,7 +31,7 @@ final class PublishCommand implements Runnable {
   @Override
   public void run() {
     node.print(
-        node.client().post("/v1/topics/{topic}", topic).idempotencyKey(key).body(message),
+        node.client().post(TopicPaths.TOPIC, topic).idempotencyKey(key).body(message),
         PublishResult.class,
         result -> "sequence " + result.sequence() + ", subscribers " + result.subscribers());
   }

@@ -10,6 +10,7 @@ import io.kringle.cli.support.ArgumentChecks;
 import io.kringle.cli.support.CommandFailure;
 import io.kringle.cli.support.Terminal;
 import io.kringle.pubsub.http.TopicJson;
+import io.kringle.pubsub.http.TopicPaths;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
@@ -84,7 +85,7 @@ final class SubscribeCommand implements Callable<Integer> {
 
   private NodeRequest request(NodeClient client) {
     return client
-        .get("/v1/topics/{topic}", topic)
+        .get(TopicPaths.TOPIC, topic)
         .param("from", from)
         .param("durable", durable)
         .param("group", Optional.of(group).filter(name -> !name.isEmpty()))

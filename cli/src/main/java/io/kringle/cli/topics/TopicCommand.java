@@ -6,7 +6,9 @@ import io.kringle.TopicStatus;
 import io.kringle.cli.client.ClientOptions;
 import io.kringle.cli.client.NodeClient;
 import io.kringle.cli.client.NodeRequest;
+import io.kringle.cli.client.Pager;
 import io.kringle.cli.support.ArgumentChecks;
+import io.kringle.pubsub.http.TopicPaths;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -54,7 +56,7 @@ final class TopicCommand {
     public void run() {
       items.ifPresent(number -> ArgumentChecks.atLeast(1, "--items", number));
       bytes.ifPresent(number -> ArgumentChecks.atLeast(1, "--bytes", number));
-      NodeRequest request = node.client().put("/v1/topics/{topic}/retention", topic);
+      NodeRequest request = node.client().put(TopicPaths.RETENTION, topic);
       node.print(
           request.param("items", items).param("bytes", bytes).param("age", age),
           Retention.class,
@@ -70,7 +72,7 @@ final class TopicCommand {
       @Mixin ClientOptions node,
       @Parameters(paramLabel = "TOPIC", description = "The topic.") String topic,
       @Parameters(paramLabel = "NAME", description = "The subscription.") String name) {
-    node.client().delete("/v1/topics/{topic}/durable/{subscription name}", topic, name).send();
+    node.client().delete(TopicPaths.DURABLE, topic, name).send();
   }
 
   @Command(description = "List the topics, with their sizes and the lag of their consumers.")
@@ -83,17 +85,11 @@ final class TopicCommand {
           Optional<String> prefix) {
     NodeClient client = node.client();
     List<TopicStatus> topics = new ArrayList<>();
-    Optional<String> after = Optional.empty();
-    do {
-      TopicPage page =
-          client
-              .get("/v1/topics")
-              .param("prefix", prefix)
-              .param("after", after)
-              .read(TopicPage.class);
-      topics.addAll(page.topics());
-      after = page.next();
-    } while (after.isPresent());
+    new Pager<>(
+            () -> client.get(TopicPaths.TOPICS).param("prefix", prefix),
+            TopicPage.class,
+            TopicPage::next)
+        .forEach(page -> topics.addAll(page.topics()));
     node.print(new TopicPage(topics, Optional.empty()), TopicFormatter.list(topics));
   }
 
@@ -104,9 +100,7 @@ final class TopicCommand {
       @Mixin ClientOptions node,
       @Parameters(paramLabel = "TOPIC", description = "The topic.") String topic) {
     node.print(
-        node.client().get("/v1/topics/{topic}/status", topic),
-        TopicStatus.class,
-        TopicFormatter::describe);
+        node.client().get(TopicPaths.STATUS, topic), TopicStatus.class, TopicFormatter::describe);
   }
 
   @Command(
@@ -119,6 +113,6 @@ final class TopicCommand {
   void delete(
       @Mixin ClientOptions node,
       @Parameters(paramLabel = "TOPIC", description = "The topic.") String topic) {
-    node.client().delete("/v1/topics/{topic}", topic).noTimeout().send();
+    node.client().delete(TopicPaths.TOPIC, topic).noTimeout().send();
   }
 }

@@ -22,10 +22,6 @@ import java.util.stream.Stream;
 
 /** Declares the HTTP endpoints of the key-value store. */
 public final class StoreRoutes implements RouteProvider {
-  private static final String KEY = "/v1/kv/{key...:KEY}";
-  private static final String EXPIRY = "/v1/expiry/{key...:KEY}";
-  private static final String FENCE = "/v1/fences/{key...:KEY}";
-
   private static final Parameter IF_MATCH = text("If-Match");
   private static final Parameter IF_NONE_MATCH = text("If-None-Match");
   private static final Parameter FENCING_TOKEN = integer(StoreJson.FENCE_HEADER);
@@ -55,23 +51,23 @@ public final class StoreRoutes implements RouteProvider {
       text("prefix"), integer("limit"), text("after"), text("from"), flag("partial")
     };
     return List.of(
-        get("listRecords", "/v1/kv", READ, "lists records [in key order](#key-prefixes)")
+        get("listRecords", StorePaths.RECORDS, READ, "lists records [in key order](#key-prefixes)")
             .scope(Scope.QUERY)
             .parameters(page)
             .returns(StoreJson.Page.class)
             .to(PrefixHandlers::scan),
-        get("listKeys", "/v1/kv:keys", READ, "lists keys without their values")
+        get("listKeys", StorePaths.KEYS, READ, "lists keys without their values")
             .scope(Scope.QUERY)
             .parameters(page)
             .returns(StoreJson.Keys.class)
             .to(PrefixHandlers::scanKeys),
-        get("countKeys", "/v1/kv:count", READ, "counts the keys with a prefix")
+        get("countKeys", StorePaths.COUNT, READ, "counts the keys with a prefix")
             .scope(Scope.QUERY)
             .parameters(text("prefix"))
             .longRunning()
             .returns(StoreJson.Count.class)
             .to(PrefixHandlers::count),
-        delete("deleteRecords", "/v1/kv", WRITE, "deletes the records with a prefix")
+        delete("deleteRecords", StorePaths.RECORDS, WRITE, "deletes the records with a prefix")
             .scope(Scope.QUERY)
             .parameters(text("prefix").required(), integer("limit"), text("after"))
             .statuses(200, 412)
@@ -84,14 +80,14 @@ public final class StoreRoutes implements RouteProvider {
 
   private static List<Route> recordRoutes() {
     return List.of(
-        get("getRecord", KEY, READ, "reads a [record](#records)")
+        get("getRecord", StorePaths.RECORD, READ, "reads a [record](#records)")
             .parameters(flag("stale-ok"))
             .statuses(200, 304, 404, 412)
             .headers(IF_MATCH, IF_NONE_MATCH)
             .returns(Body.BYTES, 200)
             .responseHeaders("ETag", StoreJson.FENCE_HEADER, "Kringle-Read")
             .to(RecordHandlers::get),
-        put("putRecord", KEY, WRITE, "writes a record")
+        put("putRecord", StorePaths.RECORD, WRITE, "writes a record")
             .parameters(duration("ttl"))
             .statuses(200, 201, 412, 413, 415)
             .headers(IF_MATCH, IF_NONE_MATCH, FENCING_TOKEN)
@@ -99,56 +95,60 @@ public final class StoreRoutes implements RouteProvider {
             .accepts(Body.BYTES)
             .returns(Body.NONE, 200, 201)
             .to(RecordHandlers::put),
-        delete("deleteRecord", KEY, WRITE, "deletes a record")
+        delete("deleteRecord", StorePaths.RECORD, WRITE, "deletes a record")
             .statuses(204, 404, 412)
             .headers(IF_MATCH, FENCING_TOKEN)
             .responseHeaders("ETag")
             .to(RecordHandlers::delete),
-        post(
-                "incrementCounter",
-                "/v1/counters/{key...:KEY}",
-                WRITE,
-                "increments a [counter](#counters)")
+        post("incrementCounter", StorePaths.COUNTER, WRITE, "increments a [counter](#counters)")
             .parameters(integer("by"))
             .statuses(200, 409, 412, 413, 415)
             .headers(FENCING_TOKEN)
             .returns(StoreJson.Counter.class)
             .to(RecordHandlers::increment),
-        get("getExpiry", EXPIRY, READ, "reads the [expiry](#expiry) of a record")
+        get("getExpiry", StorePaths.EXPIRY, READ, "reads the [expiry](#expiry) of a record")
             .statuses(200, 404)
             .returns(StoreJson.Expiry.class)
             .responseHeaders("ETag")
             .to(RecordHandlers::getExpiry),
-        put("setExpiry", EXPIRY, WRITE, "sets the expiry of a record")
+        put("setExpiry", StorePaths.EXPIRY, WRITE, "sets the expiry of a record")
             .parameters(duration("ttl").required())
             .statuses(204, 404, 412)
             .headers(IF_MATCH, FENCING_TOKEN)
             .responseHeaders("ETag")
             .to(RecordHandlers::putExpiry),
-        delete("removeExpiry", EXPIRY, WRITE, "removes the expiry of a record")
+        delete("removeExpiry", StorePaths.EXPIRY, WRITE, "removes the expiry of a record")
             .statuses(204, 404, 412)
             .headers(IF_MATCH, FENCING_TOKEN)
             .responseHeaders("ETag")
             .to(RecordHandlers::deleteExpiry),
         get(
                 "getFence",
-                FENCE,
+                StorePaths.FENCE,
                 READ,
                 "reads a key's [fence](#fencing), the highest fencing token it has seen")
             .statuses(200, 404)
             .returns(StoreJson.Fence.class)
             .to(FenceHandlers::get),
-        put("raiseFence", FENCE, WRITE, "makes a key reject writes with older fencing tokens")
+        put(
+                "raiseFence",
+                StorePaths.FENCE,
+                WRITE,
+                "makes a key reject writes with older fencing tokens")
             .statuses(204, 412)
             .headers(FENCING_TOKEN.required())
             .to(FenceHandlers::raise),
-        delete("removeFence", FENCE, WRITE, "makes a key forget its highest fencing token")
+        delete(
+                "removeFence",
+                StorePaths.FENCE,
+                WRITE,
+                "makes a key forget its highest fencing token")
             .statuses(204, 412)
             .headers(FENCING_TOKEN)
             .to(FenceHandlers::remove),
         post(
                 "batchRecords",
-                "/v1/kv:batch",
+                StorePaths.BATCH,
                 READ,
                 "reads, writes and deletes [many records](#batches)")
             .scope(Scope.HANDLER, WRITE)
@@ -157,7 +157,11 @@ public final class StoreRoutes implements RouteProvider {
             .accepts(StoreJson.Batch.class)
             .returns(StoreJson.Results.class)
             .to(BatchHandler::handle),
-        get("watchRecords", "/v1/watch", READ, "[watches](#watching-records) a key or a prefix")
+        get(
+                "watchRecords",
+                StorePaths.WATCH,
+                READ,
+                "[watches](#watching-records) a key or a prefix")
             .scope(Scope.QUERY)
             .parameters(text("key"), text("prefix"))
             .events(WatchStream.GAUGE, EVENTS)

@@ -53,9 +53,6 @@ import java.util.function.Predicate;
 
 /** The HTTP endpoints for topics, dead letters and broadcasts. */
 public final class TopicRoutes implements RouteProvider {
-  private static final String TOPIC = "/v1/topics/{topic:TOPIC}";
-  private static final String DEAD_LETTERS = TOPIC + "/groups/{group}/dead-letters";
-
   /** As in draft-ietf-httpapi-idempotency-key-header, but without the quotes. */
   private static final String IDEMPOTENCY_KEY = "Idempotency-Key";
 
@@ -93,14 +90,18 @@ public final class TopicRoutes implements RouteProvider {
   @Override
   public List<Route> routes() {
     return List.of(
-        get("listTopics", "/v1/topics", MONITOR, "[lists](#managing-topics) the topics of the ring")
+        get(
+                "listTopics",
+                TopicPaths.TOPICS,
+                MONITOR,
+                "[lists](#managing-topics) the topics of the ring")
             .scope(Scope.HANDLER)
             .parameters(text("prefix"), text("after"))
             .returns(TopicPage.class)
             .to(TopicRoutes::list),
         get(
                 "getTopic",
-                TOPIC + "/status",
+                TopicPaths.STATUS,
                 READ,
                 "[describes](#managing-topics) a topic and its consumers")
             .statuses(200, 404)
@@ -110,7 +111,7 @@ public final class TopicRoutes implements RouteProvider {
                     okOr404(request.node().topics().describe(topic), absent(topic))),
         delete(
                 "deleteTopic",
-                TOPIC,
+                TopicPaths.TOPIC,
                 ADMIN,
                 "[deletes](#managing-topics) a topic's messages and offsets")
             .statuses(204, 404)
@@ -118,30 +119,26 @@ public final class TopicRoutes implements RouteProvider {
             .to(
                 (request, topic) ->
                     noContentOr404(request.node().topics().delete(topic), absent(topic))),
-        post("publish", TOPIC, PUBLISH, "[publishes](#publishing) a message")
+        post("publish", TopicPaths.TOPIC, PUBLISH, "[publishes](#publishing) a message")
             .statuses(202, 413, 415)
             .headers(text(IDEMPOTENCY_KEY))
             .accepts(Body.BYTES)
             .returns(Body.json(PublishResult.class), 202)
             .to(TopicRoutes::publish),
-        get("subscribe", TOPIC, READ, "[subscribes](#subscribing) to a topic")
+        get("subscribe", TopicPaths.TOPIC, READ, "[subscribes](#subscribing) to a topic")
             .or(WORK)
             .parameters(SubscriptionQuery.PARAMETERS)
             .headers(integer("Last-Event-ID"))
             .events(TopicStreams.GAUGE, EVENTS)
             .to(TopicStreams::open),
-        post(
-                "acknowledgeMessages",
-                TOPIC + "/streams/{stream}/ack",
-                WORK,
-                "[acknowledges](#acknowledging) messages")
+        post("acknowledgeMessages", TopicPaths.ACK, WORK, "[acknowledges](#acknowledging) messages")
             .parameters(integer("message"), integer("upto"))
             .statuses(200, 404)
             .returns(TopicJson.Acknowledged.class)
             .to(TopicStreams::acknowledge),
         post(
                 "anycast",
-                TOPIC + "/anycast",
+                TopicPaths.ANYCAST,
                 PUBLISH,
                 "delivers a message to [one subscriber](#anycast)")
             .parameters(
@@ -156,33 +153,33 @@ public final class TopicRoutes implements RouteProvider {
             .to(TopicRoutes::anycast),
         put(
                 "setRetention",
-                TOPIC + "/retention",
+                TopicPaths.RETENTION,
                 ADMIN,
                 "sets the [retention](#retention) of a topic")
             .parameters(integer("items"), integer("bytes"), duration("age"))
             .returns(Retention.class)
             .to(TopicRoutes::setRetention),
-        delete(
-                "deleteSubscription",
-                TOPIC + "/durable/{name...}",
-                ADMIN,
-                "deletes a durable subscription")
+        delete("deleteSubscription", TopicPaths.DURABLE, ADMIN, "deletes a durable subscription")
             .statuses(204, 404)
             .to(TopicRoutes::deleteSubscription),
         get(
                 "listDeadLetters",
-                DEAD_LETTERS,
+                TopicPaths.DEAD_LETTERS,
                 READ,
                 "lists the [dead letters](#dead-letters) of a group")
             .parameters(integer("after"))
             .returns(TopicJson.DeadLetterPage.class)
             .to(TopicRoutes::deadLetters),
-        post("republishDeadLetter", DEAD_LETTERS, PUBLISH, "republishes a dead letter")
+        post("republishDeadLetter", TopicPaths.DEAD_LETTERS, PUBLISH, "republishes a dead letter")
             .parameters(integer("message").required())
             .statuses(200, 404)
             .returns(TopicJson.Republished.class)
             .to(TopicRoutes::republish),
-        post("broadcast", "/v1/broadcast", PUBLISH, "sends a message to [every node](#broadcast)")
+        post(
+                "broadcast",
+                TopicPaths.BROADCAST,
+                PUBLISH,
+                "sends a message to [every node](#broadcast)")
             .parameters(integer("flood"))
             .statuses(200, 202, 413, 415)
             .accepts(Body.BYTES)

@@ -31,7 +31,11 @@ public final class FloodRoutes implements RouteProvider {
   @Override
   public List<Route> routes() {
     return List.of(
-        post("flood", "/v1/flood", PUBLISH, "sends a text to every peer of the [mesh](gateways.md)")
+        post(
+                "flood",
+                FloodPaths.FLOOD,
+                PUBLISH,
+                "sends a text to every peer of the [mesh](gateways.md)")
             .parameters(duration("ttl"))
             .statuses(200, 413, 415)
             .accepts(Body.TEXT)

@@ -13,6 +13,7 @@ import static io.kringle.http.route.RouteBuilder.delete;
 import static io.kringle.http.route.RouteBuilder.post;
 
 import io.kringle.KringleFuture;
+import io.kringle.http.model.AdminPaths;
 import io.kringle.http.model.BackupJson;
 import io.kringle.http.model.Parameter;
 import io.kringle.http.route.Body;
@@ -48,7 +49,7 @@ public final class BackupRoutes implements RouteProvider {
     return List.of(
         post(
                 "readBackupPage",
-                "/v1/backup",
+                AdminPaths.BACKUP,
                 ADMIN,
                 "returns the next page of a [backup](backup.md#over-http)")
             .parameters(flag("partial"), text("setAside"))
@@ -59,14 +60,14 @@ public final class BackupRoutes implements RouteProvider {
             .to(BackupRoutes::read),
         delete(
                 "discardSetAside",
-                "/v1/set-aside/{number}",
+                AdminPaths.SET_ASIDE,
                 ADMIN,
                 "deletes a replica that this node has [set aside](operations.md#lost-range)")
             .statuses(204)
             .to((request, number) -> noContent(service(request).discardSetAside(number))),
         post(
                 "beginRestore",
-                "/v1/restore/begin",
+                AdminPaths.RESTORE_BEGIN,
                 ADMIN,
                 "begins a restore into an empty ring, blocking clients")
             .parameters(PLAN)
@@ -74,7 +75,7 @@ public final class BackupRoutes implements RouteProvider {
             .statuses(200, 409)
             .returns(BackupJson.Begun.class)
             .to(BackupRoutes::begin),
-        post("restorePage", "/v1/restore/pages", ADMIN, "restores one page of a backup")
+        post("restorePage", AdminPaths.RESTORE_PAGES, ADMIN, "restores one page of a backup")
             .parameters(Stream.concat(PLAN.stream(), Stream.of(text("prefix"))).toList())
             .longRunning()
             .statuses(200, 409, 413, 415)
@@ -83,7 +84,7 @@ public final class BackupRoutes implements RouteProvider {
             .to(BackupRoutes::write),
         post(
                 "finishRestore",
-                "/v1/restore/finish",
+                AdminPaths.RESTORE_FINISH,
                 ADMIN,
                 "finishes a restore and admits clients again")
             .parameters(PLAN)

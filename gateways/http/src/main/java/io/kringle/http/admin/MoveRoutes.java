@@ -9,6 +9,7 @@ import static io.kringle.http.route.Responses.ok;
 import static io.kringle.http.route.RouteBuilder.get;
 import static io.kringle.http.route.RouteBuilder.post;
 
+import io.kringle.http.model.AdminPaths;
 import io.kringle.http.model.RingJson;
 import io.kringle.http.route.Body;
 import io.kringle.http.route.Request;
@@ -23,8 +24,6 @@ import java.util.concurrent.CompletionStage;
 /** The routes that move any member of the ring to another id. */
 public final class MoveRoutes implements RouteProvider {
 
-  private static final String PATH = "/v1/moves/{node}";
-
   @Override
   public String tag() {
     return "moves";
@@ -33,11 +32,11 @@ public final class MoveRoutes implements RouteProvider {
   @Override
   public List<Route> routes() {
     return List.of(
-        get("getMove", PATH, MONITOR, "returns a member's progress in [moving](#moving)")
+        get("getMove", AdminPaths.MOVE, MONITOR, "returns a member's progress in [moving](#moving)")
             .statuses(200, 404, 409)
             .returns(MoveService.Status.class)
             .to((request, node) -> ok(conflicting(moves(request).status(node)))),
-        post("startMove", PATH, ADMIN, "moves a member to another id")
+        post("startMove", AdminPaths.MOVE, ADMIN, "moves a member to another id")
             .statuses(202, 404, 409, 413, 415)
             .accepts(RingJson.MoveRequest.class)
             .returns(Body.json(MoveService.Status.class), 202)

@@ -20,6 +20,7 @@ import io.kringle.Health;
 import io.kringle.IdRange;
 import io.kringle.LeaveProgress;
 import io.kringle.RecoveryConsent;
+import io.kringle.http.model.AdminPaths;
 import io.kringle.http.model.RingJson;
 import io.kringle.http.route.Body;
 import io.kringle.http.route.ContentType;
@@ -47,33 +48,33 @@ public final class NodeRoutes implements RouteProvider {
   @Override
   public List<Route> routes() {
     return List.of(
-        get("locateKey", "/v1/locate/{key...:KEY}", READ, "returns the nodes that store a key")
+        get("locateKey", AdminPaths.LOCATE, READ, "returns the nodes that store a key")
             .returns(RingJson.Location.class)
             .to((request, key) -> ok(request.node().locate(key).thenApply(RingJson.Location::of))),
-        get("getNode", "/v1/ring", MONITOR, "describes this node")
+        get("getNode", AdminPaths.NODE, MONITOR, "describes this node")
             .returns(RingJson.Node.class)
             .to(request -> ok(request.node().describe().thenApply(RingJson.Node::of))),
-        get("listNodes", "/v1/ring/nodes", MONITOR, "lists [all nodes and arcs](#the-ring)")
+        get("listNodes", AdminPaths.NODES, MONITOR, "lists [all nodes and arcs](#the-ring)")
             .returns(RingJson.Ring.class)
             .to(NodeRoutes::nodes),
         get(
                 "getLeaveProgress",
-                "/v1/leave",
+                AdminPaths.LEAVE,
                 MONITOR,
                 "returns this node's progress in [leaving](#leaving)")
             .returns(LeaveProgress.class)
             .to(request -> ok(request.node().leaveProgress())),
-        post("startLeave", "/v1/leave", ADMIN, "removes this node from the ring permanently")
+        post("startLeave", AdminPaths.LEAVE, ADMIN, "removes this node from the ring permanently")
             .statuses(202, 409, 413, 415)
             .accepts(RingJson.LeaveRequest.class)
             .returns(Body.json(LeaveProgress.class), 202)
             .to(NodeRoutes::leave),
-        delete("cancelLeave", "/v1/leave", ADMIN, "cancels leaving")
+        delete("cancelLeave", AdminPaths.LEAVE, ADMIN, "cancels leaving")
             .returns(LeaveProgress.class)
             .to(request -> ok(request.node().cancelLeave())),
         post(
                 "recoverArc",
-                "/v1/arcs/{arc}/recover",
+                AdminPaths.ARC_RECOVERY,
                 ADMIN,
                 "[recovers](#recovery) an arc that lost its majority")
             .statuses(200, 409, 413, 415)
@@ -82,7 +83,7 @@ public final class NodeRoutes implements RouteProvider {
             .to(NodeRoutes::recover),
         post(
                 "recoverGap",
-                "/v1/gaps/recover",
+                AdminPaths.GAP_RECOVERY,
                 ADMIN,
                 "[declares](#recovery) a range without replicas empty")
             .longRunning()
@@ -92,7 +93,7 @@ public final class NodeRoutes implements RouteProvider {
             .to(NodeRoutes::recoverGap),
         delete(
                 "deleteCollection",
-                "/v1/collections/{id}",
+                AdminPaths.COLLECTION,
                 ADMIN,
                 "deletes a [suspended collection](operations.md#suspended-collection)")
             .longRunning()
@@ -101,7 +102,11 @@ public final class NodeRoutes implements RouteProvider {
         get("getMetrics", "/metrics", MONITOR, "returns metrics for Prometheus")
             .returns(Body.TEXT, 200)
             .to(NodeRoutes::metrics),
-        get("getLiveness", "/livez", MONITOR, "reports whether the process is [live](#health)")
+        get(
+                "getLiveness",
+                AdminPaths.LIVENESS,
+                MONITOR,
+                "reports whether the process is [live](#health)")
             .anonymous()
             .returns(Body.json(RingJson.Probe.class), 200, 503)
             .to(request -> probe(request, Health::isLive)),

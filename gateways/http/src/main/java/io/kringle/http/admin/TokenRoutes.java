@@ -16,6 +16,7 @@ import io.kringle.auth.Grant;
 import io.kringle.auth.IssuedToken;
 import io.kringle.auth.Role;
 import io.kringle.auth.Tokens;
+import io.kringle.http.model.AdminPaths;
 import io.kringle.http.model.TokenJson;
 import io.kringle.http.route.Body;
 import io.kringle.http.route.ProblemException;
@@ -54,17 +55,17 @@ public final class TokenRoutes implements RouteProvider {
   @Override
   public List<Route> routes() {
     return List.of(
-        get("listTokens", "/v1/tokens", ADMIN, "lists the [tokens](#tokens) of the ring")
+        get("listTokens", AdminPaths.TOKENS, ADMIN, "lists the [tokens](#tokens) of the ring")
             .parameters(text("after"))
             .returns(TokenJson.Page.class)
             .to(TokenRoutes::list),
-        post("createToken", "/v1/tokens", ADMIN, "creates a token")
+        post("createToken", AdminPaths.TOKENS, ADMIN, "creates a token")
             .statuses(201, 413, 415)
             .accepts(TokenJson.Creation.class)
             .returns(Body.json(TokenJson.Description.class), 201)
             .responseHeaders("Location")
             .to(TokenRoutes::create),
-        delete("revokeToken", "/v1/tokens/{token}", ADMIN, "revokes a token")
+        delete("revokeToken", AdminPaths.TOKEN, ADMIN, "revokes a token")
             .statuses(204, 404)
             .to(TokenRoutes::revoke),
         get(
@@ -107,7 +108,7 @@ public final class TokenRoutes implements RouteProvider {
         .thenApply(
             token ->
                 json(201, describe(token.issued(), Optional.of(token.text())))
-                    .header("Location", "/v1/tokens/" + token.issued().grant().id())
+                    .header("Location", AdminPaths.TOKENS + "/" + token.issued().grant().id())
                     .header("Cache-Control", "no-store"));
   }
 

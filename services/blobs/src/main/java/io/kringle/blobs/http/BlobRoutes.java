@@ -23,9 +23,6 @@ import java.util.stream.Stream;
 
 /** The HTTP endpoints that store, read, distribute and name blobs. */
 public final class BlobRoutes implements RouteProvider {
-  private static final String BLOB = "/v1/blobs/{blob}";
-  private static final String NAME = "/v1/blob-names/{name...:KEY}";
-
   @Override
   public String tag() {
     return "blobs";
@@ -38,7 +35,7 @@ public final class BlobRoutes implements RouteProvider {
 
   private static List<Route> transfers() {
     return List.of(
-        post("putBlob", "/v1/blobs", WRITE, "stores the request body as a [blob](#blobs)")
+        post("putBlob", BlobPaths.BLOBS, WRITE, "stores the request body as a [blob](#blobs)")
             .scope(Scope.HANDLER)
             .parameters(text("name"), text("expected"), integer("copies"))
             .longRunning()
@@ -47,14 +44,18 @@ public final class BlobRoutes implements RouteProvider {
             .returns(Body.json(BlobJson.Info.class), 201)
             .responseHeaders("ETag", "Location")
             .to(BlobTransfers::upload),
-        get("getBlob", BLOB, READ, "returns the bytes of a blob, or a [range](#downloading-blobs)")
+        get(
+                "getBlob",
+                BlobPaths.BLOB,
+                READ,
+                "returns the bytes of a blob, or a [range](#downloading-blobs)")
             .scope(Scope.HANDLER)
             .headers(text("Range"), text("If-Range"), text("If-Match"), text("If-None-Match"))
             .statuses(200, 206, 304, 404, 412, 416, 422, 507)
             .returns(Body.of(BlobTransfers.TYPE), 200, 206)
             .responseHeaders("ETag", "Accept-Ranges", "Content-Range")
             .to(BlobTransfers::download),
-        post("pushBlob", BLOB + "/push", WRITE, "makes nodes [download](#pushing-blobs) a blob")
+        post("pushBlob", BlobPaths.PUSH, WRITE, "makes nodes [download](#pushing-blobs) a blob")
             .scope(Scope.HANDLER)
             .parameters(text("tag"))
             .statuses(200, 404)
@@ -69,41 +70,41 @@ public final class BlobRoutes implements RouteProvider {
 
   private static List<Route> management() {
     return List.of(
-        get("listBlobs", "/v1/blobs", READ, "lists the blobs of the ring")
+        get("listBlobs", BlobPaths.BLOBS, READ, "lists the blobs of the ring")
             .parameters(text("after"), integer("limit"))
             .returns(BlobJson.Page.class)
             .to(BlobHandlers::list),
-        get("getBlobStatus", BLOB + "/status", READ, "describes a blob and each node's pieces")
+        get("getBlobStatus", BlobPaths.STATUS, READ, "describes a blob and each node's pieces")
             .scope(Scope.HANDLER)
             .statuses(200, 404)
             .returns(BlobJson.Status.class)
             .to(BlobHandlers::status),
-        delete("deleteBlob", BLOB, WRITE, "deletes a blob and all its names")
+        delete("deleteBlob", BlobPaths.BLOB, WRITE, "deletes a blob and all its names")
             .statuses(204, 404)
             .to(
                 (request, blob) ->
                     noContentOr404(
                         request.node().blobs().delete(blob), "there is no blob '" + blob + "'")),
-        put("pinBlob", BLOB + "/pin", ADMIN, "downloads a blob to this node, and keeps it there")
+        put("pinBlob", BlobPaths.PIN, ADMIN, "downloads a blob to this node, and keeps it there")
             .longRunning()
             .statuses(204, 404, 422, 507)
             .to((request, blob) -> noContent(request.node().blobs().pin(blob))),
-        delete("unpinBlob", BLOB + "/pin", ADMIN, "allows this node to evict a blob again")
+        delete("unpinBlob", BlobPaths.PIN, ADMIN, "allows this node to evict a blob again")
             .statuses(204, 404)
             .to((request, blob) -> noContent(request.node().blobs().unpin(blob))));
   }
 
   private static List<Route> names() {
     return List.of(
-        get("getBlobName", NAME, READ, "returns the id that a [name](#blob-names) holds")
+        get("getBlobName", BlobPaths.NAME, READ, "returns the id that a [name](#blob-names) holds")
             .statuses(200, 404)
             .returns(BlobJson.Name.class)
             .to(BlobHandlers::resolve),
-        put("setBlobName", NAME, WRITE, "creates a name, or moves it to another blob")
+        put("setBlobName", BlobPaths.NAME, WRITE, "creates a name, or moves it to another blob")
             .parameters(text("id").required(), text("expected"))
             .statuses(204, 404, 409, 413)
             .to(BlobHandlers::setName),
-        delete("deleteBlobName", NAME, WRITE, "removes a name, but not its blob")
+        delete("deleteBlobName", BlobPaths.NAME, WRITE, "removes a name, but not its blob")
             .parameters(text("expected"))
             .statuses(204, 404, 409)
             .to(BlobHandlers::deleteName));

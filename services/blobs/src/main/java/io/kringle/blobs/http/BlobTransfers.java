@@ -87,7 +87,7 @@ final class BlobTransfers {
             blob ->
                 json(201, access.describe(blob))
                     .header("ETag", tag(blob))
-                    .header("Location", "/v1/blobs/" + blob.id()));
+                    .header("Location", BlobPaths.BLOBS + "/" + blob.id()));
   }
 
   private static BlobOptions options(Request request) {

@@ -43,11 +43,7 @@ public final class CallRoutes implements RouteProvider {
   @Override
   public List<Route> routes() {
     return List.of(
-        post(
-                "callService",
-                "/v1/services/{service:NAME}/{key...}",
-                PUBLISH,
-                "calls a [service](#services) by key")
+        post("callService", CallPaths.CALL, PUBLISH, "calls a [service](#services) by key")
             .parameters(duration("timeout"))
             .statuses(200, 404, 413, 415, 422, 429, 502)
             .headers(text("Idempotency-Key"))
@@ -57,7 +53,7 @@ public final class CallRoutes implements RouteProvider {
             .to(CallRoutes::call),
         get(
                 "serveCalls",
-                "/v1/services/{service:NAME}",
+                CallPaths.SERVICE,
                 WORK,
                 "[serves](#serving) the calls that reach this node")
             .parameters(

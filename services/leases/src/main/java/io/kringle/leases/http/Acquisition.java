@@ -75,7 +75,8 @@ final class Acquisition {
   private static Response created(DetachedLease lease) {
     return Responses.json(201, LeaseJson.Granted.of(lease))
         .header(
-            "Location", "/v1/leases/" + PercentEncoding.encode(lease.name()) + "/" + lease.token());
+            "Location",
+            LeasePaths.LEASES + "/" + PercentEncoding.encode(lease.name()) + "/" + lease.token());
   }
 
   private static Response denied(Throwable thrown) {

@@ -33,9 +33,6 @@ import java.util.concurrent.CompletionStage;
  * detached leases within its prefixes.
  */
 public final class LeaseRoutes implements RouteProvider {
-  private static final String LEASE = "/v1/leases/{lease:NAME}";
-  private static final String GRANT = LEASE + "/{fence}";
-
   @Override
   public String tag() {
     return "leases";
@@ -44,36 +41,36 @@ public final class LeaseRoutes implements RouteProvider {
   @Override
   public List<Route> routes() {
     return List.of(
-        get("listLeases", "/v1/leases", MONITOR, "lists the held [leases](#leases)")
+        get("listLeases", LeasePaths.LEASES, MONITOR, "lists the held [leases](#leases)")
             .scope(Scope.HANDLER)
             .parameters(text("prefix"), text("after"), integer("limit"))
             .returns(LeaseJson.LeasePage.class)
             .to(LeaseRoutes::list),
-        get("getLease", LEASE, MONITOR, "returns the holder of a lease")
+        get("getLease", LeasePaths.LEASE, MONITOR, "returns the holder of a lease")
             .statuses(200, 404)
             .returns(LeaseJson.Held.class)
             .to(LeaseRoutes::show),
-        post("acquireLease", LEASE, WORK, "acquires a lease")
+        post("acquireLease", LeasePaths.LEASE, WORK, "acquires a lease")
             .parameters(Acquisition.PARAMETERS)
             .statuses(201, 409)
             .longRunning()
             .returns(Body.json(LeaseJson.Granted.class), 201)
             .responseHeaders("Location")
             .to(LeaseRoutes::acquire),
-        post("renewLease", GRANT + "/renew", WORK, "renews a lease")
+        post("renewLease", LeasePaths.RENEW, WORK, "renews a lease")
             .parameters(text("ring"))
             .statuses(200, 409)
             .variables(integer("fence"))
             .returns(LeaseJson.Granted.class)
             .to(LeaseRoutes::renew),
-        delete("releaseLease", GRANT, WORK, "releases a lease")
+        delete("releaseLease", LeasePaths.GRANT, WORK, "releases a lease")
             .parameters(text("ring"))
             .statuses(204, 409)
             .variables(integer("fence"))
             .to(LeaseRoutes::release),
         post(
                 "revokeLease",
-                GRANT + "/revoke",
+                LeasePaths.REVOKE,
                 ADMIN,
                 "revokes a lease, so that its holder loses it")
             .statuses(204, 409)

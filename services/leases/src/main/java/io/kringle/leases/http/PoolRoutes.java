@@ -29,9 +29,6 @@ import java.util.concurrent.CompletionStage;
  * releases their leases.
  */
 public final class PoolRoutes implements RouteProvider {
-  private static final String POOL = "/v1/pools/{pool:NAME}";
-  private static final String RESOURCE = POOL + "/resources/{resource}";
-
   @Override
   public String tag() {
     return "pools";
@@ -42,18 +39,18 @@ public final class PoolRoutes implements RouteProvider {
     return List.of(
         get(
                 "listPools",
-                "/v1/pools",
+                LeasePaths.POOLS,
                 MONITOR,
                 "lists the names of the [pools](#leases) of leasable resources")
             .scope(Scope.HANDLER)
             .parameters(text("prefix"), text("after"), integer("limit"))
             .returns(LeaseJson.PoolPage.class)
             .to(PoolRoutes::list),
-        get("getPool", POOL, MONITOR, "lists the resources of a pool and their holders")
+        get("getPool", LeasePaths.POOL, MONITOR, "lists the resources of a pool and their holders")
             .parameters(text("after"), integer("limit"))
             .returns(LeaseJson.ResourcePage.class)
             .to(PoolRoutes::show),
-        post("acquireFromPool", POOL, WORK, "leases any free resource of a pool")
+        post("acquireFromPool", LeasePaths.POOL, WORK, "leases any free resource of a pool")
             .parameters(Acquisition.PARAMETERS)
             .statuses(201, 409)
             .longRunning()
@@ -62,10 +59,14 @@ public final class PoolRoutes implements RouteProvider {
             .to(
                 (request, name) ->
                     Acquisition.serve(request, pool(request, name)::acquireDetached)),
-        put("addPoolResource", RESOURCE, ADMIN, "adds a leasable resource to a pool")
+        put("addPoolResource", LeasePaths.RESOURCE, ADMIN, "adds a leasable resource to a pool")
             .statuses(204)
             .to((request, name, resource) -> noContent(pool(request, name).add(resource))),
-        delete("removePoolResource", RESOURCE, ADMIN, "removes a leasable resource from a pool")
+        delete(
+                "removePoolResource",
+                LeasePaths.RESOURCE,
+                ADMIN,
+                "removes a leasable resource from a pool")
             .statuses(204)
             .to((request, name, resource) -> noContent(pool(request, name).remove(resource))));
   }

@@ -21,7 +21,6 @@ import java.util.concurrent.CompletionStage;
  * instances.
  */
 public final class SingletonRoutes implements RouteProvider {
-
   @Override
   public String tag() {
     return "singletons";
@@ -32,7 +31,7 @@ public final class SingletonRoutes implements RouteProvider {
     return List.of(
         get(
                 "listSingletons",
-                "/v1/singletons",
+                LeasePaths.SINGLETONS,
                 MONITOR,
                 "lists the instance slots of the [singleton jobs](#leases)")
             .scope(Scope.HANDLER)

@@ -25,8 +25,6 @@ import java.util.concurrent.CompletionStage;
 
 /** The HTTP endpoints that list and remember peers, and send requests to them. */
 public final class PeerRoutes implements RouteProvider {
-  private static final String PEER = "/v1/peers/{id}";
-
   @Override
   public String tag() {
     return "peers";
@@ -35,19 +33,23 @@ public final class PeerRoutes implements RouteProvider {
   @Override
   public List<Route> routes() {
     return List.of(
-        get("listPeers", "/v1/peers", MONITOR, "lists this node's connected and remembered peers")
+        get(
+                "listPeers",
+                PeerPaths.PEERS,
+                MONITOR,
+                "lists this node's connected and remembered peers")
             .returns(PeerJson.Listing.class)
             .to(PeerRoutes::list),
-        put("rememberPeer", PEER, ADMIN, "makes this node remember a peer")
+        put("rememberPeer", PeerPaths.PEER, ADMIN, "makes this node remember a peer")
             .statuses(204, 429)
             .to((request, id) -> noContent(request.node().peers().remember(id))),
-        delete("forgetPeer", PEER, ADMIN, "makes this node forget a peer")
+        delete("forgetPeer", PeerPaths.PEER, ADMIN, "makes this node forget a peer")
             .statuses(204, 404)
             .to(
                 (request, id) ->
                     noContentOr404(
                         request.node().peers().forget(id), "node " + id + " is not remembered")),
-        post("requestPeer", PEER + "/requests", PUBLISH, "sends a request to a peer's handler")
+        post("requestPeer", PeerPaths.REQUESTS, PUBLISH, "sends a request to a peer's handler")
             .parameters(duration("timeout"))
             .statuses(200, 404, 413, 415, 429, 502)
             .accepts(Body.BYTES)

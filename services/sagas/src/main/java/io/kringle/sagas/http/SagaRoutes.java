@@ -42,7 +42,6 @@ import java.util.stream.Stream;
 
 /** The HTTP endpoints that start, inspect and repair sagas. */
 public final class SagaRoutes implements RouteProvider {
-  private static final String SAGA = "/v1/sagas/{saga:NAME}/{id}";
   private static final Map<String, SagaState> STATES =
       Stream.of(SagaState.values())
           .collect(
@@ -58,22 +57,26 @@ public final class SagaRoutes implements RouteProvider {
     return List.of(
         get(
                 "listSagaNames",
-                "/v1/sagas",
+                SagaPaths.NAMES,
                 READ,
                 "lists the names of the [sagas](#sagas) of the ring")
             .scope(Scope.HANDLER)
             .returns(SagaJson.NameList.class)
             .to(SagaRoutes::names),
-        get("listSagas", "/v1/sagas/{saga:NAME}", READ, "lists the sagas that have the given name")
+        get("listSagas", SagaPaths.SAGAS, READ, "lists the sagas that have the given name")
             .parameters(choice("state", STATES.keySet()), text("after"), integer("limit"))
             .returns(SagaJson.SagaList.class)
             .to(SagaRoutes::list),
-        put("startSaga", SAGA, PUBLISH, "starts a [saga](#sagas), unless its id is taken")
+        put("startSaga", SagaPaths.SAGA, PUBLISH, "starts a [saga](#sagas), unless its id is taken")
             .statuses(200, 201, 409, 413, 415)
             .accepts(Body.BYTES)
             .returns(Body.json(SagaJson.Started.class), 200, 201)
             .to(SagaRoutes::start),
-        get("getSaga", SAGA, READ, "returns the status of a saga, or waits for its outcome")
+        get(
+                "getSaga",
+                SagaPaths.SAGA,
+                READ,
+                "returns the status of a saga, or waits for its outcome")
             .parameters(duration("wait"))
             .statuses(200, 404)
             .longRunning()
@@ -81,7 +84,7 @@ public final class SagaRoutes implements RouteProvider {
             .to(SagaRoutes::find),
         post(
                 "retryCompensation",
-                SAGA + "/retry",
+                SagaPaths.RETRY,
                 ADMIN,
                 "retries the failed compensation (undo action) of a stuck saga")
             .statuses(204, 404, 409)
@@ -90,7 +93,7 @@ public final class SagaRoutes implements RouteProvider {
                     noContentOr404(conflicting(saga(request, name).retry(id)), missing(name, id))),
         post(
                 "skipCompensation",
-                SAGA + "/skip",
+                SagaPaths.SKIP,
                 ADMIN,
                 "skips the failed compensation (undo action) of a stuck saga")
             .statuses(204, 404, 409)

@@ -35,8 +35,6 @@ import java.util.stream.Collectors;
 
 /** The HTTP endpoints that inspect, configure and delete queues. */
 public final class QueueRoutes implements RouteProvider {
-  static final String QUEUE = "/v1/queues/{queue:NAME}";
-
   @Override
   public String tag() {
     return "queues";
@@ -45,26 +43,30 @@ public final class QueueRoutes implements RouteProvider {
   @Override
   public List<Route> routes() {
     return List.of(
-        get("listQueues", "/v1/queues", MONITOR, "lists the [queues](#queues) of the ring")
+        get("listQueues", TaskPaths.QUEUES, MONITOR, "lists the [queues](#queues) of the ring")
             .scope(Scope.HANDLER)
             .returns(TaskJson.QueueList.class)
             .to(request -> ok(visibleQueues(request).thenApply(TaskJson.QueueList::new))),
-        get("getQueue", QUEUE, READ, "returns the status of a queue, and why its tasks wait")
+        get(
+                "getQueue",
+                TaskPaths.QUEUE,
+                READ,
+                "returns the status of a queue, and why its tasks wait")
             .returns(QueueStatus.class)
             .to((request, name) -> ok(queue(request, name).status())),
-        put("createQueue", QUEUE, ADMIN, "creates a queue with several partitions")
+        put("createQueue", TaskPaths.QUEUE, ADMIN, "creates a queue with several partitions")
             .parameters(integer("partitions"))
             .statuses(204, 409)
             .to(QueueRoutes::create),
-        put("pauseQueue", QUEUE + "/pause", ADMIN, "pauses a queue")
+        put("pauseQueue", TaskPaths.PAUSE, ADMIN, "pauses a queue")
             .statuses(204)
             .to((request, name) -> noContent(queue(request, name).pause())),
-        delete("resumeQueue", QUEUE + "/pause", ADMIN, "resumes a queue")
+        delete("resumeQueue", TaskPaths.PAUSE, ADMIN, "resumes a queue")
             .statuses(204)
             .to((request, name) -> noContent(queue(request, name).resume())),
         put(
                 "setQueueLimits",
-                QUEUE + "/limits",
+                TaskPaths.LIMITS,
                 ADMIN,
                 "sets the ring-wide [concurrency and rate limits](#tasks)")
             .parameters(integer("running"), text("rate"))
@@ -72,7 +74,7 @@ public final class QueueRoutes implements RouteProvider {
             .to(QueueRoutes::limit),
         put(
                 "setRetryPolicy",
-                QUEUE + "/retry-policy",
+                TaskPaths.RETRY_POLICY,
                 ADMIN,
                 "sets the [retry policy](#tasks) of a queue")
             .parameters(TaskParameters.RETRY_POLICY)
@@ -80,14 +82,14 @@ public final class QueueRoutes implements RouteProvider {
             .to(QueueRoutes::setRetryPolicy),
         delete(
                 "removeRetryPolicy",
-                QUEUE + "/retry-policy",
+                TaskPaths.RETRY_POLICY,
                 ADMIN,
                 "removes the retry policy of a queue")
             .statuses(204)
             .to((request, name) -> noContent(queue(request, name).removeRetryPolicy())),
         post(
                 "retryDeadTasks",
-                QUEUE + "/dead:retry",
+                TaskPaths.RETRY_DEAD,
                 PUBLISH,
                 "retries all [dead tasks](#removing-tasks-and-queues)")
             .longRunning()
@@ -95,16 +97,16 @@ public final class QueueRoutes implements RouteProvider {
             .to(
                 (request, name) ->
                     ok(queue(request, name).retryDead().thenApply(TaskJson.Retried::new))),
-        delete("removeDeadTask", QUEUE + "/dead/{task}", PUBLISH, "removes a dead task")
+        delete("removeDeadTask", TaskPaths.DEAD_TASK, PUBLISH, "removes a dead task")
             .statuses(204, 404)
             .to(QueueRoutes::removeDead),
-        delete("removeDeadTasks", QUEUE + "/dead", ADMIN, "removes all dead tasks")
+        delete("removeDeadTasks", TaskPaths.DEAD_TASKS, ADMIN, "removes all dead tasks")
             .longRunning()
             .returns(TaskJson.Removed.class)
             .to((request, name) -> removed(queue(request, name).removeDead())),
         post(
                 "purgeQueue",
-                QUEUE + "/purge",
+                TaskPaths.PURGE,
                 ADMIN,
                 "[removes](#removing-tasks-and-queues) all waiting tasks")
             .longRunning()
@@ -112,7 +114,7 @@ public final class QueueRoutes implements RouteProvider {
             .to((request, name) -> removed(queue(request, name).purge())),
         delete(
                 "deleteQueue",
-                QUEUE,
+                TaskPaths.QUEUE,
                 ADMIN,
                 "[deletes](#removing-tasks-and-queues) a queue and its contents")
             .statuses(204, 404)

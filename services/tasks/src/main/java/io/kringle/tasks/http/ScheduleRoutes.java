@@ -11,7 +11,6 @@ import static io.kringle.http.route.Responses.okOr404;
 import static io.kringle.http.route.RouteBuilder.delete;
 import static io.kringle.http.route.RouteBuilder.get;
 import static io.kringle.http.route.RouteBuilder.put;
-import static io.kringle.tasks.http.QueueRoutes.QUEUE;
 
 import io.kringle.KringleQueue;
 import io.kringle.KringleSchedules;
@@ -37,8 +36,6 @@ import java.util.stream.Stream;
 
 /** The HTTP endpoints for schedules, which enqueue tasks at given times. */
 public final class ScheduleRoutes implements RouteProvider {
-  private static final String SCHEDULE = QUEUE + "/schedules/{schedule}";
-
   @Override
   public String tag() {
     return "schedules";
@@ -49,7 +46,7 @@ public final class ScheduleRoutes implements RouteProvider {
     return List.of(
         get(
                 "listAllSchedules",
-                "/v1/schedules",
+                TaskPaths.ALL_SCHEDULES,
                 MONITOR,
                 "lists the [schedules](#schedules) of all queues")
             .scope(Scope.HANDLER)
@@ -57,14 +54,14 @@ public final class ScheduleRoutes implements RouteProvider {
             .to(ScheduleRoutes::listAll),
         get(
                 "listSchedules",
-                QUEUE + "/schedules",
+                TaskPaths.SCHEDULES,
                 READ,
                 "lists the [schedules](#schedules) of a queue")
             .returns(TaskJson.ScheduleList.class)
             .to((request, queue) -> list(request, List.of(queue))),
         put(
                 "putSchedule",
-                SCHEDULE,
+                TaskPaths.SCHEDULE,
                 PUBLISH,
                 "creates or replaces a schedule; the body is the task")
             .parameters(TaskParameters.SCHEDULE)
@@ -72,20 +69,20 @@ public final class ScheduleRoutes implements RouteProvider {
             .accepts(Body.BYTES)
             .returns(ScheduleStatus.class)
             .to(ScheduleRoutes::save),
-        get("getSchedule", SCHEDULE, READ, "returns the status of a schedule")
+        get("getSchedule", TaskPaths.SCHEDULE, READ, "returns the status of a schedule")
             .statuses(200, 404)
             .returns(ScheduleStatus.class)
             .to(
                 (request, queue, name) ->
                     okOr404(of(request, queue).find(name), missing(queue, name))),
         change(
-            delete("deleteSchedule", SCHEDULE, PUBLISH, "deletes a schedule"),
+            delete("deleteSchedule", TaskPaths.SCHEDULE, PUBLISH, "deletes a schedule"),
             KringleSchedules::remove),
         change(
-            put("pauseSchedule", SCHEDULE + "/pause", PUBLISH, "pauses a schedule"),
+            put("pauseSchedule", TaskPaths.SCHEDULE_PAUSE, PUBLISH, "pauses a schedule"),
             KringleSchedules::pause),
         change(
-            delete("resumeSchedule", SCHEDULE + "/pause", PUBLISH, "resumes a schedule"),
+            delete("resumeSchedule", TaskPaths.SCHEDULE_PAUSE, PUBLISH, "resumes a schedule"),
             KringleSchedules::resume));
   }
 

@@ -17,7 +17,6 @@ import static io.kringle.http.route.Responses.problem;
 import static io.kringle.http.route.RouteBuilder.delete;
 import static io.kringle.http.route.RouteBuilder.get;
 import static io.kringle.http.route.RouteBuilder.post;
-import static io.kringle.tasks.http.QueueRoutes.QUEUE;
 import static io.kringle.tasks.http.QueueRoutes.queue;
 
 import io.kringle.EnqueuedTask;
@@ -57,7 +56,6 @@ import java.util.function.Supplier;
 
 /** The HTTP endpoints that enqueue, inspect and run tasks. */
 public final class TaskRoutes implements RouteProvider {
-  private static final String TASKS = QUEUE + "/tasks";
   private static final Duration MIN_TIMEOUT = Duration.ofMillis(1);
   private static final Map<String, TaskFilter> FILTERS =
       Map.of("open", TaskFilter.OPEN, "ended", TaskFilter.ENDED, "dead", TaskFilter.DEAD);
@@ -70,34 +68,34 @@ public final class TaskRoutes implements RouteProvider {
   @Override
   public List<Route> routes() {
     return List.of(
-        get("listTasks", TASKS, READ, "lists the tasks of a queue")
+        get("listTasks", TaskPaths.TASKS, READ, "lists the tasks of a queue")
             .parameters(choice("kind", FILTERS.keySet()), text("after"), integer("limit"))
             .returns(TaskJson.TaskList.class)
             .to(TaskRoutes::list),
-        post("enqueueTask", TASKS, PUBLISH, "enqueues a [task](#tasks)")
+        post("enqueueTask", TaskPaths.TASKS, PUBLISH, "enqueues a [task](#tasks)")
             .parameters(TaskParameters.TASK)
             .statuses(200, 201, 413, 415)
             .accepts(Body.BYTES)
             .returns(Body.json(EnqueuedTask.class), 200, 201)
             .responseHeaders("Location")
             .to(TaskRoutes::enqueue),
-        post("enqueueTasks", TASKS + ":batch", PUBLISH, "enqueues [many tasks](#tasks)")
+        post("enqueueTasks", TaskPaths.BATCH, PUBLISH, "enqueues [many tasks](#tasks)")
             .parameters(TaskParameters.BATCH)
             .statuses(200, 413, 415)
             .accepts(TaskJson.Batch.class)
             .returns(TaskJson.Results.class)
             .to(TaskRoutes::enqueueAll),
-        get("getTask", TASKS + "/{task}", READ, "returns the status of a task")
+        get("getTask", TaskPaths.TASK, READ, "returns the status of a task")
             .statuses(200, 404)
             .returns(TaskJson.Task.class)
             .to(TaskRoutes::find),
-        delete("cancelTask", TASKS + "/{task}", PUBLISH, "cancels an unfinished task")
+        delete("cancelTask", TaskPaths.TASK, PUBLISH, "cancels an unfinished task")
             .statuses(204, 404, 409)
             .to(TaskRoutes::cancel),
-        post("retryTask", TASKS + "/{task}/retry", PUBLISH, "retries a dead task")
+        post("retryTask", TaskPaths.RETRY, PUBLISH, "retries a dead task")
             .statuses(204, 404, 409)
             .to(TaskRoutes::retry),
-        get("workOnTasks", QUEUE + "/work", WORK, "[runs](#working-on-tasks) the tasks of a queue")
+        get("workOnTasks", TaskPaths.WORK, WORK, "[runs](#working-on-tasks) the tasks of a queue")
             .parameters(integer("concurrency"), flag("confirm"), text("needs"))
             .statuses(200, 409)
             .events(WorkStreams.GAUGE, WorkStreams.events("task", WorkJson.Attempt.class))

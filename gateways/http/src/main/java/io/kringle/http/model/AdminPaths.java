@@ -1,0 +1,23 @@
+package io.kringle.http.model;
+
+/** The path templates of the administrative routes, which the command line uses too. */
+public final class AdminPaths {
+  public static final String NODE = "/v1/ring";
+  public static final String NODES = "/v1/ring/nodes";
+  public static final String LOCATE = "/v1/locate/{key...:KEY}";
+  public static final String LEAVE = "/v1/leave";
+  public static final String MOVE = "/v1/moves/{node}";
+  public static final String ARC_RECOVERY = "/v1/arcs/{arc}/recover";
+  public static final String GAP_RECOVERY = "/v1/gaps/recover";
+  public static final String COLLECTION = "/v1/collections/{id}";
+  public static final String SET_ASIDE = "/v1/set-aside/{number}";
+  public static final String BACKUP = "/v1/backup";
+  public static final String RESTORE_BEGIN = "/v1/restore/begin";
+  public static final String RESTORE_PAGES = "/v1/restore/pages";
+  public static final String RESTORE_FINISH = "/v1/restore/finish";
+  public static final String TOKENS = "/v1/tokens";
+  public static final String TOKEN = TOKENS + "/{token}";
+  public static final String LIVENESS = "/livez";
+
+  private AdminPaths() {}
+}

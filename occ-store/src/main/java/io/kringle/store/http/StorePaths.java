@@ -1,0 +1,16 @@
+package io.kringle.store.http;
+
+/** The path templates of the routes of the store, which the command line uses too. */
+public final class StorePaths {
+  public static final String RECORDS = "/v1/kv";
+  public static final String RECORD = RECORDS + "/{key...:KEY}";
+  public static final String KEYS = RECORDS + ":keys";
+  public static final String COUNT = RECORDS + ":count";
+  public static final String BATCH = RECORDS + ":batch";
+  public static final String COUNTER = "/v1/counters/{key...:KEY}";
+  public static final String EXPIRY = "/v1/expiry/{key...:KEY}";
+  public static final String FENCE = "/v1/fences/{key...:KEY}";
+  public static final String WATCH = "/v1/watch";
+
+  private StorePaths() {}
+}

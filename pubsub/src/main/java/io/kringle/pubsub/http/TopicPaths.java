@@ -1,0 +1,16 @@
+package io.kringle.pubsub.http;
+
+/** The path templates of the routes of topics, which the command line uses too. */
+public final class TopicPaths {
+  public static final String TOPICS = "/v1/topics";
+  public static final String TOPIC = TOPICS + "/{topic:TOPIC}";
+  public static final String STATUS = TOPIC + "/status";
+  public static final String ACK = TOPIC + "/streams/{stream}/ack";
+  public static final String ANYCAST = TOPIC + "/anycast";
+  public static final String RETENTION = TOPIC + "/retention";
+  public static final String DURABLE = TOPIC + "/durable/{name...}";
+  public static final String DEAD_LETTERS = TOPIC + "/groups/{group}/dead-letters";
+  public static final String BROADCAST = "/v1/broadcast";
+
+  private TopicPaths() {}
+}

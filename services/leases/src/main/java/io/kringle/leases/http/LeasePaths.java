@@ -1,0 +1,19 @@
+package io.kringle.leases.http;
+
+/**
+ * The path templates of the routes of leases, pools and singletons, which the command line uses
+ * too.
+ */
+public final class LeasePaths {
+  public static final String LEASES = "/v1/leases";
+  public static final String LEASE = LEASES + "/{lease:NAME}";
+  public static final String GRANT = LEASE + "/{fence}";
+  public static final String RENEW = GRANT + "/renew";
+  public static final String REVOKE = GRANT + "/revoke";
+  public static final String POOLS = "/v1/pools";
+  public static final String POOL = POOLS + "/{pool:NAME}";
+  public static final String RESOURCE = POOL + "/resources/{resource}";
+  public static final String SINGLETONS = "/v1/singletons";
+
+  private LeasePaths() {}
+}

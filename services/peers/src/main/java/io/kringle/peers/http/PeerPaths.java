@@ -1,0 +1,10 @@
+package io.kringle.peers.http;
+
+/** The path templates of the routes of peers, which the command line uses too. */
+public final class PeerPaths {
+  public static final String PEERS = "/v1/peers";
+  public static final String PEER = PEERS + "/{id}";
+  public static final String REQUESTS = PEER + "/requests";
+
+  private PeerPaths() {}
+}
