@@ -14,7 +14,7 @@
   <artifactId>kringle-bench</artifactId>
 
   <name>Kringle bench</name>
-  <description>Measurements of whole nodes against references in the same run. Not shipped.</description>
+  <description>Measurements of whole nodes, and the load driver of all benchmarks. Not shipped.</description>
 
   <properties>
     <publish.skip>true</publish.skip>
@@ -28,6 +28,10 @@
     <dependency>
       <groupId>io.kringle</groupId>
       <artifactId>kringle-testing</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>org.hdrhistogram</groupId>
+      <artifactId>HdrHistogram</artifactId>
     </dependency>
     <dependency>
       <groupId>ch.qos.logback</groupId>

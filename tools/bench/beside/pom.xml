@@ -11,7 +11,7 @@
   <version>0.6.0</version>
 
   <name>Beside Kringle</name>
-  <description>Stores, brokers, queues and executors that Kringle is measured beside. Not shipped.</description>
+  <description>Stores and brokers that Kringle is measured beside. Not shipped.</description>
 
   <properties>
     <publish.skip>true</publish.skip>
@@ -51,24 +51,9 @@
       </exclusions>
     </dependency>
     <dependency>
-      <groupId>com.github.kagkarlsson</groupId>
-      <artifactId>db-scheduler</artifactId>
-      <version>16.12.0</version>
-    </dependency>
-    <dependency>
       <groupId>com.hazelcast</groupId>
       <artifactId>hazelcast</artifactId>
       <version>5.7.0</version>
-    </dependency>
-    <dependency>
-      <groupId>com.typesafe.akka</groupId>
-      <artifactId>akka-actor_2.13</artifactId>
-      <version>2.8.5</version>
-    </dependency>
-    <dependency>
-      <groupId>com.zaxxer</groupId>
-      <artifactId>HikariCP</artifactId>
-      <version>7.1.0</version>
     </dependency>
     <!-- Later versions of these two clients need Netty 4.2. -->
     <dependency>
@@ -85,16 +70,6 @@
       <groupId>io.nats</groupId>
       <artifactId>jnats</artifactId>
       <version>2.26.4</version>
-    </dependency>
-    <dependency>
-      <groupId>org.hdrhistogram</groupId>
-      <artifactId>HdrHistogram</artifactId>
-      <version>2.2.2</version>
-    </dependency>
-    <dependency>
-      <groupId>org.postgresql</groupId>
-      <artifactId>postgresql</artifactId>
-      <version>42.7.15</version>
     </dependency>
     <dependency>
       <groupId>site.ycsb</groupId>

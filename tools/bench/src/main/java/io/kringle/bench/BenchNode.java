@@ -13,13 +13,12 @@ final class BenchNode {
   private BenchNode() {}
 
   public static void main(String[] given) throws IOException {
-    Path directory = Path.of(given[1]);
-    int slot = Integer.parseInt(given[2]);
+
     KringleBuilder builder =
         BenchRing.builder(
             Durability.valueOf(given[0]),
-            directory,
-            slot,
+            Path.of(given[1]),
+            Integer.parseInt(given[2]),
             Integer.parseInt(given[3]),
             given[5],
             Arrays.copyOfRange(given, 7, given.length));
@@ -28,17 +27,13 @@ final class BenchNode {
       switch (NodeRole.valueOf(given[6])) {
         case PLAIN -> {}
         case LEASE_HOLDER -> commands = LeaseBenchmark.holder(node);
-        case UPDATER -> commands = ContentionBenchmark.writers(node);
-        case ECHO -> EncryptionBenchmark.serve(node);
-        case SUBSCRIBER -> TopicBenchmark.subscribe(node);
-        case MANY_SUBSCRIBERS -> commands = ManyTopicsBenchmark.subscriber(node);
+        case SERVER -> CallBenchmark.serve(node);
+        case SUBSCRIBER -> commands = TopicBenchmark.subscriber(node);
         case WORKER -> TaskBenchmark.work(node);
         case SUBSCRIBING_WORKER -> {
-          TopicBenchmark.subscribe(node);
+          TopicBenchmark.subscribe(node, 1);
           TaskBenchmark.work(node);
         }
-        case AUDITED_WORKER -> TaskKillBenchmark.work(node, AttemptFile.create(directory, slot));
-        case BUSY_SERVER -> OverloadBenchmark.serve(node, slot);
       }
 
       OtherProcess.serveAs(node.id(), commands);

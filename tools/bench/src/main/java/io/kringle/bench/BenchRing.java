@@ -5,6 +5,7 @@ import io.kringle.Kringle;
 import io.kringle.KringleBuilder;
 import io.kringle.NodeInfo;
 import io.kringle.bench.measure.Load;
+import io.kringle.bench.measure.Measured;
 import io.kringle.testkit.Pause;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -155,8 +156,13 @@ final class BenchRing implements AutoCloseable {
     return List.copyOf(others);
   }
 
-  Other other(Predicate<Other> test) {
-    return others.stream().filter(test).findFirst().orElseThrow();
+  /** Starts a client node in this process. */
+  Kringle startClient() {
+    return Kringle.builder()
+        .client()
+        .set("security.mode", security)
+        .seeds(node.endpoint())
+        .startAndWait();
   }
 
   List<String> ids() {
@@ -167,9 +173,29 @@ final class BenchRing implements AutoCloseable {
     return Stages.await(node.locate(key)).replica();
   }
 
-  Load.Measured drive(int inFlight, Duration length, Supplier<CompletionStage<?>> operation)
+  /** Returns the first keys whose replica group meets a condition. */
+  List<String> keys(int count, Predicate<NodeInfo.Replica> condition) {
+    return Stream.iterate(0, number -> number + 1)
+        .map(number -> "key-" + number)
+        .filter(key -> condition.test(locate(key)))
+        .limit(count)
+        .toList();
+  }
+
+  Measured drive(int inFlight, Duration length, Supplier<CompletionStage<?>> operation)
       throws InterruptedException {
-    return new Load(inFlight, length).drive(node, operation);
+    return drive(node, inFlight, length, operation);
+  }
+
+  /**
+   * Runs a closed loop on a node's event loop, where the responses arrive, and throws if an
+   * operation fails.
+   */
+  static Measured drive(
+      Kringle node, int inFlight, Duration length, Supplier<CompletionStage<?>> operation)
+      throws InterruptedException {
+    CompletionStage<?> onLoop = node.describe();
+    return Load.closedLoop(inFlight, length, onLoop::thenRun, operation).requireSuccess();
   }
 
   void awaitReplicated() throws InterruptedException {

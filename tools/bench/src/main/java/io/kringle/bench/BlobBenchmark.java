@@ -5,11 +5,12 @@ import io.kringle.BlobInfo;
 import io.kringle.BlobOptions;
 import io.kringle.Kringle;
 import io.kringle.KringleBlobs;
+import io.kringle.bench.measure.Load;
+import io.kringle.bench.measure.Measured;
 import io.kringle.bench.measure.Percentiles;
 import io.kringle.bench.measure.ProcessorTime;
 import io.kringle.bench.measure.ResultLine;
 import io.kringle.blobs.messages.Manifest;
-import io.kringle.testkit.Pause;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -19,6 +20,7 @@ import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -27,6 +29,9 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.IntFunction;
 
 /** Measures the distribution of a blob beside libtorrent, and a large blob's effect on puts. */
 final class BlobBenchmark {
@@ -35,6 +40,7 @@ final class BlobBenchmark {
           + " --large-mb 2000 --puts-per-second 500 --quiet-seconds 15 --durability fsync"
           + " --security open --python /usr/bin/python3";
   private static final int MB = 1_000_000;
+  private static final int KEYS = 10_000;
   private static final double MAX_TIME_RATIO = 1.3;
   private static final double MAX_P99_RATIO = 3;
 
@@ -208,33 +214,28 @@ final class BlobBenchmark {
     try (BenchRing ring = ring(BenchRing.COPIES, rate)) {
       ring.awaitReplicated();
       Path file = randomFile(ring, options.number("large-mb"));
-      SteadyLoad.Window quiet;
-      SteadyLoad.Window busy;
-      BlobInfo blob;
-      double seconds;
-      try (SteadyLoad puts =
-          new SteadyLoad(
-              ring.node().store(), 10_000, 100, options.number("puts-per-second"), false)) {
-        // The first window warms up the JIT compiler.
-        Pause.of(options.seconds("quiet-seconds").multipliedBy(2));
-        puts.take();
-        Pause.of(options.seconds("quiet-seconds"));
-        quiet = puts.take();
-        long begin = System.nanoTime();
-        blob = ring.node().blobs().put(file).await();
-        seconds = (System.nanoTime() - begin) / 1e9;
-        busy = puts.take();
-      }
+      int perSecond = options.number("puts-per-second");
+      IntFunction<CompletionStage<?>> put =
+          number -> ring.node().store().put("key-" + random.nextInt(KEYS), Load.payload());
+      Duration length = options.seconds("quiet-seconds");
+      // The first round warms up the JIT compiler.
+      Load.openLoop(perSecond, put, length.multipliedBy(2));
+      Measured quiet = Load.openLoop(perSecond, put, length);
+      CompletableFuture<BlobInfo> stored = new CompletableFuture<>();
+      Measured busy =
+          Load.openLoop(
+              perSecond, put, () -> stored.complete(ring.node().blobs().put(file).await()));
+      BlobInfo blob = stored.join();
       System.out.println("quiet: " + quiet + "\nduring the transfer: " + busy);
       Path copy = ring.directory().resolve("copy");
       ring.node().blobs().get(blob.id(), copy).await();
       boolean equal = Files.mismatch(file, copy) < 0;
-      double ratio = busy.p99Millis() / quiet.p99Millis();
+      double ratio = busy.micros(99) / quiet.micros(99);
       return new ResultLine()
-          .add("large-mb=%d seconds=%.1f equal=%b", blob.length() / MB, seconds, equal)
-          .add("quiet-p99-ms=%.2f busy-p99-ms=%.2f", quiet.p99Millis(), busy.p99Millis())
-          .add("p99-ratio=%.2f failed-puts=%d", ratio, busy.failed())
-          .printVerdict(equal && quiet.failed() + busy.failed() == 0 && ratio <= MAX_P99_RATIO);
+          .add("large-mb=%d seconds=%.1f equal=%b", blob.length() / MB, busy.nanos() / 1e9, equal)
+          .add("quiet-p99-ms=%.2f busy-p99-ms=%.2f", quiet.micros(99) / 1e3, busy.micros(99) / 1e3)
+          .add("p99-ratio=%.2f failed-puts=%d", ratio, busy.failures())
+          .printVerdict(equal && quiet.failures() + busy.failures() == 0 && ratio <= MAX_P99_RATIO);
     }
   }
 }

@@ -3,13 +3,15 @@ package io.kringle.bench;
 import static io.kringle.bench.measure.Percentiles.median;
 
 import io.kringle.NodeInfo;
+import io.kringle.bench.measure.Load;
+import io.kringle.bench.measure.Measured;
 import io.kringle.bench.measure.ResultLine;
-import io.kringle.testkit.Pause;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
+import java.util.SplittableRandom;
+import java.util.concurrent.CompletionStage;
 
 /**
  * Measures client latency while a joining node catches up. In each round, three nodes run under
@@ -29,11 +31,14 @@ public final class JoinBenchmark {
   private final BenchRing ring;
   private final BenchOptions options;
   private final int total;
+  private final byte[] value;
+  private final SplittableRandom random = new SplittableRandom(1);
 
   private JoinBenchmark(BenchRing ring, BenchOptions options) {
     this.ring = ring;
     this.options = options;
     this.total = options.number("records") / NODES * (NODES + 1);
+    this.value = new byte[options.number("value-bytes")];
   }
 
   public static void main(String[] given) throws IOException, InterruptedException {
@@ -47,51 +52,45 @@ public final class JoinBenchmark {
   }
 
   private boolean measure() throws InterruptedException, IOException {
-    int valueBytes = options.number("value-bytes");
-    Preload.put(ring.node().store(), 0, total, new byte[valueBytes]);
+    Load.preload(total, number -> ring.node().store().put("key-" + number, value));
     List<Round> rounds = new ArrayList<>();
-    try (SteadyLoad load =
-        new SteadyLoad(ring.node().store(), total, valueBytes, options.number("rate"))) {
-      while (rounds.size() < options.number("rounds")) {
-        rounds.add(round(load));
-        System.out.println("round " + rounds.size() + ":  " + rounds.get(rounds.size() - 1));
-      }
+    while (rounds.size() < options.number("rounds")) {
+      rounds.add(round());
     }
     return print(rounds);
   }
 
-  private Round round(SteadyLoad load) throws InterruptedException, IOException {
-    Pause.of(options.seconds("quiet-seconds"));
-    load.take();
-    Pause.of(options.seconds("quiet-seconds"));
-    SteadyLoad.Window quiet = load.take();
-    System.out.println("quiet:    " + quiet);
-    BenchRing.Other joiner = ring.add(NODES);
-    long begin = System.nanoTime();
-    System.out.println("starting: " + load.take());
-    ring.await(sample -> hasCaughtUp(sample, joiner), CATCH_UP_TIMEOUT);
-    double seconds = (System.nanoTime() - begin) / 1e9;
-    SteadyLoad.Window catchUp = load.take();
-    System.out.println("catch-up: " + catchUp);
+  private Round round() throws InterruptedException, IOException {
+    int rate = options.number("rate");
+    Load.openLoop(rate, this::operate, options.seconds("quiet-seconds"));
+    Measured quiet = Load.openLoop(rate, this::operate, options.seconds("quiet-seconds"));
+    Measured starting = Load.openLoop(rate, this::operate, () -> ring.add(NODES));
+    BenchRing.Other joiner = ring.others().get(NODES - 1);
+    Measured catchUp =
+        Load.openLoop(
+            rate,
+            this::operate,
+            () -> ring.await(sample -> hasCaughtUp(sample, joiner), CATCH_UP_TIMEOUT));
+    System.out.printf("quiet:    %s%nstarting: %s%ncatch-up: %s%n", quiet, starting, catchUp);
+
     ring.remove(joiner);
     ring.awaitReplicated();
-    return new Round(quiet, catchUp, seconds);
+    return new Round(quiet, catchUp);
   }
 
-  private record Round(SteadyLoad.Window quiet, SteadyLoad.Window catchUp, double seconds) {
+  /** Reads and writes random keys in turn. */
+  private CompletionStage<?> operate(int number) {
+    String key = "key-" + random.nextInt(total);
+    return number % 2 == 0 ? ring.node().store().get(key) : ring.node().store().put(key, value);
+  }
+
+  private record Round(Measured quiet, Measured catchUp) {
     double ratio() {
-      return catchUp.p99Millis() / quiet.p99Millis();
+      return catchUp.micros(99) / quiet.micros(99);
     }
 
-    @Override
-    public String toString() {
-      return String.format(
-          Locale.ROOT,
-          "p99 %.2f to %.2f ms, %.2f times, in %.1f s",
-          quiet.p99Millis(),
-          catchUp.p99Millis(),
-          ratio(),
-          seconds);
+    double seconds() {
+      return catchUp.nanos() / 1e9;
     }
   }
 
@@ -108,15 +107,15 @@ public final class JoinBenchmark {
 
   private boolean print(List<Round> rounds) {
     double ratio = median(rounds, Round::ratio);
-    int failed = rounds.stream().mapToInt(round -> round.catchUp().failed()).sum();
+    long failed = rounds.stream().mapToLong(round -> round.catchUp().failures()).sum();
     return new ResultLine()
         .add("what=join records=%d", options.number("records"))
         .add("value-bytes=%d rate=%d", options.number("value-bytes"), options.number("rate"))
         .add("rounds=%d seconds=%.1f", rounds.size(), median(rounds, Round::seconds))
-        .add("quiet-p50-ms=%.2f", median(rounds, round -> round.quiet().medianMillis()))
-        .add("quiet-p99-ms=%.2f", median(rounds, round -> round.quiet().p99Millis()))
-        .add("p50-ms=%.2f", median(rounds, round -> round.catchUp().medianMillis()))
-        .add("p99-ms=%.2f", median(rounds, round -> round.catchUp().p99Millis()))
+        .add("quiet-p50-ms=%.2f", median(rounds, round -> round.quiet().micros(50) / 1e3))
+        .add("quiet-p99-ms=%.2f", median(rounds, round -> round.quiet().micros(99) / 1e3))
+        .add("p50-ms=%.2f", median(rounds, round -> round.catchUp().micros(50) / 1e3))
+        .add("p99-ms=%.2f", median(rounds, round -> round.catchUp().micros(99) / 1e3))
         .add("failed=%d ratio=%.2f", failed, ratio)
         .add("worst-ratio=%.2f", rounds.stream().mapToDouble(Round::ratio).max().orElseThrow())
         .add("mark=%.0f", TARGET)

@@ -5,9 +5,6 @@ import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.UnaryOperator;
 
@@ -30,13 +27,8 @@ final class OtherProcess implements AutoCloseable {
 
   /** Starts {@code main}, and waits for its line. */
   static OtherProcess start(String main, String... arguments) throws IOException {
-    List<String> command = new ArrayList<>();
-    command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-    command.addAll(Machine.javaOptions());
-    command.addAll(List.of("-cp", System.getProperty("java.class.path"), main));
-    command.addAll(List.of(arguments));
     Process process =
-        new ProcessBuilder(command).redirectError(ProcessBuilder.Redirect.INHERIT).start();
+        Machine.jvm(main, arguments).redirectError(ProcessBuilder.Redirect.INHERIT).start();
     BufferedReader output =
         new BufferedReader(new InputStreamReader(process.getInputStream(), StandardCharsets.UTF_8));
     String line = output.readLine();
@@ -46,12 +38,10 @@ final class OtherProcess implements AutoCloseable {
     return new OtherProcess(process, output, line);
   }
 
-  /** Called in the child: prints {@code line} and blocks until the parent closes the input. */
-  static void serveAs(String line) throws IOException {
-    serveAs(line, UnaryOperator.identity());
-  }
-
-  /** Like {@link #serveAs(String)}, and responds to each line that the parent {@link #ask}s. */
+  /**
+   * Called in the child: prints {@code line}, and responds to each line that the parent {@link
+   * #ask}s until it closes the input.
+   */
   static void serveAs(String line, UnaryOperator<String> commands) throws IOException {
     System.out.println(line);
     BufferedReader input =

@@ -1,145 +1,127 @@
 package io.kringle.bench;
 
+import io.kringle.Kringle;
+import io.kringle.KringleStore;
+import io.kringle.Update;
 import io.kringle.bench.measure.Load;
+import io.kringle.bench.measure.Machine;
+import io.kringle.bench.measure.Measured;
 import io.kringle.bench.measure.ResultLine;
 import io.kringle.bench.measure.Rounds;
 import java.io.IOException;
-import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 
 /**
- * Measures the store's throughput of reads, writes, conditional updates and increments for each
- * durability. It uses the Java API of one of three nodes in three processes, with three replicas
- * and by default 100-byte values under 10 000 keys. Prints rounds in turn and their medians, and
- * the ratio of each median rate to that of {@code memory} in the same run. All increments go to one
- * key, and their rate is also given as a share of the put rate.
+ * Measures the store's operations through the Java API of a member or a client, at each durability
+ * and number of keys. The operations take turns, and the median round of each counts. Besides
+ * {@code get}, {@code put} and the conditional {@code update} of many keys, there are {@code
+ * increment} and {@code contend}, which update one key, and a {@code scan} of ten keys.
  */
 public final class StoreBenchmark {
-
-  private static final int WARM_UP_IN_FLIGHT = 64;
   private static final String DEFAULTS =
-      "--durability memory,os,fsync --what get,put,update --in-flight 1,16,64 --rounds 3"
-          + " --millis 1500 --keys 10000 --value-bytes 100";
+      "--durability memory,os,fsync --what get,put,update --in-flight 1,16,64 --warm-up 1"
+          + " --rounds 3 --millis 1500 --keys 10000 --value-bytes 100 --nodes 3 --client false"
+          + " --security open";
 
-  private final BenchRing ring;
+  /** A prime, so that all keys take turns, in an order that no cache foresees. */
+  private static final int STRIDE = 7_919;
+
+  /** Sorts among the other keys. */
+  private static final String PREFIX = "key-42/";
+
+  private static final int SCANNED = 10;
+
+  private final Kringle node;
+  private final KringleStore store;
   private final BenchOptions options;
-  private final String durability;
-
-  /** Median rates of {@code memory}, by operation and number in flight. */
-  private final Map<String, Double> references;
-
   private final byte[] value;
-  private final int keys;
+  private int keys;
   private int lastKey;
 
-  private StoreBenchmark(
-      BenchRing ring, BenchOptions options, String durability, Map<String, Double> references) {
-    this.ring = ring;
+  private StoreBenchmark(Kringle node, BenchOptions options) {
+    this.node = node;
+    this.store = node.store();
     this.options = options;
-    this.durability = durability;
-    this.references = references;
     this.value = new byte[options.number("value-bytes")];
-    this.keys = options.number("keys");
   }
 
   public static void main(String[] given) throws IOException, InterruptedException {
     BenchOptions options = BenchOptions.parse(given, DEFAULTS);
-    Map<String, Double> references = new HashMap<>();
+    int nodes = options.number("nodes");
+    String security = options.text("security");
     for (String durability : options.texts("durability")) {
-      BenchRing.measure(
-          NodeRole.PLAIN,
-          durability,
-          ring -> new StoreBenchmark(ring, options, durability, references).measure());
+      try (BenchRing ring = new BenchRing(NodeRole.PLAIN, durability, nodes, nodes, security)) {
+        ring.awaitReplicated();
+        if (Boolean.parseBoolean(options.text("client"))) {
+          try (Kringle client = ring.startClient()) {
+            new StoreBenchmark(client, options).measure(durability);
+          }
+        } else {
+          new StoreBenchmark(ring.node(), options).measure(durability);
+        }
+      }
     }
   }
 
-  private boolean measure() throws InterruptedException {
-    Duration round = options.millis("millis");
-    ring.drive(WARM_UP_IN_FLIGHT, round, this::put);
-    for (String what : options.texts("what")) {
-      ring.drive(WARM_UP_IN_FLIGHT, round, operation(what));
-    }
-    for (int inFlight : options.numbers("in-flight")) {
-      Map<String, List<Load.Measured>> measured = new LinkedHashMap<>();
-      for (int i = 0; i < options.number("rounds"); i++) {
-        for (String what : options.texts("what")) {
-          Load.Measured one = ring.drive(inFlight, round, operation(what));
-          measured.computeIfAbsent(what, each -> new ArrayList<>()).add(one);
-        }
+  private void measure(String durability) throws InterruptedException {
+    Load.preload(SCANNED, number -> store.put(PREFIX + number, value));
+    for (int size : options.numbers("keys")) {
+      Load.preload(size - keys, number -> store.put("key-" + (keys + number), value));
+      keys = size;
+      rounds(options.number("warm-up"), Load.SATURATING);
+      for (int inFlight : options.numbers("in-flight")) {
+        rounds(options.number("rounds"), inFlight)
+            .forEach((what, rounds) -> print(durability, what, inFlight, rounds));
       }
-      measured.forEach((what, rounds) -> print(what, inFlight, rounds));
-      printIncrementShare(
-          inFlight,
-          measured.getOrDefault("increment", List.of()),
-          measured.getOrDefault("put", List.of()));
     }
-    return true;
+  }
+
+  private Map<String, List<Measured>> rounds(int count, int inFlight) throws InterruptedException {
+    Map<String, List<Measured>> rounds = new LinkedHashMap<>();
+    for (int i = 0; i < count; i++) {
+      for (String what : options.texts("what")) {
+        Measured round = BenchRing.drive(node, inFlight, options.millis("millis"), operation(what));
+        rounds.computeIfAbsent(what, first -> new ArrayList<>()).add(round);
+      }
+    }
+    return rounds;
   }
 
   private Supplier<CompletionStage<?>> operation(String what) {
     return switch (what) {
-      case "get" -> () -> ring.node().store().get(nextKey());
-      case "put" -> this::put;
-      case "update" -> this::update;
-      case "increment" -> () -> ring.node().store().increment("counter", 1);
+      case "get" -> () -> store.get(nextKey());
+      case "put" -> () -> store.put(nextKey(), value);
+      case "update" -> () -> update(nextKey());
+      case "increment" -> () -> store.increment("counter", 1);
+      case "contend" -> () -> store.update("contended", old -> Update.set(Load.stamped()));
+      case "scan" -> () -> store.forEach(PREFIX, entry -> {});
       default ->
           throw new IllegalArgumentException(
-              "--what must be get, put, update or increment, not " + what);
+              "--what must be get, put, update, increment, contend or scan, not " + what);
     };
   }
 
-  private CompletionStage<?> put() {
-    return ring.node().store().put(nextKey(), value);
-  }
-
   /** Reads a record and replaces it if its version is unchanged. */
-  private CompletionStage<?> update() {
-    String key = nextKey();
-    return ring.node()
-        .store()
-        .get(key)
-        .thenCompose(read -> ring.node().store().putIfVersion(key, value, read.version()));
+  private CompletionStage<?> update(String key) {
+    return store.get(key).thenCompose(read -> store.putIfVersion(key, value, read.version()));
   }
 
   private String nextKey() {
-    lastKey = (lastKey + 1) % keys;
+    lastKey = (lastKey + STRIDE) % keys;
     return "key-" + lastKey;
   }
 
-  private void print(String what, int inFlight, List<Load.Measured> rounds) {
-    Load.Measured median = Rounds.sortForMedian(rounds, Load.Measured::rate);
-    for (Load.Measured round : rounds) {
-      System.out.printf(
-          Locale.ROOT, "%-6s %-6s %2d in flight: %s%n", durability, what, inFlight, round);
-    }
-    String row = what + " " + inFlight;
-    if (durability.equals("memory")) {
-      references.put(row, median.rate());
-    }
+  private void print(String durability, String what, int inFlight, List<Measured> rounds) {
+    rounds.forEach(round -> round.print(durability, inFlight, what));
     new ResultLine()
-        .add("durability=%s what=%s in-flight=%d", durability, what, inFlight)
-        .add(median)
-        .add("ratio=%.2f", median.rate() / references.getOrDefault(row, Double.NaN))
+        .add("what=%s durability=%s keys=%d in-flight=%d", what, durability, keys, inFlight)
+        .add(Rounds.sortForMedian(rounds, Measured::rate))
+        .add("heap-mib=%d", Machine.usedHeapMib())
         .printWithLoad();
-  }
-
-  private void printIncrementShare(
-      int inFlight, List<Load.Measured> increments, List<Load.Measured> puts) {
-    if (!increments.isEmpty() && !puts.isEmpty()) {
-      double share =
-          Rounds.sortForMedian(increments, Load.Measured::rate).rate()
-              / Rounds.sortForMedian(puts, Load.Measured::rate).rate();
-      new ResultLine()
-          .add("durability=%s what=increment/put in-flight=%d", durability, inFlight)
-          .add("ratio=%.2f target=0.50", share)
-          .printWithLoad();
-    }
   }
 }

@@ -4,6 +4,8 @@ import io.kringle.Kringle;
 import io.kringle.KringleQueue;
 import io.kringle.TaskState;
 import io.kringle.bench.measure.Load;
+import io.kringle.bench.measure.Machine;
+import io.kringle.bench.measure.Measured;
 import io.kringle.bench.measure.Percentiles;
 import io.kringle.bench.measure.ProcessorTime;
 import io.kringle.bench.measure.ResultLine;
@@ -11,12 +13,12 @@ import io.kringle.bench.measure.Rounds;
 import io.kringle.testkit.Pause;
 import java.io.IOException;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
+import java.util.stream.LongStream;
 
 /**
  * Measures the throughput of a queue. One of three nodes in three processes enqueues no-op tasks of
@@ -25,7 +27,9 @@ import java.util.function.Supplier;
  * rounds are repeated behind a backlog of that many due tasks.
  */
 public final class TaskBenchmark {
-  private static final int WARM_UP_IN_FLIGHT = 64;
+  /** Stands for a baseline that was not measured; its rate is not a number. */
+  private static final Measured NOTHING = Measured.of(0, 0, 0, LongStream.empty());
+
   private static final int KEYS = 10_000;
   private static final int CONCURRENCY = 256;
   private static final Duration POLL_INTERVAL = Duration.ofMillis(2);
@@ -73,23 +77,22 @@ public final class TaskBenchmark {
         .queue(QUEUE, byte[].class)
         .workAsync(
             (task, run) -> {
-              arrivals.record(task, 0);
+              arrivals.record(task);
               return done;
             },
             CONCURRENCY);
   }
 
   /** {@code done} lasts until the last outcome is recorded; its latencies are enqueue to start. */
-  private record Round(
-      Load.Measured put, Load.Measured published, Load.Measured enqueued, Load.Measured done) {}
+  private record Round(Measured put, Measured published, Measured enqueued, Measured done) {}
 
   private boolean measure() throws InterruptedException {
     if (yardsticks) {
-      TopicBenchmark.subscribe(ring.node());
+      TopicBenchmark.subscribe(ring.node(), 1);
     }
     work(ring.node());
-    Rounds.run(options.number("warm-up"), () -> round(WARM_UP_IN_FLIGHT));
-    Load.Measured median = Load.Measured.NOTHING;
+    Rounds.run(options.number("warm-up"), () -> round(Load.SATURATING));
+    Measured median = NOTHING;
     List<Integer> levels = options.numbers("in-flight");
     for (int inFlight : levels) {
       List<Round> rounds = Rounds.run(options.number("rounds"), () -> round(inFlight));
@@ -106,16 +109,19 @@ public final class TaskBenchmark {
   /** The workers run old tasks while new ones are enqueued, so the two rates differ. */
   private void measureBehindBacklog(int inFlight, double rateWithout) throws InterruptedException {
     Stages.await(queue.pause());
-    new TaskSource(queue, 0).add(options.number("waiting"));
+    long emptyHeap = Machine.usedHeapMib();
+    Load.preload(options.number("waiting"), number -> queue.enqueue(Load.stamped()));
+    long addedHeap = Machine.usedHeapMib() - emptyHeap;
     Stages.await(queue.resume());
     takeBegun();
     long begin = System.nanoTime();
     Duration length = options.millis("millis").multipliedBy(options.number("rounds"));
-    Load.Measured enqueued = ring.drive(inFlight, length, this::enqueue);
+    Measured enqueued = ring.drive(inFlight, length, this::enqueue);
     double run = takeBegun() * 1e9 / (System.nanoTime() - begin);
     new ResultLine()
         .add("what=tasks-behind-backlog durability=%s in-flight=%d", durability, inFlight)
-        .add("still-waiting=%d", Stages.await(queue.status()).waiting())
+        .add(
+            "still-waiting=%d added-heap-mib=%d", Stages.await(queue.status()).waiting(), addedHeap)
         .add("run=%.0f enqueued=%.0f", run, enqueued.rate())
         .add("run-ratio=%.2f enqueued-ratio=%.2f", run / rateWithout, enqueued.rate() / rateWithout)
         .print();
@@ -123,45 +129,31 @@ public final class TaskBenchmark {
 
   /** Counts the tasks that started at any node since the previous call. */
   private long takeBegun() {
-    return ArrivalLatencies.takeAll(ring, QUEUE).stream()
-        .mapToLong(ArrivalLatencies.Batch::count)
-        .sum();
+    return ArrivalLatencies.count(ArrivalLatencies.takeAll(ring, QUEUE));
   }
 
   private Round round(int inFlight) throws InterruptedException {
     Duration length = options.millis("millis");
-    Load.Measured put = yardstick(inFlight, length, this::put);
-    Load.Measured published = yardstick(inFlight, length, this::publish);
+    Measured put = yardstick(inFlight, length, this::put);
+    Measured published = yardstick(inFlight, length, this::publish);
     if (yardsticks) {
       ArrivalLatencies.takeAll(ring, TopicBenchmark.TOPIC);
     }
     takeBegun();
     long processorBegin = ProcessorTime.nanos();
     long begin = System.nanoTime();
-    Load load = new Load(inFlight, length);
-    Load.Measured enqueued = load.drive(ring.node(), this::enqueue);
-    long count = 0;
-    List<ArrivalLatencies.Batch> batches = new ArrayList<>();
-    while (count < load.answered()) {
-      Pause.of(POLL_INTERVAL);
-      batches.addAll(ArrivalLatencies.takeAll(ring, QUEUE));
-      count = batches.stream().mapToLong(ArrivalLatencies.Batch::count).sum();
-    }
+    Measured enqueued = ring.drive(inFlight, length, this::enqueue);
+    List<ArrivalLatencies.Batch> batches = ArrivalLatencies.await(ring, QUEUE, enqueued.count());
     while (!isDone(last)) {
       Pause.of(POLL_INTERVAL);
     }
-    long nanos = System.nanoTime() - begin;
-    long[] sorted =
-        batches.stream().flatMapToLong(ArrivalLatencies.Batch::stream).sorted().toArray();
-    Load.Measured done =
-        Load.Measured.of(count, nanos, sorted, ProcessorTime.nanos() - processorBegin);
+    Measured done = ArrivalLatencies.summarize(batches, begin, processorBegin);
     return new Round(put, published, enqueued, done);
   }
 
-  private Load.Measured yardstick(
-      int inFlight, Duration length, Supplier<CompletionStage<?>> operation)
+  private Measured yardstick(int inFlight, Duration length, Supplier<CompletionStage<?>> operation)
       throws InterruptedException {
-    return yardsticks ? ring.drive(inFlight, length, operation) : Load.Measured.NOTHING;
+    return yardsticks ? ring.drive(inFlight, length, operation) : NOTHING;
   }
 
   private boolean isDone(String id) {
@@ -190,16 +182,16 @@ public final class TaskBenchmark {
       round.enqueued().print(durability, inFlight, "enqueued");
       round.done().print(durability, inFlight, "done");
     }
-    Load.Measured done = median.done();
-    Load.Measured enqueued = median.enqueued();
+    Measured done = median.done();
+    Measured enqueued = median.enqueued();
     double ofPublishing =
         Percentiles.median(rounds, round -> round.done().rate() / round.published().rate());
     new ResultLine()
         .add("what=tasks durability=%s in-flight=%d done=%.0f", durability, inFlight, done.rate())
         .add("published=%.0f put=%.0f", median.published().rate(), median.put().rate())
-        .add("of-publishing=%.2f enqueue-us=%.1f", ofPublishing, enqueued.medianMicros())
-        .add("enqueue-p99-us=%.1f put-us=%.1f", enqueued.p99Micros(), median.put().medianMicros())
-        .add("start-us=%.1f start-p99-us=%.1f", done.medianMicros(), done.p99Micros())
+        .add("of-publishing=%.2f enqueue-us=%.1f", ofPublishing, enqueued.micros(50))
+        .add("enqueue-p99-us=%.1f put-us=%.1f", enqueued.micros(99), median.put().micros(50))
+        .add("start-us=%.1f start-p99-us=%.1f", done.micros(50), done.micros(99))
         .add("cpu-us=%.1f", done.processorMicros())
         .printWithLoad();
   }

@@ -1,47 +1,55 @@
 package io.kringle.bench;
 
 import io.kringle.Kringle;
-import io.kringle.NodeInfo;
+import io.kringle.Retention;
 import io.kringle.bench.measure.Load;
+import io.kringle.bench.measure.Measured;
 import io.kringle.bench.measure.Percentiles;
 import io.kringle.bench.measure.ProcessorTime;
 import io.kringle.bench.measure.ResultLine;
 import io.kringle.bench.measure.Rounds;
-import io.kringle.testkit.Pause;
 import java.io.IOException;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
+import java.util.SplittableRandom;
 import java.util.concurrent.CompletionStage;
+import java.util.function.UnaryOperator;
+import java.util.stream.IntStream;
 
 /**
- * Measures the throughput of one topic. One of three nodes in three processes publishes messages of
- * 100 bytes, each node subscribes, and another node is the topic's root. The baseline is writing
- * records of 100 bytes to the same replicas, since a publish is such a write plus three deliveries.
+ * Measures the throughput of topics. One of three nodes in three processes publishes messages of
+ * 100 bytes, each to a random topic, and every node subscribes to every topic. The baseline is
+ * writing records of 100 bytes to the first topic's replicas, since a publish is such a write plus
+ * three deliveries.
  */
 public final class TopicBenchmark {
-  private static final int WARM_UP_IN_FLIGHT = 64;
-  private static final int KEYS = 64;
-  private static final Duration POLL_INTERVAL = Duration.ofMillis(5);
-
-  /** Node ids are fixed, so the second node always leads this topic. */
+  /** The first topic. Node ids are fixed, so the second node always leads it. */
   static final String TOPIC = "topic";
 
+  private static final int KEYS = 64;
+
+  /** The messages that all topics retain together, which bounds the lag of a subscriber. */
+  private static final int RETAINED = 200_000;
+
+  private static final int MIN_RETAINED = 100;
   private static final String DEFAULTS =
-      "--durability memory,os,fsync --in-flight 1,16,64 --warm-up 8 --rounds 5 --millis 1500";
+      "--durability memory,os,fsync --topics 1 --in-flight 1,16,64 --warm-up 8 --rounds 5"
+          + " --millis 1500";
 
   private final BenchRing ring;
   private final BenchOptions options;
   private final String durability;
-  private final List<String> keys = new ArrayList<>();
-  private long published;
-  private int written;
+  private final List<String> topics;
+  private final List<String> keys;
+  private final SplittableRandom random = new SplittableRandom(1);
 
   private TopicBenchmark(BenchRing ring, BenchOptions options, String durability) {
     this.ring = ring;
     this.options = options;
     this.durability = durability;
+    this.topics = names(options.number("topics"));
+    var group = ring.locate(TOPIC).number();
+    this.keys = ring.keys(KEYS, replica -> replica.number().equals(group));
   }
 
   public static void main(String[] given) throws IOException, InterruptedException {
@@ -54,75 +62,68 @@ public final class TopicBenchmark {
     }
   }
 
-  /** Subscribes a node to the topic and records delivery latencies. */
-  static void subscribe(Kringle node) {
+  private static List<String> names(int count) {
+    return IntStream.range(0, count).mapToObj(i -> i == 0 ? TOPIC : TOPIC + "-" + i).toList();
+  }
+
+  /** Returns the command of a child: a number, which subscribes it to that many topics. */
+  static UnaryOperator<String> subscriber(Kringle node) {
+    return count -> {
+      subscribe(node, Integer.parseInt(count));
+      return count;
+    };
+  }
+
+  /** Subscribes a node to a number of topics, and records delivery latencies. */
+  static void subscribe(Kringle node, int count) {
     ArrivalLatencies arrivals = ArrivalLatencies.at(node, TOPIC);
-    Stages.await(
-        node.topics()
-            .subscribe(TOPIC, message -> arrivals.record(message.payload(), message.sequence())));
+    names(count).stream()
+        .map(topic -> node.topics().subscribe(topic, message -> arrivals.record(message.payload())))
+        .toList()
+        .forEach(Stages::await);
   }
 
   /** {@code delivered} covers all subscribers, with latencies from publish to delivery. */
-  private record Round(Load.Measured published, Load.Measured delivered, Load.Measured put) {
+  private record Round(Measured published, Measured delivered, Measured put) {
     double ratio() {
       return published.rate() / put.rate();
     }
   }
 
-  private boolean measure() throws InterruptedException {
-    subscribe(ring.node());
-    findKeys();
-    Rounds.run(options.number("warm-up"), () -> round(WARM_UP_IN_FLIGHT));
+  private boolean measure() throws IOException, InterruptedException {
+    subscribe(ring.node(), topics.size());
+    for (BenchRing.Other other : ring.others()) {
+      other.process().ask(Integer.toString(topics.size()));
+    }
+    int items = Math.max(MIN_RETAINED, RETAINED / topics.size());
+    Retention retention = new Retention(items, Retention.DEFAULT.bytes(), Retention.DEFAULT.age());
+    Load.preload(topics.size(), i -> ring.node().topics().setRetention(topics.get(i), retention));
+
+    Rounds.run(options.number("warm-up"), () -> round(Load.SATURATING));
     for (int inFlight : options.numbers("in-flight")) {
       print(inFlight, Rounds.run(options.number("rounds"), () -> round(inFlight)));
     }
     return true;
   }
 
-  /** Finds keys in the same replica group as the topic. */
-  private void findKeys() {
-    NodeInfo.Replica topic = ring.locate(TOPIC);
-    if (topic.leader().equals(Optional.of(ring.node().id()))) {
-      throw new IllegalStateException(
-          "the publishing node is also the topic's leader, so the benchmark would not measure the"
-              + " network hop between them");
-    }
-    for (int i = 0; keys.size() < KEYS; i++) {
-      if (ring.locate("key-" + i).number().equals(topic.number())) {
-        keys.add("key-" + i);
-      }
-    }
-  }
-
   private Round round(int inFlight) throws InterruptedException {
     Duration length = options.millis("millis");
-    Load.Measured put = ring.drive(inFlight, length, this::put);
+    Measured put = ring.drive(inFlight, length, this::put);
+
     long processorBegin = ProcessorTime.nanos();
     long begin = System.nanoTime();
-    Load.Measured publish = ring.drive(inFlight, length, this::publish);
-    while (ring.ids().stream()
-        .anyMatch(id -> ArrivalLatencies.lastSequence(ring.node(), id, TOPIC) < published)) {
-      Pause.of(POLL_INTERVAL);
-    }
-    long processorNanos = ProcessorTime.nanos() - processorBegin;
-    List<ArrivalLatencies.Batch> batches = ArrivalLatencies.takeAll(ring, TOPIC);
-    long end = batches.stream().mapToLong(ArrivalLatencies.Batch::last).max().orElseThrow();
-    long count = batches.stream().mapToLong(ArrivalLatencies.Batch::count).sum();
-    long[] delivery =
-        batches.stream().flatMapToLong(ArrivalLatencies.Batch::stream).sorted().toArray();
-    return new Round(publish, Load.Measured.of(count, end - begin, delivery, processorNanos), put);
+    Measured published = ring.drive(inFlight, length, this::publish);
+    List<ArrivalLatencies.Batch> batches =
+        ArrivalLatencies.await(ring, TOPIC, published.count() * BenchRing.COPIES);
+    return new Round(published, ArrivalLatencies.summarize(batches, begin, processorBegin), put);
   }
 
   private CompletionStage<?> publish() {
-    return ring.node()
-        .topics()
-        .publish(TOPIC, Load.stamped())
-        .thenAccept(done -> published = Math.max(published, done.sequence()));
+    return ring.node().topics().publish(topics.get(random.nextInt(topics.size())), Load.stamped());
   }
 
   private CompletionStage<?> put() {
-    written = (written + 1) % KEYS;
-    return ring.node().store().put(keys.get(written), Load.payload());
+    return ring.node().store().put(keys.get(random.nextInt(KEYS)), Load.payload());
   }
 
   private void print(int inFlight, List<Round> rounds) {
@@ -132,17 +133,14 @@ public final class TopicBenchmark {
       round.published().print(durability, inFlight, "published");
       round.delivered().print(durability, inFlight, "delivered");
     }
-    Load.Measured ack = median.published();
-    Load.Measured delivery = median.delivered();
+    Measured delivered = median.delivered();
     new ResultLine()
-        .add("what=topic durability=%s in-flight=%d", durability, inFlight)
-        .add("published=%.0f delivered=%.0f", ack.rate(), delivery.rate())
-        .add("ack-us=%.1f ack-p99-us=%.1f", ack.medianMicros(), ack.p99Micros())
-        .add("ack-p999-us=%.1f delivery-us=%.1f", ack.p999Micros(), delivery.medianMicros())
-        .add("delivery-p99-us=%.1f", delivery.p99Micros())
-        .add("delivery-p999-us=%.1f put=%.0f", delivery.p999Micros(), median.put().rate())
+        .add("what=topics durability=%s topics=%d", durability, topics.size())
+        .add("in-flight=%d", inFlight)
+        .add(median.published())
+        .add("delivered=%.0f delivery-us=%.1f", delivered.rate(), delivered.micros(50))
+        .add("delivery-p99-us=%.1f put=%.0f", delivered.micros(99), median.put().rate())
         .add("ratio=%.2f", Percentiles.median(rounds, Round::ratio))
-        .add("cpu-us=%.1f put-cpu-us=%.1f", ack.processorMicros(), median.put().processorMicros())
         .printWithLoad();
   }
 }

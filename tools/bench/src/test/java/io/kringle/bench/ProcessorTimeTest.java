@@ -20,7 +20,7 @@ class ProcessorTimeTest {
       while (ManagementFactory.getThreadMXBean().getCurrentThreadCpuTime() < WORK.toNanos()) {
         Thread.onSpinWait();
       }
-      OtherProcess.serveAs("done");
+      OtherProcess.serveAs("done", command -> command);
     }
   }
 

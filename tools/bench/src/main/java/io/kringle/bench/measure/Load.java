@@ -1,48 +1,68 @@
 package io.kringle.bench.measure;
 
-import io.kringle.Kringle;
+import io.kringle.testkit.Pause;
+import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
-import java.util.Arrays;
-import java.util.Locale;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.Executor;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.IntFunction;
+import java.util.function.IntPredicate;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
+import org.HdrHistogram.Histogram;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Generates closed-loop load for a benchmark: keeps a fixed number of requests in flight for a
- * given time. Responses are counted on one thread.
+ * The load driver of all benchmarks. Each static method generates one round of load, and returns
+ * after its last response. Responses may arrive on any thread.
  */
 public final class Load {
-  private static final int SAMPLES = 1 << 20;
-
   /** Bytes of a request or a value. */
   public static final int PAYLOAD = 100;
 
-  private static final byte[] ZEROS = new byte[PAYLOAD];
+  /** The number of operations in flight that saturates a system. */
+  public static final int SATURATING = 64;
 
-  private final int inFlight;
+  /** Gives each task a thread, for operations that may block. */
+  public static final Executor THREADS =
+      Executors.newCachedThreadPool(
+          task -> {
+            Thread thread = new Thread(task, "load");
+            thread.setDaemon(true);
+            return thread;
+          });
+
+  private static final byte[] ZEROS = new byte[PAYLOAD];
+  private static final Duration TICK = Duration.ofMillis(1);
+  private static final Duration POLL_INTERVAL = Duration.ofNanos(200_000);
+  private static final Duration MAX_SILENCE = Duration.ofSeconds(30);
+
+  /** The publisher's maximum lead over the slowest subscriber, in messages. */
+  private static final int WINDOW = 1_000;
+
+  private final Histogram latencies = Measured.histogram();
+  private final Histogram failed = Measured.histogram();
+  private final AtomicReference<@Nullable Throwable> firstFailure = new AtomicReference<>();
+  private final AtomicInteger issued = new AtomicInteger();
+  private final Semaphore finished = new Semaphore(0);
   private final long processorBegin = ProcessorTime.nanos();
   private final long begin = System.nanoTime();
-  private final long end;
-  private final long[] latencies = new long[SAMPLES];
-  private final CountDownLatch drained = new CountDownLatch(1);
-  private int answered;
-  private int open;
-  private long last;
 
-  public Load(int inFlight, Duration length) {
-    this.inFlight = inFlight;
-    open = inFlight;
-    end = begin + length.toNanos();
-  }
+  private Load() {}
 
-  public int inFlight() {
-    return inFlight;
-  }
-
-  public int answered() {
-    return answered;
+  /** The activity for whose duration an open loop runs. */
+  public interface Phase {
+    void run() throws IOException, InterruptedException;
   }
 
   public static byte[] payload() {
@@ -54,97 +74,163 @@ public final class Load {
     return ByteBuffer.allocate(PAYLOAD).putLong(System.nanoTime()).array();
   }
 
-  /** Keeps requests in flight until the time is over, and waits for the last response. */
-  public Measured drive(Kringle node, Supplier<CompletionStage<?>> operation)
+  /**
+   * Keeps a number of operations in flight for a time.
+   *
+   * @param starter starts the first operations; each later one starts where its predecessor ended
+   */
+  public static Measured closedLoop(
+      int inFlight, Duration length, Executor starter, Supplier<CompletionStage<?>> operation)
       throws InterruptedException {
-    // Start on the node's loop, where the responses arrive.
-    node.describe()
-        .thenAccept(
-            onTheLoop -> {
-              for (int i = 0; i < inFlight; i++) {
-                send(operation);
-              }
-            });
-    return await();
+    Load load = new Load();
+    long end = load.begin + length.toNanos();
+    return load.loop(inFlight, starter, any -> System.nanoTime() < end, any -> operation.get());
   }
 
-  private void send(Supplier<CompletionStage<?>> operation) {
-    long sent = System.nanoTime();
-    operation
-        .get()
-        .whenComplete(
-            (answer, failure) -> {
-              if (failure != null) {
-                System.err.println("failed: " + failure.getMessage());
-                Runtime.getRuntime().halt(2);
-              }
-              if (answered(System.nanoTime() - sent)) {
-                send(operation);
-              }
-            });
+  /** Runs an operation for each number below {@code count}, and throws if one fails. */
+  public static void preload(int count, IntFunction<CompletionStage<?>> operation)
+      throws InterruptedException {
+    Load load = new Load();
+    IntPredicate isDue = number -> number < count && load.firstFailure.get() == null;
+    load.loop(SATURATING, THREADS, isDue, operation).requireSuccess();
   }
 
-  /** Records a response, and returns whether to send another request. */
-  public boolean answered(long nanos) {
-    latencies[answered++ % SAMPLES] = nanos;
-    last = System.nanoTime();
-    if (last < end) {
-      return true;
+  private Measured loop(
+      int inFlight, Executor starter, IntPredicate isDue, IntFunction<CompletionStage<?>> operation)
+      throws InterruptedException {
+    for (int i = 0; i < inFlight; i++) {
+      starter.execute(() -> repeat(isDue, operation));
     }
-    if (--open == 0) {
-      drained.countDown();
-    }
-    return false;
+    return await(inFlight);
   }
 
-  public Measured await() throws InterruptedException {
-    drained.await();
-    long processorNanos = ProcessorTime.nanos() - processorBegin;
-    long[] all = Arrays.copyOf(latencies, Math.min(answered, SAMPLES));
-    Arrays.sort(all);
-    return Measured.of(answered, last - begin, all, processorNanos);
+  private void repeat(IntPredicate isDue, IntFunction<CompletionStage<?>> operation) {
+    for (int next = issued.getAndIncrement(); isDue.test(next); next = issued.getAndIncrement()) {
+      long sent = System.nanoTime();
+      try {
+        CompletableFuture<?> result = operation.apply(next).toCompletableFuture();
+        if (!result.isDone()) {
+          var unused =
+              result.whenComplete(
+                  (value, failure) -> {
+                    record(sent, failure);
+                    repeat(isDue, operation);
+                  });
+          return;
+        }
+        // A callback on a completed future would recurse without bound.
+        result.join();
+        record(sent, null);
+      } catch (RuntimeException failure) {
+        record(sent, failure);
+      }
+    }
+    finished.release();
   }
 
   /**
-   * The result of one round.
-   *
-   * @param rate responses per second
-   * @param processorMicros CPU time of all processes per response
+   * Starts operations on a fixed schedule while a phase runs on the calling thread, whether or not
+   * earlier ones have completed. Latencies count from when an operation was due.
    */
-  public record Measured(
-      double rate,
-      double medianMicros,
-      double p99Micros,
-      double p999Micros,
-      double processorMicros) {
-    public static final Measured NOTHING =
-        new Measured(Double.NaN, Double.NaN, Double.NaN, Double.NaN, Double.NaN);
-
-    /** Summarizes {@code count} responses in {@code nanos}, from a sorted sample of latencies. */
-    public static Measured of(long count, long nanos, long[] sorted, long processorNanos) {
-      return new Measured(
-          count * 1e9 / nanos,
-          Percentiles.millis(sorted, 50) * 1e3,
-          Percentiles.millis(sorted, 99) * 1e3,
-          Percentiles.millis(sorted, 99.9) * 1e3,
-          processorNanos / 1e3 / count);
+  public static Measured openLoop(
+      int perSecond, IntFunction<CompletionStage<?>> operation, Phase phase)
+      throws IOException, InterruptedException {
+    Load load = new Load();
+    AtomicBoolean isOver = new AtomicBoolean();
+    CompletableFuture<Integer> sent =
+        CompletableFuture.supplyAsync(() -> load.pace(perSecond, operation, isOver), THREADS);
+    try {
+      phase.run();
+    } finally {
+      isOver.set(true);
     }
+    return load.await(sent.join());
+  }
 
-    public void print(String durability, int inFlight, String what) {
-      System.out.printf(
-          Locale.ROOT, "%-6s %2d in flight: %-9s %s%n", durability, inFlight, what, this);
-    }
+  /** Runs an open loop for a time. */
+  public static Measured openLoop(
+      int perSecond, IntFunction<CompletionStage<?>> operation, Duration length)
+      throws IOException, InterruptedException {
+    return openLoop(perSecond, operation, () -> Pause.of(length));
+  }
 
-    @Override
-    public String toString() {
-      return String.format(
-          Locale.ROOT,
-          "%,9.0f/s, median %,6.1f µs, p99 %,6.1f µs, p99.9 %,6.1f µs, processor time %,6.1f µs",
-          rate,
-          medianMicros,
-          p99Micros,
-          p999Micros,
-          processorMicros);
+  private int pace(int perSecond, IntFunction<CompletionStage<?>> operation, AtomicBoolean isOver) {
+    int sent = 0;
+    while (!isOver.get()) {
+      long due = begin + sent * 1_000_000_000L / perSecond;
+      if (due > System.nanoTime()) {
+        LockSupport.parkNanos(TICK.toNanos());
+      } else {
+        operation
+            .apply(sent++)
+            .whenComplete(
+                (value, failure) -> {
+                  record(due, failure);
+                  finished.release();
+                });
+      }
     }
+    return sent;
+  }
+
+  /**
+   * Publishes at an interval, or as fast as the subscribers receive if that is zero. A message
+   * counts when it is delivered, since not every system acknowledges messages.
+   *
+   * @param delivered returns the number of this round's messages that every subscriber has
+   * @return a result without latencies, which only the subscribers know
+   */
+  public static Measured publish(
+      Duration interval, Duration length, Runnable publish, LongSupplier delivered) {
+    Load load = new Load();
+    long end = load.begin + length.toNanos();
+    long published = 0;
+    long allowed = 0;
+    for (long now = load.begin; now < end; now = System.nanoTime()) {
+      if (published < allowed && now >= load.begin + published * interval.toNanos()) {
+        publish.run();
+        published++;
+      } else {
+        LockSupport.parkNanos(POLL_INTERVAL.toNanos());
+        allowed = delivered.getAsLong() + WINDOW;
+      }
+    }
+    while (delivered.getAsLong() < published && System.nanoTime() < end + MAX_SILENCE.toNanos()) {
+      LockSupport.parkNanos(POLL_INTERVAL.toNanos());
+    }
+    long lost = Math.max(0, published - delivered.getAsLong());
+    if (lost > 0) {
+      load.failed.recordValueWithCount(MAX_SILENCE.toNanos(), lost);
+      load.firstFailure.set(new IllegalStateException(lost + " messages were not delivered"));
+    }
+    return load.result(published - lost);
+  }
+
+  private void record(long sent, @Nullable Throwable failure) {
+    (failure == null ? latencies : failed).recordValue(System.nanoTime() - sent);
+    if (failure != null) {
+      firstFailure.compareAndSet(null, failure);
+    }
+  }
+
+  /** Waits until a number of loops or operations have finished, as long as responses arrive. */
+  private Measured await(int count) throws InterruptedException {
+    long seen = 0;
+    while (!finished.tryAcquire(count, MAX_SILENCE.toNanos(), TimeUnit.NANOSECONDS)) {
+      long responses = latencies.getTotalCount() + failed.getTotalCount();
+      if (responses == seen) {
+        throw new IllegalStateException(
+            "no operation completed within " + MAX_SILENCE.toSeconds() + " s");
+      }
+      seen = responses;
+    }
+    return result(latencies.getTotalCount());
+  }
+
+  private Measured result(long count) {
+    long nanos = System.nanoTime() - begin;
+    long processorNanos = ProcessorTime.nanos() - processorBegin;
+    return new Measured(
+        count, nanos, processorNanos, latencies, failed, Optional.ofNullable(firstFailure.get()));
   }
 }

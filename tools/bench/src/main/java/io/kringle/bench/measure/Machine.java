@@ -1,6 +1,8 @@
 package io.kringle.bench.measure;
 
 import java.lang.management.ManagementFactory;
+import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 
 /**
@@ -25,7 +27,17 @@ public final class Machine {
     return ManagementFactory.getOperatingSystemMXBean().getSystemLoadAverage();
   }
 
-  public static List<String> javaOptions() {
+  /** Prepares a JVM with the options and the class path of this one. */
+  public static ProcessBuilder jvm(String main, String... arguments) {
+    List<String> command = new ArrayList<>();
+    command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
+    command.addAll(javaOptions());
+    command.addAll(List.of("-cp", System.getProperty("java.class.path"), main));
+    command.addAll(List.of(arguments));
+    return new ProcessBuilder(command);
+  }
+
+  private static List<String> javaOptions() {
     return ManagementFactory.getRuntimeMXBean().getInputArguments();
   }
 

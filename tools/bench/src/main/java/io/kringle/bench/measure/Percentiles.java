@@ -3,10 +3,7 @@ package io.kringle.bench.measure;
 import java.util.List;
 import java.util.function.ToDoubleFunction;
 
-/**
- * Computes exact percentiles of a benchmark's measurements. The benchmarks keep all samples, so
- * they need no histogram.
- */
+/** Computes exact percentiles of a benchmark's rounds and samples. */
 public final class Percentiles {
   private Percentiles() {}
 

@@ -2,6 +2,7 @@ package io.kringle.bench.measure;
 
 import com.sun.management.OperatingSystemMXBean;
 import java.lang.management.ManagementFactory;
+import java.time.Duration;
 
 /**
  * Reads the CPU time of a benchmark's process and its children, including JIT compilation and
@@ -15,7 +16,7 @@ public final class ProcessorTime {
     long others =
         ProcessHandle.current()
             .children()
-            .mapToLong(other -> other.info().totalCpuDuration().orElseThrow().toNanos())
+            .mapToLong(other -> other.info().totalCpuDuration().orElse(Duration.ZERO).toNanos())
             .sum();
     return others
         + ManagementFactory.getPlatformMXBean(OperatingSystemMXBean.class).getProcessCpuTime();

@@ -9,16 +9,15 @@ import java.util.Locale;
 public final class ResultLine {
   private final StringBuilder line = new StringBuilder("result");
 
-  @SuppressWarnings("AnnotateFormatMethod")
-  public // The annotation is not a dependency.
-  ResultLine add(String format, Object... values) {
+  @SuppressWarnings("AnnotateFormatMethod") // The annotation is not a dependency.
+  public ResultLine add(String format, Object... values) {
     line.append(' ').append(String.format(Locale.ROOT, format, values));
     return this;
   }
 
-  public ResultLine add(Load.Measured round) {
-    return add("rate=%.0f median-us=%.1f", round.rate(), round.medianMicros())
-        .add("p99-us=%.1f p999-us=%.1f", round.p99Micros(), round.p999Micros())
+  public ResultLine add(Measured round) {
+    return add("rate=%.0f median-us=%.1f", round.rate(), round.micros(50))
+        .add("p99-us=%.1f p999-us=%.1f", round.micros(99), round.micros(99.9))
         .add("cpu-us=%.1f", round.processorMicros());
   }
 

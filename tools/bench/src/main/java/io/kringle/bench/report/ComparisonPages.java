@@ -41,27 +41,29 @@ public final class ComparisonPages {
     Path charts = root.resolve("docs/benchmarks");
     files.put(
         charts.resolve("throughput.svg"),
-        new SvgChart(results, "Throughput when warm (longer is better)").bars(Figure.RATES));
+        new SvgChart(results, "Throughput when warm (longer is better)").bars(Criterion.RATES));
     files.put(
         charts.resolve("latency.svg"),
         new SvgChart(results, "Median latency at low load (shorter is better)")
-            .bars(Figure.LATENCIES));
+            .bars(Criterion.LATENCIES));
     files.put(
         charts.resolve("cold-start.svg"),
         new SvgChart(results, "Puts after a cold start (higher is better)").coldStart());
     files.put(
         charts.resolve("ycsb.svg"),
-        new SvgChart(results, "YCSB throughput (longer is better)").bars(Figure.YCSB));
+        new SvgChart(results, "YCSB throughput (longer is better)").bars(Criterion.YCSB));
 
     ComparisonPages pages = new ComparisonPages(results);
-    List<Figure> main =
-        Stream.of(Figure.RATES, Figure.LATENCIES, Figure.COSTS).flatMap(List::stream).toList();
-    List<Figure> all = Stream.concat(main.stream(), Figure.YCSB.stream()).toList();
+    List<Criterion> main =
+        Stream.of(Criterion.RATES, Criterion.LATENCIES, Criterion.COSTS)
+            .flatMap(List::stream)
+            .toList();
+    List<Criterion> all = Stream.concat(main.stream(), Criterion.YCSB.stream()).toList();
     Path readme = root.resolve("README.md");
     files.put(readme, fill(Files.readString(readme), "verdict", pages.verdict(main)));
     Path page = root.resolve("docs/benchmarks.md");
     String text = fill(Files.readString(page), "verdict", pages.verdict(all));
-    text = fill(text, "costs", pages.table(Figure.COSTS));
+    text = fill(text, "costs", pages.table(Criterion.COSTS));
     files.put(page, fill(text, "conditions", pages.conditions()));
     return files;
   }
@@ -77,7 +79,7 @@ public final class ComparisonPages {
   }
 
   /** Lists, for each other system, the figures in which Kringle is better, level and worse. */
-  String verdict(List<Figure> figures) {
+  String verdict(List<Criterion> criteria) {
     StringBuilder table = new StringBuilder();
     if (distinct(Row::machine).contains(ComparisonResults.TRIAL)) {
       table.append("**These figures come from a shortened trial run. Do not rely on them.**\n\n");
@@ -91,17 +93,17 @@ public final class ComparisonPages {
       List<String> better = new ArrayList<>();
       List<String> level = new ArrayList<>();
       List<String> worse = new ArrayList<>();
-      for (Figure figure : figures) {
-        OptionalDouble ours = figure.of(results, other.counterpart());
-        OptionalDouble theirs = figure.of(results, other);
+      for (Criterion criterion : criteria) {
+        OptionalDouble ours = criterion.of(results, other.counterpart());
+        OptionalDouble theirs = criterion.of(results, other);
         if (ours.isPresent() && theirs.isPresent()) {
           double ratio = ours.getAsDouble() / theirs.getAsDouble();
           double factor = Math.max(ratio, 1 / ratio);
           if (factor < LEVEL) {
-            level.add(figure.label());
+            level.add(criterion.label());
           } else {
-            ((ratio > 1) == figure.isRate() ? better : worse)
-                .add(figure.label() + " " + Figure.digits(factor) + "×");
+            ((ratio > 1) == criterion.isRate() ? better : worse)
+                .add(criterion.label() + " " + Criterion.digits(factor) + "×");
           }
         }
       }
@@ -110,17 +112,20 @@ public final class ComparisonPages {
     return table.toString();
   }
 
-  private String table(List<Figure> figures) {
-    StringBuilder table = new StringBuilder(row("", figures.stream(), Figure::label));
-    table.append("|---".repeat(figures.size() + 1)).append("|\n");
+  private String table(List<Criterion> criteria) {
+    StringBuilder table = new StringBuilder(row("", criteria.stream(), Criterion::label));
+    table.append("|---".repeat(criteria.size() + 1)).append("|\n");
     for (Contender system : Contender.values()) {
-      table.append(row(system.label, figures.stream(), figure -> cell(figure, system)));
+      table.append(row(system.label, criteria.stream(), criterion -> cell(criterion, system)));
     }
     return table.toString();
   }
 
-  private String cell(Figure figure, Contender system) {
-    return figure.of(results, system).stream().mapToObj(figure::format).findFirst().orElse("–");
+  private String cell(Criterion criterion, Contender system) {
+    return criterion.of(results, system).stream()
+        .mapToObj(criterion::format)
+        .findFirst()
+        .orElse("–");
   }
 
   private String conditions() {

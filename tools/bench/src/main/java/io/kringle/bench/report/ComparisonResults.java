@@ -36,7 +36,7 @@ public record ComparisonResults(List<Row> rows) {
     }
 
     private String line() {
-      String number = Figure.round(value, 4).toPlainString();
+      String number = Criterion.round(value, 4).toPlainString();
       List<String> cells = List.of(system, workload, metric, number, version, date, machine);
       return String.join(",", cells.stream().map(cell -> cell.replace(',', ';')).toList());
     }

@@ -31,29 +31,30 @@ final class SvgChart {
     text(16, 24, "head", title);
   }
 
-  /** Draws a panel of bars for each figure, in two columns. Each panel has its own scale. */
-  String bars(List<Figure> figures) {
+  /** Draws a panel of bars for each criterion, in two columns. Each panel has its own scale. */
+  String bars(List<Criterion> criteria) {
     int top = 54;
-    for (int i = 0; i < figures.size(); i += 2) {
-      int left = panel(figures.get(i), 16, top);
-      top = Math.max(left, panel(figures.get(i + 1), WIDTH / 2 + 8, top)) + 2 * ROW;
+    for (int i = 0; i < criteria.size(); i += 2) {
+      int left = panel(criteria.get(i), 16, top);
+      top = Math.max(left, panel(criteria.get(i + 1), WIDTH / 2 + 8, top)) + 2 * ROW;
     }
     return finish(top - ROW);
   }
 
   /** Returns the position of the panel's last line. */
-  private int panel(Figure figure, int left, int top) {
-    text(left, top, "head", figure.label());
+  private int panel(Criterion criterion, int left, int top) {
+    text(left, top, "head", criterion.label());
     double max =
         Stream.of(Contender.values())
-            .mapToDouble(each -> metric(figure, each, figure.isRate() ? "rate-max" : "p50-ms"))
+            .mapToDouble(
+                each -> metric(criterion, each, criterion.isRate() ? "rate-max" : "p50-ms"))
             .max()
             .orElseThrow();
-    double scale = (figure.isRate() ? 240 : 165) / max;
+    double scale = (criterion.isRate() ? 240 : 165) / max;
     int x = left + 116;
     int y = top;
     for (Contender system : Contender.values()) {
-      OptionalDouble value = figure.of(results, system);
+      OptionalDouble value = criterion.of(results, system);
       if (value.isEmpty()) {
         continue;
       }
@@ -63,22 +64,22 @@ final class SvgChart {
       add(
           "<rect x='%d' y='%d' width='%.1f' height='14' fill='%s'/>",
           x, y - 12, length, system.colour);
-      String label = figure.format(value.getAsDouble());
-      if (figure.isRate()) {
-        double from = x + metric(figure, system, "rate-min") * scale;
-        length = metric(figure, system, "rate-max") * scale;
+      String label = criterion.format(value.getAsDouble());
+      if (criterion.isRate()) {
+        double from = x + metric(criterion, system, "rate-min") * scale;
+        length = metric(criterion, system, "rate-max") * scale;
         add("<line class='range' x1='%.1f' x2='%.1f' y1='%d' y2='%3$d'/>", from, x + length, y - 5);
       } else {
-        label += " (p99 " + Figure.digits(metric(figure, system, "p99-ms")) + ")";
+        label += " (p99 " + Criterion.digits(metric(criterion, system, "p99-ms")) + ")";
       }
       text(x + length + 6, y, "", label);
     }
     return y;
   }
 
-  /** Returns another metric of a figure's workload, or 0 if the system did not run it. */
-  private double metric(Figure figure, Contender system, String metric) {
-    return results.value(system, figure.workload(), metric).orElse(0);
+  /** Returns another metric of a criterion's workload, or 0 if the system did not run it. */
+  private double metric(Criterion criterion, Contender system, String metric) {
+    return results.value(system, criterion.workload(), metric).orElse(0);
   }
 
   /** Draws a line for each system through its rates in the windows after a cold start. */
@@ -86,13 +87,13 @@ final class SvgChart {
     List<double[]> lines = Stream.of(Contender.values()).map(this::windows).toList();
     int windows = lines.stream().mapToInt(line -> line.length).max().orElseThrow();
     double max = lines.stream().flatMapToDouble(Arrays::stream).max().orElse(1);
-    double step = Figure.round(max / 5, 1).doubleValue();
+    double step = Criterion.round(max / 5, 1).doubleValue();
     int steps = (int) Math.ceil(max / step);
     double scale = 240 / (steps * step);
     for (int i = 0; i <= steps; i++) {
       double y = 290 - i * step * scale;
       add("<line x1='76' x2='710' y1='%.1f' y2='%1$.1f'/>", y);
-      text(70, y + 4, "end", Figure.PUTS.format(i * step));
+      text(70, y + 4, "end", Criterion.PUTS.format(i * step));
     }
     double width = 634.0 / windows;
     for (int i = 0; i < windows; i++) {

@@ -52,7 +52,8 @@ final class ComparisonPagesTest {
                 row("etcd", "get", "rate", 1000)));
 
     assertThat(
-            new ComparisonPages(results).verdict(List.of(Figure.GETS, Figure.PUTS, Figure.ONE_PUT)))
+            new ComparisonPages(results)
+                .verdict(List.of(Criterion.GETS, Criterion.PUTS, Criterion.ONE_PUT)))
         .contains("| **etcd** | puts 2× | gets | one put 3× |", "| **Redis** | – | – | – |");
   }
 

@@ -1,5 +1,6 @@
 package io.kringle.beside.compare;
 
+import io.kringle.bench.measure.Machine;
 import io.kringle.bench.report.ComparisonPages;
 import io.kringle.bench.report.Contender;
 import java.io.IOException;
@@ -26,7 +27,7 @@ final class Comparison {
 
     List<String> failed = new ArrayList<>();
     for (Contender system : options.systems()) {
-      ProcessBuilder jvm = Deployment.jvm(SystemRun.class, system.name());
+      ProcessBuilder jvm = Machine.jvm(SystemRun.class.getName(), system.name());
       jvm.command().addAll(List.of(arguments));
       if (jvm.inheritIO().start().waitFor() != 0) {
         failed.add(system.id());

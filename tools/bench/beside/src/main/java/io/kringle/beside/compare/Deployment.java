@@ -1,10 +1,10 @@
 package io.kringle.beside.compare;
 
 import io.kringle.Durability;
+import io.kringle.bench.measure.Machine;
 import io.kringle.bench.report.Contender;
 import io.kringle.testkit.Pause;
 import java.io.IOException;
-import java.lang.management.ManagementFactory;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -44,8 +44,8 @@ record Deployment(Contender system, Path directory, List<String> addresses) {
   }
 
   /** Opens the record of a member's subscriber. */
-  Deliveries deliveries(int member) throws IOException {
-    return new Deliveries(directory.resolve("deliveries-" + member));
+  SubscriberLog deliveries(int member) throws IOException {
+    return new SubscriberLog(directory.resolve("deliveries-" + member));
   }
 
   /** Returns the name of the program that a system needs, unless it is a Java library. */
@@ -84,7 +84,10 @@ record Deployment(Contender system, Path directory, List<String> addresses) {
   void startOtherJvms() throws IOException {
     for (int member = 1; member < Cluster.MEMBERS; member++) {
       String all = String.join(",", addresses);
-      start(member, jvm(Deployment.class, system.name(), directory.toString(), all, "" + member));
+      start(
+          member,
+          Machine.jvm(
+              Deployment.class.getName(), system.name(), directory.toString(), all, "" + member));
     }
   }
 
@@ -108,16 +111,6 @@ record Deployment(Contender system, Path directory, List<String> addresses) {
       case NATS -> new NatsCluster(this);
       case ETCD -> new EtcdCluster(this);
     };
-  }
-
-  /** Prepares a JVM with the options and the class path of this one. */
-  static ProcessBuilder jvm(Class<?> main, String... arguments) {
-    List<String> command = new ArrayList<>();
-    command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-    command.addAll(ManagementFactory.getRuntimeMXBean().getInputArguments());
-    command.addAll(List.of("-cp", System.getProperty("java.class.path"), main.getName()));
-    command.addAll(List.of(arguments));
-    return new ProcessBuilder(command);
   }
 
   private void start(int member, ProcessBuilder process) throws IOException {

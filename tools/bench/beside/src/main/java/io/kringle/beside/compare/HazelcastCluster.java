@@ -1,13 +1,13 @@
 package io.kringle.beside.compare;
 
 import com.hazelcast.config.Config;
+import com.hazelcast.config.JoinConfig;
 import com.hazelcast.config.NetworkConfig;
 import com.hazelcast.core.Hazelcast;
 import com.hazelcast.core.HazelcastInstance;
 import com.hazelcast.instance.BuildInfoProvider;
 import com.hazelcast.map.IMap;
 import com.hazelcast.topic.ITopic;
-import io.kringle.beside.HazelcastLoopback;
 import java.io.IOException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -22,17 +22,24 @@ final class HazelcastCluster implements Cluster {
     if (member == 0) {
       deployment.startOtherJvms();
     }
-    Config config = HazelcastLoopback.config("");
+    Config config = new Config();
+    config.setProperty("hazelcast.logging.type", "none");
+    config.setProperty("hazelcast.phone.home.enabled", "false");
+    config.setProperty("hazelcast.socket.bind.any", "false");
     NetworkConfig network = config.getNetworkConfig();
     network.setPort(Integer.parseInt(deployment.port(member))).setPortAutoIncrement(false);
-    network.getJoin().getTcpIpConfig().addMember(Deployment.forAllMembers(deployment::address));
+    network.getInterfaces().setEnabled(true).addInterface("127.0.0.1");
+    JoinConfig join = network.getJoin();
+    join.getAutoDetectionConfig().setEnabled(false);
+    join.getMulticastConfig().setEnabled(false);
+    join.getTcpIpConfig().setEnabled(true).addMember(Deployment.forAllMembers(deployment::address));
     config.getMapConfig("records").setBackupCount(1).setAsyncBackupCount(1);
 
     HazelcastInstance instance = Hazelcast.newHazelcastInstance(config);
     Deployment.await("three members", () -> instance.getCluster().getMembers().size() == MEMBERS);
     map = instance.getMap("records");
     topic = instance.getTopic(TOPIC);
-    Deliveries deliveries = deployment.deliveries(member);
+    SubscriberLog deliveries = deployment.deliveries(member);
     topic.addMessageListener(message -> deliveries.accept(message.getMessageObject()));
   }
 

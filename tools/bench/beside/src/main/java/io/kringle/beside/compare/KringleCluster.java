@@ -38,7 +38,7 @@ record KringleCluster(KringleStore store, KringleTopics topics) implements Clust
     }
     Kringle node = builder.startAndWait();
     Deployment.await("three replicas of each arc", () -> isReplicated(node.describe().await()));
-    Deliveries deliveries = deployment.deliveries(member);
+    SubscriberLog deliveries = deployment.deliveries(member);
     node.topics().subscribe(TOPIC, message -> deliveries.accept(message.payload())).await();
     return new KringleCluster(node);
   }

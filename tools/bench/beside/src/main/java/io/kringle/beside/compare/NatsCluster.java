@@ -92,7 +92,7 @@ final class NatsCluster implements Cluster {
   }
 
   /** Creates consumers until one is on the subscriber's server, which saves each message a hop. */
-  private static void subscribe(Connection connection, Deliveries deliveries)
+  private static void subscribe(Connection connection, SubscriberLog deliveries)
       throws InterruptedException {
     Dispatcher dispatcher = connection.createDispatcher();
     MessageHandler handler = message -> deliveries.accept(message.getData());

@@ -55,7 +55,7 @@ final class RedisCluster implements Cluster {
     version = reads.info("server").get().replaceAll("(?s).*redis_version:(\\S+).*", "$1");
 
     for (int member = 0; member < MEMBERS; member++) {
-      Deliveries deliveries = deployment.deliveries(member);
+      SubscriberLog deliveries = deployment.deliveries(member);
       var subscriber =
           client.connectPubSub(codec, RedisURI.create("redis://" + deployment.address(member)));
       subscriber.addListener(

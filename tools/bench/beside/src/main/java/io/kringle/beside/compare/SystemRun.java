@@ -1,9 +1,10 @@
 package io.kringle.beside.compare;
 
+import io.kringle.bench.measure.Load;
+import io.kringle.bench.measure.Measured;
 import io.kringle.bench.report.ComparisonResults;
 import io.kringle.bench.report.ComparisonResults.Row;
 import io.kringle.bench.report.Contender;
-import io.kringle.beside.compare.LoadGenerator.Round;
 import io.kringle.testkit.FreeAddresses;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -21,6 +22,8 @@ import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.HdrHistogram.Histogram;
@@ -48,9 +51,9 @@ final class SystemRun {
 
   private final ComparisonOptions options;
   private final Deployment deployment;
-  private final List<Deliveries> subscribers = new ArrayList<>();
+  private final List<SubscriberLog> subscribers = new ArrayList<>();
   private final List<Row> rows = new ArrayList<>();
-  private final byte[] value = new byte[LoadGenerator.VALUE_BYTES];
+  private final byte[] value = new byte[Load.PAYLOAD];
   private final List<String> selected;
   private Cluster cluster;
 
@@ -117,12 +120,11 @@ final class SystemRun {
 
     // Runs even if it is not selected, as the warm-up of the other workloads.
     for (int window = 1; window <= windows(); window++) {
-      Round round = run("put", WINDOW);
+      Measured round = run("put", WINDOW);
       add("cold", "rate-" + window, round.rate());
       addFailures("cold", List.of(round));
     }
-    LoadGenerator.inParallel(
-        KEYS.size(), key -> cluster.put(KEYS.get(key), value).toCompletableFuture().join());
+    Load.preload(KEYS.size(), key -> cluster.put(KEYS.get(key), value));
     if (!Arrays.equals(cluster.get(key()).toCompletableFuture().join(), value)) {
       throw new IllegalStateException("a get did not return the value that was put");
     }
@@ -130,10 +132,10 @@ final class SystemRun {
       subscribers.add(deployment.deliveries(member));
     }
 
-    Map<String, List<Round>> rounds = new LinkedHashMap<>();
+    Map<String, List<Measured>> rounds = new LinkedHashMap<>();
     for (int round = 0; round <= ROUNDS; round++) {
       for (String workload : BASIC.stream().filter(selected::contains).toList()) {
-        Round result = run(workload, round == 0 ? WARM_UP : ROUND);
+        Measured result = run(workload, round == 0 ? WARM_UP : ROUND);
         rounds.computeIfAbsent(workload, first -> new ArrayList<>()).add(result);
       }
     }
@@ -146,18 +148,39 @@ final class SystemRun {
     }
   }
 
-  private Round run(String workload, Duration length) throws InterruptedException {
-    LoadGenerator load = new LoadGenerator(options.scaled(length));
-    int inFlight = workload.startsWith("one-") ? 1 : LoadGenerator.IN_FLIGHT;
+  private Measured run(String workload, Duration length) throws InterruptedException {
+    int inFlight = workload.startsWith("one-") ? 1 : Load.SATURATING;
     return switch (workload) {
-      case "get", "one-get" -> load.closedLoop(inFlight, () -> cluster.get(key()));
-      case "put", "one-put" -> load.closedLoop(inFlight, () -> cluster.put(key(), value));
-      case "update" -> load.closedLoop(inFlight, () -> cluster.update(key(), SystemRun::increment));
-      case "topic" -> load.publish(cluster, subscribers, Duration.ZERO);
-      case "delivery" -> load.publish(cluster, subscribers, Duration.ofMillis(1));
-      case "list" -> load.closedLoop(1, this::list);
+      case "get", "one-get" -> drive(inFlight, length, () -> cluster.get(key()));
+      case "put", "one-put" -> drive(inFlight, length, () -> cluster.put(key(), value));
+      case "update" -> drive(inFlight, length, () -> cluster.update(key(), SystemRun::increment));
+      case "topic" -> publish(Duration.ZERO, length);
+      case "delivery" -> publish(Duration.ofMillis(1), length);
+      case "list" -> drive(1, length, this::list);
       default -> throw new IllegalArgumentException(workload + " is not a basic workload");
     };
+  }
+
+  private Measured drive(int inFlight, Duration length, Supplier<CompletionStage<?>> operation)
+      throws InterruptedException {
+    return Load.closedLoop(inFlight, options.scaled(length), Load.THREADS, operation);
+  }
+
+  private Measured publish(Duration interval, Duration length) {
+    long[] before = subscribers.stream().mapToLong(SubscriberLog::count).toArray();
+    LongSupplier delivered =
+        () ->
+            IntStream.range(0, before.length)
+                .mapToLong(i -> subscribers.get(i).count() - before[i])
+                .min()
+                .orElseThrow();
+    Measured round =
+        Load.publish(
+            interval, options.scaled(length), () -> cluster.publish(Load.stamped()), delivered);
+    for (int i = 0; i < before.length; i++) {
+      subscribers.get(i).addLatencies(before[i], round.latencies());
+    }
+    return round;
   }
 
   private static String key() {
@@ -187,10 +210,9 @@ final class SystemRun {
       if (loaded.add(workload.table())) {
         workload.load();
       }
-      List<Round> rounds = new ArrayList<>();
+      List<Measured> rounds = new ArrayList<>();
       for (int round = 0; round <= ROUNDS; round++) {
-        LoadGenerator load = new LoadGenerator(options.scaled(round == 0 ? WARM_UP : ROUND));
-        rounds.add(load.closedLoop(LoadGenerator.IN_FLIGHT, workload::next));
+        rounds.add(drive(Load.SATURATING, round == 0 ? WARM_UP : ROUND, workload::next));
       }
       summarize(name, rounds);
     }
@@ -205,23 +227,27 @@ final class SystemRun {
   }
 
   /** Adds the results of a workload, whose first round is the warm-up. */
-  private void summarize(String workload, List<Round> rounds) {
-    List<Round> measured = rounds.subList(1, rounds.size());
-    double[] rates = measured.stream().mapToDouble(Round::rate).sorted().toArray();
+  private void summarize(String workload, List<Measured> rounds) {
+    List<Measured> measured = rounds.subList(1, rounds.size());
+    double[] rates = measured.stream().mapToDouble(Measured::rate).sorted().toArray();
     add(workload, "rate", rates[ROUNDS / 2]);
     add(workload, "rate-min", rates[0]);
     add(workload, "rate-max", rates[ROUNDS - 1]);
-    Histogram latencies = new Histogram(2);
+    Histogram latencies = Measured.histogram();
     measured.forEach(round -> latencies.add(round.latencies()));
     add(workload, "p50-ms", latencies.getValueAtPercentile(50) / 1e6);
     add(workload, "p99-ms", latencies.getValueAtPercentile(99) / 1e6);
     addFailures(workload, rounds);
   }
 
-  private void addFailures(String workload, List<Round> rounds) {
-    long failures = rounds.stream().mapToLong(Round::failures).sum();
+  private void addFailures(String workload, List<Measured> rounds) {
+    long failures = rounds.stream().mapToLong(Measured::failures).sum();
     if (failures > 0) {
       add(workload, "failures", failures);
+      rounds.stream()
+          .flatMap(round -> round.firstFailure().stream())
+          .limit(1)
+          .forEach(failure -> System.err.println("an operation failed: " + failure));
     }
   }
 

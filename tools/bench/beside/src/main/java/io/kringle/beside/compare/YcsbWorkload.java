@@ -1,5 +1,6 @@
 package io.kringle.beside.compare;
 
+import io.kringle.bench.measure.Load;
 import java.io.IOException;
 import java.io.StringReader;
 import java.util.Properties;
@@ -10,8 +11,8 @@ import site.ycsb.measurements.Measurements;
 import site.ycsb.workloads.CoreWorkload;
 
 /**
- * One of YCSB's core workloads A to F. YCSB chooses the operations, keys and values; a {@link
- * LoadGenerator} calls and times it, in a JVM that is already warm.
+ * One of YCSB's core workloads A to F. YCSB chooses the operations, keys and values; {@link Load}
+ * calls and times it, in a JVM that is already warm.
  */
 final class YcsbWorkload {
   private static final int RECORDS = 10_000;
@@ -46,8 +47,9 @@ final class YcsbWorkload {
     return binding.getProperties().getProperty("table");
   }
 
-  void load() {
-    LoadGenerator.inParallel(RECORDS, record -> workload.doInsert(binding, null));
+  void load() throws InterruptedException {
+    Load.preload(
+        RECORDS, record -> CompletableFuture.completedFuture(workload.doInsert(binding, null)));
   }
 
   /** Runs one operation, and blocks until it has completed. */

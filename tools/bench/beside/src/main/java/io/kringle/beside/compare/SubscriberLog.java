@@ -16,7 +16,7 @@ import org.HdrHistogram.Histogram;
  * process reads. A message starts with its publisher's {@link System#nanoTime}, which on Linux and
  * macOS is the same clock in all processes.
  */
-final class Deliveries implements Consumer<byte[]> {
+final class SubscriberLog implements Consumer<byte[]> {
   /** The number of most recent latencies that are kept. */
   private static final int SAMPLES = 1 << 16;
 
@@ -26,7 +26,7 @@ final class Deliveries implements Consumer<byte[]> {
   /** The number of messages, followed by a ring buffer of their latencies in nanoseconds. */
   private final ByteBuffer file;
 
-  Deliveries(Path path) throws IOException {
+  SubscriberLog(Path path) throws IOException {
     try (RandomAccessFile opened = new RandomAccessFile(path.toFile(), "rw")) {
       file = opened.getChannel().map(FileChannel.MapMode.READ_WRITE, 0, offset(SAMPLES - 1) + 8);
     }
