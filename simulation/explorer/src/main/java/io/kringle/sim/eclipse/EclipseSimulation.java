@@ -1,7 +1,6 @@
 package io.kringle.sim.eclipse;
 
 import io.kringle.codec.KryoCodec;
-import io.kringle.common.Result;
 import io.kringle.ring.Codec;
 import io.kringle.ring.Endpoint;
 import io.kringle.ring.Id;
@@ -58,7 +57,7 @@ public final class EclipseSimulation {
   private final EclipseLog honestKeys = new EclipseLog();
   private final EclipseLog crowded = new EclipseLog();
   private final EclipseLog ofNewcomers = new EclipseLog();
-  private Id ringId = Id.ZERO;
+
   private double messagesPerSecond;
   private double messagesPerLookup;
 
@@ -118,30 +117,17 @@ public final class EclipseSimulation {
 
   private Inbound enter(World world, Peer peer, boolean isHostile, List<Endpoint> seeds) {
     OverlayNode node = node(world, peer);
-    if (seeds.isEmpty()) {
-      ringId = Id.random(random);
-      node.create(ringId);
-      population.add(node);
-    } else {
-      node.join(seeds, result -> entered(node, result));
-    }
+    population.enter(node, seeds, () -> {});
     if (!isHostile) {
       newcomers.knowHonest(node);
       return node;
     }
     AttackStrategy strategy = plan.strategy().of(hostile.size());
     boolean isPressing = plan.publicRing().isPresent();
-    HostileNode disguised = new HostileNode(world, node, strategy, colluders, ringId, isPressing);
+    HostileNode disguised =
+        new HostileNode(world, node, strategy, colluders, population.ringId(), isPressing);
     hostile.add(disguised);
     return disguised;
-  }
-
-  private void entered(OverlayNode node, Result<Id> result) {
-    if (result.isOk()) {
-      population.add(node);
-    } else {
-      node.join(population.contactPoints(), again -> entered(node, again));
-    }
   }
 
   private void joinMore() {

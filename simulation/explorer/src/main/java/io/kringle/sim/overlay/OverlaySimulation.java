@@ -1,7 +1,6 @@
 package io.kringle.sim.overlay;
 
 import io.kringle.codec.KryoCodec;
-import io.kringle.common.Result;
 import io.kringle.ring.Codec;
 import io.kringle.ring.Endpoint;
 import io.kringle.ring.Id;
@@ -52,7 +51,7 @@ public final class OverlaySimulation {
   private final Map<String, OverlayNode> byName = new HashMap<>();
   private List<Double> joinMillis = new ArrayList<>();
   private int started;
-  private int joinsFailed;
+
   private boolean looking;
 
   /** The number of running nodes. {@code nodeSeconds} is its integral up to {@code countedAt}. */
@@ -118,27 +117,13 @@ public final class OverlaySimulation {
                   peer,
                   (delivery, lookup, responder) -> arrived(peer, delivery, lookup));
           byName.put(name, node);
-          if (seeds.isEmpty()) {
-            node.create(Id.random(random));
-            joined(node, begun);
-          } else {
-            node.join(seeds, result -> entered(node, begun, result));
-          }
+          population.enter(node, seeds, () -> joined(node, begun));
           return node;
         });
   }
 
-  private void entered(OverlayNode node, long begun, Result<Id> result) {
-    if (result.isOk()) {
-      joined(node, begun);
-    } else {
-      joinsFailed++;
-      node.join(population.contactPoints(), again -> entered(node, begun, again));
-    }
-  }
-
   private void joined(OverlayNode node, long begun) {
-    population.add(node);
+
     joinMillis.add((simulation.now() - begun) / 1e6);
     if (looking) {
       endLater(node);
@@ -240,7 +225,7 @@ public final class OverlaySimulation {
         plan.nodes(),
         log.figures(population::contains),
         Distribution.of(joinMillis),
-        joinsFailed,
+        population.refusals().size(),
         maintenance,
         rates,
         simulation.messages(),

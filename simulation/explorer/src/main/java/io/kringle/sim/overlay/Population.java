@@ -1,5 +1,6 @@
 package io.kringle.sim.overlay;
 
+import io.kringle.common.Result;
 import io.kringle.ring.Endpoint;
 import io.kringle.ring.Id;
 import java.util.ArrayList;
@@ -19,16 +20,55 @@ public final class Population {
   private final SplittableRandom random;
   private final List<OverlayNode> members = new ArrayList<>();
   private final TreeMap<Id, OverlayNode> byId = new TreeMap<>();
+  private final List<String> refusals = new ArrayList<>();
+  private Id ringId = Id.ZERO;
 
   /** Creates an empty set. */
   public Population(SplittableRandom random) {
     this.random = random;
   }
 
-  /** Adds a node that has joined. */
-  public void add(OverlayNode node) {
+  /**
+   * Lets a node join through seeds, or create the ring if there are none, and then adds it. A
+   * refused join is retried through other seeds.
+   */
+  public void enter(OverlayNode node, List<Endpoint> seeds, Runnable joined) {
+    if (seeds.isEmpty()) {
+      ringId = Id.random(random);
+      node.create(ringId);
+      add(node, joined);
+    } else {
+      join(node, seeds, joined);
+    }
+  }
+
+  private void join(OverlayNode node, List<Endpoint> seeds, Runnable joined) {
+    node.join(
+        seeds,
+        result -> {
+          if (result instanceof Result.Failed<Id> failed) {
+            refusals.add(node.ring().self() + ": " + failed.failure());
+            join(node, contactPoints(), joined);
+          } else {
+            add(node, joined);
+          }
+        });
+  }
+
+  private void add(OverlayNode node, Runnable joined) {
     members.add(node);
     byId.put(node.id(), node);
+    joined.run();
+  }
+
+  /** Describes the refused joins, oldest first. */
+  public List<String> refusals() {
+    return List.copyOf(refusals);
+  }
+
+  /** Returns the id of the ring that the first node created. */
+  public Id ringId() {
+    return ringId;
   }
 
   /** Removes a node, if it is present. */

@@ -1,7 +1,6 @@
 package io.kringle.sim.repair;
 
 import io.kringle.codec.KryoCodec;
-import io.kringle.common.Result;
 import io.kringle.ring.Codec;
 import io.kringle.ring.Endpoint;
 import io.kringle.ring.Id;
@@ -36,7 +35,7 @@ final class RepairRing {
   private final Population population;
   private final RepairLookups lookups = new RepairLookups();
   private final List<Double> joinMillis = new ArrayList<>();
-  private final List<String> refusals = new ArrayList<>();
+  private int refusedBeforeFault;
   private int started;
   private int gone;
 
@@ -63,23 +62,8 @@ final class RepairRing {
   }
 
   private OverlayNode enter(OverlayNode node, List<Endpoint> seeds, long start) {
-    if (seeds.isEmpty()) {
-      node.create(Id.random(random));
-      population.add(node);
-    } else {
-      node.join(seeds, result -> entered(node, start, result));
-    }
+    population.enter(node, seeds, () -> joinMillis.add((simulation.now() - start) / 1e6));
     return node;
-  }
-
-  private void entered(OverlayNode node, long start, Result<Id> result) {
-    if (result instanceof Result.Failed<Id> failed) {
-      refusals.add(node.ring().self() + ": " + failed.failure());
-      node.join(population.contactPoints(), again -> entered(node, start, again));
-    } else {
-      population.add(node);
-      joinMillis.add((simulation.now() - start) / 1e6);
-    }
   }
 
   /** Creates a node in a filtered world. */
@@ -105,7 +89,7 @@ final class RepairRing {
   void faultBegins() {
     begun = simulation.now();
     joinMillis.clear();
-    refusals.clear();
+    refusedBeforeFault = population.refusals().size();
   }
 
   private long sinceTheFault() {
@@ -179,6 +163,6 @@ final class RepairRing {
 
   /** Describes the joins that were refused since the fault. */
   List<String> refusals() {
-    return List.copyOf(refusals);
+    return population.refusals().stream().skip(refusedBeforeFault).toList();
   }
 }
