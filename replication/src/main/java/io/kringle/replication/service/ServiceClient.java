@@ -83,6 +83,17 @@ public final class ServiceClient {
   }
 
   /**
+   * Sends a long poll that also outlasts outages, overload and suspension. {@code done} runs
+   * exactly once: with the handler's verdict, or after the timeout with {@code TIMEOUT}.
+   *
+   * @param late the message of that failure
+   */
+  public <R extends Message> void await(
+      Id collection, Request<R> poll, Duration timeout, String late, Consumer<Result<R>> done) {
+    new Wait<>(collection, poll, done).start(timeout, late);
+  }
+
+  /**
    * Sends a small request until a leader answers it, however long an outage lasts, and also while
    * the collection is suspended or overloaded. It serves cleanup that others wait for although its
    * caller has left. Such requests may overtake each other. Beyond 16 384 unconfirmed requests, a
@@ -130,6 +141,55 @@ public final class ServiceClient {
    */
   public void forEachUndelivered(BiConsumer<Id, Message> visitor) {
     deliveries.forEachPending(visitor);
+  }
+
+  /** A series of calls that ends with a verdict or at a deadline. */
+  private final class Wait<R extends Message> {
+    private static final Duration PAUSE = Duration.ofMillis(250);
+
+    private final Id collection;
+    private final Request<R> poll;
+    private final Consumer<Result<R>> done;
+    private Timer deadline = Timer.NONE;
+    private boolean isOver;
+
+    Wait(Id collection, Request<R> poll, Consumer<Result<R>> done) {
+      this.collection = collection;
+      this.poll = poll;
+      this.done = done;
+    }
+
+    void start(Duration timeout, String late) {
+      deadline = host.world().after(timeout, () -> end(Result.failed(Failure.Kind.TIMEOUT, late)));
+      send();
+    }
+
+    private void send() {
+      if (!isOver) {
+        host.collections.longPoll(kind.collection(collection), poll, TIMEOUT, this::onResponse);
+      }
+    }
+
+    private void onResponse(Result<Message> response) {
+      Result<R> result = response.then(message -> ResponseTypes.cast(poll, message));
+      if (result instanceof Result.Failed<R> failed) {
+        switch (failed.failure().kind()) {
+          case TIMEOUT -> send();
+          case UNAVAILABLE, OVERLOADED, OUTCOME_UNKNOWN -> host.world().after(PAUSE, this::send);
+          default -> end(result);
+        }
+      } else {
+        end(result);
+      }
+    }
+
+    private void end(Result<R> result) {
+      if (!isOver) {
+        isOver = true;
+        deadline.cancel();
+        done.accept(result);
+      }
+    }
   }
 
   /** One request, with the same id in all of its attempts. */

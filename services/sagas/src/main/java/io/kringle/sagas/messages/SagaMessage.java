@@ -4,8 +4,8 @@ import io.kringle.KringleSaga;
 import io.kringle.KringleSagas;
 import io.kringle.SagaState;
 import io.kringle.common.Bytes;
-import io.kringle.common.Failure;
 import io.kringle.common.Ranges;
+import io.kringle.replication.service.Request;
 import io.kringle.ring.Message;
 import java.util.List;
 import java.util.Optional;
@@ -32,7 +32,7 @@ public sealed interface SagaMessage extends Message {
 
   /** Starts a saga; {@code plan} is empty if the sender does not define it. */
   record StartSaga(String name, String id, long token, Bytes input, List<PlannedStep> plan)
-      implements SagaMessage {
+      implements SagaMessage, Request<SagaAck> {
     public StartSaga {
       SagaLimits.checkName("name", name);
       SagaLimits.checkName("id", id);
@@ -42,21 +42,23 @@ public sealed interface SagaMessage extends Message {
   }
 
   /** Supplies the steps of a saga that was started without them. */
-  record SupplyPlan(Ticket ticket, List<PlannedStep> plan) implements SagaMessage {
+  record SupplyPlan(Ticket ticket, List<PlannedStep> plan)
+      implements SagaMessage, Request<SagaAck> {
     public SupplyPlan {
       plan = SagaLimits.checkPlan(plan);
     }
   }
 
   /** Asks whether a task may run an attempt. The response has the saga only if it may. */
-  record BeginAction(Ticket ticket, String task) implements SagaMessage {
+  record BeginAction(Ticket ticket, String task) implements SagaMessage, Request<SagaPage> {
     public BeginAction {
       SagaLimits.checkName("task", task);
     }
   }
 
   /** Reports that a step or compensation has succeeded. */
-  record ActionSucceeded(Ticket ticket, Optional<Bytes> result) implements SagaMessage {
+  record ActionSucceeded(Ticket ticket, Optional<Bytes> result)
+      implements SagaMessage, Request<SagaAck> {
     public ActionSucceeded {
       Ranges.atMost(
           "the size of a result", KringleSagas.MAX_RESULT_BYTES, result.map(Bytes::size).orElse(0));
@@ -64,24 +66,32 @@ public sealed interface SagaMessage extends Message {
   }
 
   /** Reports that a step or compensation has failed for good. */
-  record ActionFailed(Ticket ticket, String reason) implements SagaMessage {
+  record ActionFailed(Ticket ticket, String reason) implements SagaMessage, Request<SagaAck> {
     public ActionFailed {
       reason = SagaLimits.truncate(reason);
     }
   }
 
   /** Retries or skips the compensation of a stuck saga, if the saga still has this ticket. */
-  record ResolveSaga(Ticket ticket, boolean skips, long operation) implements SagaMessage {}
+  record ResolveSaga(Ticket ticket, boolean skips) implements SagaMessage, Request<SagaAck> {}
 
-  /** Requests one saga. With {@code waits}, the leader holds the response while it is active. */
-  record FindSaga(String id, boolean waits) implements SagaMessage {
+  /** Requests one saga. */
+  record FindSaga(String id) implements SagaMessage, Request<SagaPage> {
     public FindSaga {
       SagaLimits.checkName("id", id);
     }
   }
 
+  /** Requests one saga as soon as it is not active. */
+  record AwaitSaga(String id) implements SagaMessage, Request<SagaPage> {
+    public AwaitSaga {
+      SagaLimits.checkName("id", id);
+    }
+  }
+
   /** Requests a page of sagas without their payloads. */
-  record ListSagas(List<SagaState> states, String after, int limit) implements SagaMessage {
+  record ListSagas(List<SagaState> states, String after, int limit)
+      implements SagaMessage, Request<SagaPage> {
     public ListSagas {
       Ranges.length("the cursor", after, KringleSagas.MAX_NAME_BYTES);
       states = Ranges.atMost("the number of states", SagaState.values().length, states);
@@ -89,7 +99,7 @@ public sealed interface SagaMessage extends Message {
     }
   }
 
-  /** The response to {@link FindSaga}, {@link ListSagas} and {@link BeginAction}. */
+  /** The sagas that a request has found. */
   record SagaPage(List<SagaView> sagas) implements SagaMessage {
     public SagaPage {
       sagas = List.copyOf(sagas);
@@ -122,7 +132,4 @@ public sealed interface SagaMessage extends Message {
    * Confirms a committed change; {@code isApplied} is false if the request had nothing to change.
    */
   record SagaAck(boolean isApplied) implements SagaMessage {}
-
-  /** The request had no effect. */
-  record SagaRejected(Failure.Kind kind, String reason) implements SagaMessage {}
 }

@@ -18,7 +18,6 @@ import java.util.stream.IntStream;
  * @param plan the steps; empty until a node that defines the saga has supplied them
  * @param progress replaced as a whole by each transition
  * @param task the only task that may run the current action; empty until its first attempt
- * @param operation identifies the latest retry or skip, to recognize its duplicates
  * @param startedAt by the collection's clock in milliseconds, like {@code changedAt}
  */
 public record SagaRecord(
@@ -28,7 +27,6 @@ public record SagaRecord(
     List<PlannedStep> plan,
     Progress progress,
     String task,
-    long operation,
     long startedAt,
     long changedAt,
     UnknownFields unknown)
@@ -70,7 +68,6 @@ public record SagaRecord(
             List.of(),
             none,
             "",
-            0,
             now,
             now,
             UnknownFields.NONE)
@@ -133,19 +130,19 @@ public record SagaRecord(
         IntStream.range(0, steps.size())
             .mapToObj(index -> index == 0 ? StepState.RUNNING : StepState.PENDING)
             .toList();
-    return next(steps, states, "", "", operation);
+    return next(steps, states, "", "");
   }
 
   /** Goes to the next step, or to the compensation of an earlier step. */
   public SagaRecord succeeded() {
     if (state() != SagaState.RUNNING) {
-      return compensateBefore(StepState.COMPENSATED, progress.failure(), operation);
+      return compensateBefore(StepState.COMPENSATED, progress.failure());
     }
     List<StepState> states = withCurrent(StepState.DONE);
     if (position() + 1 < plan.size()) {
       states.set(position() + 1, StepState.RUNNING);
     }
-    return next(plan, states, "", "", operation);
+    return next(plan, states, "", "");
   }
 
   /** Ends the current action after its last attempt. Even a failed step may have had its effect. */
@@ -156,37 +153,30 @@ public record SagaRecord(
     String failure = "step '" + step().name() + "' failed: " + reason;
     if (state() != SagaState.RUNNING) {
       return next(
-          plan,
-          withCurrent(StepState.STUCK),
-          progress.failure(),
-          "the compensation of " + failure,
-          operation);
+          plan, withCurrent(StepState.STUCK), progress.failure(), "the compensation of " + failure);
     }
     return step().compensation().isPresent()
-        ? next(plan, withCurrent(StepState.COMPENSATING), failure, "", operation)
-        : compensateBefore(StepState.FAILED, failure, operation);
+        ? next(plan, withCurrent(StepState.COMPENSATING), failure, "")
+        : compensateBefore(StepState.FAILED, failure);
   }
 
   /** Retries or skips the compensation at which the saga is stuck. */
   public SagaRecord resolved(SagaMessage.ResolveSaga request) {
     return request.skips()
-        ? compensateBefore(StepState.SKIPPED, progress.failure(), request.operation())
-        : next(
-            plan, withCurrent(StepState.COMPENSATING), progress.failure(), "", request.operation());
+        ? compensateBefore(StepState.SKIPPED, progress.failure())
+        : next(plan, withCurrent(StepState.COMPENSATING), progress.failure(), "");
   }
 
   /** Binds the current action to a task. */
   public SagaRecord runBy(String newTask) {
-    return new SagaRecord(
-        name, id, token, plan, progress, newTask, operation, startedAt, changedAt, unknown);
+    return new SagaRecord(name, id, token, plan, progress, newTask, startedAt, changedAt, unknown);
   }
 
   public SagaRecord at(long now) {
-    return new SagaRecord(
-        name, id, token, plan, progress, task, operation, startedAt, now, unknown);
+    return new SagaRecord(name, id, token, plan, progress, task, startedAt, now, unknown);
   }
 
-  private SagaRecord compensateBefore(StepState current, String failure, long newOperation) {
+  private SagaRecord compensateBefore(StepState current, String failure) {
     List<StepState> states = withCurrent(current);
     int earlier = position() - 1;
     while (earlier >= 0 && plan.get(earlier).compensation().isEmpty()) {
@@ -195,7 +185,7 @@ public record SagaRecord(
     if (earlier >= 0) {
       states.set(earlier, StepState.COMPENSATING);
     }
-    return next(plan, states, failure, "", newOperation);
+    return next(plan, states, failure, "");
   }
 
   private List<StepState> withCurrent(StepState state) {
@@ -205,14 +195,9 @@ public record SagaRecord(
   }
 
   private SagaRecord next(
-      List<PlannedStep> steps,
-      List<StepState> states,
-      String failure,
-      String error,
-      long newOperation) {
+      List<PlannedStep> steps, List<StepState> states, String failure, String error) {
     Progress next =
         new Progress(progress.sequence() + 1, states, failure, error, progress.unknown());
-    return new SagaRecord(
-        name, id, token, steps, next, "", newOperation, startedAt, changedAt, unknown);
+    return new SagaRecord(name, id, token, steps, next, "", startedAt, changedAt, unknown);
   }
 }

@@ -25,7 +25,7 @@ public final class SagaWireNumbers {
         .addCarried(714, SagaMessage.SagaPage.class)
         .add(715, SagaMessage.SagaView.class)
         .addCarried(716, SagaMessage.SagaAck.class)
-        .addCarried(717, SagaMessage.SagaRejected.class);
+        .addCarried(717, SagaMessage.AwaitSaga.class);
     schema.allowFromClients(
         SagaMessage.StartSaga.class,
         SagaMessage.SupplyPlan.class,
@@ -34,6 +34,7 @@ public final class SagaWireNumbers {
         SagaMessage.ActionFailed.class,
         SagaMessage.ResolveSaga.class,
         SagaMessage.FindSaga.class,
+        SagaMessage.AwaitSaga.class,
         SagaMessage.ListSagas.class);
   }
 }

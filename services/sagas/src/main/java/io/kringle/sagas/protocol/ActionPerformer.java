@@ -1,7 +1,8 @@
 package io.kringle.sagas.protocol;
 
 import io.kringle.common.Result;
-import io.kringle.replication.service.CollectionContext;
+import io.kringle.replication.service.Request;
+import io.kringle.replication.service.ServiceHost;
 import io.kringle.ring.MalformedMessageException;
 import io.kringle.sagas.messages.PlannedStep;
 import io.kringle.sagas.messages.SagaMessage;
@@ -23,9 +24,10 @@ import java.util.function.Consumer;
  */
 final class ActionPerformer implements TaskPerformer {
   private static final Outcome DONE = new Outcome.Done(Optional.empty());
+  private static final Duration RETURN_DELAY = Duration.ofMillis(250);
   private static final long NANOS_PER_MILLI = 1_000_000;
 
-  private final CollectionContext node;
+  private final ServiceHost node;
   private final SagaClient client;
   private final BiConsumer<Action, Ticket> body;
   private final Optional<TaskPerformer> handler;
@@ -34,7 +36,7 @@ final class ActionPerformer implements TaskPerformer {
   private final Map<Long, Action> actions = new HashMap<>();
 
   /** Creates a performer for a step or a compensation. */
-  ActionPerformer(CollectionContext node, SagaClient client, TaskPerformer handler) {
+  ActionPerformer(ServiceHost node, SagaClient client, TaskPerformer handler) {
     this.node = node;
     this.client = client;
     this.handler = Optional.of(handler);
@@ -42,7 +44,7 @@ final class ActionPerformer implements TaskPerformer {
   }
 
   /** Creates a performer that supplies the plan to sagas that were started without one. */
-  ActionPerformer(CollectionContext node, SagaClient client, List<PlannedStep> plan) {
+  ActionPerformer(ServiceHost node, SagaClient client, List<PlannedStep> plan) {
     this.node = node;
     this.client = client;
     this.handler = Optional.empty();
@@ -117,7 +119,6 @@ final class ActionPerformer implements TaskPerformer {
       client.request(
           ticket.name(),
           new SagaMessage.BeginAction(ticket, run.id()),
-          SagaPage.class,
           result -> {
             if (!(result instanceof Result.Ok<SagaPage> page)) {
               endLater(new Outcome.Returned());
@@ -160,25 +161,24 @@ final class ActionPerformer implements TaskPerformer {
       }
     }
 
-    void report(Ticket ticket, SagaMessage outcome) {
+    void report(Ticket ticket, Request<SagaMessage.SagaAck> outcome) {
       if (isLive()) {
-        client.request(
+        client.report(
             ticket.name(),
             outcome,
-            SagaMessage.SagaAck.class,
-            result -> {
-              if (result.isOk()) {
-                end(DONE);
-              } else {
-                node.world().after(SagaClient.RETRY_DELAY, () -> report(ticket, outcome));
-              }
-            });
+            result ->
+                end(
+                    result.<Outcome>fold(
+                        ack -> DONE,
+                        failure ->
+                            new Outcome.Failed(
+                                "the outcome could not be recorded: " + failure.message()))));
       }
     }
 
     /** The delay keeps a task from circling between its queue and this node. */
     void endLater(Outcome outcome) {
-      node.world().after(SagaClient.RETRY_DELAY, () -> end(outcome));
+      node.world().after(RETURN_DELAY, () -> end(outcome));
     }
 
     private void end(Outcome outcome) {

@@ -8,11 +8,12 @@ import io.kringle.TaskStatus;
 import io.kringle.common.Bytes;
 import io.kringle.common.Failure;
 import io.kringle.common.Result;
-import io.kringle.common.Timer;
 import io.kringle.replication.CollectionKind;
-import io.kringle.replication.service.CollectionContext;
+import io.kringle.replication.service.Request;
+import io.kringle.replication.service.ServiceClient;
 import io.kringle.ring.Id;
 import io.kringle.ring.Message;
+import io.kringle.ring.World;
 import io.kringle.sagas.messages.PlannedStep;
 import io.kringle.sagas.messages.SagaMessage;
 import io.kringle.sagas.messages.SagaMessage.SagaAck;
@@ -38,14 +39,13 @@ public final class SagaClient {
   /** The kind of the collections that hold sagas, one for each name. The number is persisted. */
   static final CollectionKind KIND = CollectionKind.SAGAS;
 
-  static final Duration RETRY_DELAY = Duration.ofMillis(250);
-  private static final Duration TIMEOUT = Duration.ofSeconds(10);
-
-  private final CollectionContext node;
+  private final World world;
+  private final ServiceClient client;
   private final Tasks tasks;
 
-  SagaClient(CollectionContext node, Tasks tasks) {
-    this.node = node;
+  SagaClient(World world, ServiceClient client, Tasks tasks) {
+    this.world = world;
+    this.client = client;
     this.tasks = tasks;
   }
 
@@ -53,35 +53,23 @@ public final class SagaClient {
     return KIND.collection("saga/" + name);
   }
 
-  <R> void request(String name, SagaMessage request, Class<R> type, Consumer<Result<R>> done) {
-    node.collections()
-        .request(
-            collection(name),
-            request,
-            TIMEOUT,
-            result -> done.accept(result.then(reply -> as(type, reply))));
+  <R extends Message> void request(String name, Request<R> request, Consumer<Result<R>> done) {
+    client.call(collection(name), request, done);
   }
 
-  private static <R> Result<R> as(Class<R> type, Message reply) {
-    if (reply instanceof SagaMessage.SagaRejected rejected) {
-      return Result.failed(rejected.kind(), rejected.reason());
-    }
-    return type.isInstance(reply)
-        ? Result.ok(type.cast(reply))
-        : Result.failed(Failure.Kind.OUTCOME_UNKNOWN, "unexpected response from the saga's leader");
+  /** Sends the outcome of an action until a leader has committed it. */
+  void report(String name, Request<SagaAck> outcome, Consumer<Result<SagaAck>> done) {
+    client.deliver(collection(name), outcome, done);
   }
 
-  private void change(String name, SagaMessage request, Consumer<Result<Boolean>> done) {
-    request(name, request, SagaAck.class, result -> done.accept(result.map(SagaAck::isApplied)));
+  private void change(String name, Request<SagaAck> request, Consumer<Result<Boolean>> done) {
+    request(name, request, result -> done.accept(result.map(SagaAck::isApplied)));
   }
 
   /** Starts a saga; {@code plan} is empty if this node does not define it. */
   public void start(
       String name, String id, Bytes input, List<PlannedStep> plan, Consumer<Result<Boolean>> done) {
-    change(
-        name,
-        new SagaMessage.StartSaga(name, id, node.world().random().nextLong(), input, plan),
-        done);
+    change(name, new SagaMessage.StartSaga(name, id, world.random().nextLong(), input, plan), done);
   }
 
   /** Reads a saga, and passes it on; if it is unknown, completes with {@code none}. */
@@ -89,8 +77,7 @@ public final class SagaClient {
       String name, String id, T none, Consumer<Result<T>> done, Consumer<SagaView> next) {
     request(
         name,
-        new SagaMessage.FindSaga(id, false),
-        SagaPage.class,
+        new SagaMessage.FindSaga(id),
         result ->
             result.proceed(
                 done,
@@ -146,16 +133,27 @@ public final class SagaClient {
 
   /** Waits for a saga to become inactive, through any number of long polls and failures. */
   public void outcome(String name, String id, Duration timeout, Consumer<Result<SagaStatus>> done) {
-    new OutcomeWait(name, id, done).start(timeout);
+    String late =
+        "saga '%s' with id '%s' has no outcome after %s; it continues"
+            .formatted(name, id, DurationText.of(timeout));
+    client.await(
+        collection(name),
+        new SagaMessage.AwaitSaga(id),
+        timeout,
+        late,
+        result -> done.accept(result.then(page -> outcome(name, id, page))));
+  }
+
+  private static Result<SagaStatus> outcome(String name, String id, SagaPage page) {
+    return page.sagas().isEmpty()
+        ? Result.failed(
+            Failure.Kind.REFUSED, "there is no saga '" + name + "' with id '" + id + "'")
+        : Result.ok(status(page.sagas().get(0)));
   }
 
   public void list(
       String name, SagaMessage.ListSagas request, Consumer<Result<List<SagaStatus>>> done) {
-    request(
-        name,
-        request,
-        SagaPage.class,
-        result -> result.proceed(done, page -> explainAll(page.sagas(), done)));
+    request(name, request, result -> result.proceed(done, page -> explainAll(page.sagas(), done)));
   }
 
   private void explainAll(List<SagaView> page, Consumer<Result<List<SagaStatus>>> done) {
@@ -176,17 +174,14 @@ public final class SagaClient {
     }
   }
 
-  /** Retries or skips. The ticket keeps a delayed duplicate from skipping a second compensation. */
+  /** Retries or skips. The ticket keeps a delayed request from skipping a later compensation. */
   public void resolve(String name, String id, boolean skips, Consumer<Result<Boolean>> done) {
-    long operation = node.world().random().nextLong();
     read(
         name,
         id,
         false,
         done,
-        view ->
-            change(
-                name, new SagaMessage.ResolveSaga(view.saga().ticket(), skips, operation), done));
+        view -> change(name, new SagaMessage.ResolveSaga(view.saga().ticket(), skips), done));
   }
 
   private static SagaStatus status(SagaView view) {
@@ -213,55 +208,5 @@ public final class SagaClient {
         reason,
         Duration.ofMillis(view.ageMillis()),
         view.input().map(Bytes::array));
-  }
-
-  private final class OutcomeWait {
-    private final String name;
-    private final String id;
-    private final Consumer<Result<SagaStatus>> done;
-    private Timer deadline = () -> {};
-    private boolean isOver;
-
-    OutcomeWait(String name, String id, Consumer<Result<SagaStatus>> done) {
-      this.name = name;
-      this.id = id;
-      this.done = done;
-    }
-
-    void start(Duration timeout) {
-      String late =
-          "saga '%s' with id '%s' has no outcome after %s; it continues"
-              .formatted(name, id, DurationText.of(timeout));
-      deadline = node.world().after(timeout, () -> end(Result.failed(Failure.Kind.TIMEOUT, late)));
-      poll();
-    }
-
-    private void poll() {
-      if (!isOver) {
-        node.collections()
-            .longPoll(
-                collection(name), new SagaMessage.FindSaga(id, true), TIMEOUT, this::onResponse);
-      }
-    }
-
-    private void onResponse(Result<Message> result) {
-      if (result instanceof Result.Ok<Message> ok && ok.value() instanceof SagaPage page) {
-        end(
-            page.sagas().isEmpty()
-                ? Result.failed(
-                    Failure.Kind.REFUSED, "there is no saga '" + name + "' with id '" + id + "'")
-                : Result.ok(status(page.sagas().get(0))));
-      } else {
-        node.world().after(result.isOk() ? Duration.ZERO : RETRY_DELAY, this::poll);
-      }
-    }
-
-    private void end(Result<SagaStatus> result) {
-      if (!isOver) {
-        isOver = true;
-        deadline.cancel();
-        done.accept(result);
-      }
-    }
   }
 }

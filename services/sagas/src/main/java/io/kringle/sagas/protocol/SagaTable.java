@@ -2,14 +2,14 @@ package io.kringle.sagas.protocol;
 
 import io.kringle.SagaState;
 import io.kringle.common.Bytes;
-import io.kringle.common.Failure;
+import io.kringle.common.Result;
 import io.kringle.replication.LeaderMemory;
-import io.kringle.replication.service.CollectionContext;
 import io.kringle.replication.service.CollectionView;
 import io.kringle.replication.service.CollectionView.WriteBatch;
-import io.kringle.ring.Id;
+import io.kringle.replication.service.StoredItems;
 import io.kringle.sagas.SagasConfig;
 import io.kringle.sagas.messages.SagaMessage;
+import io.kringle.sagas.messages.SagaMessage.SagaAck;
 import io.kringle.sagas.messages.SagaMessage.SagaPayload;
 import io.kringle.sagas.messages.SagaRecord;
 import java.util.ArrayDeque;
@@ -83,12 +83,11 @@ final class SagaTable {
   }
 
   /** Returns the name of the sagas in a suspended collection, if one of the first is readable. */
-  static Optional<String> salvageName(CollectionContext node, Id collection) {
-    return node.collections().items(collection, RECORD, SALVAGED_BYTES).stream()
-        .flatMap(
-            item -> CollectionView.salvage(node.codec(), SagaRecord.class, item.value()).stream())
+  static Optional<String> salvageName(StoredItems stored) {
+    return stored.page(RECORD, SALVAGED_BYTES).stream()
+        .flatMap(item -> item.salvage(SagaRecord.class).stream())
         .map(SagaRecord::name)
-        .filter(name -> SagaClient.collection(name).equals(collection))
+        .filter(name -> SagaClient.collection(name).equals(stored.id()))
         .findFirst();
   }
 
@@ -161,14 +160,14 @@ final class SagaTable {
     return draft;
   }
 
-  /** Proposes a saga together with a batch. Returns the failure if that is rejected. */
-  Optional<Failure> put(SagaRecord saga, WriteBatch draft) {
+  /** Proposes a saga together with a batch. */
+  Result<SagaAck> put(SagaRecord saga, WriteBatch draft) {
     draft.put(key(RECORD, saga.id()), saga);
-    Optional<Failure> refusal = items.change(draft);
-    if (refusal.isEmpty()) {
+    Result<SagaAck> result = items.change(draft, new SagaAck(true));
+    if (result.isOk()) {
       index(saga);
     }
-    return refusal;
+    return result;
   }
 
   private void index(SagaRecord saga) {

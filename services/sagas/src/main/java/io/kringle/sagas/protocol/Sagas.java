@@ -8,14 +8,13 @@ import io.kringle.node.spi.HealthReport;
 import io.kringle.node.spi.Layer;
 import io.kringle.node.spi.MetricsSnapshot;
 import io.kringle.replication.CollectionKind;
-import io.kringle.replication.ItemCollections;
 import io.kringle.replication.service.CollectionContext;
-import io.kringle.replication.service.LedCollections;
-import io.kringle.ring.Arc;
-import io.kringle.ring.Id;
-import io.kringle.ring.Message;
+import io.kringle.replication.service.ReplicatedService;
+import io.kringle.replication.service.ServiceHost;
+import io.kringle.replication.service.StoredItems;
 import io.kringle.sagas.SagasConfig;
 import io.kringle.sagas.messages.PlannedStep;
+import io.kringle.sagas.messages.SagaMessage;
 import io.kringle.sagas.messages.SagaQueues;
 import io.kringle.tasks.TaskPerformer;
 import io.kringle.tasks.TasksConfig;
@@ -27,7 +26,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -55,68 +53,47 @@ public final class Sagas implements Layer {
   private static final int MAX_LISTED_NAMES = 200;
   private static final int MAX_WARNINGS = 20;
 
-  private final CollectionContext node;
+  private final ServiceHost node;
   private final Tasks tasks;
   private final SagaClient client;
-  private final LedCollections<SagaLeader> leaders;
+  private final ReplicatedService<SagaLeader> leaders;
   private final Map<SagaState, Long> finished = new EnumMap<>(SagaState.class);
 
-  public Sagas(CollectionContext node, SagasConfig config, TasksConfig queues) {
+  public Sagas(ServiceHost node, SagasConfig config, TasksConfig queues) {
     this.node = node;
     this.tasks =
         Tasks.isolated(
-            node,
+            new CollectionContext(node.world(), node.codec(), node.ring(), node.collections()),
             QUEUES,
             "sagas",
             new TasksConfig(
                 queues.workerLease(), queues.retention(), RETAINED_TASKS, queues.backoff()));
-    this.client = new SagaClient(node, tasks);
     this.leaders =
-        new LedCollections<>(
-            node,
-            (scope, collection, term) ->
-                new SagaLeader(scope, tasks, config, collection, term, this::count).resume());
-    node.collections().register(SagaClient.KIND, new Leader());
+        ReplicatedService.of(
+                SagaClient.KIND,
+                context -> new SagaLeader(context, tasks, config, this::count).resume())
+            .command(SagaMessage.StartSaga.class, SagaLeader::start)
+            .command(SagaMessage.ResolveSaga.class, SagaLeader::resolve)
+            .idempotent(SagaMessage.SupplyPlan.class, SagaLeader::plan)
+            .idempotent(SagaMessage.BeginAction.class, SagaLeader::begin)
+            .idempotent(SagaMessage.ActionSucceeded.class, SagaLeader::succeed)
+            .idempotent(SagaMessage.ActionFailed.class, SagaLeader::fail)
+            .query(SagaMessage.FindSaga.class, SagaLeader::find)
+            .query(SagaMessage.ListSagas.class, SagaLeader::list)
+            .longPoll(SagaMessage.AwaitSaga.class, SagaLeader::await)
+            .describedAs(Sagas::describe)
+            .start(node);
+    this.client = new SagaClient(node.world(), leaders.client(), tasks);
+  }
+
+  private static String describe(StoredItems stored) {
+    return SagaTable.salvageName(stored)
+        .map(name -> "saga '" + name + "'")
+        .orElse("a collection of sagas");
   }
 
   private void count(SagaState outcome) {
     finished.merge(outcome, 1L, Long::sum);
-  }
-
-  /** Handles the requests for the saga names that this node leads. */
-  private final class Leader implements ItemCollections.Handler {
-    @Override
-    public List<Class<? extends Message>> requestTypes() {
-      return SagaLeader.REQUEST_TYPES;
-    }
-
-    @Override
-    public String describe(Id collection) {
-      return SagaTable.salvageName(node, collection)
-          .map(name -> "saga '" + name + "'")
-          .orElse("a collection of sagas");
-    }
-
-    @Override
-    public void onRequest(Id collection, Message request, Consumer<Message> reply) {
-      leaders.with(collection, leader -> leader.onRequest(request, reply));
-    }
-
-    @Override
-    public void onLeadershipChanged() {
-      leaders.changed();
-    }
-
-    /** A new leader resumes the sagas without waiting for a request. */
-    @Override
-    public void onItemsFound(Id collection) {
-      leaders.load(collection);
-    }
-
-    @Override
-    public boolean hasDeadline(Arc range) {
-      return leaders.hasDeadline(range);
-    }
   }
 
   public SagaClient client() {
@@ -182,10 +159,10 @@ public final class Sagas implements Layer {
     Set<String> names =
         tables().map(SagaTable::name).collect(Collectors.toCollection(TreeSet::new));
     Map<String, List<String>> resources = new TreeMap<>();
-    for (Id collection : node.collections().suspended(SagaClient.KIND)) {
-      SagaTable.salvageName(node, collection)
+    for (StoredItems stored : leaders.suspended()) {
+      SagaTable.salvageName(stored)
           .ifPresentOrElse(
-              names::add, () -> resources.put(UNREADABLE, List.of(collection.toString())));
+              names::add, () -> resources.put(UNREADABLE, List.of(stored.id().toString())));
     }
     resources.put(RESOURCE, names.stream().limit(MAX_LISTED_NAMES).toList());
     return resources;
@@ -194,6 +171,6 @@ public final class Sagas implements Layer {
   @Override
   public void checkInvariants() {
     tasks.checkInvariants();
-    leaders.all().forEach(SagaLeader::checkInvariants);
+    leaders.loaded().forEach(SagaLeader::checkInvariants);
   }
 }

@@ -6,7 +6,7 @@ import io.kringle.TaskStatus;
 import io.kringle.common.Bytes;
 import io.kringle.common.Result;
 import io.kringle.common.Timer;
-import io.kringle.replication.service.CollectionContext;
+import io.kringle.replication.service.ServiceContext;
 import io.kringle.ring.Id;
 import io.kringle.sagas.messages.SagaMessage;
 import io.kringle.sagas.messages.SagaRecord;
@@ -36,8 +36,7 @@ final class TaskSupervisor {
   /** The estimated heap, including the saga's record. */
   final long heapBytes;
 
-  private final CollectionContext node;
-  private final Id collection;
+  private final ServiceContext context;
   private final Tasks tasks;
   private final SagaRecord saga;
   private final Consumer<String> failed;
@@ -48,19 +47,17 @@ final class TaskSupervisor {
 
   /** Creates a supervisor; {@code failed} receives the reason, repeatedly until {@link #stop}. */
   TaskSupervisor(
-      CollectionContext node,
-      Id collection,
+      ServiceContext context,
       Tasks tasks,
       SagaRecord saga,
       long sagaBytes,
       Consumer<String> failed) {
     this.heapBytes = OWN_BYTES + sagaBytes;
-    this.node = node;
-    this.collection = collection;
+    this.context = context;
     this.tasks = tasks;
     this.saga = saga;
     this.failed = failed;
-    this.since = node.world().now();
+    this.since = context.world().now();
     this.task = saga.task();
   }
 
@@ -81,12 +78,12 @@ final class TaskSupervisor {
 
   private void checkAfter(Duration delay) {
     if (!isStopped) {
-      timer = node.world().after(delay, this::check);
+      timer = context.world().after(delay, this::check);
     }
   }
 
   private void checkLater() {
-    long interval = (node.world().now() - since) / INTERVALS_PER_WAIT;
+    long interval = (context.world().now() - since) / INTERVALS_PER_WAIT;
     checkAfter(
         Duration.ofNanos(
             Math.max(MIN_INTERVAL.toNanos(), Math.min(MAX_INTERVAL.toNanos(), interval))));
@@ -100,8 +97,7 @@ final class TaskSupervisor {
     tasks.find(
         saga.queue(),
         task,
-        node.guarded(
-            collection,
+        guarded(
             result -> {
               if (!isStopped && result instanceof Result.Ok<Optional<TaskStatus>> found) {
                 inspect(found.value());
@@ -115,10 +111,9 @@ final class TaskSupervisor {
     String key = Id.ofKey(ticket.id()) + "/" + ticket.token() + "/" + ticket.sequence();
     tasks.enqueue(
         saga.queue(),
-        Bytes.of(node.codec().encode(ticket)),
+        Bytes.of(context.host().codec().encode(ticket)),
         saga.options().unique(key),
-        node.guarded(
-            collection,
+        guarded(
             result -> {
               if (result instanceof Result.Ok<EnqueuedTask> enqueued) {
                 task = enqueued.value().id();
@@ -127,6 +122,10 @@ final class TaskSupervisor {
                 checkAfter(MIN_INTERVAL);
               }
             }));
+  }
+
+  private <T> Consumer<T> guarded(Consumer<T> callback) {
+    return value -> context.guard(() -> callback.accept(value));
   }
 
   private void inspect(Optional<TaskStatus> status) {

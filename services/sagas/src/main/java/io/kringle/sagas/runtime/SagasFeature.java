@@ -6,7 +6,6 @@ import io.kringle.node.spi.FeatureRuntime;
 import io.kringle.node.spi.Layer;
 import io.kringle.node.spi.LayerContext;
 import io.kringle.node.spi.NodeContext;
-import io.kringle.replication.service.CollectionContext;
 import io.kringle.ring.Schema;
 import io.kringle.sagas.SagasConfig;
 import io.kringle.sagas.messages.SagaWireNumbers;
@@ -34,8 +33,7 @@ public final class SagasFeature implements Feature {
   @Override
   public Layer layer(LayerContext context) {
     return new Sagas(
-        new CollectionContext(
-            context.world(), context.codec(), context.ring(), context.collections()),
+        context.services(),
         context.settings().get(SagasConfig.class),
         context.settings().get(TasksConfig.class));
   }

@@ -112,7 +112,6 @@ class SagasRunTest {
               plan,
               saga.progress(),
               saga.task(),
-              saga.operation(),
               saga.startedAt(),
               saga.changedAt(),
               saga.unknown());
