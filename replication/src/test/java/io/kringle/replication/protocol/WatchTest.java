@@ -312,6 +312,32 @@ final class WatchTest {
   }
 
   @Test
+  void slowListenersHoldATenthOfTheHeapAtMostAndSmallChangesPassThem() {
+    grow(1);
+    Cluster.Node node = cluster.node(0);
+    int size = 800_000;
+    node.put("large", "x".repeat(size));
+    node.put("small", "x");
+    List<WatchObserver> slow = new ArrayList<>();
+    for (int i = 0; i < 100; i++) {
+      slow.add(new WatchObserver(node, WatchTarget.key("large")));
+      slow.get(i).beSlow();
+    }
+    cluster.run(SOON);
+    WatchObserver other = new WatchObserver(node, WatchTarget.key("small"));
+    cluster.run(SOON);
+
+    long served = slow.stream().filter(each -> each.isCurrent).count();
+    assertThat(served * size).isBetween(1L, node.world.maxHeapBytes() / 10);
+    assertThat(other.value("small")).isEqualTo("x");
+
+    node.world.after(Duration.ZERO, () -> slow.subList(0, 20).forEach(WatchObserver::beQuickAgain));
+    node.world.after(Duration.ZERO, () -> slow.subList(20, 40).forEach(each -> each.watch.close()));
+    cluster.run(SOON);
+    assertThat(slow.stream().filter(each -> each.isCurrent).count()).isEqualTo(100);
+  }
+
+  @Test
   void whatIsNoKeyIsNotWatched() {
     grow(1);
     Records records = cluster.node(0).replication.records();

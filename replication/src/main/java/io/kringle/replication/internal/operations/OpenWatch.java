@@ -1,5 +1,6 @@
 package io.kringle.replication.internal.operations;
 
+import io.kringle.common.Bytes;
 import io.kringle.common.Result;
 import io.kringle.replication.Watch;
 import io.kringle.replication.WatchEvent;
@@ -25,15 +26,20 @@ import java.util.TreeMap;
  * changes. The log indexes are kept here, so any leader can answer the next poll.
  *
  * <p>Invariants: the ranges cover the watched ids exactly once; each range has one poll in flight,
- * waits for its next, or is parked; at most {@value #MAX_BATCHES} replies wait for the listener.
+ * waits for its next, is parked, or waits for memory; at most {@value #MAX_BATCHES} replies wait
+ * for the listener.
  */
 final class OpenWatch implements Watch {
   private static final Duration TIMEOUT = Duration.ofSeconds(10);
   private static final Duration RETRY_DELAY = Duration.ofMillis(200);
   private static final int MAX_BATCHES = 4;
 
+  /** The assumed heap around one change. */
+  private static final int CHANGE_BYTES = 128;
+
   private final ReplicationContext node;
   private final OperationClient client;
+  private final WatchMemory memory;
   private final WatchTarget what;
   private final WatchListener listener;
   private final Runnable whenClosed;
@@ -48,20 +54,29 @@ final class OpenWatch implements Watch {
   /** The last delivered change, for a watch of one key. */
   private Optional<WatchMessage.Change> last = Optional.empty();
 
+  /** The memory taken by the batches that are not acknowledged yet. */
+  private long heldBytes;
+
+  /** The memory taken for the replies of polls in flight. */
+  private long reservedBytes;
+
   private boolean isCurrent;
   private boolean isDelivering;
   private boolean isClosed;
 
-  private record Batch(List<WatchEvent> events, WatchRange stretch, Optional<OptionalLong> asOf) {}
+  private record Batch(
+      List<WatchEvent> events, WatchRange stretch, Optional<OptionalLong> asOf, long bytes) {}
 
   OpenWatch(
       ReplicationContext node,
       OperationClient client,
+      WatchMemory memory,
       WatchTarget what,
       WatchListener listener,
       Runnable whenClosed) {
     this.node = node;
     this.client = client;
+    this.memory = memory;
     this.what = what;
     this.listener = listener;
     this.whenClosed = whenClosed;
@@ -77,6 +92,10 @@ final class OpenWatch implements Watch {
   }
 
   private void poll(WatchRange range) {
+    poll(range, 0);
+  }
+
+  private void poll(WatchRange range, long reserved) {
     if (!isClosed) {
       long sentAt = node.world.now();
       WatchMessage.WatchRequest request = range.request(what);
@@ -85,24 +104,47 @@ final class OpenWatch implements Watch {
           request,
           node.deadline(TIMEOUT),
           () -> isClosed,
-          result -> onReply(range, sentAt, result));
+          result -> onReply(range, sentAt, reserved, result));
     }
   }
 
-  private void onReply(WatchRange range, long sentAt, Result<ClientMessage.Reply> result) {
+  private void onReply(
+      WatchRange range, long sentAt, long reserved, Result<ClientMessage.Reply> result) {
     if (isClosed) {
       return;
     }
+    reservedBytes -= reserved;
     if (!(result instanceof Result.Ok<ClientMessage.Reply> ok
         && ok.value() instanceof WatchMessage.WatchReply reply)) {
       long rest = RETRY_DELAY.toMillis() + node.world.random().nextLong(RETRY_DELAY.toMillis());
       node.world.after(Duration.ofMillis(rest), () -> poll(range));
-    } else if (batches.size() >= MAX_BATCHES) {
+    } else if (batches.size() >= MAX_BATCHES || (heldBytes > 0 && !memory.fitsAhead(size(reply)))) {
       parked.add(range);
+    } else if (heldBytes == 0 && !memory.fits(size(reply), reserved)) {
+      pollWhenReserved(range, size(reply));
     } else {
       take(range, sentAt, reply);
       poll(range);
     }
+    memory.release(reserved);
+  }
+
+  private void pollWhenReserved(WatchRange range, long bytes) {
+    memory.reserve(
+        this,
+        bytes,
+        () -> {
+          reservedBytes += bytes;
+          node.world.after(Duration.ZERO, () -> poll(range, bytes));
+        });
+  }
+
+  private static long size(WatchMessage.WatchReply reply) {
+    long bytes = 0;
+    for (WatchMessage.Change change : reply.changes()) {
+      bytes += CHANGE_BYTES + change.key().length() + change.value().map(Bytes::size).orElse(0);
+    }
+    return bytes;
   }
 
   private void take(WatchRange range, long sentAt, WatchMessage.WatchReply reply) {
@@ -130,7 +172,10 @@ final class OpenWatch implements Watch {
     } else if (reply.all()) {
       asOf = Optional.of(OptionalLong.of(sentAt));
     }
-    batches.add(new Batch(events, range, asOf));
+    long bytes = events.isEmpty() ? 0 : size(reply);
+    heldBytes += bytes;
+    memory.take(bytes);
+    batches.add(new Batch(events, range, asOf, bytes));
     deliver();
   }
 
@@ -185,6 +230,10 @@ final class OpenWatch implements Watch {
       if (!taken[0]) {
         taken[0] = true;
         isDelivering = false;
+        if (!isClosed) {
+          heldBytes -= batch.bytes();
+          memory.release(batch.bytes());
+        }
         batch.asOf().ifPresent(batch.stretch()::freshAsOf);
         deliver();
       }
@@ -206,6 +255,8 @@ final class OpenWatch implements Watch {
       isClosed = true;
       batches.clear();
       parked.clear();
+      memory.withdraw(this);
+      memory.release(heldBytes + reservedBytes);
       whenClosed.run();
     }
   }

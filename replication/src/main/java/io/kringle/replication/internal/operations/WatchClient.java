@@ -7,19 +7,23 @@ import io.kringle.replication.WatchListener;
 import io.kringle.replication.WatchTarget;
 import io.kringle.replication.internal.ReplicationContext;
 
-/** Opens this node's watches (subscriptions to key changes), and limits their number. */
+/** Opens this node's watches (subscriptions to key changes), and limits their number and memory. */
 public final class WatchClient {
   public static final int MAX_WATCHES = 1_024;
   public static final int MAX_PREFIXES = 64;
 
+  private static final int HEAP_DIVISOR = 10;
+
   private final ReplicationContext node;
   private final OperationClient client;
+  private final WatchMemory memory;
   private int open;
   private int openPrefixes;
 
   WatchClient(ReplicationContext node, OperationClient client) {
     this.node = node;
     this.client = client;
+    this.memory = new WatchMemory(node.world.maxHeapBytes() / HEAP_DIVISOR);
   }
 
   Result<Watch> open(WatchTarget what, WatchListener listener) {
@@ -30,7 +34,7 @@ public final class WatchClient {
               .formatted(open, openPrefixes));
     }
     count(what, 1);
-    OpenWatch watcher = new OpenWatch(node, client, what, listener, () -> count(what, -1));
+    OpenWatch watcher = new OpenWatch(node, client, memory, what, listener, () -> count(what, -1));
     watcher.begin();
     return Result.ok(watcher);
   }
