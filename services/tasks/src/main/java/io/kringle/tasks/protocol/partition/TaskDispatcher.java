@@ -11,6 +11,7 @@ import io.kringle.tasks.messages.TaskItem;
 import io.kringle.tasks.messages.TaskMessage;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -337,11 +338,16 @@ final class TaskDispatcher {
   List<PartitionState.Running> tick() {
     long now = partition.node.world().now();
     Set<Long> silent = new HashSet<>();
+    Map<Id, Worker> latest = new HashMap<>();
+    for (Worker worker : workers.values()) {
+      latest.merge(
+          worker.node, worker, (one, other) -> other.lastSeen > one.lastSeen ? other : one);
+    }
     for (Worker worker : List.copyOf(workers.values())) {
       if (worker.poll.filter(poll -> poll.until() <= now).isPresent() && worker.promised == 0) {
         reply(worker, List.of());
       }
-      if (worker.promised == 0 && isGone(worker, now)) {
+      if (worker.promised == 0 && isGone(worker, latest.getOrDefault(worker.node, worker), now)) {
         silent.add(worker.session);
       }
     }
@@ -355,9 +361,9 @@ final class TaskDispatcher {
     return lost;
   }
 
-  private boolean isGone(Worker worker, long now) {
+  private boolean isGone(Worker worker, Worker latestOfNode, long now) {
     return now - worker.lastSeen > partition.config.workerLease().toNanos()
-        || workers.values().stream().anyMatch(worker::isBefore);
+        || worker.isBefore(latestOfNode);
   }
 
   boolean hasRequests() {
