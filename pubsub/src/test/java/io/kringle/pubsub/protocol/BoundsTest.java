@@ -79,6 +79,18 @@ class BoundsTest {
   }
 
   @Test
+  void topicsAreRefusedBeforeTheyFillASmallHeap() {
+    Cluster small = Cluster.withHeap(1, 1, 200_000);
+    List<Listener> listeners = new ArrayList<>();
+    for (int i = 0; i < 20; i++) {
+      listeners.add(small.nodes.get(0).subscribe("t" + i));
+    }
+    small.run(1);
+    assertThat(listeners.get(0).subscriptions.get(0).isOk()).isTrue();
+    assertThat(kind(listeners.get(19).subscriptions.get(0))).isEqualTo(Failure.Kind.OVERLOADED);
+  }
+
+  @Test
   void oneAnycastTooManyIsRefusedAndAnotherTakenOnceOneHasEnded() {
     Listener silent = node.subscribe("t");
     silent.decision = decide -> {};
@@ -104,6 +116,7 @@ class BoundsTest {
     cluster.simulation.start(
         new Peer(Id.MAX, new Endpoint("other", 1), 1),
         world -> {
+          LeaderMemory memory = new LeaderMemory(world);
           TopicsContext context =
               new TopicsContext(
                   world,
@@ -117,7 +130,7 @@ class BoundsTest {
                   new MessageChunks(
                       new FakeLedgers(world, node.peer, cluster.ledgers), TIGHT.publishTimeout()),
                   new ChildSender(world),
-                  new CachedPayloads(new LeaderMemory(world)));
+                  new CachedPayloads(memory));
           TopicLog log = new TopicLog(context, message -> taken.add(message.sequence()));
           log.begin(0);
           for (long sequence = 2; sequence <= 20; sequence++) {
@@ -126,6 +139,7 @@ class BoundsTest {
           }
           assertThat(taken).isEmpty();
           assertThat(log.hasGap()).isTrue();
+          assertThat(memory.cachedBytes()).isEqualTo(4 * CachedPayloads.OVERHEAD_BYTES);
           log.offer(message(1));
           log.checkInvariants();
           return node;

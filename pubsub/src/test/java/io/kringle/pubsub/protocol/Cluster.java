@@ -209,17 +209,16 @@ public final class Cluster {
       if (ring instanceof Ring real) {
         real.nextHopFinder((target, usable) -> router.nextHop(target).filter(usable));
       }
-      this.memory =
-          new LeaderMemory(
-              new ForwardingWorld(checked) {
-                @Override
-                public long maxHeapBytes() {
-                  return heapBytes;
-                }
-              });
+      World sized =
+          new ForwardingWorld(checked) {
+            @Override
+            public long maxHeapBytes() {
+              return heapBytes;
+            }
+          };
+      this.memory = new LeaderMemory(sized);
       this.topics =
-          new Topics(
-              checked, ring, router, new FakeLedgers(checked, peer, ledgers), memory, config);
+          new Topics(sized, ring, router, new FakeLedgers(checked, peer, ledgers), memory, config);
       this.broadcasts = new Broadcasts(checked, ring, router, TopicsConfig.MAX_PAYLOAD_BYTES);
       broadcasts.listen(message -> heard.add(message.payload().toUtf8()));
       assembled = true;

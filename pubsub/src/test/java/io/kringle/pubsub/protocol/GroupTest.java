@@ -89,6 +89,22 @@ class GroupTest {
     assertThat(worker.payloads.stream().map(Bytes::toUtf8).toList().equals(texts)).isTrue();
   }
 
+  @Test
+  void groupsAreRefusedBeforeTheirBookkeepingFillsASmallHeap() {
+    Cluster cluster = Cluster.withHeap(1, 1, 1_000_000);
+    List<Worker> workers = new ArrayList<>();
+    for (int i = 0; i < 20; i++) {
+      workers.add(cluster.nodes.get(0).join(TOPIC, GROUP + i, OPTIONS));
+    }
+    cluster.run(4);
+    publish(cluster, 40);
+    cluster.run(4);
+
+    assertThat(workers.stream().filter(Worker::hasJoined))
+        .hasSizeBetween(5, 15)
+        .allSatisfy(worker -> assertThat(worker.sequences).isEqualTo(upTo(40)));
+  }
+
   /** The node that leads the group's ledger. */
   private static Node dispatcher(Cluster cluster) {
     Id ledger = new GroupName(TOPIC, GROUP).ledger();

@@ -2,6 +2,7 @@ package io.kringle.pubsub.protocol.cursor;
 
 import io.kringle.pubsub.TopicsConfig;
 import io.kringle.pubsub.messages.NumberedMessage;
+import io.kringle.pubsub.protocol.support.CachedPayloads;
 import io.kringle.pubsub.protocol.support.TopicsContext;
 import io.kringle.replication.LedgerEpochs;
 import java.util.Map;
@@ -56,7 +57,7 @@ public final class TopicLog {
   public void enter(LedgerEpochs later) {
     long kept = later.lastKeptOf(epochs.current());
     epochs = later;
-    early.tailMap(kept, false).clear();
+    drop(early.tailMap(kept, false));
     if (hasBegun() && last > kept) {
       begin(kept);
     }
@@ -79,10 +80,12 @@ public final class TopicLog {
       take(message);
       return;
     }
+    drop(early.subMap(message.sequence(), true, message.sequence(), true));
     early.put(message.sequence(), message);
+    context.payloads().add(bytesOf(message));
     drain();
     if (early.size() > context.config().historyMessages()) {
-      early.pollLastEntry();
+      drop(early.tailMap(early.lastKey(), true));
     }
   }
 
@@ -96,11 +99,32 @@ public final class TopicLog {
     }
   }
 
+  /** Drops the later half of the early messages, or the only one. They can be fetched again. */
+  public void shrinkEarly() {
+    for (int dropped = (early.size() + 1) / 2; dropped > 0; dropped--) {
+      drop(early.tailMap(early.lastKey(), true));
+    }
+  }
+
+  /** Drops all messages that arrived early. */
+  public void dropEarly() {
+    drop(early);
+  }
+
+  private void drop(Map<Long, NumberedMessage> some) {
+    some.values().forEach(message -> context.payloads().add(-bytesOf(message)));
+    some.clear();
+  }
+
+  private static long bytesOf(NumberedMessage message) {
+    return message.payload().size() + CachedPayloads.OVERHEAD_BYTES;
+  }
+
   private void drain() {
-    early.headMap(last, true).clear();
+    drop(early.headMap(last, true));
     Map.Entry<Long, NumberedMessage> next = early.firstEntry();
     while (hasBegun() && next != null && next.getKey() == last + 1) {
-      early.pollFirstEntry();
+      drop(early.headMap(next.getKey(), true));
       take(next.getValue());
       next = early.firstEntry();
     }

@@ -60,6 +60,7 @@ final class GroupDispatcher implements RelaySubscriber {
   private final TopicsContext context;
   private final TopicOperations topics;
   private final GroupName name;
+  private final int window;
   private final GroupLedger ledger;
   private final GroupMembers members;
   private final PendingMessages pending;
@@ -78,7 +79,8 @@ final class GroupDispatcher implements RelaySubscriber {
   private boolean hasEnded;
   private long dispatchFrom;
 
-  GroupDispatcher(TopicsContext context, TopicOperations topics, GroupName name) {
+  GroupDispatcher(TopicsContext context, TopicOperations topics, GroupName name, int window) {
+    this.window = window;
     this.context = context;
     this.topics = topics;
     this.name = name;
@@ -87,6 +89,11 @@ final class GroupDispatcher implements RelaySubscriber {
     this.pending = new PendingMessages(ledger, members, context.payloads());
     this.deadLetters = new DeadLetterTopic(context, topics, name);
     this.dispatchFrom = context.world().now();
+  }
+
+  /** Returns the maximum number of messages that it reads ahead. */
+  int window() {
+    return window;
   }
 
   /** Resumes from the committed offset, or creates the group with the given one. */
@@ -110,9 +117,7 @@ final class GroupDispatcher implements RelaySubscriber {
     }
     Start start = after == MemberReport.FROM_NOW ? new Start.Now() : new Start.After(after);
     SubscribeOptions options =
-        SubscribeOptions.DEFAULT
-            .from(start)
-            .buffer(CommittedOffset.WINDOW, PendingMessages.MAX_BYTES);
+        SubscribeOptions.DEFAULT.from(start).buffer(window, PendingMessages.MAX_BYTES);
     topics.subscribe(name.topic(), this, options, result -> subscribed(result, isNew));
   }
 

@@ -25,15 +25,28 @@ import java.util.function.Consumer;
 
 /**
  * Manages one node's part in consumer groups: its local consumers, and the dispatchers of the
- * groups that it leads. {@link TopicsConfig} bounds both.
+ * groups that it leads. {@link TopicsConfig} bounds both, and the dispatchers share a tenth of the
+ * heap.
  *
  * <p>Invariant: exactly one timer runs while there are dispatchers.
  */
 public final class SharedGroups {
+  private static final int HEAP_DIVISOR = 10;
+
+  /** The assumed heap of a dispatcher, and of the bookkeeping for each message in its window. */
+  private static final int DISPATCHER_BYTES = 4 << 10;
+
+  private static final int MESSAGE_BYTES = 320;
+  private static final int MIN_WINDOW = 16;
+
+  /** A window takes at most this fraction of the free memory, to leave some for later groups. */
+  private static final int FRACTION = 16;
+
   private final TopicsContext context;
   private final TopicOperations topics;
   private final Map<GroupName, GroupDispatcher> dispatchers = new LinkedHashMap<>();
   private final Map<Long, GroupMember> members = new LinkedHashMap<>();
+  private long reservedBytes;
   private long numbers;
   private boolean ticking;
 
@@ -104,18 +117,37 @@ public final class SharedGroups {
     GroupDispatcher known = dispatchers.get(report.name());
     if (known != null) {
       known.report(report, responder);
-    } else if (dispatchers.size() >= context.config().maxTopics()) {
+    } else if (dispatchers.size() >= context.config().maxTopics()
+        || freeBytes() < bytesOf(MIN_WINDOW)) {
       responder.fail(
           Failure.of(
               Failure.Kind.OVERLOADED,
-              context.self() + " already leads the maximum number of consumer groups"));
+              context.self()
+                  + " already leads the maximum number of consumer groups for its heap and"
+                  + " limits"));
     } else {
-      GroupDispatcher dispatcher = new GroupDispatcher(context, topics, report.name());
+      int window = nextWindow();
+      reservedBytes += bytesOf(window);
+      GroupDispatcher dispatcher = new GroupDispatcher(context, topics, report.name(), window);
       dispatchers.put(report.name(), dispatcher);
       dispatcher.report(report, responder);
       dispatcher.begin(report.startAfter());
       tickLater();
     }
+  }
+
+  private long freeBytes() {
+    return context.world().maxHeapBytes() / HEAP_DIVISOR - reservedBytes;
+  }
+
+  /** The later half of the memory is left for groups with the smallest window. */
+  private int nextWindow() {
+    long share = (freeBytes() - reservedBytes) / 2 / FRACTION / MESSAGE_BYTES;
+    return (int) Math.max(MIN_WINDOW, Math.min(CommittedOffset.WINDOW, share));
+  }
+
+  private static long bytesOf(int window) {
+    return DISPATCHER_BYTES + (long) window * MESSAGE_BYTES;
   }
 
   public void shrinkCaches() {
@@ -134,6 +166,7 @@ public final class SharedGroups {
       GroupDispatcher dispatcher = dispatchers.get(name);
       if (dispatcher != null && !dispatcher.tick()) {
         dispatchers.remove(name);
+        reservedBytes -= bytesOf(dispatcher.window());
       }
     }
     ticking = false;

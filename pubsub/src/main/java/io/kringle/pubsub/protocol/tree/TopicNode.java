@@ -298,11 +298,13 @@ public final class TopicNode {
 
   void shrinkHistory() {
     log.history().shrink();
+    log.shrinkEarly();
   }
 
   void end() {
     up.leave();
     log.history().clear();
+    log.dropEarly();
   }
 
   public void carried(Peer from, List<NumberedMessage> messages) {

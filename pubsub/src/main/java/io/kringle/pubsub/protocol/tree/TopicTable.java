@@ -15,11 +15,16 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Holds the topics that this node takes part in, and notifies them when the ring or their stored
- * messages change. There are at most {@link TopicsConfig#maxTopics} topics.
+ * messages change. There are at most {@link TopicsConfig#maxTopics} topics, in a tenth of the heap.
  *
  * <p>Invariant: exactly one timer runs while there are topics.
  */
 public final class TopicTable implements RingListener, Ledgers.Listener {
+  private static final int HEAP_DIVISOR = 10;
+
+  /** The assumed heap of a topic without its messages. */
+  private static final int TOPIC_BYTES = 2 << 10;
+
   private final TopicsContext context;
   private final DurableSubscriptions durables;
   private final Map<String, TopicNode> topics = new LinkedHashMap<>();
@@ -47,7 +52,7 @@ public final class TopicTable implements RingListener, Ledgers.Listener {
   /** Returns null if the topic is new and the table is full. */
   public @Nullable TopicNode findOrCreate(String name) {
     TopicNode known = topics.get(name);
-    if (known != null || topics.size() >= context.config().maxTopics()) {
+    if (known != null || topics.size() >= capacity()) {
       return known;
     }
     TopicNode topic = new TopicNode(context, durables, name);
@@ -55,6 +60,11 @@ public final class TopicTable implements RingListener, Ledgers.Listener {
     byKey.put(topic.key(), topic);
     tickLater();
     return topic;
+  }
+
+  private long capacity() {
+    long affordable = context.world().maxHeapBytes() / HEAP_DIVISOR / TOPIC_BYTES;
+    return Math.min(context.config().maxTopics(), affordable);
   }
 
   public void shrinkCaches() {
