@@ -6,16 +6,19 @@ import io.kringle.http.route.RequestPath;
 import io.kringle.http.route.Responses;
 import io.kringle.http.route.Route;
 import io.kringle.http.route.RouteContext;
+import io.kringle.http.route.Turns;
 import io.kringle.http.server.RequestBody;
 import io.kringle.http.server.RequestHandler;
 import io.kringle.http.server.Response;
 import io.netty.handler.codec.http.HttpMethod;
 import io.netty.handler.codec.http.HttpRequest;
 import java.net.InetAddress;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 
 /**
@@ -38,6 +41,12 @@ final class HttpGateway implements RequestHandler {
           HttpMethod.TRACE);
 
   private static final Set<String> PROBES = Set.of("/livez", "/readyz");
+
+  /** The number of pages of one listing that are read at a time. Each may take megabytes. */
+  private static final int CONCURRENT_PAGES = 4;
+
+  /** Separate for each route, since a listing may wait for a part of the ring that is down. */
+  private final Map<String, Turns> listings = new ConcurrentHashMap<>();
 
   private final RouteContext context;
   private final RouteTable routes = new RouteTable(RouteTable.ROUTES);
@@ -89,8 +98,16 @@ final class HttpGateway implements RequestHandler {
           if (route.isStream()) {
             BrowserRules.checkStream(head);
           }
-          return route.handler().apply(admitted);
+          return isListing(route)
+              ? listings
+                  .computeIfAbsent(route.id(), id -> new Turns(CONCURRENT_PAGES))
+                  .run(admitted.caller(), 1, thread, () -> route.handler().apply(admitted))
+              : route.handler().apply(admitted);
         });
+  }
+
+  private static boolean isListing(Route route) {
+    return route.method().equals(HttpMethod.GET) && route.parameters().contains("after");
   }
 
   @Override

@@ -16,7 +16,8 @@ import java.util.stream.Stream;
  * @param idle the idle timeout of a connection; exceeds the heartbeat interval and any response
  *     time
  * @param responseTimeout a request without a response after this time gets 504
- * @param waitingBytes the memory budget of request bodies, and separately of queued events
+ * @param waitingBytes the memory budget of request bodies, and separately of queued events; unread
+ *     responses may take twice as much
  */
 record ServerLimits(int connections, Duration idle, Duration responseTimeout, long waitingBytes) {
   private static final Duration HEAD_TIMEOUT = Duration.ofSeconds(10);
@@ -52,6 +53,6 @@ record ServerLimits(int connections, Duration idle, Duration responseTimeout, lo
 
   ConnectionLimits ofConnections() {
     return new ConnectionLimits(
-        connections, HEAD_TIMEOUT, idle, BodyReader.TIMEOUT, responseTimeout);
+        connections, HEAD_TIMEOUT, idle, BodyReader.TIMEOUT, responseTimeout, 2 * waitingBytes);
   }
 }

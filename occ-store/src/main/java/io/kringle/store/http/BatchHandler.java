@@ -18,7 +18,9 @@ import io.kringle.http.model.ProblemJson;
 import io.kringle.http.route.ProblemException;
 import io.kringle.http.route.Request;
 import io.kringle.http.route.RequestJson;
+import io.kringle.http.route.Turns;
 import io.kringle.http.server.Response;
+import io.kringle.replication.Records;
 import io.kringle.spi.MediaType;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -59,8 +61,31 @@ final class BatchHandler {
               throw new ProblemException(403, denial.get());
             }
           }
-          return run(store, steps);
+          return runInTurn(request, store, steps);
         });
+  }
+
+  private static CompletionStage<Response> runInTurn(
+      Request request, KringleStore store, List<Step> steps) {
+    long reads = steps.stream().filter(step -> step.write().isEmpty()).count();
+    if (reads == 0) {
+      return run(store, steps);
+    }
+    long bytes =
+        Math.min(Records.MAX_BATCH_BYTES, reads * request.context().settings().maxValueBytes());
+    return request
+        .context()
+        .frontend()
+        .shared(Reads.class, Reads::new)
+        .turns
+        .run(request.caller(), bytes, request.thread(), () -> run(store, steps));
+  }
+
+  /** The batches of a node that read values, weighted by the most that they may read. */
+  private static final class Reads {
+    private static final int HEAP_DIVISOR = 4;
+
+    final Turns turns = new Turns(Runtime.getRuntime().maxMemory() / HEAP_DIVISOR);
   }
 
   private static List<Step> parse(List<StoreJson.Operation> operations) {

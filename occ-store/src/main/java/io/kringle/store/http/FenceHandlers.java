@@ -43,6 +43,10 @@ final class FenceHandlers {
   }
 
   static CompletionStage<Response> get(Request request, String key) {
+    return request.readingValue(() -> read(request, key));
+  }
+
+  private static CompletionStage<Response> read(Request request, String key) {
     return request
         .after(request.node().store().get(key))
         .thenApply(

@@ -33,6 +33,10 @@ final class RecordHandlers {
   private RecordHandlers() {}
 
   static CompletionStage<Response> get(Request request, String key) {
+    return request.readingValue(() -> read(request, key));
+  }
+
+  private static CompletionStage<Response> read(Request request, String key) {
     Optional<EntityTags> match = EntityTags.of(request.http(), "If-Match");
     Optional<EntityTags> noneMatch = EntityTags.of(request.http(), "If-None-Match");
     boolean isStale = request.query().flag("stale-ok");
@@ -140,6 +144,10 @@ final class RecordHandlers {
   }
 
   static CompletionStage<Response> getExpiry(Request request, String key) {
+    return request.readingValue(() -> readExpiry(request, key));
+  }
+
+  private static CompletionStage<Response> readExpiry(Request request, String key) {
     return request
         .after(request.node().store().get(key))
         .thenApply(

@@ -5,7 +5,9 @@ import static io.kringle.http.route.ProblemException.badRequest;
 import io.kringle.StoreChange;
 import io.kringle.auth.ReservedKeys;
 import io.kringle.http.model.JsonBytes;
+import io.kringle.http.route.ProblemException;
 import io.kringle.http.route.Request;
+import io.kringle.http.route.SharedLimit;
 import io.kringle.http.route.StreamSlots;
 import io.kringle.http.server.Response;
 import io.kringle.http.stream.EventQueue;
@@ -32,6 +34,17 @@ final class WatchStream {
 
   private WatchStream() {}
 
+  /** The prefix watches of HTTP clients, which leave some of the node's 64 to its application. */
+  private static final class Prefixes {
+    private static final int MAX = 56;
+
+    final SharedLimit limit =
+        new SharedLimit(
+            MAX,
+            "prefix watches",
+            "too many watches on this node: HTTP clients have " + MAX + " open on key prefixes");
+  }
+
   static CompletionStage<Response> open(Request request) {
     Optional<String> key = request.query().text("key");
     Optional<String> prefix = request.query().text("prefix");
@@ -39,6 +52,17 @@ final class WatchStream {
       throw badRequest("specify either ?key=K or ?prefix=P");
     }
     StreamSlots.Slot slot = request.context().slots().take(request.caller(), GAUGE);
+    SharedLimit prefixes = request.context().frontend().shared(Prefixes.class, Prefixes::new).limit;
+    Optional<String> denial = prefix.flatMap(any -> prefixes.take(request.caller(), 1));
+    if (denial.isPresent()) {
+      slot.release();
+      throw new ProblemException(503, denial.get());
+    }
+    Runnable release =
+        () -> {
+          slot.release();
+          prefix.ifPresent(any -> prefixes.release(request.caller(), 1));
+        };
     WatchStream stream = new WatchStream();
     slot.onShutdown(stream::end);
     String what = key.or(() -> prefix).orElseThrow();
@@ -52,7 +76,7 @@ final class WatchStream {
         .whenComplete(
             (opened, failure) -> {
               if (failure != null) {
-                slot.release();
+                release.run();
               }
             })
         .thenApply(
@@ -62,7 +86,7 @@ final class WatchStream {
                     new byte[0],
                     stream.events,
                     () -> {
-                      slot.release();
+                      release.run();
                       watch.close();
                       stream.end();
                     }));

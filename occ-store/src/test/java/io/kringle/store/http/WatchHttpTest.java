@@ -16,6 +16,9 @@ import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -130,5 +133,28 @@ final class WatchHttpTest {
               assertThat(two.statusCode()).isEqualTo(200);
               assertThat(three.statusCode()).isEqualTo(503);
             });
+  }
+
+  @Test
+  void httpClientsLeavePrefixWatchesToTheApplication() throws IOException, InterruptedException {
+    List<InputStream> open = new ArrayList<>();
+    try (Kringle own = Kringle.builder().http("127.0.0.1:0").startAndWait()) {
+      URI uri = URI.create("http://" + own.httpEndpoint().orElseThrow() + "/v1/watch?prefix=p");
+      HttpResponse<InputStream> response;
+      do {
+        response = CLIENT.send(HttpRequest.newBuilder(uri).build(), BodyHandlers.ofInputStream());
+        open.add(response.body());
+      } while (response.statusCode() == 200);
+
+      assertThat(response.statusCode()).isEqualTo(503);
+      assertThat(
+              join(
+                  own.store().watch("p", true, changes -> CompletableFuture.completedFuture(null))))
+          .isNotNull();
+    } finally {
+      for (InputStream stream : open) {
+        stream.close();
+      }
+    }
   }
 }

@@ -5,6 +5,7 @@ import static io.kringle.http.route.ProblemException.badRequest;
 import io.kringle.Kringle;
 import io.kringle.auth.Grant;
 import io.kringle.http.server.RequestBody;
+import io.kringle.http.server.Response;
 import io.kringle.spi.GatewaySettings;
 import io.netty.handler.codec.http.HttpRequest;
 import java.net.InetAddress;
@@ -13,6 +14,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.function.Function;
+import java.util.function.Supplier;
 
 /**
  * An HTTP request with its decoded path and query.
@@ -102,5 +104,22 @@ public record Request(
    */
   public <T> CompletionStage<T> after(CompletionStage<T> stage) {
     return stage.whenCompleteAsync((done, failure) -> {}, thread);
+  }
+
+  /** Calls a handler that reads one stored value, once there is memory for the largest value. */
+  public CompletionStage<Response> readingValue(Supplier<CompletionStage<Response>> handler) {
+    return context
+        .frontend()
+        .shared(ValueReads.class, ValueReads::new)
+        .turns
+        .run(caller, context.settings().maxValueBytes(), thread, handler);
+  }
+
+  private static final class ValueReads {
+    private static final int HEAP_DIVISOR = 4;
+
+    final Turns turns =
+        new Turns(
+            Runtime.getRuntime().maxMemory() / HEAP_DIVISOR, Optional.of(Duration.ofSeconds(1)));
   }
 }

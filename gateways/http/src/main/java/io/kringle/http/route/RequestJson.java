@@ -3,6 +3,8 @@ package io.kringle.http.route;
 import static io.kringle.http.route.ProblemException.badRequest;
 
 import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.StreamReadConstraints;
+import com.fasterxml.jackson.core.exc.StreamConstraintsException;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JsonMappingException;
 import com.fasterxml.jackson.databind.JsonNode;
@@ -31,7 +33,14 @@ public final class RequestJson {
           .enable(JsonParser.Feature.STRICT_DUPLICATE_DETECTION)
           .enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS);
 
+  /** Enough for the largest batch. A token of one byte takes about forty in a parsed tree. */
+  private static final int MAX_TOKENS = 1 << 17;
+
   static {
+    STRICT
+        .getFactory()
+        .setStreamReadConstraints(
+            StreamReadConstraints.builder().maxTokenCount(MAX_TOKENS).build());
     for (CoercionInputShape shape : CoercionInputShape.values()) {
       STRICT.coercionConfigDefaults().setCoercion(shape, CoercionAction.Fail);
     }
@@ -51,6 +60,10 @@ public final class RequestJson {
       throw badRequest("unknown field '" + path(e) + "'; known: " + e.getKnownPropertyIds());
     } catch (MismatchedInputException e) {
       throw badRequest(path(e) + " must be " + describe(e.getTargetType()));
+    } catch (StreamConstraintsException e) {
+      throw badRequest(
+          "the body is not valid JSON for this route: it has too many elements, or one that is too"
+              + " long or too deeply nested");
     } catch (IOException e) {
       throw badRequest("the body is not valid JSON, or has a number that is out of range");
     }

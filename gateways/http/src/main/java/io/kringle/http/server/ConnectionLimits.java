@@ -12,6 +12,12 @@ import java.time.Duration;
  * @param idle the maximum time without a request, or without progress in sending a response
  * @param body the timeout for the request body, or for each pause in a streamed one
  * @param response the timeout of the handler, from the end of the request
+ * @param responseBytes the memory of the responses and events that clients have not read yet
  */
 public record ConnectionLimits(
-    int connections, Duration head, Duration idle, Duration body, Duration response) {}
+    int connections,
+    Duration head,
+    Duration idle,
+    Duration body,
+    Duration response,
+    long responseBytes) {}

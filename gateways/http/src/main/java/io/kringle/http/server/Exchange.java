@@ -16,6 +16,7 @@ import io.netty.handler.codec.http.HttpUtil;
 import io.netty.handler.codec.http.HttpVersion;
 import io.netty.util.concurrent.Future;
 import java.net.InetAddress;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
@@ -43,6 +44,7 @@ final class Exchange {
 
   private final Channel channel;
   private final ConnectionLimits limits;
+  private final ResponseMemory.Account memory;
   private final HttpRequest head;
   private final Listener listener;
   private final IncomingBody body;
@@ -55,7 +57,13 @@ final class Exchange {
   private long lastProgress;
   private long progress;
 
-  Exchange(Channel channel, ConnectionLimits limits, HttpRequest head, Listener listener) {
+  Exchange(
+      Channel channel,
+      ConnectionLimits limits,
+      ResponseMemory.Account memory,
+      HttpRequest head,
+      Listener listener) {
+    this.memory = memory;
     this.channel = channel;
     this.limits = limits;
     this.head = head;
@@ -69,13 +77,23 @@ final class Exchange {
     handler
         .handle(head, body, thread, from)
         .whenComplete(
-            (response, never) -> {
+            (produced, never) -> {
+              // Decided here, because responses could pile up on their way to the connection.
+              Response response =
+                  memory.hold(List.of(produced.body())) ? produced : tooMuchUnread(handler);
               if (channel.eventLoop().inEventLoop()) {
                 respond(response);
               } else {
                 thread.execute(() -> respond(response));
               }
             });
+  }
+
+  private Response tooMuchUnread(RequestHandler handler) {
+    String reason = "too many responses are in memory, because their clients have not read them";
+    return head.method().equals(HttpMethod.GET) || head.method().equals(HttpMethod.HEAD)
+        ? handler.reject(503, reason + "; retry later")
+        : handler.reject(504, reason + "; the request may have taken effect");
   }
 
   /** Rejects the request without reading its body, and ends the connection. */
@@ -147,7 +165,7 @@ final class Exchange {
             HttpVersion.HTTP_1_1,
             HttpResponseStatus.valueOf(response.status()),
             response.headers()));
-    StreamWriter writer = new StreamWriter(channel, source, this::sentStream);
+    StreamWriter writer = new StreamWriter(channel, source, memory, this::sentStream);
     stream = Optional.of(writer);
     writer.begin();
   }
@@ -170,6 +188,7 @@ final class Exchange {
   }
 
   private void finish(boolean closes) {
+    memory.close();
     body.permit().close();
     listener.finished(closes);
   }
@@ -260,8 +279,11 @@ final class Exchange {
 
   /** Closes the connection of a client that has stopped reading. */
   private void watchProgress(long now) {
+    stream.ifPresent(StreamWriter::account);
     long waiting = waitingBytes();
-    if (waiting == 0 || written() - waiting != progress) {
+    if (memory.isStalled(now, written() - waiting)) {
+      channel.close();
+    } else if (waiting == 0 || written() - waiting != progress) {
       progress = written() - waiting;
       lastProgress = now;
     } else if (now - lastProgress > limits.idle().toNanos()) {
@@ -276,6 +298,7 @@ final class Exchange {
 
   void abort() {
     isAborted = true;
+    memory.close();
     body.permit().close();
     body.fail("the client closed the connection");
     reportDisconnect();

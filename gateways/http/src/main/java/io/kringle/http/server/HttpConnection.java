@@ -131,7 +131,7 @@ final class HttpConnection extends ChannelInboundHandlerAdapter implements Excha
   }
 
   private void begin(HttpRequest head) {
-    Exchange next = new Exchange(channel, limits, head, this);
+    Exchange next = new Exchange(channel, limits, server.memory().open(), head, this);
     exchange = Optional.of(next);
     isOverCapacity = server.connections().isSaturated();
     if (isOverCapacity) {

@@ -36,6 +36,7 @@ public final class HttpServer {
   private final ConnectionLimits limits;
   private final Optional<Tls> tls;
   private final EventLoopGroup threads;
+  private final ResponseMemory memory;
   private final ConnectionTable<HttpConnection> connections;
   private final CompletableFuture<Channel> listening = new CompletableFuture<>();
   private final CompletableFuture<Void> stopped = new CompletableFuture<>();
@@ -46,6 +47,7 @@ public final class HttpServer {
     this.handler = handler;
     this.limits = limits;
     this.tls = tls;
+    memory = new ResponseMemory(limits.responseBytes());
     connections = new ConnectionTable<>(limits.connections());
     int count = Math.max(1, Math.min(MAX_THREADS, NettyRuntime.availableProcessors() / 2));
     DefaultThreadFactory factory = new DefaultThreadFactory("kringle-http", true);
@@ -119,6 +121,10 @@ public final class HttpServer {
   /** Returns the number of connections that were closed to admit others, since the start. */
   public long evictedConnections() {
     return connections.evicted();
+  }
+
+  ResponseMemory memory() {
+    return memory;
   }
 
   RequestHandler handler() {

@@ -1,6 +1,7 @@
 package io.kringle.http.server;
 
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 
 /**
@@ -34,6 +35,14 @@ public interface ResponseStream {
 
   /** Takes the next part; empty if there is none now. Called on the connection's thread. */
   Optional<Part> next();
+
+  /**
+   * Returns the arrays that stay in memory until the client reads on, unless their size is fixed.
+   * Called on the connection's thread.
+   */
+  default List<byte[]> retained() {
+    return List.of();
+  }
 
   /** Returns whether nothing will follow. */
   boolean isOver();

@@ -23,6 +23,7 @@ final class StreamWriter {
 
   private final Channel channel;
   private final ResponseStream stream;
+  private final ResponseMemory.Account memory;
   private final Runnable sentAll;
   private final AtomicBoolean isWoken = new AtomicBoolean();
   private long lastWrite = System.nanoTime();
@@ -33,7 +34,9 @@ final class StreamWriter {
   private boolean isClosed;
   private Future<?> beat;
 
-  StreamWriter(Channel channel, ResponseStream stream, Runnable sentAll) {
+  StreamWriter(
+      Channel channel, ResponseStream stream, ResponseMemory.Account memory, Runnable sentAll) {
+    this.memory = memory;
     this.channel = channel;
     this.stream = stream;
     this.sentAll = sentAll;
@@ -68,6 +71,14 @@ final class StreamWriter {
       writeEnd();
     }
     channel.flush();
+    account();
+  }
+
+  /** Closes the connection if there is no memory for the data that waits for its client. */
+  void account() {
+    if (!memory.hold(stream.retained())) {
+      channel.close();
+    }
   }
 
   private void writeEnd() {

@@ -3,6 +3,7 @@ package io.kringle.http.stream;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.Optional;
+import java.util.function.Consumer;
 
 /** A bounded queue of the events that wait for the client of a stream. Thread-safe. */
 public final class EventQueue {
@@ -69,6 +70,10 @@ public final class EventQueue {
 
   public synchronized boolean isOver() {
     return isClosed && waiting.isEmpty();
+  }
+
+  synchronized void forEach(Consumer<QueuedEvent> action) {
+    waiting.forEach(action);
   }
 
   synchronized void discard() {

@@ -5,6 +5,8 @@ import io.kringle.http.server.Response;
 import io.kringle.http.server.ResponseStream;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
@@ -13,6 +15,8 @@ import java.util.Optional;
 public final class EventStream implements ResponseStream {
   /** A comment, which receivers ignore. It keeps proxies from closing an idle connection. */
   private static final byte[] HEARTBEAT = ": still here\n\n".getBytes(StandardCharsets.UTF_8);
+
+  private static final QueuedEvent NONE = QueuedEvent.of(new byte[0]);
 
   private final EventQueue events;
   private final Duration heartbeat;
@@ -63,8 +67,24 @@ public final class EventStream implements ResponseStream {
     }
     QueuedEvent event = current;
     byte[] chunk = chunks.next();
-    return Optional.of(
-        new Part(chunk, chunks.hasNext() ? () -> {} : () -> event.sent().complete(null)));
+    return Optional.of(new Part(chunk, chunks.hasNext() ? () -> {} : () -> sent(event)));
+  }
+
+  /** Forgets the event, which an idle stream would otherwise keep in memory. */
+  private void sent(QueuedEvent event) {
+    if (current.equals(event)) {
+      current = NONE;
+      chunks = Collections.emptyIterator();
+    }
+    event.sent().complete(null);
+  }
+
+  @Override
+  public List<byte[]> retained() {
+    List<byte[]> arrays = new ArrayList<>();
+    arrays.add(current.content());
+    events.forEach(event -> arrays.add(event.content()));
+    return arrays;
   }
 
   @Override

@@ -1,11 +1,15 @@
 package io.kringle.http.stream;
 
+import io.kringle.http.model.Utf8;
 import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.Base64;
+import java.util.Collections;
 import java.util.Iterator;
+import java.util.Map;
 import java.util.NoSuchElementException;
+import java.util.WeakHashMap;
 
 /**
  * Encodes a payload as a server-sent event, chunk by chunk while the client reads. A payload that
@@ -17,6 +21,10 @@ final class PayloadText implements Iterable<byte[]> {
 
   private static final byte[] NEXT_LINE = "\ndata: ".getBytes(StandardCharsets.UTF_8);
   private static final byte[] END = "\n\n".getBytes(StandardCharsets.UTF_8);
+
+  /** The verdicts on large payloads, by identity, since each may go to a thousand clients. */
+  private static final Map<byte[], Boolean> IS_TEXT =
+      Collections.synchronizedMap(new WeakHashMap<>());
 
   private final String head;
   private final byte[] payload;
@@ -32,6 +40,22 @@ final class PayloadText implements Iterable<byte[]> {
     this.head = head;
     this.payload = payload;
     this.isText = isText;
+  }
+
+  /** Returns whether a payload is UTF-8 without a carriage return. */
+  static boolean isText(byte[] payload) {
+    return payload.length <= CHUNK
+        ? scan(payload)
+        : IS_TEXT.computeIfAbsent(payload, PayloadText::scan);
+  }
+
+  private static boolean scan(byte[] payload) {
+    for (byte each : payload) {
+      if (each == '\r') {
+        return false;
+      }
+    }
+    return Utf8.isValid(payload);
   }
 
   @Override

@@ -1,7 +1,6 @@
 package io.kringle.http.stream;
 
 import io.kringle.http.model.HttpJson;
-import io.kringle.http.model.Utf8;
 import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
@@ -12,18 +11,28 @@ import java.util.function.Supplier;
  * A server-sent event (HTML standard, section 9.2) that waits for the client of a stream.
  *
  * @param text one or more chunks, each encoded when the connection is ready for it
- * @param size the approximate memory that the event retains, in bytes
+ * @param content the array from which the text is made, which other events may share
  * @param sent completes when the connection has sent the last chunk
  */
-public record QueuedEvent(Iterable<byte[]> text, int size, CompletableFuture<Void> sent) {
+// Justification: the content is shared on purpose, and compared by identity.
+@SuppressWarnings("ArrayRecordComponent")
+public record QueuedEvent(Iterable<byte[]> text, byte[] content, CompletableFuture<Void> sent) {
+  /** The approximate size of the fields other than the data. */
+  private static final int OVERHEAD = 32;
+
+  /** Returns the approximate memory that the event retains, in bytes. */
+  public int size() {
+    return OVERHEAD + content.length;
+  }
+
   public static QueuedEvent of(byte[] text) {
-    return new QueuedEvent(List.of(text), text.length, new CompletableFuture<>());
+    return new QueuedEvent(List.of(text), text, new CompletableFuture<>());
   }
 
   /** Creates an event with JSON data that is encoded only when the connection is ready for it. */
-  public static QueuedEvent lazy(long id, String type, Supplier<?> data, int size) {
+  public static QueuedEvent lazy(long id, String type, Supplier<?> data, byte[] content) {
     return new QueuedEvent(
-        () -> List.of(json(id, type, data.get())).iterator(), size, new CompletableFuture<>());
+        () -> List.of(json(id, type, data.get())).iterator(), content, new CompletableFuture<>());
   }
 
   /**
@@ -34,11 +43,13 @@ public record QueuedEvent(Iterable<byte[]> text, int size, CompletableFuture<Voi
    * @param head the preceding fields, each with its line end
    */
   public static QueuedEvent payload(String head, String type, String binaryType, byte[] payload) {
-    boolean isText = Utf8.decode(payload).filter(plain -> plain.indexOf('\r') < 0).isPresent();
-    String fields = head + "event: " + (isText ? type : binaryType) + "\n";
     return new QueuedEvent(
-        new PayloadText(fields, payload, isText),
-        fields.length() + payload.length,
+        () -> {
+          boolean isText = PayloadText.isText(payload);
+          String fields = head + "event: " + (isText ? type : binaryType) + "\n";
+          return new PayloadText(fields, payload, isText).iterator();
+        },
+        payload,
         new CompletableFuture<>());
   }
 

@@ -37,6 +37,11 @@ class StreamWriterTest {
     }
 
     @Override
+    public List<byte[]> retained() {
+      return chunks.hasNext() ? List.of(new byte[100_000]) : List.of();
+    }
+
+    @Override
     public boolean isOver() {
       return false;
     }
@@ -61,7 +66,9 @@ class StreamWriterTest {
     List<String> event =
         IntStream.range(0, 5).mapToObj(i -> ("" + i).repeat(100_000)).collect(Collectors.toList());
     EmbeddedChannel channel = new EmbeddedChannel();
-    StreamWriter writer = new StreamWriter(channel, new Pieces(event.iterator()), () -> {});
+    StreamWriter writer =
+        new StreamWriter(
+            channel, new Pieces(event.iterator()), new ResponseMemory(0).open(), () -> {});
     writer.begin();
     List<String> sent = new ArrayList<>(sent(channel));
     while (!sent.contains(HEARTBEAT)) {
@@ -70,5 +77,17 @@ class StreamWriterTest {
     }
     writer.close();
     assertThat(sent.indexOf(HEARTBEAT)).as("pieces before a heartbeat").isEqualTo(event.size());
+  }
+
+  @Test
+  void aStreamWhoseBacklogDoesNotFitIsDisconnected() {
+    ResponseMemory memory = new ResponseMemory(150_000);
+    memory.open().hold(List.of(new byte[100_000]));
+    EmbeddedChannel channel = new EmbeddedChannel();
+
+    new StreamWriter(channel, new Pieces(List.of("x").iterator()), memory.open(), () -> {})
+        .account();
+
+    assertThat(channel.isOpen()).isFalse();
   }
 }

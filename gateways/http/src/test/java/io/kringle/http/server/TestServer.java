@@ -23,6 +23,9 @@ final class TestServer implements RequestHandler, AutoCloseable {
   /** Longer than a client waits, so that no test passes because of such a timeout. */
   static final Duration NEVER = Duration.ofMinutes(10);
 
+  /** The memory for unread responses, and the size of the response to {@code /large}. */
+  static final int RESPONSE_BYTES = 16 << 20;
+
   private static final Pattern STATUS = Pattern.compile("HTTP/1\\.1 (\\d{3})");
   private static final int READ_TIMEOUT_MILLIS = 30_000;
 
@@ -41,7 +44,8 @@ final class TestServer implements RequestHandler, AutoCloseable {
 
   TestServer(int connections, Duration head, Duration body, Duration response) {
     InetSocketAddress at = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
-    ConnectionLimits limits = new ConnectionLimits(connections, head, NEVER, body, response);
+    ConnectionLimits limits =
+        new ConnectionLimits(connections, head, NEVER, body, response, RESPONSE_BYTES);
     server = HttpServer.start(at, limits, Optional.empty(), this).toCompletableFuture().join();
   }
 
@@ -80,7 +84,11 @@ final class TestServer implements RequestHandler, AutoCloseable {
                     ? longResponse
                     : head.uri().equals("/hang")
                         ? new CompletableFuture<Response>()
-                        : CompletableFuture.completedFuture(Response.of(200)))
+                        : CompletableFuture.completedFuture(
+                            Response.of(
+                                200,
+                                "text/plain",
+                                new byte[head.uri().equals("/large") ? RESPONSE_BYTES : 0])))
         .exceptionally(incomplete -> Response.of(400));
   }
 

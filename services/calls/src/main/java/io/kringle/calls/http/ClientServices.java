@@ -137,7 +137,7 @@ final class ClientServices {
           return new WorkJson.Call(call.key(), call.id(), call.caller(), left, JsonBytes.of(body));
         };
     return dispatcher.submit(
-        number -> QueuedEvent.lazy(number, "request", json, body.length),
+        number -> QueuedEvent.lazy(number, "request", json, body),
         timeout,
         options.deduplicate().isPresent() ? timeout.plus(MAX_TIMEOUT) : timeout);
   }

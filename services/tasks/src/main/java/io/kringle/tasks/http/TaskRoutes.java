@@ -227,9 +227,11 @@ public final class TaskRoutes implements RouteProvider {
   }
 
   private static CompletionStage<Response> find(Request request, String name, String id) {
-    return okOr404(
-        queue(request, name).find(id).thenApply(task -> task.map(TaskJson.Task::of)),
-        missing(name, id));
+    return request.readingValue(
+        () ->
+            okOr404(
+                queue(request, name).find(id).thenApply(task -> task.map(TaskJson.Task::of)),
+                missing(name, id)));
   }
 
   private static CompletionStage<Response> cancel(Request request, String name, String id) {
@@ -305,7 +307,7 @@ public final class TaskRoutes implements RouteProvider {
                 JsonBytes.of(body));
     WorkDispatcher.Result result =
         dispatcher.submit(
-            number -> QueuedEvent.lazy(number, "task", json, body.length),
+            number -> QueuedEvent.lazy(number, "task", json, body),
             TaskOptions.MAX_DURATION,
             TaskOptions.MAX_DURATION,
             task::heartbeat);

@@ -1,0 +1,108 @@
+package io.kringle.http.server;
+
+import java.time.Duration;
+import java.util.IdentityHashMap;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * Bounds the memory of the responses and events that clients have not read yet. An array counts
+ * once, however many connections wait to send it. Thread-safe.
+ *
+ * <p>Small arrays are not counted, so that a client which exhausts the limit cannot stop ordinary
+ * requests. The limits on connections and on event queues bound their sum.
+ */
+final class ResponseMemory {
+  static final int SMALL_BYTES = 16 << 10;
+
+  /** While memory is short, a client must read {@link #MIN_PROGRESS} bytes in this time. */
+  static final Duration PATIENCE = Duration.ofSeconds(5);
+
+  static final int MIN_PROGRESS = 256 << 10;
+
+  private final long max;
+
+  /** The number of holders of each array. Guarded by this, like the sum of their lengths. */
+  private final Map<byte[], Integer> holders = new IdentityHashMap<>();
+
+  private long total;
+
+  ResponseMemory(long max) {
+    this.max = max;
+  }
+
+  Account open() {
+    return new Account();
+  }
+
+  /** Counts all of the arrays or none. Those of a sole holder may exceed the maximum. */
+  private synchronized boolean replace(List<byte[]> before, List<byte[]> after) {
+    before.forEach(this::release);
+    long others = total;
+    after.forEach(this::retain);
+    if (total > max && others > 0 && total > others) {
+      after.forEach(this::release);
+      return false;
+    }
+    return true;
+  }
+
+  private void retain(byte[] array) {
+    if (holders.merge(array, 1, Integer::sum) == 1) {
+      total += array.length;
+    }
+  }
+
+  private void release(byte[] array) {
+    if (holders.computeIfPresent(array, (same, count) -> count == 1 ? null : count - 1) == null) {
+      total -= array.length;
+    }
+  }
+
+  /** Producers that wait for slow clients, such as watches, stall well below the maximum. */
+  private synchronized boolean isShort() {
+    return total > max / 4;
+  }
+
+  /** The memory of one exchange. */
+  final class Account {
+    /** Guarded by this, like the fields below. */
+    private List<byte[]> held = List.of();
+
+    private boolean isClosed;
+    private boolean isTimed;
+    private long since;
+    private long sentSince;
+
+    /** Replaces the held arrays. Returns false, and holds nothing, if they do not fit. */
+    synchronized boolean hold(List<byte[]> arrays) {
+      if (isClosed || (held.isEmpty() && arrays.isEmpty())) {
+        return true;
+      }
+      List<byte[]> large = arrays.stream().filter(array -> array.length > SMALL_BYTES).toList();
+      boolean fits = (held.isEmpty() && large.isEmpty()) || replace(held, large);
+      held = fits ? large : List.of();
+      return fits;
+    }
+
+    /**
+     * Returns whether the client reads too slowly to keep memory that is short.
+     *
+     * @param sent the number of bytes that the client has taken, from any fixed origin
+     */
+    synchronized boolean isStalled(long now, long sent) {
+      if (!isTimed || held.isEmpty() || sent - sentSince >= MIN_PROGRESS) {
+        isTimed = true;
+        since = now;
+        sentSince = sent;
+      }
+      return now - since > PATIENCE.toNanos() && isShort();
+    }
+
+    /** Releases the arrays, and ignores later ones. Idempotent. */
+    synchronized void close() {
+      hold(List.of());
+      isClosed = true;
+    }
+  }
+}
