@@ -3,7 +3,6 @@ package io.kringle.http.server;
 import java.time.Duration;
 import java.util.IdentityHashMap;
 import java.util.List;
-import java.util.Map;
 
 /**
  * Bounds the memory of the responses and events that clients have not read yet. An array counts
@@ -23,7 +22,7 @@ final class ResponseMemory {
   private final long max;
 
   /** The number of holders of each array. Guarded by this, like the sum of their lengths. */
-  private final Map<byte[], Integer> holders = new IdentityHashMap<>();
+  private final IdentityHashMap<byte[], Integer> holders = new IdentityHashMap<>();
 
   private long total;
 

@@ -117,7 +117,7 @@ public final class TopicLog {
   }
 
   private static long bytesOf(NumberedMessage message) {
-    return message.payload().size() + CachedPayloads.OVERHEAD_BYTES;
+    return (long) message.payload().size() + CachedPayloads.OVERHEAD_BYTES;
   }
 
   private void drain() {
