@@ -882,7 +882,7 @@
           io/kringle/transport/tcp/**, io/kringle/transport/identity/**, io/kringle/codec/**,
           io/kringle/storage/**, io/kringle/auth/**, io/kringle/http/server/**, **/runtime/disk/**, **/runtime/net/**,
           io/kringle/node/files/**, io/kringle/node/process/**, io/kringle/node/spi/**,
-          **/TlsHttpTest.java, **/RecordsHttpTest.java, **/WatchHttpTest.java, **/GoldenBytesTest.java,
+          **/TlsHttpTest.java, **/RealRingTest.java, **/RecordsHttpTest.java, **/WatchHttpTest.java, **/GoldenBytesTest.java,
           **/EmbeddedNodeTest.java, **/BlockingHandlersTest.java, **/KringleActorsTest.java, **/PublicRingTest.java,
           io/kringle/cli/client/**, io/kringle/cli/security/**, io/kringle/cli/worker/**,
           **/CommandsOnARealNodeTest.java, **/RingKeyCommandTest.java, **/LeaseRunTest.java, **/Utf8ArgumentsTest.java

@@ -46,11 +46,6 @@
     </dependency>
     <dependency>
       <groupId>io.kringle</groupId>
-      <artifactId>kringle-calls</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>io.kringle</groupId>
       <artifactId>kringle-fixtures</artifactId>
       <scope>test</scope>
     </dependency>

@@ -53,4 +53,13 @@ final class RoutesAcrossFeaturesTest extends GatewayFixture {
     assertThat(json(refused).path("detail").asText())
         .matches(parameter + " must be between [0-9]+m?s and [0-9]+h, was '0s'");
   }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"/v1/topics/t?group=g", "/v1/watch?prefix="})
+  void aCrossSitePageWithoutAnOriginOpensNoStream(String path) {
+    HttpResponse<String> refused = send(at(path).header("Sec-Fetch-Site", "cross-site"));
+
+    assertProblem(refused, 403);
+    assertThat(refused.body()).contains("Origin");
+  }
 }

@@ -8,6 +8,7 @@ import io.kringle.KringleBuilder;
 import io.kringle.NodeInfo;
 import io.kringle.codec.GoAway;
 import io.kringle.codec.KryoCodec;
+import io.kringle.fixtures.Stranger;
 import io.kringle.ring.Endpoint;
 import io.kringle.ring.Id;
 import io.kringle.ring.MalformedMessageException;

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.kringle.Kringle;
 import io.kringle.KringleBuilder;
+import io.kringle.fixtures.Stranger;
 import io.kringle.node.files.NodeKeyFile;
 import io.kringle.ring.Endpoint;
 import io.kringle.ring.Id;

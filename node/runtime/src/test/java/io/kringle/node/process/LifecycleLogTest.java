@@ -60,11 +60,9 @@ final class LifecycleLogTest {
   @Test
   void aNodeLogsItsStartAndItsStop() {
     String id;
-    try (Kringle node = Kringle.builder().http("127.0.0.1:0").startAndWait()) {
+    try (Kringle node = Kringle.builder().startAndWait()) {
       id = node.id();
-      String addresses =
-          " at=%s security=open http=%s "
-              .formatted(node.endpoint(), node.httpEndpoint().orElseThrow());
+      String addresses = " at=%s security=open ".formatted(node.endpoint());
       assertThat(lines)
           .filteredOn(line -> line.startsWith("INFO node-started node=" + id + " version="))
           .singleElement()

@@ -2,8 +2,6 @@ package io.kringle.tasks.messages;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.kringle.calls.messages.CallWireNumbers;
-import io.kringle.calls.messages.IdempotencyMessage;
 import io.kringle.ring.Schema;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -21,20 +19,15 @@ class TaskWireNumbersTest {
           TaskMessage.AttemptResult.class,
           TaskMessage.TaskInfo.class,
           TaskMessage.ScheduleInfo.class,
-          TaskItem.Starts.class,
-          IdempotencyMessage.Response.class);
+          TaskItem.Starts.class);
 
   @Test
   void everyMessageHasANumberOfThisLayer() {
     Schema schema = new Schema();
     TaskWireNumbers.register(schema);
-    CallWireNumbers.register(schema);
     Set<Class<?>> expected = new LinkedHashSet<>(PARTS);
     expected.addAll(List.of(TaskMessage.class.getPermittedSubclasses()));
     expected.addAll(List.of(TaskItem.class.getPermittedSubclasses()));
-    expected.addAll(List.of(IdempotencyMessage.class.getPermittedSubclasses()));
-    expected.addAll(List.of(IdempotencyMessage.Verdict.class.getPermittedSubclasses()));
-    expected.remove(IdempotencyMessage.Verdict.class);
     assertThat(new LinkedHashSet<Class<?>>(schema.types().values())).isEqualTo(expected);
     assertThat(schema.types().keySet()).allMatch(number -> number >= 350 && number < 450);
   }

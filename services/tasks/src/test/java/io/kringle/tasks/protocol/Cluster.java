@@ -2,23 +2,17 @@ package io.kringle.tasks.protocol;
 
 import io.kringle.EnqueuedTask;
 import io.kringle.TaskOptions;
-import io.kringle.calls.messages.CallWireNumbers;
-import io.kringle.calls.protocol.IdempotencyStore;
 import io.kringle.codec.KryoCodec;
 import io.kringle.common.Bytes;
 import io.kringle.common.Result;
 import io.kringle.common.settings.SettingsReader;
+import io.kringle.fixtures.FakeCollections;
+import io.kringle.fixtures.LoneNode;
 import io.kringle.replication.LeaderMemory;
 import io.kringle.replication.messages.ReplicationWireNumbers;
-import io.kringle.replication.service.ServiceHost;
 import io.kringle.ring.Endpoint;
 import io.kringle.ring.Id;
-import io.kringle.ring.Inbound;
-import io.kringle.ring.LeafSet;
-import io.kringle.ring.Message;
 import io.kringle.ring.Peer;
-import io.kringle.ring.RingListener;
-import io.kringle.ring.RingView;
 import io.kringle.ring.Schema;
 import io.kringle.ring.World;
 import io.kringle.tasks.TaskPerformer;
@@ -71,7 +65,6 @@ final class Cluster {
   static KryoCodec codec() {
     Schema schema = new Schema();
     TaskWireNumbers.register(schema);
-    CallWireNumbers.register(schema);
     schema.add(1, Peer.class).add(2, Endpoint.class);
     ReplicationWireNumbers.register(schema);
     return new KryoCodec(schema);
@@ -81,7 +74,6 @@ final class Cluster {
   final class Node {
     final Peer peer;
     Tasks tasks;
-    IdempotencyStore replies;
     World world;
     boolean isUp;
     FakeCollections mine;
@@ -105,9 +97,8 @@ final class Cluster {
                     },
                     CODEC,
                     collections);
-            tasks = new Tasks(bare, CODEC, new Alone(peer), mine, config);
-            replies = new IdempotencyStore(new ServiceHost(bare, CODEC, new Alone(peer), mine));
-            return new Deaf();
+            tasks = new Tasks(bare, CODEC, new LoneNode(peer), mine, config);
+            return new LoneNode(peer);
           });
       collections.started(mine);
       isUp = true;
@@ -136,46 +127,6 @@ final class Cluster {
     QueueWorker work(int concurrency, TaskPerformer performer) {
       return tasks.work(QUEUE, concurrency, performer);
     }
-  }
-
-  /** All of its messages go by the item collections. */
-  private static final class Deaf implements Inbound {
-    @Override
-    public void received(Peer from, Message message) {}
-
-    @Override
-    public void unreachable(Peer peer, String reason) {}
-
-    @Override
-    public void contactFailed(Endpoint endpoint, String reason) {}
-  }
-
-  private record Alone(Peer self) implements RingView {
-    @Override
-    public LeafSet leafSet() {
-      return LeafSet.alone(self, 2);
-    }
-
-    @Override
-    public boolean isActive() {
-      return true;
-    }
-
-    @Override
-    public Optional<Peer> find(Id id) {
-      return leafSet().find(id);
-    }
-
-    @Override
-    public boolean isFailed(Id peer) {
-      return false;
-    }
-
-    @Override
-    public void suspect(Peer peer) {}
-
-    @Override
-    public void listen(RingListener listener) {}
   }
 
   /** One answer, at most. */

@@ -1,11 +1,8 @@
-package io.kringle.tasks.protocol;
+package io.kringle.calls.protocol;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.kringle.TaskOptions;
-import io.kringle.calls.messages.IdempotencyMessage;
 import io.kringle.calls.messages.ServiceResponse;
-import io.kringle.calls.protocol.IdempotencyStore;
 import io.kringle.common.Bytes;
 import io.kringle.common.Failure;
 import io.kringle.common.Result;
@@ -19,7 +16,7 @@ import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 
 /** Requests are handled once, whichever nodes they come to. */
-final class RepliesTest {
+final class IdempotencyStoreTest {
   private static final Duration MINUTE = Duration.ofMinutes(1);
   private static final IdempotencyStore.Memory MEMORY = memory(false);
 
@@ -225,27 +222,23 @@ final class RepliesTest {
     }
   }
 
+  /** The handler of another kind of collection would keep the answer for good. */
   @Test
-  void aKeyNamedLikeAQueueDoesNotShareItsCollection() {
+  void anExpiredAnswerIsDeletedThoughItsKeyIsNamedLikeAQueue() {
     Cluster.Node node = cluster.nodes.get(0);
-    cluster.await(node.enqueue("task", TaskOptions.DEFAULT));
     IdempotencyStore.Memory brief = new IdempotencyStore.Memory(MINUTE, false, MINUTE);
-    for (int partition = 0; partition < 2; partition++) {
-      String key = "queue/" + partition + "/" + Cluster.QUEUE;
-      Consumer<Consumer<Result<ServiceResponse>>> handler =
-          give -> give.accept(Result.ok(ServiceResponse.of(Bytes.utf8("x"))));
-      cluster.await(
-          node.<ServiceResponse>call(done -> node.replies.once(key, "a", brief, handler, done)));
-    }
+    Consumer<Consumer<Result<ServiceResponse>>> handler =
+        give -> give.accept(Result.ok(ServiceResponse.of(Bytes.utf8("x"))));
+    cluster.await(
+        node.<ServiceResponse>call(
+            done -> node.replies.once("queue/0/mail", "a", brief, handler, done)));
+    cluster.run(Duration.ofSeconds(1));
+    assertThat(cluster.collections.everything()).isNotEmpty();
 
     cluster.run(MINUTE.multipliedBy(2));
     cluster.collections.findAll();
     cluster.run(Duration.ofSeconds(1));
 
-    // The handler of queues would leave an expired reply on a shared collection for good.
-    assertThat(cluster.collections.everything())
-        .extracting(item -> Cluster.CODEC.decode(item.array()))
-        .isNotEmpty()
-        .noneMatch(IdempotencyMessage.class::isInstance);
+    assertThat(cluster.collections.everything()).isEmpty();
   }
 }

@@ -7,6 +7,7 @@ import io.kringle.Kringle;
 import io.kringle.KringleBuilder;
 import io.kringle.NodeInfo;
 import io.kringle.codec.KryoCodec;
+import io.kringle.fixtures.Stranger;
 import io.kringle.node.files.NodeKeyFile;
 import io.kringle.replication.messages.ReplicationMessage;
 import io.kringle.ring.Endpoint;

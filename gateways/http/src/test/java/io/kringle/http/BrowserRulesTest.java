@@ -21,6 +21,9 @@ import org.junit.jupiter.params.provider.ValueSource;
 class BrowserRulesTest {
   private static final String FRIEND = "Origin: https://console.example";
 
+  /** A POST that changes nothing, since it gives no consent. */
+  private static final String RECOVER = "POST /v1/arcs/0000000000000001/recover HTTP/1.1";
+
   private static Kringle node;
   private static Kringle everywhere;
 
@@ -47,7 +50,7 @@ class BrowserRulesTest {
     int port = Endpoint.parse(to.httpEndpoint().orElseThrow()).port();
     try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), port)) {
       socket.setSoTimeout(Await.millis());
-      String body = List.of(headers).contains("Content-Length: 2") ? "ab" : "";
+      String body = List.of(headers).contains("Content-Length: 2") ? "{}" : "";
       String head =
           line + "\r\n" + String.join("\r\n", headers) + "\r\nConnection: close\r\n\r\n" + body;
       socket.getOutputStream().write(head.getBytes(StandardCharsets.ISO_8859_1));
@@ -56,7 +59,7 @@ class BrowserRulesTest {
   }
 
   private static String get(Kringle from, String... headers) throws IOException {
-    return send(from, "GET /v1/kv HTTP/1.1", headers);
+    return send(from, "GET /v1/ring HTTP/1.1", headers);
   }
 
   private static void assertForbidden(String answer, String setting) {
@@ -94,7 +97,7 @@ class BrowserRulesTest {
         "127.1"
       })
   void aHostThatIsNotIsRefusedOnEveryPath(String host) throws IOException {
-    for (String path : List.of("/v1/kv", "/metrics", "/healthz", "/v1/topics/t", "/nowhere")) {
+    for (String path : List.of("/v1/ring", "/metrics", "/healthz", "/v1/leave", "/nowhere")) {
       assertForbidden(
           send(node, "GET " + path + " HTTP/1.1", "Host: " + host),
           "kringle.http-gateway.allowed-hosts");
@@ -106,7 +109,7 @@ class BrowserRulesTest {
     assertThat(send(node, "GET /healthz HTTP/1.0", "Accept: */*")).contains(" 200 ");
     assertThat(send(node, "GET /healthz HTTP/1.1", "Accept: */*")).startsWith("HTTP/1.1 400 ");
     assertThat(get(node, "Host: localhost", "Host: evil.example")).startsWith("HTTP/1.1 400 ");
-    assertThat(send(node, "GET http://evil.example/v1/kv HTTP/1.1", "Host: localhost"))
+    assertThat(send(node, "GET http://evil.example/v1/ring HTTP/1.1", "Host: localhost"))
         .startsWith("HTTP/1.1 400 ");
   }
 
@@ -138,7 +141,7 @@ class BrowserRulesTest {
         "nonsense"
       })
   void anOriginThatIsNotAllowedIsRefused(String origin) throws IOException {
-    for (String line : List.of("GET /v1/kv", "POST /v1/topics/t", "GET /v1/topics/t", "GET /v")) {
+    for (String line : List.of("GET /v1/ring", "POST /v1/leave", "GET /v")) {
       assertForbidden(
           send(node, line + " HTTP/1.1", "Host: localhost", "Origin: " + origin),
           "kringle.http-gateway.allowed-origins");
@@ -167,7 +170,7 @@ class BrowserRulesTest {
 
   @Test
   void aPageMayAskBeforeItSends() throws IOException {
-    String request = "OPTIONS /v1/kv/a HTTP/1.1";
+    String request = "OPTIONS /v1/leave HTTP/1.1";
     String method = "Access-Control-Request-Method: PUT";
     assertThat(send(node, request, "Host: localhost", FRIEND, method))
         .startsWith("HTTP/1.1 204 ")
@@ -190,17 +193,17 @@ class BrowserRulesTest {
         "Content-Type: multipart/form-data; boundary=x"
       })
   void whatAFormCanSendIsNotTakenFromABrowser(String header) throws IOException {
-    String line = "POST /v1/topics/forms HTTP/1.1";
+    String line = RECOVER;
     String body = "Content-Length: 2";
     for (String browser : List.of(FRIEND, "Sec-Fetch-Site: same-origin")) {
       assertForbidden(
           send(node, line, "Host: localhost", browser, header, body), "Kringle-Request");
       assertThat(send(node, line, "Host: localhost", browser, header, body, "Kringle-Request: 1"))
-          .startsWith("HTTP/1.1 202 ");
+          .startsWith("HTTP/1.1 200 ");
     }
     assertThat(send(node, line, "Host: localhost", header, body))
         .as("no browser")
-        .startsWith("HTTP/1.1 202 ");
+        .startsWith("HTTP/1.1 200 ");
   }
 
   @Test
@@ -209,30 +212,21 @@ class BrowserRulesTest {
       assertThat(
               send(
                   node,
-                  "PUT /v1/kv/types HTTP/1.1",
+                  RECOVER,
                   "Host: localhost",
                   FRIEND,
                   "Content-Type: " + type,
                   "Content-Length: 0"))
-          .containsPattern("^HTTP/1.1 20[01] ");
+          .startsWith("HTTP/1.1 200 ");
     }
-    assertThat(send(node, "DELETE /v1/kv/types HTTP/1.1", "Host: localhost", FRIEND))
-        .startsWith("HTTP/1.1 204 ");
-  }
-
-  @Test
-  void aPageThatDoesNotSayWhichItIsDoesNotSubscribe() throws IOException {
-    for (String path : List.of("/v1/topics/t?group=g", "/v1/watch?prefix=")) {
-      assertForbidden(
-          send(node, "GET " + path + " HTTP/1.1", "Host: localhost", "Sec-Fetch-Site: cross-site"),
-          "Origin");
-    }
+    assertThat(send(node, "DELETE /v1/leave HTTP/1.1", "Host: localhost", FRIEND))
+        .startsWith("HTTP/1.1 200 ");
   }
 
   @ParameterizedTest
   @ValueSource(
       strings = {
-        "GET /v1/kv HTTP/1.1",
+        "GET /v1/ring HTTP/1.1",
         "GET /healthz HTTP/1.1",
         "GET /metrics HTTP/1.1",
         "GET /nowhere HTTP/1.1",

@@ -144,7 +144,7 @@ final class AccessHttpTest {
       assertThat(json(send(by(token, node, "/v1/kv/other"))).path("detail").asText())
           .isEqualTo("the token 'test' permits keys that begin with 'shop/', not 'other'");
       for (String path :
-          List.of("/v1/kv", "/v1/watch?prefix=sho", "/v1/ring", "/v1/topics/shop", "/metrics")) {
+          List.of("/v1/kv", "/v1/watch?prefix=sho", "/v1/ring", "/v1/tokens", "/metrics")) {
         GatewayFixture.assertProblem(send(by(token, node, path)), 403);
       }
     }

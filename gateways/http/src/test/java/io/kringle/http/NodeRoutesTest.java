@@ -1,0 +1,79 @@
+package io.kringle.http;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import io.kringle.Kringle;
+import io.kringle.testkit.Await;
+import java.io.IOException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpRequest.BodyPublishers;
+import java.net.http.HttpResponse;
+import java.net.http.HttpResponse.BodyHandlers;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** The gateway's own routes, on a node without features. */
+final class NodeRoutesTest {
+  private static final HttpClient CLIENT = HttpClient.newHttpClient();
+  private static Kringle node;
+
+  @BeforeAll
+  static void start() {
+    node = Kringle.builder().http("127.0.0.1:0").startAndWait();
+  }
+
+  @AfterAll
+  static void stop() {
+    node.close();
+  }
+
+  private static HttpResponse<String> send(String method, String path) {
+    URI uri = URI.create("http://" + node.httpEndpoint().orElseThrow() + path);
+    HttpRequest request =
+        HttpRequest.newBuilder(uri).method(method, BodyPublishers.noBody()).build();
+    return Await.join(CLIENT.sendAsync(request, BodyHandlers.ofString()));
+  }
+
+  private static JsonNode get(String path) throws IOException {
+    return new ObjectMapper().readTree(send("GET", path).body());
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "GET, /livez, 200",
+    "HEAD, /v1/ring, 200",
+    "POST, /v1/ring, 405",
+    "GET, /v1/ring/nodes/x, 404",
+    "GET, /v1/kv/a, 404",
+    "GET, /v1/locate/%ff, 400",
+    "POST, /v1/leave, 409",
+    "POST, /v1/arcs/x/recover, 400",
+    "GET, /v1/moves/short, 400",
+  })
+  void aRequestGetsTheStatusOfItsOutcome(String method, String path, int status) {
+    assertThat(send(method, path).statusCode()).isEqualTo(status);
+  }
+
+  @Test
+  void theRingAndTheLeaderOfAKeyAreReported() throws IOException {
+    assertThat(get("/v1/ring").path("id").asText()).isEqualTo(node.id());
+    assertThat(get("/v1/ring/nodes").at("/nodes/0/state").asText()).isEqualTo("up");
+    assertThat(get("/v1/locate/a%2Fb").path("key").asText()).isEqualTo("a/b");
+    assertThat(get("/v1/locate/a").at("/leader/id").asText()).isEqualTo(node.id());
+  }
+
+  @Test
+  void theOpenApiDocumentHasOnlyTheRoutesOnTheClassPath() throws IOException {
+    assertThat(get("/v1/openapi.json").path("paths").fieldNames())
+        .toIterable()
+        .contains("/v1/ring", "/v1/tokens")
+        .noneMatch(path -> path.startsWith("/v1/kv"));
+  }
+}
