@@ -19,6 +19,12 @@
     <property name="files" value="[\\/]testing[\\/]src[\\/]main[\\/]java[\\/]io[\\/]kringle[\\/]storage[\\/]"/>
   </module>
 
+  <!-- Likewise for the fixture that reaches into a running node. -->
+  <module name="SuppressionSingleFilter">
+    <property name="checks" value="JavadocPackage"/>
+    <property name="files" value="[\\/]fixtures[\\/]src[\\/]main[\\/]java[\\/]io[\\/]kringle[\\/]node[\\/]"/>
+  </module>
+
   <!-- Locks are for the edges: nothing else in the protocol modules is shared between threads. -->
   <module name="SuppressionSingleFilter">
     <property name="checks" value="IllegalToken"/>
