@@ -6,7 +6,9 @@ import io.kringle.ring.Id;
 import io.kringle.ring.Message;
 import io.kringle.ring.Peer;
 import io.kringle.ring.UnknownFields;
+import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * The kinds of data that the lease service stores, such as a granted lease or a waiting request.
@@ -20,9 +22,11 @@ public sealed interface LeaseItem extends Message {
   /** Returns the key of the item in its collection. */
   String key();
 
-  /** Returns whether a key is that of a {@link Ticket} or a {@link Silence}. */
+  /** Returns whether a key is that of a {@link Ticket}, a {@link Silence} or {@link Withdrawn}. */
   static boolean isOfSession(String key) {
-    return key.startsWith(PREFIX + "t") || key.startsWith(PREFIX + "s");
+    return key.startsWith(PREFIX + "t")
+        || key.startsWith(PREFIX + "s")
+        || key.equals(Withdrawn.NONE.key());
   }
 
   /**
@@ -99,9 +103,38 @@ public sealed interface LeaseItem extends Message {
   }
 
   /**
-   * The source of a shard's tokens, and the only item that outlives its leases. A token is an epoch
-   * followed by a count. Whatever may have lost tickets, such as a recovery or a restore from a
-   * backup, must {@linkplain #nextEpoch start a new epoch}.
+   * The latest requests that were withdrawn before they were answered. Such a request may arrive
+   * after its withdrawal, and then has no receipt that would stop it.
+   *
+   * @param ids oldest first
+   */
+  record Withdrawn(List<Long> ids) implements LeaseItem {
+
+    /** The value in a shard that has no such item. */
+    public static final Withdrawn NONE = new Withdrawn(List.of());
+
+    private static final int MAX_IDS = 1_024;
+
+    public Withdrawn {
+      ids = Ranges.atMost("ids", MAX_IDS, ids);
+    }
+
+    @Override
+    public String key() {
+      return PREFIX + "w";
+    }
+
+    /** Adds ids, and drops the oldest beyond the limit. */
+    public Withdrawn plus(List<Long> more) {
+      List<Long> all = Stream.concat(ids.stream(), more.stream()).distinct().toList();
+      return new Withdrawn(all.subList(Math.max(0, all.size() - MAX_IDS), all.size()));
+    }
+  }
+
+  /**
+   * The source of a shard's tokens, which outlives its leases. A token is an epoch followed by a
+   * count. Whatever may have lost tickets, such as a recovery or a restore from a backup, must
+   * {@linkplain #nextEpoch start a new epoch}.
    *
    * @param last the last token that was issued, or the start of the epoch
    * @param recoveries the number of recoveries of the arc that {@code last} accounts for

@@ -2,22 +2,20 @@ package io.kringle.leases.messages;
 
 import io.kringle.KringleLeases;
 import io.kringle.KringleSingletons;
-import io.kringle.common.Failure;
 import io.kringle.common.Ranges;
+import io.kringle.replication.service.Request;
 import io.kringle.ring.Message;
 import io.kringle.ring.Peer;
 import java.util.List;
 import java.util.Optional;
 
-/**
- * A message between a node that uses leases and the leader that grants them. A request may arrive
- * several times and at several leaders; its {@code id} identifies the copies.
- */
+/** A message between a node that uses leases and the leader that grants them. */
 public sealed interface LeaseMessage extends Message {
 
   /**
-   * Requests a ticket. Answered by {@link Queued} or {@link Taken}.
+   * Requests a ticket.
    *
+   * @param id identifies the ticket until its token is known
    * @param session shared by the tickets that one node renews; a detached lease has its own id
    * @param mayWait whether to join the line if nothing is free
    * @param node receives the {@link Granted}
@@ -33,7 +31,7 @@ public sealed interface LeaseMessage extends Message {
       String holder,
       Peer node,
       Optional<Bid> bid)
-      implements LeaseMessage {
+      implements LeaseMessage, Request<AcquireResponse> {
 
     public Acquire {
       LeaseFields.name("name", name);
@@ -61,6 +59,9 @@ public sealed interface LeaseMessage extends Message {
     }
   }
 
+  /** The response to {@link Acquire}. */
+  sealed interface AcquireResponse extends Message {}
+
   /**
    * Confirms a ticket, and counts as a renewal.
    *
@@ -68,7 +69,7 @@ public sealed interface LeaseMessage extends Message {
    * @param arc the number of the shard's arc
    */
   record Queued(long token, Optional<String> resource, long ttlMillis, long arc)
-      implements LeaseMessage {
+      implements LeaseMessage, AcquireResponse {
 
     public Queued {
       LeaseFields.ttl(ttlMillis);
@@ -76,13 +77,13 @@ public sealed interface LeaseMessage extends Message {
   }
 
   /** Reports that nothing is free, and that no ticket was issued. */
-  record Taken() implements LeaseMessage {}
+  record Taken() implements LeaseMessage, AcquireResponse {}
 
   /** Notifies a waiter of its grant. Sent directly and once; renewals repeat it. */
   record Granted(long id, long token, String resource) implements LeaseMessage {}
 
   /** Renews tickets in all listed shards that share the addressed shard's arc. */
-  record Renew(List<ShardTickets> shards) implements LeaseMessage {
+  record Renew(List<ShardTickets> shards) implements LeaseMessage, Request<Renewed> {
 
     public Renew {
       shards = Ranges.atMost("shards", LeaseFields.SHARDS, shards);
@@ -117,8 +118,12 @@ public sealed interface LeaseMessage extends Message {
     }
   }
 
-  /** Removes the tickets of these {@link Acquire} requests, whether they wait or are held. */
-  record Withdraw(List<Long> ids) implements LeaseMessage {
+  /**
+   * Removes the tickets of these {@link Acquire} requests, whether they wait or are held.
+   *
+   * @param isInDoubt whether one of the requests is unanswered, and so may still arrive
+   */
+  record Withdraw(List<Long> ids, boolean isInDoubt) implements LeaseMessage, Request<Applied> {
 
     /** Bounds the size of the resulting change. */
     public static final int MAX_IDS = 128;
@@ -128,24 +133,33 @@ public sealed interface LeaseMessage extends Message {
     }
   }
 
-  /** Acts on the lease that has a token. A renewal is answered by {@link Queued}. */
-  record ByToken(long id, Action action, String name, long token) implements LeaseMessage {
+  /** Renews a detached lease. */
+  record RenewDetached(String name, long token) implements LeaseMessage, Request<Queued> {
 
-    /** The operation on the lease. */
-    public enum Action {
-      RENEW,
-      RELEASE,
-      REVOKE
+    public RenewDetached {
+      LeaseFields.name("name", name);
     }
+  }
 
-    public ByToken {
+  /** Releases a detached lease. */
+  record ReleaseDetached(String name, long token) implements LeaseMessage, Request<Applied> {
+
+    public ReleaseDetached {
+      LeaseFields.name("name", name);
+    }
+  }
+
+  /** Prevents further renewals of a lease. */
+  record Revoke(String name, long token) implements LeaseMessage, Request<Applied> {
+
+    public Revoke {
       LeaseFields.name("name", name);
     }
   }
 
   /** Adds a resource to a pool, or removes it. */
-  record ChangePool(long id, String pool, String resource, boolean isAdded)
-      implements LeaseMessage {
+  record ChangePool(String pool, String resource, boolean isAdded)
+      implements LeaseMessage, Request<Applied> {
 
     public ChangePool {
       LeaseFields.name("pool", pool);
@@ -155,7 +169,7 @@ public sealed interface LeaseMessage extends Message {
 
   /** Requests a {@link Listing} of a shard's held leases, or of its pools. */
   record ListNames(boolean ofPools, String prefix, String after, int limit)
-      implements LeaseMessage {
+      implements LeaseMessage, Request<Listing> {
 
     public ListNames {
       LeaseFields.nameOrEmpty("prefix", prefix);
@@ -165,7 +179,8 @@ public sealed interface LeaseMessage extends Message {
   }
 
   /** Requests a {@link Listing} of the resources of one pool. */
-  record ListResources(String pool, String after, int limit) implements LeaseMessage {
+  record ListResources(String pool, String after, int limit)
+      implements LeaseMessage, Request<Listing> {
 
     public ListResources {
       LeaseFields.name("pool", pool);
@@ -175,7 +190,8 @@ public sealed interface LeaseMessage extends Message {
   }
 
   /** Requests a {@link Listing} of the names of a shard's singletons. */
-  record ListSingletons(String prefix, String after, int limit) implements LeaseMessage {
+  record ListSingletons(String prefix, String after, int limit)
+      implements LeaseMessage, Request<Listing> {
 
     public ListSingletons {
       LeaseFields.nameOrEmpty("prefix", prefix);
@@ -185,7 +201,7 @@ public sealed interface LeaseMessage extends Message {
   }
 
   /** Requests a {@link Listing} of all slots of one singleton, in the order of their indexes. */
-  record ListSlots(String singleton) implements LeaseMessage {
+  record ListSlots(String singleton) implements LeaseMessage, Request<Listing> {
 
     public ListSlots {
       LeaseFields.name("singleton", singleton);
@@ -209,7 +225,4 @@ public sealed interface LeaseMessage extends Message {
 
   /** Reports that a request has taken effect. */
   record Applied() implements LeaseMessage {}
-
-  /** Reports that a request had no effect. */
-  record Denied(Failure.Kind kind, String reason) implements LeaseMessage {}
 }

@@ -18,7 +18,7 @@ public final class LeaseWireNumbers {
         .addCarried(606, LeaseMessage.Renewed.class)
         .add(607, LeaseMessage.ShardRenewal.class)
         .addCarried(608, LeaseMessage.Withdraw.class)
-        .addCarried(609, LeaseMessage.ByToken.class)
+        .addCarried(609, LeaseMessage.RenewDetached.class)
         .addCarried(610, LeaseMessage.ChangePool.class)
         .addCarried(611, LeaseMessage.ListNames.class)
         .addCarried(612, LeaseMessage.ListResources.class)
@@ -26,19 +26,23 @@ public final class LeaseWireNumbers {
         .add(614, LeaseMessage.Listed.class)
         .add(615, LeaseMessage.Holding.class)
         .addCarried(616, LeaseMessage.Applied.class)
-        .addCarried(617, LeaseMessage.Denied.class)
+        .addCarried(617, LeaseMessage.ReleaseDetached.class)
         .addCarried(618, LeaseItem.Ticket.class)
         .addCarried(619, LeaseItem.PoolResource.class)
         .addCarried(620, LeaseItem.Silence.class)
         .addCarried(621, LeaseItem.TokenCounter.class)
         .add(622, LeaseMessage.Bid.class)
         .addCarried(623, LeaseMessage.ListSingletons.class)
-        .addCarried(624, LeaseMessage.ListSlots.class);
+        .addCarried(624, LeaseMessage.ListSlots.class)
+        .addCarried(625, LeaseMessage.Revoke.class)
+        .addCarried(626, LeaseItem.Withdrawn.class);
     schema
         .allowFromClients(
             LeaseMessage.Renew.class,
             LeaseMessage.Withdraw.class,
-            LeaseMessage.ByToken.class,
+            LeaseMessage.RenewDetached.class,
+            LeaseMessage.ReleaseDetached.class,
+            LeaseMessage.Revoke.class,
             LeaseMessage.ChangePool.class,
             LeaseMessage.ListNames.class,
             LeaseMessage.ListResources.class,

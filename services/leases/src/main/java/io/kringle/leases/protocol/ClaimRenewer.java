@@ -6,6 +6,7 @@ import io.kringle.common.Timer;
 import io.kringle.leases.messages.LeaseMessage;
 import io.kringle.leases.messages.LeaseMessage.ShardRenewal;
 import io.kringle.leases.messages.LeaseMessage.ShardTickets;
+import io.kringle.replication.service.ServiceClient;
 import io.kringle.ring.World;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -32,7 +33,7 @@ final class ClaimRenewer {
   private static final Duration TIMEOUT = Duration.ofSeconds(2);
 
   private final World world;
-  private final LeaseShards shards;
+  private final ServiceClient shards;
   private final Collection<LeaseClaim> claims;
   private final Outcomes outcomes;
 
@@ -89,7 +90,8 @@ final class ClaimRenewer {
   }
 
   /** Creates a renewer for a live view of the node's claims. */
-  ClaimRenewer(World world, LeaseShards shards, Collection<LeaseClaim> claims, Outcomes outcomes) {
+  ClaimRenewer(
+      World world, ServiceClient shards, Collection<LeaseClaim> claims, Outcomes outcomes) {
     this.world = world;
     this.shards = shards;
     this.claims = claims;
@@ -176,13 +178,13 @@ final class ClaimRenewer {
     int addressed = parts.get(0).shard();
     long sentAt = world.clock();
     requests++;
-    shards.request(
-        addressed,
+    shards.call(
+        LeaseShards.IDS.get(addressed),
         new LeaseMessage.Renew(parts),
         TIMEOUT,
         result -> {
-          if (result instanceof Result.Ok<LeaseMessage> ok
-              && ok.value() instanceof LeaseMessage.Renewed renewed) {
+          if (result instanceof Result.Ok<LeaseMessage.Renewed> ok) {
+            LeaseMessage.Renewed renewed = ok.value();
             for (ShardRenewal part : renewed.shards()) {
               located(part.shard(), renewed.arc());
               Optional.ofNullable(batch.remove(part.shard()))

@@ -38,6 +38,9 @@ public final class LeaseClaim {
   State state = State.WAITING;
   long id;
 
+  /** The number of calls under this id that have no known outcome, and so may still arrive. */
+  int callsInDoubt;
+
   /** Zero until the leader has issued a ticket. */
   long token;
 

@@ -1,13 +1,15 @@
 package io.kringle.leases.protocol;
 
-import io.kringle.common.BoundedMap;
 import io.kringle.common.Failure;
 import io.kringle.common.Invariant;
 import io.kringle.common.Result;
 import io.kringle.leases.messages.LeaseMessage;
+import io.kringle.leases.messages.LeaseMessage.AcquireResponse;
+import io.kringle.leases.messages.LeaseMessage.Withdraw;
 import io.kringle.leases.protocol.LeaseClaim.State;
 import io.kringle.node.spi.MetricsSnapshot;
-import io.kringle.replication.service.CollectionContext;
+import io.kringle.replication.service.ServiceClient;
+import io.kringle.replication.service.ServiceHost;
 import io.kringle.ring.World;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -29,27 +31,19 @@ public final class LeaseClient {
   /** The timeout for releasing leases when the node stops. Unreleased leases expire. */
   private static final Duration STOP_TIMEOUT = Duration.ofSeconds(2);
 
-  private static final int MAX_UNWANTED = 4_096;
-
   private static final Failure STOPPING = Failure.of(Failure.Kind.CLOSED, "the node is stopping");
   private static final Failure NO_RESPONSE =
       Failure.of(
           Failure.Kind.UNAVAILABLE, "the node that manages the lease did not respond in time");
 
-  private final CollectionContext node;
+  private final ServiceHost node;
   private final World world;
-  private final LeaseShards shards;
+  private final ServiceClient shards;
   private final int maxClaims;
   private final ClaimRenewer renewer;
 
   /** The claims that wait or are held, by request id. */
   private final Map<Long, LeaseClaim> claims = new LinkedHashMap<>();
-
-  /**
-   * The shards of the latest requests that nobody wants any more, by request id. An unknown id
-   * proves nothing: it may be that of a detached lease, or of a holder that is still stopping.
-   */
-  private final Map<Long, Integer> unwanted = new BoundedMap<>(MAX_UNWANTED);
 
   /** Random, and drawn at first use; zero before. Request ids count up from it. */
   private long session;
@@ -59,7 +53,7 @@ public final class LeaseClient {
   private long acquired;
   private long lost;
 
-  LeaseClient(CollectionContext node, LeaseShards shards, int maxClaims) {
+  LeaseClient(ServiceHost node, ServiceClient shards, int maxClaims) {
     this.node = node;
     this.world = node.world();
     this.shards = shards;
@@ -67,7 +61,7 @@ public final class LeaseClient {
     renewer = new ClaimRenewer(world, shards, claims.values(), new RenewalOutcomes());
   }
 
-  long nextId() {
+  private long nextId() {
     if (session == 0) {
       session = world.random().nextLong() | 1;
     }
@@ -116,6 +110,7 @@ public final class LeaseClient {
   private void enqueue(LeaseClaim claim) {
     claim.id = nextId();
     claim.token = 0;
+    claim.callsInDoubt = 0;
     claims.put(claim.id, claim);
     renewer.changed();
     LeaseRequest request = claim.request;
@@ -138,17 +133,24 @@ public final class LeaseClient {
       return;
     }
     long sentAt = world.clock();
-    shards.request(
-        claim.shard,
+    claim.callsInDoubt++;
+    shards.call(
+        LeaseShards.IDS.get(claim.shard),
         request,
         LeaseShards.TIMEOUT,
         result -> {
           if (claim.state != State.WAITING) {
-            // This request may have overtaken its withdrawal.
-            withdraw(claim.shard, List.of(claim.id));
-          } else if (result instanceof Result.Failed<LeaseMessage> failed) {
+            // The leader remembers only so many withdrawals that have overtaken their requests.
+            withdraw(claim.shard, new Withdraw(List.of(claim.id), false));
+            return;
+          }
+          if (result.fold(
+              response -> true, failure -> failure.kind() != Failure.Kind.OUTCOME_UNKNOWN)) {
+            claim.callsInDoubt--;
+          }
+          if (result instanceof Result.Failed<AcquireResponse> failed) {
             onFailure(claim, request, failed.failure());
-          } else if (result instanceof Result.Ok<LeaseMessage> ok
+          } else if (result instanceof Result.Ok<AcquireResponse> ok
               && ok.value() instanceof LeaseMessage.Queued queued) {
             onQueued(claim, queued, sentAt);
           } else {
@@ -166,6 +168,7 @@ public final class LeaseClient {
     } else if (claim.isOverdue) {
       giveUp(claim, Result.failed(Failure.Kind.UNAVAILABLE, failure.message()));
     } else {
+      // A wait outlasts an outage, whereas a call ends at its timeout.
       world.after(LeaseShards.RETRY_DELAY, () -> send(claim, request));
     }
   }
@@ -194,8 +197,6 @@ public final class LeaseClient {
       if (claim.isGranted()) {
         deliverOrRenew(claim);
       }
-    } else if (unwanted.containsKey(grant.id())) {
-      withdraw(unwanted.get(grant.id()), List.of(grant.id()));
     }
   }
 
@@ -221,16 +222,15 @@ public final class LeaseClient {
 
   private void requeue(LeaseClaim claim) {
     claims.remove(claim.id);
-    withdraw(claim.shard, List.of(claim.id));
+    withdraw(claim.shard, withdrawal(List.of(claim)));
     enqueue(claim);
   }
 
   private void giveUp(LeaseClaim claim, Result<Optional<LeaseClaim>> result) {
     end(claim);
-    unwanted.put(claim.id, claim.shard);
     // A request that could not wait and found nothing free has left no ticket.
     if (!result.isOk() || !claim.request.maxWait().isZero()) {
-      withdraw(claim.shard, List.of(claim.id));
+      withdraw(claim.shard, withdrawal(List.of(claim)));
     }
     claim.done.accept(result);
   }
@@ -246,33 +246,35 @@ public final class LeaseClient {
    * Ends a claim, whether it waits, is held or was lost. The holder must have stopped using the
    * lease. A waiting claim completes with empty.
    */
-  public void release(LeaseClaim claim, Consumer<Result<LeaseMessage>> done) {
+  public void release(LeaseClaim claim, Consumer<Result<LeaseMessage.Applied>> done) {
     boolean wasWaiting = claim.state == State.WAITING;
     end(claim);
-    unwanted.put(claim.id, claim.shard);
-    shards.deliver(claim.shard, new LeaseMessage.Withdraw(List.of(claim.id)), done);
+    shards.deliver(
+        LeaseShards.IDS.get(claim.shard), withdrawal(List.of(claim)), LeaseShards.TIMEOUT, done);
     if (wasWaiting) {
       claim.done.accept(Result.ok(Optional.empty()));
     }
   }
 
-  private void withdraw(int shard, List<Long> ids) {
-    ids.forEach(id -> unwanted.put(id, shard));
-    shards.deliver(shard, new LeaseMessage.Withdraw(ids));
+  private static Withdraw withdrawal(List<LeaseClaim> ended) {
+    return new Withdraw(
+        ended.stream().map(claim -> claim.id).toList(),
+        ended.stream().anyMatch(claim -> claim.callsInDoubt > 0));
+  }
+
+  private void withdraw(int shard, Withdraw withdrawal) {
+    shards.deliver(LeaseShards.IDS.get(shard), withdrawal);
   }
 
   /** Withdraws the waits and repeats the withdrawals of an earlier instance of this node. */
   public void cleanUpAfter(LeaseClient earlier) {
-    earlier
-        .shards
-        .deliveries()
-        .forEachPending(
-            (collection, request) -> {
-              // A release by token is not repeated, because this instance may be in another ring.
-              if (request instanceof LeaseMessage.Withdraw withdrawal) {
-                withdraw(LeaseShards.IDS.indexOf(collection), withdrawal.ids());
-              }
-            });
+    earlier.shards.forEachUndelivered(
+        (collection, request) -> {
+          // A release by token is not repeated, because this instance may be in another ring.
+          if (request instanceof Withdraw withdrawal) {
+            shards.deliver(collection, withdrawal);
+          }
+        });
     withdrawAll(
         earlier.claims.values().stream().filter(each -> each.state == State.WAITING).toList());
   }
@@ -307,15 +309,15 @@ public final class LeaseClient {
   }
 
   private void withdrawAll(List<LeaseClaim> ended) {
-    Map<Integer, List<Long>> byShard = new TreeMap<>();
+    Map<Integer, List<LeaseClaim>> byShard = new TreeMap<>();
     for (LeaseClaim claim : ended) {
-      byShard.computeIfAbsent(claim.shard, none -> new ArrayList<>()).add(claim.id);
+      byShard.computeIfAbsent(claim.shard, none -> new ArrayList<>()).add(claim);
     }
-    int max = LeaseMessage.Withdraw.MAX_IDS;
+    int max = Withdraw.MAX_IDS;
     byShard.forEach(
-        (shard, ids) -> {
-          for (int from = 0; from < ids.size(); from += max) {
-            withdraw(shard, ids.subList(from, Math.min(ids.size(), from + max)));
+        (shard, all) -> {
+          for (int from = 0; from < all.size(); from += max) {
+            withdraw(shard, withdrawal(all.subList(from, Math.min(all.size(), from + max))));
           }
         });
   }
@@ -327,7 +329,7 @@ public final class LeaseClient {
       end(claim);
       claim.holder.ifPresent(LeaseClaim.Holder::lost);
     }
-    shards.deliveries().whenIdle(STOP_TIMEOUT, done);
+    shards.whenDelivered(STOP_TIMEOUT, done);
   }
 
   private final class RenewalOutcomes implements ClaimRenewer.Outcomes {

@@ -6,8 +6,7 @@ import static java.util.concurrent.TimeUnit.NANOSECONDS;
 import io.kringle.KringleLeases;
 import io.kringle.leases.messages.LeaseItem.Silence;
 import io.kringle.leases.messages.LeaseItem.Ticket;
-import io.kringle.replication.service.CollectionContext;
-import io.kringle.ring.Id;
+import io.kringle.replication.service.ServiceContext;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -30,9 +29,7 @@ final class LeaseExpiry {
   /** A silence is stored again if the arc's clock was set back by more than this. */
   private static final long MAX_ERROR_MILLIS = 100;
 
-  private final CollectionContext node;
-  private final Id collection;
-  private final long term;
+  private final ServiceContext context;
   private final LeaseTable table;
   private final long termStart;
 
@@ -54,17 +51,10 @@ final class LeaseExpiry {
    * @param known the {@link #starts} of this node's previous term. A merge can set the arc's clock
    *     back by any amount, but normally keeps the leader
    */
-  LeaseExpiry(
-      CollectionContext node,
-      Id collection,
-      long term,
-      LeaseTable table,
-      Map<Silence, Long> known) {
-    this.node = node;
-    this.collection = collection;
-    this.term = term;
+  LeaseExpiry(ServiceContext context, LeaseTable table, Map<Silence, Long> known) {
+    this.context = context;
     this.table = table;
-    termStart = node.world().now();
+    termStart = context.world().now();
     for (Silence silence : table.silences()) {
       long millis = Math.min(arcTime() - silence.since(), KringleLeases.MAX_TTL.toMillis());
       long start = termStart - MILLISECONDS.toNanos(Math.max(0, millis));
@@ -92,12 +82,12 @@ final class LeaseExpiry {
   }
 
   long arcTime() {
-    return node.collections().time(collection);
+    return context.time();
   }
 
   /** Converts a past time of this node to the arc's clock, rounding up. */
   private long arcTime(long nanos) {
-    return Math.max(0, arcTime() - NANOSECONDS.toMillis(node.world().now() - nanos) + 1);
+    return Math.max(0, arcTime() - NANOSECONDS.toMillis(context.world().now() - nanos) + 1);
   }
 
   /** Restarts a ticket's time to live. The caller must commit the table before confirming that. */
@@ -125,7 +115,7 @@ final class LeaseExpiry {
       return 0;
     }
     long ttl = MILLISECONDS.toNanos(ticket.request().ttlMillis());
-    return lastRenewal(ticket) + ttl - node.world().now();
+    return lastRenewal(ticket) + ttl - context.world().now();
   }
 
   /**
@@ -137,7 +127,7 @@ final class LeaseExpiry {
     if (table.tickets().isEmpty() || !table.silences().isEmpty()) {
       return 0;
     }
-    long now = node.world().now();
+    long now = context.world().now();
     long oldest = now;
     for (long renewal : renewedAt.values()) {
       oldest = earlier(oldest, renewal);
@@ -161,7 +151,7 @@ final class LeaseExpiry {
   }
 
   private void recordSilence(long subject, long start) {
-    Silence silence = new Silence(subject, arcTime(start), term);
+    Silence silence = new Silence(subject, arcTime(start), context.term().term());
     table.put(silence);
     starts.put(silence, start);
   }
@@ -179,7 +169,7 @@ final class LeaseExpiry {
 
   /** Whatever has not been renewed in this term is silent at once, as the term may be short. */
   private long untilSilentAfter(long renewal) {
-    return renewal - termStart <= 0 ? 0 : renewal + SILENCE_NANOS - node.world().now();
+    return renewal - termStart <= 0 ? 0 : renewal + SILENCE_NANOS - context.world().now();
   }
 
   private boolean isRecorded(long subject) {

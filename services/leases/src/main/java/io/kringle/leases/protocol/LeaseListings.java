@@ -4,6 +4,7 @@ import io.kringle.leases.messages.LeaseItem.Ticket;
 import io.kringle.leases.messages.LeaseMessage.Holding;
 import io.kringle.leases.messages.LeaseMessage.ListNames;
 import io.kringle.leases.messages.LeaseMessage.ListResources;
+import io.kringle.leases.messages.LeaseMessage.ListSingletons;
 import io.kringle.leases.messages.LeaseMessage.Listed;
 import io.kringle.leases.messages.LeaseMessage.Listing;
 import io.kringle.leases.protocol.LeaseLine.Kind;
@@ -25,7 +26,11 @@ record LeaseListings(LeaseTable table, long time) {
     return names(kind, query.prefix(), query.after(), query.limit());
   }
 
-  Listing names(Kind kind, String prefix, String after, int limit) {
+  Listing singletons(ListSingletons query) {
+    return names(Kind.SINGLETON, query.prefix(), query.after(), query.limit());
+  }
+
+  private Listing names(Kind kind, String prefix, String after, int limit) {
     boolean isFirstPage = after.compareTo(prefix) < 0;
     List<Listed> rows =
         table.lines(kind).tailMap(isFirstPage ? prefix : after, isFirstPage).values().stream()

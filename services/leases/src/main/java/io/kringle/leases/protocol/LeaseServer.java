@@ -1,19 +1,19 @@
 package io.kringle.leases.protocol;
 
-import io.kringle.common.Bytes;
-import io.kringle.common.Failure;
+import io.kringle.common.Result;
 import io.kringle.leases.messages.LeaseItem;
 import io.kringle.leases.messages.LeaseItem.Silence;
 import io.kringle.leases.messages.LeaseItem.TokenCounter;
 import io.kringle.leases.messages.LeaseMessage;
 import io.kringle.leases.messages.LeaseMessage.ShardRenewal;
 import io.kringle.leases.messages.LeaseMessage.ShardTickets;
-import io.kringle.replication.ItemCollections;
+import io.kringle.replication.CollectionKind;
 import io.kringle.replication.LeaderTerm;
-import io.kringle.replication.service.CollectionContext;
-import io.kringle.replication.service.CollectionView;
-import io.kringle.replication.service.LedCollections;
-import io.kringle.ring.Arc;
+import io.kringle.replication.service.OpenRequest;
+import io.kringle.replication.service.ReplicatedService;
+import io.kringle.replication.service.ServiceClient;
+import io.kringle.replication.service.ServiceHost;
+import io.kringle.replication.service.StoredItems;
 import io.kringle.ring.Id;
 import io.kringle.ring.Message;
 import java.time.Duration;
@@ -26,101 +26,98 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /** Serves the requests for the leases that this node grants, as the leader of their shards. */
-final class LeaseServer implements ItemCollections.Handler, ShardLeader.Observer {
-
-  private static final List<Class<? extends Message>> REQUEST_TYPES =
-      List.of(
-          LeaseMessage.Acquire.class,
-          LeaseMessage.Renew.class,
-          LeaseMessage.Withdraw.class,
-          LeaseMessage.ByToken.class,
-          LeaseMessage.ChangePool.class,
-          LeaseMessage.ListNames.class,
-          LeaseMessage.ListResources.class,
-          LeaseMessage.ListSingletons.class,
-          LeaseMessage.ListSlots.class);
+final class LeaseServer implements ShardLeader.Observer {
 
   /** Longer than the election that follows a merge. */
   private static final Duration SILENCES_KEPT = Duration.ofSeconds(10);
 
-  private final CollectionContext node;
+  private final ServiceHost node;
   private final Consumer<LeaseMessage.Granted> localGrants;
-  private final LedCollections<ShardLeader> leaders;
+  private final ReplicatedService<ShardLeader> service;
 
   /** The state of recently ended terms, by shard; see {@link LeaseExpiry}. */
   private final Map<Id, Map<Silence, Long>> knownSilences = new HashMap<>();
 
-  private boolean isLoadScheduled;
   private long expired;
 
   LeaseServer(
-      CollectionContext node, Duration recoveryDelay, Consumer<LeaseMessage.Granted> localGrants) {
+      ServiceHost node, Duration recoveryDelay, Consumer<LeaseMessage.Granted> localGrants) {
     this.node = node;
     this.localGrants = localGrants;
-    leaders =
-        new LedCollections<>(
-            node,
-            (scope, id, term) ->
-                new ShardLeader(
-                    scope,
-                    id,
-                    term,
-                    recoveryDelay,
-                    knownSilences.getOrDefault(id, Collections.emptyMap()),
-                    this));
+    service =
+        ReplicatedService.of(
+                CollectionKind.LEASES,
+                context ->
+                    new ShardLeader(
+                        context,
+                        recoveryDelay,
+                        knownSilences.getOrDefault(context.id(), Collections.emptyMap()),
+                        this))
+            .command(LeaseMessage.Acquire.class, ShardLeader::acquire)
+            .command(LeaseMessage.ReleaseDetached.class, ShardLeader::releaseDetached)
+            .command(LeaseMessage.Revoke.class, ShardLeader::revoke)
+            .command(LeaseMessage.ChangePool.class, ShardLeader::changePool)
+            .idempotent(LeaseMessage.Withdraw.class, ShardLeader::withdraw)
+            .idempotent(LeaseMessage.RenewDetached.class, ShardLeader::renewDetached)
+            .async(LeaseMessage.Renew.class, this::renew)
+            .query(
+                LeaseMessage.ListNames.class,
+                (shard, query) -> Result.ok(shard.listings().names(query)))
+            .query(
+                LeaseMessage.ListResources.class,
+                (shard, query) -> Result.ok(shard.listings().resources(query)))
+            .query(
+                LeaseMessage.ListSingletons.class,
+                (shard, query) -> Result.ok(shard.listings().singletons(query)))
+            .query(
+                LeaseMessage.ListSlots.class,
+                (shard, query) -> Result.ok(shard.listings().slots(query.singleton())))
+            .only(LeaseShards.IDS, LeaseServer::hasClocks)
+            .describedAs(
+                items -> "shard " + LeaseShards.IDS.indexOf(items.id()) + " of the lease table")
+            .keepOnDelete(LeaseServer::nextEpoch)
+            // Holders and waiters belong to the original ring.
+            .onRestore(
+                (key, item) -> LeaseItem.isOfSession(key) ? Optional.empty() : Optional.of(item))
+            .start(node);
   }
 
-  @Override
-  public List<Class<? extends Message>> requestTypes() {
-    return REQUEST_TYPES;
+  ServiceClient client() {
+    return service.client();
   }
 
-  @Override
-  public String describe(Id collection) {
-    return "shard " + LeaseShards.IDS.indexOf(collection) + " of the lease table";
+  /** The clocks of leases and recoveries start with the term, not with the first request. */
+  private static boolean hasClocks(StoredItems items, LeaderTerm term) {
+    return term.recoveries() > 0 || items.get(TokenCounter.INITIAL.key()).isPresent();
   }
 
   /**
    * Starts a new epoch of tokens, as after a recovery: fencing tokens must keep growing, and the
    * holders of the deleted leases need time to notice their loss.
    */
-  @Override
-  public List<ItemCollections.Item> remainder(Id collection, int recoveries) {
+  private static Map<String, Message> nextEpoch(StoredItems items, int recoveries) {
     TokenCounter counter =
-        node.collections()
-            .item(collection, TokenCounter.INITIAL.key())
-            .flatMap(value -> CollectionView.salvage(node.codec(), TokenCounter.class, value))
+        items
+            .get(TokenCounter.INITIAL.key())
+            .flatMap(item -> item.salvage(TokenCounter.class))
             .orElseGet(() -> TokenCounter.INITIAL.nextEpoch(recoveries))
             .nextEpoch(recoveries);
-    return List.of(new ItemCollections.Item(counter.key(), Bytes.of(node.codec().encode(counter))));
-  }
-
-  @Override
-  public void onRequest(Id collection, Message request, Consumer<Message> answer) {
-    Optional<LeaderTerm> term = node.collections().term(collection);
-    if (term.isEmpty() || !LeaseShards.IDS.contains(collection)) {
-      answer.accept(
-          new LeaseMessage.Denied(
-              Failure.Kind.UNAVAILABLE,
-              "this node is not the leader of the requested shard of the lease table"));
-    } else if (request instanceof LeaseMessage.Renew renew) {
-      renew(term.get(), renew, answer);
-    } else {
-      leaders.with(collection, leader -> leader.onRequest(request, answer));
-    }
+    return Map.of(counter.key(), counter);
   }
 
   /** Leadership is confirmed only for the addressed arc, so shards of other arcs are left out. */
-  private void renew(LeaderTerm term, LeaseMessage.Renew renew, Consumer<Message> answer) {
+  private void renew(
+      ShardLeader addressed, LeaseMessage.Renew renew, OpenRequest<LeaseMessage.Renewed> open) {
+    LeaderTerm term = addressed.term();
     List<ShardTickets> here =
         renew.shards().stream()
-            .filter(each -> node.collections().term(idOf(each)).equals(Optional.of(term)))
+            .filter(each -> service.term(idOf(each)).equals(Optional.of(term)))
             .toList();
     List<Optional<ShardRenewal>> results = new ArrayList<>();
     Runnable answerIfComplete =
         () -> {
           if (results.size() == here.size()) {
-            answer.accept(
+            open.respondNow(
                 new LeaseMessage.Renewed(
                     term.arc(), results.stream().flatMap(Optional::stream).toList()));
           }
@@ -132,7 +129,7 @@ final class LeaseServer implements ItemCollections.Handler, ShardLeader.Observer
             results.add(result);
             answerIfComplete.run();
           };
-      if (!leaders.with(idOf(tickets), leader -> leader.renew(tickets, done))) {
+      if (!service.with(idOf(tickets), leader -> leader.renew(tickets, done))) {
         done.accept(Optional.empty());
       }
     }
@@ -140,44 +137,6 @@ final class LeaseServer implements ItemCollections.Handler, ShardLeader.Observer
 
   private static Id idOf(ShardTickets tickets) {
     return LeaseShards.IDS.get(tickets.shard());
-  }
-
-  @Override
-  public void onLeadershipChanged() {
-    leaders.changed();
-    if (!isLoadScheduled) {
-      isLoadScheduled = true;
-      node.world().after(Duration.ZERO, this::load);
-    }
-  }
-
-  /** Starts the clocks of leases and recoveries with the term, not with the first request. */
-  private void load() {
-    isLoadScheduled = false;
-    String counter = LeaseItem.TokenCounter.INITIAL.key();
-    for (Id shard : LeaseShards.IDS) {
-      node.collections()
-          .term(shard)
-          .filter(
-              term -> term.recoveries() > 0 || node.collections().item(shard, counter).isPresent())
-          .ifPresent(term -> leaders.load(shard));
-    }
-  }
-
-  @Override
-  public void onItemsFound(Id collection) {
-    // Shards are loaded when the term starts, and have their own timers.
-  }
-
-  @Override
-  public boolean hasDeadline(Arc range) {
-    return leaders.hasDeadline(range);
-  }
-
-  /** Only pools and counters are restored: the holders and waiters belong to the original ring. */
-  @Override
-  public Optional<Bytes> restoredValue(ItemCollections.Item item) {
-    return LeaseItem.isOfSession(item.key()) ? Optional.empty() : Optional.of(item.value());
   }
 
   @Override
@@ -207,10 +166,10 @@ final class LeaseServer implements ItemCollections.Handler, ShardLeader.Observer
   }
 
   List<String> warnings() {
-    return leaders.map(ShardLeader::warning).stream().flatMap(Optional::stream).limit(1).toList();
+    return service.map(ShardLeader::warning).stream().flatMap(Optional::stream).limit(1).toList();
   }
 
   void checkInvariants() {
-    leaders.all().forEach(ShardLeader::checkInvariants);
+    service.loaded().forEach(ShardLeader::checkInvariants);
   }
 }

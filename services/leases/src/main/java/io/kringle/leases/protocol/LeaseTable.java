@@ -1,14 +1,16 @@
 package io.kringle.leases.protocol;
 
-import io.kringle.common.Failure;
 import io.kringle.common.Invariant;
+import io.kringle.common.Result;
 import io.kringle.leases.messages.LeaseItem;
 import io.kringle.leases.messages.LeaseItem.PoolResource;
 import io.kringle.leases.messages.LeaseItem.Silence;
 import io.kringle.leases.messages.LeaseItem.Ticket;
 import io.kringle.leases.messages.LeaseItem.TokenCounter;
+import io.kringle.leases.messages.LeaseItem.Withdrawn;
 import io.kringle.leases.protocol.LeaseLine.Kind;
 import io.kringle.replication.service.CollectionView;
+import io.kringle.ring.Message;
 import java.util.Collection;
 import java.util.EnumMap;
 import java.util.HashMap;
@@ -29,7 +31,7 @@ final class LeaseTable {
   /** The assumed heap of an item's entries in the indexes. */
   private static final int INDEX_BYTES = 512;
 
-  final CollectionView view;
+  private final CollectionView view;
   private final Map<String, LeaseItem> items = new HashMap<>();
 
   /** The value of each edited key before the uncommitted edits. */
@@ -53,6 +55,10 @@ final class LeaseTable {
 
   TokenCounter counter() {
     return counter;
+  }
+
+  Withdrawn withdrawn() {
+    return items.get(Withdrawn.NONE.key()) instanceof Withdrawn stored ? stored : Withdrawn.NONE;
   }
 
   Collection<Ticket> tickets() {
@@ -136,10 +142,10 @@ final class LeaseTable {
     unindex(key);
   }
 
-  /** Proposes the edits as one change. If that is rejected, rolls them back and returns why. */
-  Optional<Failure> commit(boolean addsData) {
+  /** Proposes the edits as one change with a response. If that is rejected, rolls them back. */
+  <R extends Message> Result<R> commit(R response, boolean addsData) {
     if (undo.isEmpty()) {
-      return Optional.empty();
+      return Result.ok(response);
     }
     CollectionView.WriteBatch batch = view.batch();
     for (String key : undo.keySet()) {
@@ -149,12 +155,12 @@ final class LeaseTable {
     if (addsData) {
       batch.markAddsData();
     }
-    Optional<Failure> rejection = view.change(batch);
-    if (rejection.isPresent()) {
+    Result<R> result = view.change(batch, response);
+    if (!result.isOk()) {
       rollBack();
     }
     undo.clear();
-    return rejection;
+    return result;
   }
 
   private void rollBack() {

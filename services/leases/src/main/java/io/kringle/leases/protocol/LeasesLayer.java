@@ -5,13 +5,14 @@ import io.kringle.common.Result;
 import io.kringle.leases.LeasesConfig;
 import io.kringle.leases.messages.LeaseFields;
 import io.kringle.leases.messages.LeaseMessage;
-import io.kringle.leases.messages.LeaseMessage.ByToken;
 import io.kringle.leases.messages.LeaseMessage.Listed;
 import io.kringle.leases.messages.LeaseMessage.Listing;
 import io.kringle.node.spi.HealthReport;
 import io.kringle.node.spi.Layer;
 import io.kringle.node.spi.MetricsSnapshot;
-import io.kringle.replication.service.CollectionContext;
+import io.kringle.replication.service.Request;
+import io.kringle.replication.service.ServiceClient;
+import io.kringle.replication.service.ServiceHost;
 import io.kringle.ring.Message;
 import io.kringle.ring.Peer;
 import java.util.ArrayList;
@@ -29,17 +30,20 @@ public final class LeasesLayer implements Layer {
   /** Divides the number of shards. */
   private static final int PARALLEL_QUERIES = 8;
 
-  private final CollectionContext node;
-  private final LeaseShards shards;
+  private final ServiceHost node;
+  private final ServiceClient shards;
   private final LeaseClient client;
   private final LeaseServer server;
 
-  public LeasesLayer(CollectionContext node, LeasesConfig config) {
+  public LeasesLayer(ServiceHost node, LeasesConfig config) {
     this.node = node;
-    shards = new LeaseShards(node);
+    server = new LeaseServer(node, config.recoveryDelay(), this::onGranted);
+    shards = server.client();
     client = new LeaseClient(node, shards, config.maxPerNode());
-    server = new LeaseServer(node, config.recoveryDelay(), client::onGranted);
-    node.collections().register(LeaseShards.KIND, server);
+  }
+
+  private void onGranted(LeaseMessage.Granted grant) {
+    client.onGranted(grant);
   }
 
   public LeaseClient client() {
@@ -58,60 +62,44 @@ public final class LeasesLayer implements Layer {
 
   /** Renews a detached lease. */
   public void renew(String name, long token, Consumer<Result<LeaseMessage.Queued>> done) {
-    ByToken request = new ByToken(client.nextId(), ByToken.Action.RENEW, name, token);
-    request(LeaseShards.of(name), request, LeaseMessage.Queued.class, done);
+    call(name, new LeaseMessage.RenewDetached(name, token), done);
   }
 
   /** Releases a detached lease. */
   public void release(String name, long token, Consumer<Result<LeaseMessage.Applied>> done) {
     shards.deliver(
-        LeaseShards.of(name),
-        new ByToken(client.nextId(), ByToken.Action.RELEASE, name, token),
-        result ->
-            done.accept(result.then(reply -> LeaseShards.as(LeaseMessage.Applied.class, reply))));
+        LeaseShards.idOf(name),
+        new LeaseMessage.ReleaseDetached(name, token),
+        LeaseShards.TIMEOUT,
+        done);
   }
 
   public void revoke(String name, long token, Consumer<Result<LeaseMessage.Applied>> done) {
-    change(name, new ByToken(client.nextId(), ByToken.Action.REVOKE, name, token), done);
+    call(name, new LeaseMessage.Revoke(name, token), done);
   }
 
   public void changePool(
       String pool, String resource, boolean isAdded, Consumer<Result<LeaseMessage.Applied>> done) {
-    change(pool, new LeaseMessage.ChangePool(client.nextId(), pool, resource, isAdded), done);
-  }
-
-  private void change(
-      String name, LeaseMessage request, Consumer<Result<LeaseMessage.Applied>> done) {
-    request(LeaseShards.of(name), request, LeaseMessage.Applied.class, done);
+    call(pool, new LeaseMessage.ChangePool(pool, resource, isAdded), done);
   }
 
   /** Sends a query to the shard of one name. */
-  public void query(String name, LeaseMessage query, Consumer<Result<Listing>> done) {
-    query(LeaseShards.of(name), query, done);
+  public void query(String name, Request<Listing> query, Consumer<Result<Listing>> done) {
+    call(name, query, done);
   }
 
-  private void query(int shard, LeaseMessage query, Consumer<Result<Listing>> done) {
-    request(
-        shard,
-        query,
-        Listing.class,
-        result -> done.accept(result.fold(Result::ok, LeasesLayer::withoutEffect)));
-  }
-
-  private static Result<Listing> withoutEffect(Failure failure) {
-    return failure.kind() == Failure.Kind.OUTCOME_UNKNOWN
-        ? Result.failed(Failure.Kind.UNAVAILABLE, failure.message())
-        : Result.failed(failure);
+  private <R extends Message> void call(String name, Request<R> request, Consumer<Result<R>> done) {
+    shards.call(LeaseShards.idOf(name), request, LeaseShards.TIMEOUT, done);
   }
 
   /** Merges one page from all shards, and fails if any shard does not respond. */
-  public void list(LeaseMessage query, int limit, Consumer<Result<List<Listed>>> done) {
+  public void list(Request<Listing> query, int limit, Consumer<Result<List<Listed>>> done) {
     list(query, limit, 0, List.of(), done);
   }
 
   /** Asks a few shards at a time, so that their pages cannot fill a send queue. */
   private void list(
-      LeaseMessage query,
+      Request<Listing> query,
       int limit,
       int first,
       List<Listed> found,
@@ -122,9 +110,10 @@ public final class LeasesLayer implements Layer {
     }
     List<Result<Listing>> pages = new ArrayList<>();
     for (int shard = first; shard < first + PARALLEL_QUERIES; shard++) {
-      query(
-          shard,
+      shards.call(
+          LeaseShards.IDS.get(shard),
           query,
+          LeaseShards.TIMEOUT,
           page -> {
             pages.add(page);
             if (pages.size() == PARALLEL_QUERIES) {
@@ -145,19 +134,10 @@ public final class LeasesLayer implements Layer {
         : Result.failed(failures.get(0));
   }
 
-  private <R> void request(
-      int shard, LeaseMessage request, Class<R> type, Consumer<Result<R>> done) {
-    shards.request(
-        shard,
-        request,
-        LeaseShards.TIMEOUT,
-        result -> done.accept(result.then(reply -> LeaseShards.as(type, reply))));
-  }
-
   @Override
   public void received(Peer from, Message message) {
     if (message instanceof LeaseMessage.Granted grant) {
-      client.onGranted(grant);
+      onGranted(grant);
     }
   }
 

@@ -4,27 +4,30 @@ import io.kringle.DurationText;
 import io.kringle.KringleLeases;
 import io.kringle.KringlePool;
 import io.kringle.Names;
-import io.kringle.common.BoundedMap;
 import io.kringle.common.Failure;
+import io.kringle.common.Result;
 import io.kringle.common.Timer;
 import io.kringle.leases.messages.LeaseItem.PoolResource;
 import io.kringle.leases.messages.LeaseItem.Silence;
 import io.kringle.leases.messages.LeaseItem.Ticket;
 import io.kringle.leases.messages.LeaseMessage;
 import io.kringle.leases.messages.LeaseMessage.Acquire;
+import io.kringle.leases.messages.LeaseMessage.AcquireResponse;
 import io.kringle.leases.messages.LeaseMessage.Applied;
 import io.kringle.leases.messages.LeaseMessage.Bid;
-import io.kringle.leases.messages.LeaseMessage.ByToken;
 import io.kringle.leases.messages.LeaseMessage.ChangePool;
-import io.kringle.leases.messages.LeaseMessage.Denied;
 import io.kringle.leases.messages.LeaseMessage.Granted;
+import io.kringle.leases.messages.LeaseMessage.Queued;
+import io.kringle.leases.messages.LeaseMessage.ReleaseDetached;
+import io.kringle.leases.messages.LeaseMessage.RenewDetached;
+import io.kringle.leases.messages.LeaseMessage.Revoke;
 import io.kringle.leases.messages.LeaseMessage.ShardRenewal;
 import io.kringle.leases.messages.LeaseMessage.ShardTickets;
+import io.kringle.leases.messages.LeaseMessage.Withdraw;
 import io.kringle.leases.protocol.LeaseLine.Kind;
 import io.kringle.replication.LeaderTerm;
-import io.kringle.replication.service.CollectionContext;
-import io.kringle.replication.service.CollectionView;
-import io.kringle.replication.service.LedCollections;
+import io.kringle.replication.service.ServiceContext;
+import io.kringle.replication.service.ServiceState;
 import io.kringle.ring.Id;
 import io.kringle.ring.Message;
 import io.kringle.ring.UnknownFields;
@@ -33,7 +36,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.function.Consumer;
 
 /**
@@ -41,7 +43,7 @@ import java.util.function.Consumer;
  * term. Each request is at most one atomic change, and no response or notification leaves before
  * that change is committed.
  */
-final class ShardLeader implements LedCollections.Led {
+final class ShardLeader implements ServiceState {
 
   /** The maximum number of tickets and pool resources in a shard. */
   private static final int MAX_ITEMS = 32_768;
@@ -49,23 +51,13 @@ final class ShardLeader implements LedCollections.Led {
   /** Bounds the size of one change. A later sweep continues the work. */
   private static final int MAX_EDITS = 256;
 
-  private static final int REMEMBERED_REQUESTS = 1_024;
   private static final long MIN_SWEEP_PAUSE_NANOS = Duration.ofMillis(20).toNanos();
 
-  /** The time for which a new leader expects copies of requests that were sent before its term. */
-  private static final long LATE_COPY_NANOS = Duration.ofMinutes(1).toNanos();
-
-  private final CollectionContext node;
-  private final Id collection;
-  private final LeaderTerm term;
+  private final ServiceContext context;
   private final Observer observer;
   private final LeaseTable table;
   private final LeaseExpiry expiry;
-  private final long termStart;
   private final long recoveryEnd;
-
-  /** Recently finished requests, whose late copies must have no effect. */
-  private final Set<Long> finished = BoundedMap.newSet(REMEMBERED_REQUESTS);
 
   /** The grants among the uncommitted edits. */
   private final List<Ticket> granted = new ArrayList<>();
@@ -84,73 +76,48 @@ final class ShardLeader implements LedCollections.Led {
   }
 
   ShardLeader(
-      CollectionContext node,
-      Id collection,
-      LeaderTerm term,
+      ServiceContext context,
       Duration recoveryDelay,
       Map<Silence, Long> knownSilences,
       Observer observer) {
-    this.node = node;
-    this.collection = collection;
-    this.term = term;
+    this.context = context;
     this.observer = observer;
-    table = new LeaseTable(new CollectionView(node, collection), term.recoveries());
-    expiry = new LeaseExpiry(node, collection, term.term(), table, knownSilences);
-    termStart = node.world().now();
-    recoveryEnd = termStart + recoveryDelay.toNanos();
+    table = new LeaseTable(context.items(), context.term().recoveries());
+    expiry = new LeaseExpiry(context, table, knownSilences);
+    recoveryEnd = context.world().now() + recoveryDelay.toNanos();
     sweepWithin(0);
   }
 
-  void onRequest(Message request, Consumer<Message> answer) {
-    LeaseMessage reply = respond(request);
-    table.whenCommitted(() -> answer.accept(reply));
+  LeaderTerm term() {
+    return context.term();
   }
 
-  private LeaseMessage respond(Message request) {
-    if (request instanceof Acquire acquire) {
-      return acquire(acquire);
-    } else if (request instanceof LeaseMessage.Withdraw withdraw) {
-      withdraw.ids().forEach(id -> table.ticketOfRequest(id).ifPresent(this::remove));
-      return finish(withdraw.ids(), false);
-    } else if (request instanceof ByToken command) {
-      return finished.contains(command.id()) ? new Applied() : onToken(command);
-    } else if (request instanceof ChangePool change) {
-      return finished.contains(change.id()) ? new Applied() : changePool(change);
-    } else if (request instanceof LeaseMessage.ListNames query) {
-      return new LeaseListings(table, expiry.arcTime()).names(query);
-    } else if (request instanceof LeaseMessage.ListResources query) {
-      return new LeaseListings(table, expiry.arcTime()).resources(query);
-    } else if (request instanceof LeaseMessage.ListSingletons query) {
-      return new LeaseListings(table, expiry.arcTime())
-          .names(Kind.SINGLETON, query.prefix(), query.after(), query.limit());
-    } else if (request instanceof LeaseMessage.ListSlots query) {
-      return new LeaseListings(table, expiry.arcTime()).slots(query.singleton());
-    }
-    throw new IllegalArgumentException("not among the request types: " + request.getClass());
+  LeaseListings listings() {
+    return new LeaseListings(table, context.time());
   }
 
-  private LeaseMessage acquire(Acquire request) {
+  Result<AcquireResponse> acquire(Acquire request) {
     Optional<Ticket> known = table.ticketOfRequest(request.id());
-    if (finished.contains(request.id()) || known.filter(t -> !table.isRenewable(t)).isPresent()) {
-      return new Denied(
+    if (table.withdrawn().ids().contains(request.id())
+        || known.filter(ticket -> !table.isRenewable(ticket)).isPresent()) {
+      return Result.failed(
           Failure.Kind.NOT_HELD, "the request for the lease was withdrawn or revoked");
     }
     if (known.isPresent()) {
-      return confirm(known.get(), false);
+      return commit(confirm(known.get()), false);
     }
     LeaseLine line = table.line(request.name(), Kind.of(request));
     if (line.kind == Kind.POOL && line.resources.isEmpty()) {
-      return new Denied(
+      return Result.failed(
           Failure.Kind.REFUSED,
           "the pool " + Names.abbreviate(line.name) + " has no resources; add one first");
     }
     if (!request.mayWait() && table.counter().isRecovering()) {
-      return new Denied(Failure.Kind.UNAVAILABLE, describeRecovery());
+      return Result.failed(Failure.Kind.UNAVAILABLE, describeRecovery());
     }
     boolean isFree = line.freeFor(request).isPresent() && line.next().isEmpty();
     if (!isFree && !request.mayWait()) {
-      finished.add(request.id());
-      return new LeaseMessage.Taken();
+      return Result.ok(new LeaseMessage.Taken());
     }
     if (table.size() >= MAX_ITEMS) {
       return full();
@@ -160,17 +127,13 @@ final class ShardLeader implements LedCollections.Led {
         new Ticket(table.counter().last(), request, Optional.empty(), 0, false, UnknownFields.NONE);
     if (isFree && !table.counter().isRecovering()) {
       ticket = ticket.granted(line.freeFor(request).orElseThrow(), expiry.arcTime());
-      if (node.world().now() - termStart < LATE_COPY_NANOS) {
-        // An earlier leader may have confirmed the withdrawal. Then only a notice is still heard.
-        granted.add(ticket);
-      }
     }
     table.put(ticket);
     if (!ticket.isHeld()) {
       request.bid().filter(Bid::isReady).ifPresent(bid -> displace(line, bid));
     }
     // Singletons keep running when space is low. Their tickets are bounded by nodes and slots.
-    return confirm(ticket, request.bid().isEmpty());
+    return commit(confirm(ticket), request.bid().isEmpty());
   }
 
   /**
@@ -181,20 +144,18 @@ final class ShardLeader implements LedCollections.Led {
     line.busierThan(bid.running()).stream().limit(MAX_EDITS / 2).forEach(table::remove);
   }
 
-  private LeaseMessage confirm(Ticket ticket, boolean addsData) {
-    expiry.renew(ticket, node.world().now());
-    return commit(addsData)
-        .orElseGet(
-            () ->
-                new LeaseMessage.Queued(
-                    ticket.token(), ticket.resource(), ticket.request().ttlMillis(), term.arc()));
+  /** Renews a ticket, and returns the response to commit. */
+  private Queued confirm(Ticket ticket) {
+    expiry.renew(ticket, context.world().now());
+    return new Queued(
+        ticket.token(), ticket.resource(), ticket.request().ttlMillis(), context.term().arc());
   }
 
   /** Renews tickets, and reports the result once it is committed; empty if nothing is confirmed. */
   void renew(ShardTickets tickets, Consumer<Optional<ShardRenewal>> done) {
     List<Long> lost = new ArrayList<>();
     List<Granted> grants = new ArrayList<>();
-    Long now = node.world().now();
+    Long now = context.world().now();
     tickets.held().forEach(token -> renew(token, now, lost));
     for (long token : tickets.waiting()) {
       renew(token, now, lost)
@@ -207,7 +168,7 @@ final class ShardLeader implements LedCollections.Led {
       sweepWithin(0);
     }
     Optional<ShardRenewal> result =
-        commit(false).isEmpty()
+        commit(new Applied(), false).isOk()
             ? Optional.of(new ShardRenewal(tickets.shard(), lost, grants))
             : Optional.empty();
     table.whenCommitted(() -> done.accept(result));
@@ -223,40 +184,73 @@ final class ShardLeader implements LedCollections.Led {
     return new Granted(ticket.request().id(), ticket.token(), ticket.resource().orElseThrow());
   }
 
-  private LeaseMessage onToken(ByToken command) {
-    Ticket ticket = table.ticket(command.token()).orElse(null);
-    if (ticket == null
-        || !ticket.isHeld()
-        || ticket.request().bid().isPresent()
-        || !ticket.request().name().equals(command.name())) {
-      return notHeld(command, "has expired, was released, or never existed");
+  Result<Applied> withdraw(Withdraw request) {
+    request.ids().forEach(id -> table.ticketOfRequest(id).ifPresent(this::remove));
+    if (request.isInDoubt()) {
+      table.put(table.withdrawn().plus(request.ids()));
     }
-    if (command.action() == ByToken.Action.REVOKE) {
-      table.put(ticket.revoked());
-    } else if (!ticket.request().isDetached()) {
-      return notHeld(command, "belongs to a node, which renews it; it can only be revoked");
-    } else if (command.action() == ByToken.Action.RELEASE) {
-      remove(ticket);
-    } else {
-      return table.isRenewable(ticket) ? confirm(ticket, false) : notHeld(command, "was revoked");
-    }
-    return finish(List.of(command.id()), false);
+    return commit(new Applied(), false);
   }
 
-  private static Denied notHeld(ByToken command, String reason) {
-    String name = Names.abbreviate(command.name());
-    return new Denied(
+  Result<Queued> renewDetached(RenewDetached request) {
+    return detached(request.name(), request.token())
+        .then(
+            ticket ->
+                table.isRenewable(ticket)
+                    ? commit(confirm(ticket), false)
+                    : notHeld(request.name(), request.token(), "was revoked"));
+  }
+
+  Result<Applied> releaseDetached(ReleaseDetached request) {
+    return detached(request.name(), request.token())
+        .then(
+            ticket -> {
+              remove(ticket);
+              return commit(new Applied(), false);
+            });
+  }
+
+  Result<Applied> revoke(Revoke request) {
+    return held(request.name(), request.token())
+        .then(
+            ticket -> {
+              table.put(ticket.revoked());
+              return commit(new Applied(), false);
+            });
+  }
+
+  private Result<Ticket> held(String name, long token) {
+    return table
+        .ticket(token)
+        .filter(ticket -> ticket.isHeld() && ticket.request().bid().isEmpty())
+        .filter(ticket -> ticket.request().name().equals(name))
+        .map(Result::ok)
+        .orElseGet(() -> notHeld(name, token, "has expired, was released, or never existed"));
+  }
+
+  private Result<Ticket> detached(String name, long token) {
+    return held(name, token)
+        .then(
+            ticket ->
+                ticket.request().isDetached()
+                    ? Result.ok(ticket)
+                    : notHeld(
+                        name, token, "belongs to a node, which renews it; it can only be revoked"));
+  }
+
+  private static <R> Result<R> notHeld(String name, long token, String reason) {
+    return Result.failed(
         Failure.Kind.NOT_HELD,
-        "the lease " + name + " with token " + command.token() + " " + reason);
+        "the lease " + Names.abbreviate(name) + " with token " + token + " " + reason);
   }
 
-  private LeaseMessage changePool(ChangePool change) {
+  Result<Applied> changePool(ChangePool change) {
     LeaseLine line = table.line(change.pool(), Kind.POOL);
     PoolResource member = new PoolResource(change.pool(), change.resource());
     boolean isMember = line.resources.contains(change.resource());
     if (change.isAdded() && !isMember) {
       if (line.resources.size() >= KringlePool.MAX_RESOURCES) {
-        return new Denied(
+        return Result.failed(
             Failure.Kind.OVERLOADED,
             "a lease pool may have at most "
                 + KringlePool.MAX_RESOURCES
@@ -270,11 +264,11 @@ final class ShardLeader implements LedCollections.Led {
     } else if (!change.isAdded() && isMember) {
       table.remove(member);
     }
-    return finish(List.of(change.id()), change.isAdded());
+    return commit(new Applied(), change.isAdded());
   }
 
-  private static Denied full() {
-    return new Denied(
+  private static <R> Result<R> full() {
+    return Result.failed(
         Failure.Kind.OVERLOADED,
         "the shard of the lease table that stores this name is full: it has "
             + MAX_ITEMS
@@ -298,44 +292,36 @@ final class ShardLeader implements LedCollections.Led {
             });
   }
 
-  private LeaseMessage finish(List<Long> requests, boolean addsData) {
-    Optional<LeaseMessage> denial = commit(addsData);
-    if (denial.isEmpty()) {
-      finished.addAll(requests);
-    }
-    return denial.orElseGet(Applied::new);
-  }
-
-  /** Proposes the edits, and returns the response if they are rejected. */
-  private Optional<LeaseMessage> commit(boolean addsData) {
+  /** Proposes the edits, and returns the response unless they are rejected. */
+  private <R extends Message> Result<R> commit(R response, boolean addsData) {
     List<Ticket> grants = List.copyOf(granted);
     granted.clear();
-    Optional<Failure> rejection = table.commit(addsData);
-    if (rejection.isEmpty() && !grants.isEmpty()) {
+    Result<R> result = table.commit(response, addsData);
+    if (result.isOk() && !grants.isEmpty()) {
       table.whenCommitted(() -> grants.forEach(observer::granted));
     }
     if (hasDeadline()) {
       sweepWithin(KringleLeases.MIN_TTL.toNanos());
     }
-    return rejection.map(failure -> new Denied(failure.kind(), failure.message()));
+    return result;
   }
 
   private void sweepWithin(long nanos) {
-    long due = node.world().now() + nanos;
+    long due = context.world().now() + nanos;
     if (sweepAt.filter(earlier -> earlier - due <= 0).isEmpty()) {
       sweep.cancel();
       sweepAt = Optional.of(due);
-      sweep = node.world().after(Duration.ofNanos(nanos), this::sweep);
+      sweep = context.world().after(Duration.ofNanos(nanos), this::expire);
     }
   }
 
   /** Removes expired tickets, makes outstanding grants, and records silent sessions. */
-  private void sweep() {
+  private void expire() {
     sweepAt = Optional.empty();
-    if (!node.collections().term(collection).equals(Optional.of(term))) {
+    if (!context.isLeading()) {
       return;
     }
-    long untilRecovered = recoveryEnd - node.world().now();
+    long untilRecovered = recoveryEnd - context.world().now();
     if (table.counter().isRecovering() && untilRecovered <= 0) {
       table.put(table.counter().recovered());
     }
@@ -357,7 +343,7 @@ final class ShardLeader implements LedCollections.Led {
       expiry.recordSilences(MAX_EDITS);
     }
     boolean isUnfinished = table.edits() >= MAX_EDITS;
-    if (commit(false).isPresent()) {
+    if (!commit(new Applied(), false).isOk()) {
       sweepWithin(LeaseShards.RETRY_DELAY.toNanos());
       return;
     }
@@ -378,15 +364,11 @@ final class ShardLeader implements LedCollections.Led {
   }
 
   private String describeRecovery() {
-    long seconds = Duration.ofNanos(Math.max(0, recoveryEnd - node.world().now())).toSeconds() + 1;
+    long seconds =
+        Duration.ofNanos(Math.max(0, recoveryEnd - context.world().now())).toSeconds() + 1;
     return ("key range %016x was recovered by force, and grants no lease for another %s"
             + " (leases.recovery-delay)")
-        .formatted(term.arc(), DurationText.of(Duration.ofSeconds(seconds)));
-  }
-
-  @Override
-  public CollectionView view() {
-    return table.view;
+        .formatted(context.term().arc(), DurationText.of(Duration.ofSeconds(seconds)));
   }
 
   @Override
@@ -398,16 +380,6 @@ final class ShardLeader implements LedCollections.Led {
   @Override
   public boolean isUnloadable() {
     return false;
-  }
-
-  @Override
-  public Id collection() {
-    return collection;
-  }
-
-  @Override
-  public LeaderTerm term() {
-    return term;
   }
 
   /** There are few shards, so none needs to be evicted. */
@@ -423,8 +395,7 @@ final class ShardLeader implements LedCollections.Led {
 
   @Override
   public void end() {
-    sweep.cancel();
-    observer.ended(collection, expiry.starts());
+    observer.ended(context.id(), expiry.starts());
   }
 
   void checkInvariants() {

@@ -9,7 +9,6 @@ import io.kringle.node.spi.FeatureRuntime;
 import io.kringle.node.spi.Layer;
 import io.kringle.node.spi.LayerContext;
 import io.kringle.node.spi.NodeContext;
-import io.kringle.replication.service.CollectionContext;
 import io.kringle.ring.Schema;
 import java.util.List;
 
@@ -33,10 +32,7 @@ public final class LeasesFeature implements Feature {
 
   @Override
   public Layer layer(LayerContext context) {
-    return new LeasesLayer(
-        new CollectionContext(
-            context.world(), context.codec(), context.ring(), context.collections()),
-        context.settings().get(LeasesConfig.class));
+    return new LeasesLayer(context.services(), context.settings().get(LeasesConfig.class));
   }
 
   @Override

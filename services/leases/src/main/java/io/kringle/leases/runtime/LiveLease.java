@@ -319,7 +319,7 @@ final class LiveLease implements Lease, LeaseClaim.Holder {
     }
     boolean wasValid = isValid();
     end(Phase.RELEASED);
-    KringleFuture<LeaseMessage> confirmed =
+    KringleFuture<LeaseMessage.Applied> confirmed =
         context
             .calls()
             .cleanUp((stack, done) -> stack.layer(LeasesLayer.class).client().release(claim, done));

@@ -55,7 +55,7 @@ record LivePool(LiveLeases leases, CallQueue calls, String name) implements Krin
   public KringleFuture<PoolStatus> status(String after, int limit) {
     return calls.validating(
         () -> {
-          LeaseMessage query = new LeaseMessage.ListResources(name, after, limit);
+          LeaseMessage.ListResources query = new LeaseMessage.ListResources(name, after, limit);
           return leases
               .<LeaseMessage.Listing>ask(name, (layer, done) -> layer.query(name, query, done))
               .thenApply(this::statusOf);

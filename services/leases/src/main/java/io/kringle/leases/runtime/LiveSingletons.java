@@ -83,7 +83,8 @@ final class LiveSingletons implements KringleSingletons {
         .calls()
         .validating(
             () -> {
-              LeaseMessage query = new LeaseMessage.ListSingletons(prefix, after, limit);
+              LeaseMessage.ListSingletons query =
+                  new LeaseMessage.ListSingletons(prefix, after, limit);
               return context
                   .calls()
                   .<List<LeaseMessage.Listed>>ask(

@@ -111,7 +111,7 @@ final class ReclaimCheck {
     }
     List<String> unread = NAMES.stream().filter(name -> !readable.contains(name)).toList();
     for (String name : unread) {
-      LeaseMessage query = new LeaseMessage.ListNames(false, name, "", 1);
+      LeaseMessage.ListNames query = new LeaseMessage.ListNames(false, name, "", 1);
       Consumer<Result<LeaseMessage.Listing>> done = page -> page.map(rows -> readable.add(name));
       context
           .random()

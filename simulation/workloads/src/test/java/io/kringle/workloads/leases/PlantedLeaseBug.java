@@ -98,7 +98,13 @@ enum PlantedLeaseBug {
         @Override
         public List<Item> items(Id collection, String after, int maxBytes) {
           List<Item> all = super.items(collection, "", Integer.MAX_VALUE);
-          return all.size() == 1 ? List.of() : super.items(collection, after, maxBytes);
+          boolean hasTickets =
+              all.stream()
+                  .anyMatch(item -> codec.decode(item.value().array()) instanceof LeaseItem.Ticket);
+          String counter = LeaseItem.TokenCounter.INITIAL.key();
+          return super.items(collection, after, maxBytes).stream()
+              .filter(item -> hasTickets || !item.key().equals(counter))
+              .toList();
         }
       };
     }
