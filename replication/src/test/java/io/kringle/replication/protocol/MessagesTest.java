@@ -108,7 +108,7 @@ final class MessagesTest {
         .forEach(
             type -> assertThat(schema.types().values()).contains(type.asSubclass(Record.class)));
     assertThat(schema.types().keySet())
-        .allMatch(number -> number >= 100 && number < 200 || number >= 300 && number < 350);
+        .allMatch(n -> n >= 100 && n < 200 || n >= 300 && n < 350 || n >= 500 && n < 510);
   }
 
   @Test
