@@ -139,10 +139,11 @@ final class FuzzedRing {
     Peer self = hostile.get(0);
     BlobMessage.Copy copy = new BlobMessage.Copy(blob.id(), 1, BlobMessage.CopyState.COMPLETE);
     Optional<Id> catalog = Optional.of(CollectionKind.BLOBS.collection("blobs"));
-    Optional<Bytes> manifest = Optional.of(Bytes.of(blob.encode()));
-    Optional<String> name = Optional.of("blob");
-    corpus.learn(
-        new BlobMessage.Put(1, self, blob.id(), manifest, 1, 1, name, Optional.empty()), catalog);
+    BlobMessage.Put put =
+        new BlobMessage.Put(self, blob.id(), 1, Optional.of("blob"), Optional.empty());
+    corpus.learn(new BlobMessage.BeginPut(put, Bytes.of(blob.encode()), 1), catalog);
+    corpus.learn(new BlobMessage.AwaitCopies(put), catalog);
+    corpus.learn(new BlobMessage.Publish(put), catalog);
     corpus.learn(new BlobMessage.Report(self, BlobMessage.Intent.STAY, List.of(copy)), catalog);
     corpus.learn(new BlobMessage.Lookup(blob.id().hex(), true, true), catalog);
     corpus.learn(new BlobMessage.Announce(blob.id(), true, true), Optional.empty());

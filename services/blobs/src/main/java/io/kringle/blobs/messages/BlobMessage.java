@@ -4,8 +4,8 @@ import io.kringle.BlobInfo;
 import io.kringle.BlobOptions;
 import io.kringle.KringleBlobs;
 import io.kringle.common.Bytes;
-import io.kringle.common.Failure;
 import io.kringle.common.Ranges;
+import io.kringle.replication.service.Request;
 import io.kringle.ring.Message;
 import io.kringle.ring.Peer;
 import java.time.Instant;
@@ -25,35 +25,40 @@ public sealed interface BlobMessage extends Message {
   int MAX_REPORTED = CatalogItem.MAX_BLOBS + MAX_ASSIGNMENTS;
 
   /**
-   * Starts or continues a put at the catalog. The response is {@link Pending} or {@link Found}.
+   * Describes a put, which is a {@link BeginPut}, some {@link AwaitCopies}, and a {@link Publish}.
    *
-   * @param manifest present in the first request only
-   * @param createdMillis the time of day at the origin, which is only displayed
    * @param expected the id that the name must hold; if empty, the name always moves
    */
-  record Put(
-      long requestId,
-      Peer origin,
-      BlobId id,
-      Optional<Bytes> manifest,
-      long createdMillis,
-      int copies,
-      Optional<String> name,
-      Optional<BlobId> expected)
-      implements BlobMessage {
+  record Put(Peer origin, BlobId id, int copies, Optional<String> name, Optional<BlobId> expected) {
     public Put {
-      Ranges.number("createdMillis", createdMillis);
       Ranges.within("copies", copies, 1, BlobOptions.MAX_COPIES);
       name.ifPresent(CatalogItem::checkName);
     }
+  }
 
-    public Put withManifest(Optional<Bytes> encoded) {
-      return new Put(requestId, origin, id, encoded, createdMillis, copies, name, expected);
+  /**
+   * Adds an invisible entry, unless the blob has an entry.
+   *
+   * @param createdMillis the time of day at the origin, which is only displayed
+   */
+  record BeginPut(Put put, Bytes manifest, long createdMillis)
+      implements BlobMessage, Request<Pending> {
+    public BeginPut {
+      Ranges.number("createdMillis", createdMillis);
     }
   }
 
+  /** Keeps a put alive, and asks whether it has its durable copies. */
+  record AwaitCopies(Put put) implements BlobMessage, Request<Outcome> {}
+
+  /** Makes the blob visible and moves its name, if the put has its durable copies. */
+  record Publish(Put put) implements BlobMessage, Request<Publication> {}
+
+  /** The response to {@link Publish}. */
+  sealed interface Publication extends Message {}
+
   /** Responds that the operation continues, and that the sender should ask again. */
-  record Pending() implements BlobMessage {}
+  record Pending() implements BlobMessage, Publication {}
 
   /**
    * Asks the catalog for the blob with an id or name.
@@ -61,7 +66,7 @@ public sealed interface BlobMessage extends Message {
    * @param includesUnpublished whether to find a blob whose first put is still running
    */
   record Lookup(String blob, boolean wantsManifest, boolean includesUnpublished)
-      implements BlobMessage {}
+      implements BlobMessage, Request<Found> {}
 
   /**
    * Describes a blob, and names some nodes that probably have all of its pieces.
@@ -69,7 +74,7 @@ public sealed interface BlobMessage extends Message {
    * @param copies the number of durable copies that exist, as far as the catalog knows
    */
   record Found(CatalogItem.Entry entry, int copies, Optional<Bytes> manifest, List<Peer> sources)
-      implements BlobMessage {
+      implements BlobMessage, Publication {
     public Found {
       Ranges.within("copies", copies, 0, BlobOptions.MAX_COPIES);
       sources = Ranges.atMost("sources", MAX_PEERS, sources);
@@ -88,7 +93,7 @@ public sealed interface BlobMessage extends Message {
   }
 
   /** Asks for the blobs whose ids follow {@code after}. */
-  record ListBlobs(Optional<BlobId> after, int limit) implements BlobMessage {
+  record ListBlobs(Optional<BlobId> after, int limit) implements BlobMessage, Request<Listing> {
     public ListBlobs {
       Ranges.within("the page size", limit, 1, KringleBlobs.MAX_PAGE_SIZE);
     }
@@ -102,32 +107,25 @@ public sealed interface BlobMessage extends Message {
   }
 
   /** Moves a name by compare-and-set. An empty id stands for a name that does not exist. */
-  record MoveName(long requestId, String name, Optional<BlobId> expected, Optional<BlobId> target)
-      implements BlobMessage {
+  record MoveName(String name, Optional<BlobId> expected, Optional<BlobId> target)
+      implements BlobMessage, Request<Outcome> {
     public MoveName {
       CatalogItem.checkName(name);
     }
   }
 
   /** Deletes the blob with an id or name. */
-  record Delete(long requestId, String blob) implements BlobMessage {}
+  record Delete(String blob) implements BlobMessage, Request<Outcome> {}
 
   /** Responds whether a request took effect. */
   record Outcome(boolean isApplied) implements BlobMessage {}
-
-  /** Responds that a request has failed. */
-  record Rejected(Failure.Kind kind, String reason) implements BlobMessage {
-    /** Returns whether the same request may succeed in a moment. */
-    public boolean isTransient() {
-      return kind == Failure.Kind.UNAVAILABLE || kind == Failure.Kind.OVERLOADED;
-    }
-  }
 
   /** Asks a node to send a {@link Report} now. */
   record ReportNow() implements BlobMessage {}
 
   /** Tells the catalog about all copies and assignments of a node. */
-  record Report(Peer node, Intent intent, List<Copy> copies) implements BlobMessage {
+  record Report(Peer node, Intent intent, List<Copy> copies)
+      implements BlobMessage, Request<Instructions> {
     public Report {
       copies = Ranges.atMost("copies", MAX_REPORTED, copies);
     }

@@ -12,8 +12,8 @@ public final class BlobWireNumbers {
         .addCarried(801, CatalogItem.Entry.class)
         .add(802, CatalogItem.Holder.class)
         .addCarried(803, CatalogItem.StoredManifest.class)
-        .addCarried(804, CatalogItem.AppliedRequests.class)
-        .addCarried(805, BlobMessage.Put.class)
+        .add(804, BlobMessage.Put.class)
+        .addCarried(805, BlobMessage.BeginPut.class)
         .addCarried(806, BlobMessage.Pending.class)
         .addCarried(807, BlobMessage.Lookup.class)
         .addCarried(808, BlobMessage.Found.class)
@@ -22,7 +22,7 @@ public final class BlobWireNumbers {
         .addCarried(811, BlobMessage.MoveName.class)
         .addCarried(812, BlobMessage.Delete.class)
         .addCarried(813, BlobMessage.Outcome.class)
-        .addCarried(814, BlobMessage.Rejected.class)
+        .addCarried(814, BlobMessage.AwaitCopies.class)
         .add(815, BlobMessage.ReportNow.class)
         .addCarried(816, BlobMessage.Report.class)
         .add(817, BlobMessage.Copy.class)
@@ -37,7 +37,8 @@ public final class BlobWireNumbers {
         .addCarried(826, BlobMessage.Inspection.class)
         .add(827, BlobMessage.Notice.class)
         .add(828, BlobMessage.Reliance.class)
-        .addCarried(829, CatalogItem.Tombstone.class);
+        .addCarried(829, CatalogItem.Tombstone.class)
+        .addCarried(830, BlobMessage.Publish.class);
     schema
         .allowFromClients(
             BlobMessage.Lookup.class,
@@ -50,9 +51,14 @@ public final class BlobWireNumbers {
             BlobMessage.Inspect.class,
             BlobMessage.Pending.class,
             BlobMessage.Outcome.class,
-            BlobMessage.Rejected.class,
             BlobMessage.Inspection.class)
-        .allowFromClientsIf(BlobMessage.Put.class, (client, put) -> put.origin().equals(client))
+        .allowFromClientsIf(
+            BlobMessage.BeginPut.class, (client, request) -> request.put().origin().equals(client))
+        .allowFromClientsIf(
+            BlobMessage.AwaitCopies.class,
+            (client, request) -> request.put().origin().equals(client))
+        .allowFromClientsIf(
+            BlobMessage.Publish.class, (client, request) -> request.put().origin().equals(client))
         .allowFromClientsIf(
             BlobMessage.Report.class, (client, report) -> report.node().equals(client));
   }

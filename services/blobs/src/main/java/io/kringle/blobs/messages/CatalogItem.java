@@ -140,22 +140,4 @@ public sealed interface CatalogItem extends Message {
           Stream.concat(freed.stream(), Stream.of(holder)).limit(MAX_HOLDERS).toList());
     }
   }
-
-  /** The ids of the latest requests that moved a name or deleted a blob, oldest first. */
-  record AppliedRequests(List<Long> ids) implements CatalogItem {
-
-    /** The key of the only item of this type. */
-    public static final String KEY = "r";
-
-    private static final int MAX_SIZE = 512;
-
-    public AppliedRequests {
-      ids = Ranges.atMost("ids", MAX_SIZE, ids);
-    }
-
-    public AppliedRequests with(long id) {
-      Stream<Long> kept = ids.stream().skip(ids.size() == MAX_SIZE ? 1 : 0);
-      return new AppliedRequests(Stream.concat(kept, Stream.of(id)).toList());
-    }
-  }
 }

@@ -6,7 +6,6 @@ import io.kringle.node.spi.HealthReport;
 import io.kringle.node.spi.Layer;
 import io.kringle.node.spi.LayerContext;
 import io.kringle.node.spi.MetricsSnapshot;
-import io.kringle.replication.CollectionKind;
 import io.kringle.ring.Message;
 import io.kringle.ring.Peer;
 import io.kringle.ring.RingListener;
@@ -31,12 +30,11 @@ public final class BlobsLayer implements Layer, RingListener {
 
   public BlobsLayer(LayerContext node) {
     this.node = node;
-    catalog = new CatalogClient(node);
     nodes = new NodeStates(node);
     server = new CatalogServer(node, nodes, this::prompt);
+    catalog = new CatalogClient(server.client(), () -> node.ring().self());
     tracker = new TrackerService(node, catalog);
     remote = new RemoteCopies(node, catalog, tracker);
-    node.collections().register(CollectionKind.of(CatalogTable.COLLECTION), server);
     tracker.listen();
   }
 

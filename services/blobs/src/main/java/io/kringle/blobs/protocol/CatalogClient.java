@@ -4,6 +4,7 @@ import io.kringle.BlobInfo;
 import io.kringle.BlobPage;
 import io.kringle.blobs.messages.BlobId;
 import io.kringle.blobs.messages.BlobMessage;
+import io.kringle.blobs.messages.BlobMessage.BeginPut;
 import io.kringle.blobs.messages.BlobMessage.Found;
 import io.kringle.blobs.messages.BlobMessage.Put;
 import io.kringle.blobs.messages.Manifest;
@@ -11,8 +12,8 @@ import io.kringle.common.BoundedMap;
 import io.kringle.common.Bytes;
 import io.kringle.common.Failure;
 import io.kringle.common.Result;
-import io.kringle.node.spi.LayerContext;
-import io.kringle.replication.ItemCollections;
+import io.kringle.replication.service.Request;
+import io.kringle.replication.service.ServiceClient;
 import io.kringle.ring.Message;
 import io.kringle.ring.Peer;
 import java.time.Duration;
@@ -20,6 +21,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 
 /**
  * Sends the requests of this node to the blob catalog. Each callback runs once, in a later step.
@@ -28,16 +30,17 @@ public final class CatalogClient {
   /** Outlasts the election of a new leader. */
   private static final Duration TIMEOUT = Duration.ofSeconds(15);
 
-  private static final Duration RETRY_DELAY = Duration.ofMillis(200);
   private static final int MAX_REMEMBERED_BLOBS = 1_024;
 
-  private final LayerContext node;
+  private final ServiceClient client;
+  private final Supplier<Peer> self;
 
   /** The sources that the catalog named in the latest lookups. */
   private final BoundedMap<BlobId, List<Peer>> sources = new BoundedMap<>(MAX_REMEMBERED_BLOBS);
 
-  CatalogClient(LayerContext node) {
-    this.node = node;
+  CatalogClient(ServiceClient client, Supplier<Peer> self) {
+    this.client = client;
+    this.self = self;
   }
 
   /** Stores a blob of which this node has all pieces, and waits for its durable copies. */
@@ -48,32 +51,53 @@ public final class CatalogClient {
       Optional<String> name,
       Optional<BlobId> expected,
       Consumer<Result<BlobInfo>> done) {
-    Optional<Bytes> encoded = Optional.of(Bytes.of(manifest.encode()));
-    Put first =
-        new Put(
-            newId(),
-            node.ring().self(),
-            manifest.id(),
-            encoded,
-            created.toEpochMilli(),
-            copies,
-            name,
-            expected);
-    poll(first, first, done);
+    Put put = new Put(self.get(), manifest.id(), copies, name, expected);
+    begin(new BeginPut(put, Bytes.of(manifest.encode()), created.toEpochMilli()), done);
   }
 
-  private void poll(Put first, Put put, Consumer<Result<BlobInfo>> done) {
-    request(
-        put,
-        BlobMessage.class,
-        result -> {
-          if (result.equals(Result.ok(new BlobMessage.Pending()))) {
-            poll(first, first.withManifest(Optional.empty()), done);
-          } else if (is(Failure.Kind.NOT_FOUND, result) && put.manifest().isEmpty()) {
-            // The blob was deleted meanwhile, so this put takes effect after the deletion.
-            poll(first, first, done);
+  private void begin(BeginPut first, Consumer<Result<BlobInfo>> done) {
+    request(first, result -> result.proceed(done, pending -> awaitCopies(first, done)));
+  }
+
+  private void awaitCopies(BeginPut first, Consumer<Result<BlobInfo>> done) {
+    continuePut(
+        first,
+        new BlobMessage.AwaitCopies(first.put()),
+        done,
+        stored -> {
+          if (stored.isApplied()) {
+            publish(first, done);
           } else {
-            done.accept(result.then(response -> as(Found.class, response)).map(Found::toInfo));
+            awaitCopies(first, done);
+          }
+        });
+  }
+
+  private void publish(BeginPut first, Consumer<Result<BlobInfo>> done) {
+    continuePut(
+        first,
+        new BlobMessage.Publish(first.put()),
+        done,
+        response -> {
+          if (response instanceof Found found) {
+            done.accept(Result.ok(found.toInfo()));
+          } else {
+            awaitCopies(first, done);
+          }
+        });
+  }
+
+  private <R extends Message> void continuePut(
+      BeginPut first, Request<R> request, Consumer<Result<BlobInfo>> done, Consumer<R> next) {
+    request(
+        request,
+        result -> {
+          if (result instanceof Result.Failed<R> failed
+              && failed.failure().kind() == Failure.Kind.NOT_FOUND) {
+            // The blob was deleted meanwhile, so this put takes effect after the deletion.
+            begin(first, done);
+          } else {
+            result.proceed(done, next);
           }
         });
   }
@@ -84,9 +108,8 @@ public final class CatalogClient {
   }
 
   private void lookup(BlobMessage.Lookup lookup, Consumer<Result<Found>> done) {
-    query(
+    request(
         lookup,
-        Found.class,
         result -> {
           if (result instanceof Result.Ok<Found> ok) {
             sources.putNewest(ok.value().entry().id(), ok.value().sources());
@@ -119,7 +142,7 @@ public final class CatalogClient {
   }
 
   public void list(BlobMessage.ListBlobs query, Consumer<Result<BlobPage>> done) {
-    query(query, BlobMessage.Listing.class, result -> done.accept(result.map(CatalogClient::page)));
+    request(query, result -> done.accept(result.map(CatalogClient::page)));
   }
 
   private static BlobPage page(BlobMessage.Listing listing) {
@@ -133,74 +156,18 @@ public final class CatalogClient {
       Optional<BlobId> expected,
       Optional<BlobId> target,
       Consumer<Result<Boolean>> done) {
-    change(new BlobMessage.MoveName(newId(), name, expected, target), done);
+    change(new BlobMessage.MoveName(name, expected, target), done);
   }
 
   void delete(String blob, Consumer<Result<Boolean>> done) {
-    change(new BlobMessage.Delete(newId(), blob), done);
+    change(new BlobMessage.Delete(blob), done);
   }
 
-  private void change(BlobMessage request, Consumer<Result<Boolean>> done) {
-    request(
-        request,
-        BlobMessage.Outcome.class,
-        result -> done.accept(result.map(BlobMessage.Outcome::isApplied)));
+  private void change(Request<BlobMessage.Outcome> request, Consumer<Result<Boolean>> done) {
+    request(request, result -> done.accept(result.map(BlobMessage.Outcome::isApplied)));
   }
 
-  /** Sends a request that changes nothing, so that its outcome is never unknown. */
-  private <R> void query(BlobMessage query, Class<R> type, Consumer<Result<R>> done) {
-    request(
-        query,
-        type,
-        result ->
-            done.accept(
-                is(Failure.Kind.OUTCOME_UNKNOWN, result)
-                    ? Result.failed(Failure.Kind.UNAVAILABLE, "the blob catalog does not respond")
-                    : result));
-  }
-
-  /** Sends a request, and retries within the timeout while the leader cannot accept changes. */
-  <R> void request(BlobMessage request, Class<R> type, Consumer<Result<R>> done) {
-    attempt(request, TIMEOUT, result -> done.accept(result.then(response -> as(type, response))));
-  }
-
-  private void attempt(BlobMessage request, Duration timeout, Consumer<Result<Message>> done) {
-    long deadline = node.world().now() + timeout.toNanos();
-    Consumer<Result<Message>> receiver =
-        result -> {
-          Duration left = Duration.ofNanos(deadline - node.world().now()).minus(RETRY_DELAY);
-          if (result instanceof Result.Ok<Message> ok
-              && ok.value() instanceof BlobMessage.Rejected rejected
-              && rejected.isTransient()
-              && left.compareTo(ItemCollections.LONG_POLL_TIMEOUT) > 0) {
-            node.world().after(RETRY_DELAY, () -> attempt(request, left, done));
-          } else {
-            done.accept(result);
-          }
-        };
-    if (request instanceof Put) {
-      node.collections().longPoll(CatalogTable.COLLECTION, request, timeout, receiver);
-    } else {
-      node.collections().request(CatalogTable.COLLECTION, request, timeout, receiver);
-    }
-  }
-
-  private long newId() {
-    return node.world().random().nextLong();
-  }
-
-  private static boolean is(Failure.Kind kind, Result<?> result) {
-    return result.fold(value -> false, failure -> failure.kind() == kind);
-  }
-
-  /** Casts a response, and turns a rejection into its failure. */
-  static <R> Result<R> as(Class<R> type, Message response) {
-    if (response instanceof BlobMessage.Rejected rejected) {
-      return Result.failed(rejected.kind(), rejected.reason());
-    }
-    return type.isInstance(response)
-        ? Result.ok(type.cast(response))
-        : Result.failed(
-            Failure.Kind.REFUSED, "unexpected response: " + response.getClass().getSimpleName());
+  <R extends Message> void request(Request<R> request, Consumer<Result<R>> done) {
+    client.call(CatalogTable.COLLECTION, request, TIMEOUT, done);
   }
 }

@@ -2,42 +2,27 @@ package io.kringle.blobs.protocol;
 
 import io.kringle.blobs.messages.BlobMessage;
 import io.kringle.blobs.messages.CatalogItem;
-import io.kringle.common.Bytes;
-import io.kringle.common.Failure;
 import io.kringle.node.spi.HealthReport;
 import io.kringle.node.spi.LayerContext;
 import io.kringle.node.spi.MetricsSnapshot;
 import io.kringle.replication.CollectionKind;
-import io.kringle.replication.ItemCollections;
-import io.kringle.replication.service.CollectionContext;
-import io.kringle.replication.service.LedCollections;
-import io.kringle.ring.Arc;
+import io.kringle.replication.service.ReplicatedService;
+import io.kringle.replication.service.ServiceClient;
 import io.kringle.ring.Id;
-import io.kringle.ring.MalformedMessageException;
 import io.kringle.ring.Message;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
-import java.util.function.Consumer;
 
 /** Runs the blob catalog while this node leads its arc. */
-final class CatalogServer implements ItemCollections.Handler {
-  private static final List<Class<? extends Message>> REQUEST_TYPES =
-      List.of(
-          BlobMessage.Put.class,
-          BlobMessage.Report.class,
-          BlobMessage.Lookup.class,
-          BlobMessage.ListBlobs.class,
-          BlobMessage.MoveName.class,
-          BlobMessage.Delete.class);
-
+final class CatalogServer {
   /** Outlasts a query of all nodes, which may reach the next leader before this one. */
   private static final Duration HAND_OVER = Duration.ofSeconds(2);
 
   private final LayerContext node;
   private final NodeStates nodes;
-  private final LedCollections<CatalogLeader> leaders;
+  private final ReplicatedService<CatalogLeader> leaders;
   private boolean isEnabled;
 
   /** When this node last stopped leading a catalog that had blobs. */
@@ -46,14 +31,27 @@ final class CatalogServer implements ItemCollections.Handler {
   CatalogServer(LayerContext node, NodeStates nodes, Runnable promptSelf) {
     this.node = node;
     this.nodes = nodes;
-    CollectionContext context =
-        new CollectionContext(node.world(), node.codec(), node.ring(), node.collections());
     leaders =
-        new LedCollections<>(
-            context,
-            (scope, id, term) ->
-                new CatalogLeader(node.in(scope), new CatalogTable(scope), term, nodes, promptSelf)
-                    .start());
+        ReplicatedService.of(
+                CollectionKind.BLOBS,
+                context ->
+                    new CatalogLeader(node, context, nodes, promptSelf, this::resigned).start())
+            .command(BlobMessage.BeginPut.class, CatalogLeader::begin)
+            .longPoll(BlobMessage.AwaitCopies.class, CatalogLeader::awaitCopies)
+            .command(BlobMessage.Publish.class, CatalogLeader::publish)
+            .command(BlobMessage.MoveName.class, CatalogLeader::moveName)
+            .command(BlobMessage.Delete.class, CatalogLeader::delete)
+            .idempotent(BlobMessage.Report.class, CatalogLeader::report)
+            .query(BlobMessage.Lookup.class, CatalogLeader::lookup)
+            .query(BlobMessage.ListBlobs.class, CatalogLeader::list)
+            .only(List.of(CatalogTable.COLLECTION), (items, term) -> isEnabled)
+            .describedAs(items -> "the blob catalog")
+            .onRestore((key, item) -> restored(item))
+            .start(node.services());
+  }
+
+  ServiceClient client() {
+    return leaders.client();
   }
 
   /** Makes each term begin with supervision. A node without a blob store sets no timers. */
@@ -61,82 +59,30 @@ final class CatalogServer implements ItemCollections.Handler {
     isEnabled = true;
   }
 
-  /** Loading a corrupt item ends the term, and the incomplete table must then not be used. */
-  private boolean load() {
-    leaders.load(CatalogTable.COLLECTION);
-    return node.collections().term(CatalogTable.COLLECTION).isPresent();
-  }
-
-  @Override
-  public List<Class<? extends Message>> requestTypes() {
-    return REQUEST_TYPES;
-  }
-
-  @Override
-  public String describe(Id collection) {
-    return "the blob catalog";
-  }
-
-  @Override
-  public void onRequest(Id collection, Message request, Consumer<Message> answer) {
-    if (collection.equals(CatalogTable.COLLECTION) && load()) {
-      leaders.with(collection, leader -> leader.onRequest(request, answer));
-    } else {
-      answer.accept(
-          new BlobMessage.Rejected(
-              Failure.Kind.UNAVAILABLE, "the blob catalog has no leader at the moment"));
-    }
-  }
-
-  @Override
-  public void onLeadershipChanged() {
-    boolean hadBlobs = leaders.map(each -> each.table().entries().isEmpty()).contains(false);
-    leaders.changed();
-    if (hadBlobs && leaders.all().isEmpty()) {
-      resignedAt = OptionalLong.of(node.world().now());
-    }
-    if (isEnabled) {
-      node.world().after(Duration.ZERO, this::load);
-    }
-  }
-
-  @Override
-  public void onItemsFound(Id collection) {
-    onLeadershipChanged();
-  }
-
-  @Override
-  public boolean hasDeadline(Arc range) {
-    return false;
+  private void resigned() {
+    resignedAt = OptionalLong.of(node.world().now());
   }
 
   /**
    * The holders belong to the original ring; the nodes that have the files take their place. A
-   * tombstone is dropped, because the blob may have been stored again after the backup.
+   * tombstone is dropped, because the blob may have been stored again after the backup. An
+   * unreadable item stays and suspends the catalog, as to drop it would lose a blob silently.
    */
-  @Override
-  public Optional<Bytes> restoredValue(ItemCollections.Item item) {
-    try {
-      Message value = node.codec().decode(item.value().array());
-      if (value instanceof CatalogItem.Entry entry) {
-        return Optional.of(Bytes.of(node.codec().encode(entry.withHolders(List.of()))));
-      }
-      return value instanceof CatalogItem.Tombstone ? Optional.empty() : Optional.of(item.value());
-    } catch (MalformedMessageException unreadable) {
-      // To drop it would lose a blob silently. It suspends the catalog instead.
-      return Optional.of(item.value());
+  private static Optional<Message> restored(Message item) {
+    if (item instanceof CatalogItem.Entry entry) {
+      return Optional.of(entry.withHolders(List.of()));
     }
+    return item instanceof CatalogItem.Tombstone ? Optional.empty() : Optional.of(item);
   }
 
   void health(HealthReport report) {
     if (!isEnabled) {
       return;
     }
-    Id catalog = CatalogTable.COLLECTION;
-    if (load() && leaders.with(catalog, leader -> census(leader).report(report))) {
+    if (leaders.with(CatalogTable.COLLECTION, leader -> census(leader).report(report))) {
       return;
     }
-    if (node.collections().suspended(CollectionKind.of(catalog)).contains(catalog)) {
+    if (!leaders.suspended().isEmpty()) {
       report.risk("blobs are not accounted for, because their catalog is suspended");
     } else if (isChangingLeader()) {
       report.risk("blobs are not yet accounted for, because the leader of their catalog changes");
@@ -166,6 +112,6 @@ final class CatalogServer implements ItemCollections.Handler {
   }
 
   void checkInvariants() {
-    leaders.all().forEach(leader -> leader.table().checkInvariants());
+    leaders.loaded().forEach(leader -> leader.table().checkInvariants());
   }
 }

@@ -2,7 +2,6 @@ package io.kringle.blobs.protocol;
 
 import io.kringle.blobs.messages.BlobId;
 import io.kringle.blobs.messages.CatalogItem;
-import io.kringle.blobs.messages.CatalogItem.AppliedRequests;
 import io.kringle.blobs.messages.CatalogItem.Entry;
 import io.kringle.blobs.messages.CatalogItem.StoredManifest;
 import io.kringle.blobs.messages.CatalogItem.Tombstone;
@@ -11,9 +10,9 @@ import io.kringle.common.Bytes;
 import io.kringle.common.Failure;
 import io.kringle.common.Invariant;
 import io.kringle.replication.CollectionKind;
-import io.kringle.replication.service.CollectionContext;
 import io.kringle.replication.service.CollectionView;
 import io.kringle.ring.Id;
+import io.kringle.ring.Message;
 import io.kringle.ring.UnknownFields;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -28,7 +27,8 @@ import java.util.TreeMap;
 
 /**
  * Holds the entries of the blob catalog at its leader, including uncommitted changes. A method that
- * changes the table returns the failure if the log rejects the change, and then has no effect.
+ * changes the table returns the failure if the log rejects the change, and then has no effect. A
+ * {@code response} is that of the running command, and is stored with the change.
  */
 final class CatalogTable {
   /** The collection of the catalog. The number of its kind is persisted. */
@@ -43,7 +43,7 @@ final class CatalogTable {
   private static final int NAME_BYTES = 96;
   private static final int TOMBSTONE_BYTES = 384;
 
-  final CollectionView view;
+  private final CollectionView view;
   private final NavigableMap<BlobId, Entry> entries = new TreeMap<>();
 
   /** The inverse of the entries' names. */
@@ -55,8 +55,8 @@ final class CatalogTable {
   private long nextSequence;
   private long entryBytes;
 
-  CatalogTable(CollectionContext node) {
-    view = new CollectionView(node, COLLECTION);
+  CatalogTable(CollectionView view) {
+    this.view = view;
     view.all(Entry.class, Entry.PREFIX).forEach(found -> index(found.item()));
     view.all(Tombstone.class, Tombstone.PREFIX)
         .map(CollectionView.Found::item)
@@ -113,19 +113,15 @@ final class CatalogTable {
     return view.find(StoredManifest.class, StoredManifest.key(id)).map(StoredManifest::encoded);
   }
 
-  boolean isApplied(long requestId) {
-    return applied().ids().contains(requestId);
-  }
-
   /** Adds an unpublished entry. */
-  Optional<Failure> add(Manifest manifest, long createdMillis) {
+  Optional<Failure> add(Manifest manifest, long createdMillis, Message response) {
     if (entries.size() >= CatalogItem.MAX_BLOBS) {
       String reason = "the ring has the maximum of %d blobs; delete some";
       return Optional.of(
           Failure.of(Failure.Kind.NO_SPACE, reason.formatted(CatalogItem.MAX_BLOBS)));
     }
     BlobId id = manifest.id();
-    CollectionView.WriteBatch batch = view.batch();
+    CollectionView.WriteBatch batch = batch(response);
     batch.markAddsData();
     batch.remove(Tombstone.PREFIX + id);
     batch.put(StoredManifest.key(id), new StoredManifest(Bytes.of(manifest.encode())));
@@ -139,27 +135,36 @@ final class CatalogTable {
     return write(view.batch(), List.of(entry));
   }
 
+  Optional<Failure> update(Entry entry, Message response) {
+    return write(batch(response), List.of(entry));
+  }
+
   /** Takes a name from the entry that has it, and stores the target with the name, atomically. */
-  Optional<Failure> moveName(long requestId, String name, Optional<Entry> target) {
+  Optional<Failure> moveName(String name, Optional<Entry> target, Message response) {
     List<Entry> changed = new ArrayList<>();
     find(name).ifPresent(entry -> changed.add(entry.withName(name, false)));
     if (target.isPresent()) {
-      Entry others = target.get().withName(name, false);
-      if (others.names().size() == CatalogItem.MAX_NAMES) {
-        String reason = "a blob has at most " + CatalogItem.MAX_NAMES + " names; remove one";
-        return Optional.of(Failure.of(Failure.Kind.TOO_LARGE, reason));
-      }
-      Optional<Failure> full = names.containsKey(name) ? Optional.empty() : view.memoryRefusal();
+      Optional<Failure> full =
+          nameLimit(target.get(), name)
+              .or(() -> names.containsKey(name) ? Optional.empty() : view.memoryRefusal());
       if (full.isPresent()) {
         return full;
       }
-      changed.add(others.withName(name, true));
+      changed.add(target.get().withName(name, true));
     }
-    return write(remember(requestId), changed);
+    return write(batch(response), changed);
+  }
+
+  /** Returns the failure if an entry has no room for a name. */
+  static Optional<Failure> nameLimit(Entry entry, String name) {
+    String reason = "a blob has at most " + CatalogItem.MAX_NAMES + " names; remove one";
+    return entry.withName(name, false).names().size() == CatalogItem.MAX_NAMES
+        ? Optional.of(Failure.of(Failure.Kind.TOO_LARGE, reason))
+        : Optional.empty();
   }
 
   /** Replaces the entry of a blob, if there is one, with a tombstone. */
-  Optional<Failure> delete(long requestId, BlobId id) {
+  Optional<Failure> delete(BlobId id, Message response) {
     List<Id> holders =
         get(id).stream()
             .flatMap(entry -> entry.holders().stream())
@@ -170,7 +175,7 @@ final class CatalogTable {
         tombstones.keySet().stream()
             .findFirst()
             .filter(any -> tombstones.size() >= CatalogItem.MAX_BLOBS);
-    CollectionView.WriteBatch batch = remember(requestId);
+    CollectionView.WriteBatch batch = batch(response);
     oldest.ifPresent(dropped -> batch.remove(Tombstone.PREFIX + dropped));
     batch.put(Tombstone.PREFIX + id, tombstone);
     Optional<Failure> failure = remove(batch, id);
@@ -197,19 +202,9 @@ final class CatalogTable {
     return failure;
   }
 
-  /** Runs an action once all changes so far are committed; never, if the term ends first. */
-  void whenCommitted(Runnable action) {
-    view.whenCommitted(action);
-  }
-
-  private AppliedRequests applied() {
-    return view.find(AppliedRequests.class, AppliedRequests.KEY)
-        .orElse(new AppliedRequests(List.of()));
-  }
-
-  private CollectionView.WriteBatch remember(long requestId) {
+  private CollectionView.WriteBatch batch(Message response) {
     CollectionView.WriteBatch batch = view.batch();
-    batch.put(AppliedRequests.KEY, applied().with(requestId));
+    batch.respondWith(response);
     return batch;
   }
 

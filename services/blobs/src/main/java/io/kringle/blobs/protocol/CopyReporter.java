@@ -126,7 +126,6 @@ final class CopyReporter {
     Intent reported = intent;
     catalog.request(
         new BlobMessage.Report(node.ring().self(), reported, lines),
-        Instructions.class,
         result -> {
           if (result instanceof Result.Ok<Instructions> ok && !isErased) {
             hasReconciled = true;

@@ -5,8 +5,8 @@ import io.kringle.blobs.messages.BlobId;
 import io.kringle.blobs.messages.BlobMessage;
 import io.kringle.blobs.messages.CatalogItem.Entry;
 import io.kringle.blobs.messages.CatalogItem.Holder;
-import io.kringle.common.Timer;
 import io.kringle.node.spi.LayerContext;
+import io.kringle.replication.service.ServiceContext;
 import io.kringle.ring.Id;
 import io.kringle.ring.Peer;
 import io.kringle.routing.AskOptions;
@@ -17,12 +17,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.Consumer;
 
 /**
  * Keeps the wanted number of durable copies of every blob, during one term of the catalog's leader.
  * It changes only the holders in the catalog; nodes learn of that in the responses to their
- * reports.
+ * reports. After a review, it wakes the requests that are held under the id of the blob.
  */
 final class CopySupervisor {
   private static final Duration TICK = Duration.ofSeconds(1);
@@ -31,10 +30,10 @@ final class CopySupervisor {
   private static final Duration CANDIDATES_LIFETIME = Duration.ofSeconds(5);
 
   private final LayerContext node;
+  private final ServiceContext context;
   private final BlobsConfig config;
   private final CatalogTable table;
   private final NodeStates nodes;
-  private final Consumer<BlobId> onReviewed;
   private final Runnable promptSelf;
   private final Map<BlobId, Placement> placements = new HashMap<>();
 
@@ -44,21 +43,19 @@ final class CopySupervisor {
   /** The nodes that will be asked to report after this step, each once. */
   private final Set<Peer> toPrompt = new LinkedHashSet<>();
 
-  private Timer timer = Timer.NONE;
   private boolean isTicking;
-  private boolean isEnded;
 
   CopySupervisor(
       LayerContext node,
+      ServiceContext context,
       CatalogTable table,
       NodeStates nodes,
-      Consumer<BlobId> onReviewed,
       Runnable promptSelf) {
     this.promptSelf = promptSelf;
     this.node = node;
     this.table = table;
     this.nodes = nodes;
-    this.onReviewed = onReviewed;
+    this.context = context;
     config = node.settings().get(BlobsConfig.class);
   }
 
@@ -66,13 +63,8 @@ final class CopySupervisor {
   void start() {
     if (!isTicking && !table.entries().isEmpty()) {
       isTicking = true;
-      timer = node.world().after(TICK, this::tick);
+      context.world().after(TICK, this::tick);
     }
-  }
-
-  void end() {
-    isEnded = true;
-    timer.cancel();
   }
 
   private void tick() {
@@ -89,13 +81,13 @@ final class CopySupervisor {
   }
 
   Placement placement(BlobId id) {
-    return placements.computeIfAbsent(id, any -> new Placement(node.world(), config, nodes));
+    return placements.computeIfAbsent(id, any -> new Placement(context.world(), config, nodes));
   }
 
   /** Adds and removes holders of a blob, as its placement decides. */
   void review(BlobId id) {
     Entry entry = table.entries().get(id);
-    if (entry == null || isEnded) {
+    if (entry == null) {
       return;
     }
     Placement placement = placement(id);
@@ -110,7 +102,7 @@ final class CopySupervisor {
         promptMissing(planned, entry.holders());
         promptMissing(entry.holders(), planned);
       }
-      onReviewed.accept(id);
+      context.wake(id);
     }
   }
 
@@ -127,21 +119,17 @@ final class CopySupervisor {
               new BlobMessage.FindCandidates(),
               AskOptions.DEFAULT,
               response ->
-                  node.collections()
-                      .guard(
-                          CatalogTable.COLLECTION,
-                          () -> {
-                            // Without a response, this node's neighbours serve as well.
-                            PlacementCandidates nearby =
-                                TrackerService.peers(response)
-                                    .map(
-                                        named ->
-                                            new PlacementCandidates(named.peers(), named.zones()))
-                                    .orElseGet(() -> PlacementCandidates.around(key, node.ring()));
-                            candidates.put(id, Optional.of(nearby));
-                            node.world().after(CANDIDATES_LIFETIME, () -> candidates.remove(id));
-                            review(id);
-                          }));
+                  context.guard(
+                      () -> {
+                        // Without a response, this node's neighbours serve as well.
+                        PlacementCandidates nearby =
+                            TrackerService.peers(response)
+                                .map(named -> new PlacementCandidates(named.peers(), named.zones()))
+                                .orElseGet(() -> PlacementCandidates.around(key, node.ring()));
+                        candidates.put(id, Optional.of(nearby));
+                        context.world().after(CANDIDATES_LIFETIME, () -> candidates.remove(id));
+                        review(id);
+                      }));
     }
     return candidates.getOrDefault(id, Optional.empty());
   }
@@ -156,7 +144,7 @@ final class CopySupervisor {
     promptMissing(entry.holders(), List.of());
     placement(entry.id()).sources(entry).forEach(this::prompt);
     placements.remove(entry.id());
-    onReviewed.accept(entry.id());
+    context.wake(entry.id());
   }
 
   /**
@@ -189,7 +177,7 @@ final class CopySupervisor {
 
   private void prompt(Peer peer) {
     if (toPrompt.isEmpty()) {
-      node.world().after(Duration.ZERO, this::sendPrompts);
+      context.world().after(Duration.ZERO, this::sendPrompts);
     }
     toPrompt.add(peer);
   }
@@ -201,7 +189,7 @@ final class CopySupervisor {
       if (peer.id().equals(node.ring().self().id())) {
         promptSelf.run();
       } else {
-        node.world().send(peer, new BlobMessage.ReportNow());
+        context.world().send(peer, new BlobMessage.ReportNow());
       }
     }
   }

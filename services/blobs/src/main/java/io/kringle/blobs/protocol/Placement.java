@@ -71,11 +71,13 @@ final class Placement {
     spareSourceAt = world.now();
   }
 
+  void putBegan(BlobMessage.Put put) {
+    putStartedAt = world.now();
+    passedOver.clear();
+    putPolled(put);
+  }
+
   void putPolled(BlobMessage.Put put) {
-    if (put.manifest().isPresent()) {
-      putStartedAt = world.now();
-      passedOver.clear();
-    }
     putCopies = Math.max(isPutting() ? putCopies : 0, put.copies());
     putPolledAt = world.now();
     foundSource(put.origin());

@@ -49,8 +49,18 @@ public final class RemoteCopies {
 
   /** The result is kept, since it may arrive between two polls. */
   private static final class Download {
-    Optional<Message> result = Optional.empty();
+    Optional<Result<Boolean>> result = Optional.empty();
     Optional<Responder> poll = Optional.empty();
+
+    void respond() {
+      if (poll.isPresent() && result.isPresent()) {
+        if (result.get() instanceof Result.Failed<Boolean> failed) {
+          poll.get().fail(failed.failure());
+        } else {
+          poll.get().reply(new BlobMessage.Outcome(true));
+        }
+      }
+    }
   }
 
   RemoteCopies(LayerContext node, CatalogClient catalog, TrackerService tracker) {
@@ -81,17 +91,13 @@ public final class RemoteCopies {
     boolean isNew = !downloads.containsKey(request.requestId());
     Download download = downloads.computeIfAbsent(request.requestId(), id -> new Download());
     download.poll = Optional.of(responder);
-    download.result.ifPresent(responder::reply);
+    download.respond();
     node.world().after(HOLD, () -> responder.reply(new BlobMessage.Pending()));
     if (isNew) {
       Consumer<Result<Boolean>> done =
           result -> {
-            Message response =
-                result.<Message>fold(
-                    BlobMessage.Outcome::new,
-                    failure -> new BlobMessage.Rejected(failure.kind(), failure.message()));
-            download.result = Optional.of(response);
-            download.poll.ifPresent(poll -> poll.reply(response));
+            download.result = Optional.of(result);
+            download.respond();
           };
       catalog.manifest(
           request.id(),
@@ -136,9 +142,7 @@ public final class RemoteCopies {
                 return;
               }
               Optional<String> failure =
-                  result
-                      .then(response -> CatalogClient.as(BlobMessage.Outcome.class, response))
-                      .fold(outcome -> Optional.empty(), cause -> Optional.of(cause.toString()));
+                  result.fold(outcome -> Optional.empty(), cause -> Optional.of(cause.toString()));
               Duration elapsed = Duration.ofNanos(node.world().now() - start);
               done.accept(new BlobDelivery(member, elapsed, failure));
             });

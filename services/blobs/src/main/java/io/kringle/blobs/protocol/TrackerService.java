@@ -107,9 +107,10 @@ public final class TrackerService {
   }
 
   static Optional<BlobMessage.Peers> peers(Result<Message> response) {
-    return response
-        .then(message -> CatalogClient.as(BlobMessage.Peers.class, message))
-        .fold(Optional::of, failure -> Optional.empty());
+    return response instanceof Result.Ok<Message> ok
+            && ok.value() instanceof BlobMessage.Peers peers
+        ? Optional.of(peers)
+        : Optional.empty();
   }
 
   /** Returns the position of a blob on the ring: the first bytes of its id. */

@@ -60,7 +60,7 @@ final class LiveBlobs implements KringleBlobs, BlobTracker, FeatureRuntime {
   private static final long PROGRESS_INTERVAL_NANOS = Duration.ofMillis(100).toNanos();
 
   private final NodeContext context;
-  private final CallQueue calls;
+  final CallQueue calls;
 
   /** Empty on a simulated node, which has neither files nor sockets. */
   private volatile Optional<Parts> parts = Optional.empty();

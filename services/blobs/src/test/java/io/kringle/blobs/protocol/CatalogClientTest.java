@@ -8,9 +8,12 @@ import io.kringle.blobs.messages.Manifest;
 import io.kringle.common.Bytes;
 import io.kringle.common.Failure;
 import io.kringle.common.Result;
-import io.kringle.node.spi.LayerContext;
+import io.kringle.replication.CollectionKind;
 import io.kringle.replication.ItemCollections;
+import io.kringle.replication.service.ReplicatedService;
+import io.kringle.replication.service.ServiceClient;
 import io.kringle.replication.service.ServiceHost;
+import io.kringle.replication.service.ServiceState;
 import io.kringle.ring.Message;
 import io.kringle.ring.UnknownFields;
 import io.kringle.ring.World;
@@ -50,21 +53,17 @@ class CatalogClientTest {
         proxy(
             ItemCollections.class,
             (self, method, arguments) -> {
-              ((Consumer<Result<Message>>) arguments[3]).accept(Result.ok(found));
+              if (method.getName().equals("request")) {
+                ((Consumer<Result<Message>>) arguments[3]).accept(Result.ok(found));
+              }
               return null;
             });
     World world = proxy(World.class, (self, now, none) -> 0L);
-    return new CatalogClient(
-        new LayerContext(
-            world,
-            null,
-            null,
-            null,
-            null,
-            null,
-            new ServiceHost(world, null, null, catalog),
-            null,
-            null));
+    ServiceClient client =
+        ReplicatedService.of(CollectionKind.BLOBS, context -> new ServiceState() {})
+            .start(new ServiceHost(world, null, null, catalog))
+            .client();
+    return new CatalogClient(client, () -> null);
   }
 
   private static <T> T proxy(Class<T> type, InvocationHandler handler) {

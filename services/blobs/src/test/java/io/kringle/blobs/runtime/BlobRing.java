@@ -44,7 +44,7 @@ abstract class BlobRing {
     run(5);
   }
 
-  private void install(Kringle node) {
+  void install(Kringle node) {
     String id = node.members().self().id();
     if (disks.putIfAbsent(id, new Disk()) == null) {
       ids.add(id);

@@ -1,0 +1,106 @@
+package io.kringle.blobs.runtime;
+
+import static io.kringle.KringleException.Kind.NOT_FOUND;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.kringle.BlobOptions;
+import io.kringle.blobs.messages.BlobId;
+import io.kringle.blobs.messages.BlobMessage;
+import io.kringle.blobs.messages.BlobMessage.Put;
+import io.kringle.blobs.messages.Manifest;
+import io.kringle.common.Bytes;
+import io.kringle.node.NodeStack;
+import io.kringle.node.spi.CallQueue;
+import io.kringle.replication.CollectionKind;
+import io.kringle.replication.CommandId;
+import io.kringle.ring.Id;
+import io.kringle.ring.Message;
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+class DelayedDuplicatesTest extends BlobRing {
+  private static final Id CATALOG = CollectionKind.BLOBS.collection("blobs");
+
+  private int sender;
+  private BlobId blob;
+  private Put put;
+
+  @BeforeEach
+  void storeBlob() {
+    start(5, 1);
+    sender = (catalogLeader() + 1) % 5;
+    blob = put(sender, "a");
+    put =
+        new Put(
+            get(calls().read(stack -> ((NodeStack) stack).ring().self())),
+            blob,
+            1,
+            Optional.of("model"),
+            Optional.empty());
+  }
+
+  @Test
+  void aPutDoesNotBringBackADeletedBlob() {
+    Manifest manifest = MemoryEngine.manifest("a");
+    Message begin = new BlobMessage.BeginPut(put, Bytes.of(manifest.encode()), 1);
+    send(begin);
+    run(3);
+    assertThat(send(new BlobMessage.Publish(put))).isInstanceOf(BlobMessage.Found.class);
+    get(at(sender).delete("model"));
+
+    send(begin);
+    run(3);
+
+    assertFails(NOT_FOUND, ask(new BlobMessage.Lookup(blob.hex(), false, true)));
+    send(new BlobMessage.Publish(put));
+    assertFails(NOT_FOUND, at(sender).info(blob.hex()));
+    ring.await(this::areAllDisksEmpty, LIMIT);
+  }
+
+  @Test
+  void aNameDoesNotMoveAgainUnderANewLeader() {
+    Message move = new BlobMessage.MoveName("model", Optional.empty(), Optional.of(blob));
+    send(move);
+    assertThat(send(new BlobMessage.Publish(put))).isInstanceOf(BlobMessage.Found.class);
+    get(at(sender).compareAndSetName("model", Optional.of(blob.hex()), Optional.empty()));
+    ring.crash(catalogLeader());
+    run(15);
+
+    send(move);
+    send(new BlobMessage.Publish(put));
+
+    assertThat(get(at(sender).resolve("model"))).isEmpty();
+  }
+
+  @Test
+  void aDeletionSparesALaterPut() {
+    send(new BlobMessage.Delete(blob.hex()));
+    put(sender, "a", BlobOptions.DEFAULT.name("model"));
+
+    send(new BlobMessage.Delete(blob.hex()));
+
+    assertThat(get(at(sender).resolve("model"))).contains(blob.hex());
+  }
+
+  private Message send(Message request) {
+    return get(ask(request));
+  }
+
+  /** Gives all requests of a type the same id, which makes the later ones duplicates. */
+  private CompletionStage<Message> ask(Message request) {
+    CommandId id = new CommandId(request.getClass().getName().hashCode(), 1);
+    return calls()
+        .<Message>ask(
+            (stack, done) ->
+                ((NodeStack) stack)
+                    .services()
+                    .collections()
+                    .command(CATALOG, id, request, LIMIT, done));
+  }
+
+  private CallQueue calls() {
+    return ((LiveBlobs) at(sender)).calls;
+  }
+}
