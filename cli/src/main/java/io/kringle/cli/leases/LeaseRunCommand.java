@@ -85,11 +85,11 @@ final class LeaseRunCommand implements Callable<Integer> {
     selectResponsive(nodes);
     String self = holder.orElseGet(() -> ManagementFactory.getRuntimeMXBean().getName());
     String path = isPool ? LeasePaths.POOL : LeasePaths.LEASE;
-    LeaseJson.Granted grant =
+    LeaseJson.Granted granted =
         new LeaseWaiter(
                 nodes, client -> client.post(path, name).param("ttl", ttl).param("holder", self))
             .acquire(capped(wait));
-    return new LeasedCommand(command, capped(grace)).run(nodes, grant, ttl);
+    return new LeasedCommand(command, capped(grace)).run(nodes, granted, ttl);
   }
 
   /** Selects the first node that responds; throws a {@link CommandFailure} if none does. */

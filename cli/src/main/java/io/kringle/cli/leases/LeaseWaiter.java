@@ -39,9 +39,9 @@ final class LeaseWaiter {
       try {
         long left = Math.max(0, end - System.nanoTime());
         Duration part = Duration.ofNanos(Math.min(left, LeaseJson.MAX_WAIT.toNanos()));
-        Optional<LeaseJson.Granted> grant = attempt(part);
-        if (grant.isPresent()) {
-          return grant.get();
+        Optional<LeaseJson.Granted> granted = attempt(part);
+        if (granted.isPresent()) {
+          return granted.get();
         } else if (part.toNanos() == left) {
           throw new CommandFailure(
               Exit.LEASE_TAKEN, "the lease did not become free within " + DurationText.of(wait));

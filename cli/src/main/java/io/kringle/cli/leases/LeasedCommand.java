@@ -33,15 +33,15 @@ final class LeasedCommand {
   }
 
   /** Runs the program, releases the lease, and returns the exit code for this process. */
-  int run(NodeClient nodes, LeaseJson.Granted grant, Duration ttl)
+  int run(NodeClient nodes, LeaseJson.Granted granted, Duration ttl)
       throws IOException, InterruptedException {
     Runtime.getRuntime().addShutdownHook(new Thread(this::onShutdown, "kringle-finish"));
     try (Watchdog watchdog = Watchdog.start(ttl)) {
       RenewedLease lease =
-          new RenewedLease(nodes, grant, ttl, deadline -> watchdog.killAt(processes, deadline));
+          new RenewedLease(nodes, granted, ttl, deadline -> watchdog.killAt(processes, deadline));
       int code;
       try {
-        code = runUnder(lease, grant, ttl, watchdog);
+        code = runUnder(lease, granted, ttl, watchdog);
       } finally {
         if (processes.isRunning() || !lease.release()) {
           System.err.println("kringle: the lease was not released, and will expire");
@@ -62,7 +62,8 @@ final class LeasedCommand {
     }
   }
 
-  private int runUnder(RenewedLease lease, LeaseJson.Granted grant, Duration ttl, Watchdog watchdog)
+  private int runUnder(
+      RenewedLease lease, LeaseJson.Granted granted, Duration ttl, Watchdog watchdog)
       throws IOException, InterruptedException {
     NanoDeadlines.await(
         CompletableFuture.anyOf(lease.start(), lease.rejection(), signal),
@@ -75,16 +76,16 @@ final class LeasedCommand {
       System.err.println("kringle: the command was not started: " + loss.get());
       return Exit.LEASE_LOST;
     }
-    Process process = start(grant);
+    Process process = start(granted);
     watchdog.watch(processes, process.pid());
     return supervise(process, lease, watchdog);
   }
 
-  private Process start(LeaseJson.Granted grant) throws IOException {
+  private Process start(LeaseJson.Granted granted) throws IOException {
     ProcessBuilder builder = new ProcessBuilder(command).inheritIO();
     CommandEnvironment.restore(builder.environment());
-    builder.environment().put("KRINGLE_FENCE", Long.toString(grant.token()));
-    builder.environment().put("KRINGLE_RESOURCE", grant.resource());
+    builder.environment().put("KRINGLE_FENCE", Long.toString(granted.token()));
+    builder.environment().put("KRINGLE_RESOURCE", granted.resource());
     return processes.start(builder);
   }
 

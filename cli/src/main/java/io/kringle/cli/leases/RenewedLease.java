@@ -29,12 +29,12 @@ final class RenewedLease {
   private static final Duration RELEASE_TIMEOUT = Duration.ofSeconds(5);
 
   private final NodeClient nodes;
-  private final LeaseJson.Granted grant;
+  private final LeaseJson.Granted granted;
   private final long ttlNanos;
   private final LongConsumer onRenewal;
   private final Thread renewer = new Thread(this::keepRenewing, "kringle-renew");
 
-  /** In the past until the first renewal, because the grant may have followed a long wait. */
+  /** In the past until the first renewal, because the lease may have followed a long wait. */
   private final AtomicLong killAt = new AtomicLong(System.nanoTime());
 
   private final CompletableFuture<Void> usable = new CompletableFuture<>();
@@ -42,9 +42,9 @@ final class RenewedLease {
   private volatile String lastFailure = "no node responded";
 
   /** Creates the lease; {@code onRenewal} receives each new {@link #killAt} before it applies. */
-  RenewedLease(NodeClient nodes, LeaseJson.Granted grant, Duration ttl, LongConsumer onRenewal) {
+  RenewedLease(NodeClient nodes, LeaseJson.Granted granted, Duration ttl, LongConsumer onRenewal) {
     this.nodes = nodes;
-    this.grant = grant;
+    this.granted = granted;
     this.ttlNanos = ttl.toNanos();
     this.onRenewal = onRenewal;
   }
@@ -102,7 +102,10 @@ final class RenewedLease {
 
   private CompletableFuture<Boolean> renew(long sentAt) {
     NodeRequest request =
-        nodes.pinned().post(LeasePaths.RENEW, grant.name(), fence()).param("ring", grant.ring());
+        nodes
+            .pinned()
+            .post(LeasePaths.RENEW, granted.name(), fence())
+            .param("ring", granted.ring());
     return request
         .exchangeAsync()
         .thenApply(response -> onResponse(response, sentAt))
@@ -141,8 +144,8 @@ final class RenewedLease {
       CompletableFuture<Boolean> released =
           nodes
               .pinned()
-              .delete(LeasePaths.GRANT, grant.name(), fence())
-              .param("ring", grant.ring())
+              .delete(LeasePaths.LEASE_BY_TOKEN, granted.name(), fence())
+              .param("ring", granted.ring())
               .exchangeAsync()
               .handle(
                   (response, failure) ->
@@ -157,6 +160,6 @@ final class RenewedLease {
   }
 
   private String fence() {
-    return Long.toString(grant.token());
+    return Long.toString(granted.token());
   }
 }

@@ -7,9 +7,9 @@ package io.kringle.leases.http;
 public final class LeasePaths {
   public static final String LEASES = "/v1/leases";
   public static final String LEASE = LEASES + "/{lease:NAME}";
-  public static final String GRANT = LEASE + "/{fence}";
-  public static final String RENEW = GRANT + "/renew";
-  public static final String REVOKE = GRANT + "/revoke";
+  public static final String LEASE_BY_TOKEN = LEASE + "/{fence}";
+  public static final String RENEW = LEASE_BY_TOKEN + "/renew";
+  public static final String REVOKE = LEASE_BY_TOKEN + "/revoke";
   public static final String POOLS = "/v1/pools";
   public static final String POOL = POOLS + "/{pool:NAME}";
   public static final String RESOURCE = POOL + "/resources/{resource}";

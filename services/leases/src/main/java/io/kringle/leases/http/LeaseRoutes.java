@@ -63,7 +63,7 @@ public final class LeaseRoutes implements RouteProvider {
             .variables(integer("fence"))
             .returns(LeaseJson.Granted.class)
             .to(LeaseRoutes::renew),
-        delete("releaseLease", LeasePaths.GRANT, WORK, "releases a lease")
+        delete("releaseLease", LeasePaths.LEASE_BY_TOKEN, WORK, "releases a lease")
             .parameters(text("ring"))
             .statuses(204, 409)
             .variables(integer("fence"))

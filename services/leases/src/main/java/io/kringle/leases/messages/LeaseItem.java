@@ -11,8 +11,8 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * The kinds of data that the lease service stores, such as a granted lease or a waiting request.
- * Times are milliseconds on the arc's clock.
+ * The kinds of data that the lease service stores, such as a lease or a waiter. Times are
+ * milliseconds on the arc's clock.
  */
 public sealed interface LeaseItem extends Message {
 
@@ -22,7 +22,9 @@ public sealed interface LeaseItem extends Message {
   /** Returns the key of the item in its collection. */
   String key();
 
-  /** Returns whether a key is that of a {@link Ticket}, a {@link Silence} or {@link Withdrawn}. */
+  /**
+   * Returns whether a key is that of a {@link StoredLease}, a {@link Silence} or {@link Withdrawn}.
+   */
   static boolean isOfSession(String key) {
     return key.startsWith(PREFIX + "t")
         || key.startsWith(PREFIX + "s")
@@ -30,12 +32,12 @@ public sealed interface LeaseItem extends Message {
   }
 
   /**
-   * A place in the line for a lease, which becomes the lease when it is granted.
+   * A lease, or a waiter until it is granted.
    *
    * @param token the position in line and the fencing token; never reused
    * @param resource what was granted; empty while waiting
    */
-  record Ticket(
+  record StoredLease(
       long token,
       LeaseMessage.Acquire request,
       Optional<String> resource,
@@ -43,7 +45,7 @@ public sealed interface LeaseItem extends Message {
       boolean isRevoked,
       UnknownFields unknown)
       implements LeaseItem {
-    public Ticket {
+    public StoredLease {
       Ranges.notNegative("token", token);
       resource.ifPresent(name -> Ranges.length("the resource", name, Names.MAX_BYTES));
     }
@@ -65,12 +67,12 @@ public sealed interface LeaseItem extends Message {
       return resource.isPresent();
     }
 
-    public Ticket granted(String what, long time) {
-      return new Ticket(token, request, Optional.of(what), time, isRevoked, unknown);
+    public StoredLease granted(String what, long time) {
+      return new StoredLease(token, request, Optional.of(what), time, isRevoked, unknown);
     }
 
-    public Ticket revoked() {
-      return new Ticket(token, request, resource, grantedAt, true, unknown);
+    public StoredLease revoked() {
+      return new StoredLease(token, request, resource, grantedAt, true, unknown);
     }
   }
 
@@ -88,10 +90,10 @@ public sealed interface LeaseItem extends Message {
   }
 
   /**
-   * States that no leader has confirmed a renewal of some tickets that it received after {@code
+   * States that no leader has confirmed a renewal of some leases that it received after {@code
    * since}. A new leader therefore need not restart their time to live.
    *
-   * @param subject a session, for all its tickets; or the request id of one ticket
+   * @param subject a session, for all its leases; or the id of one lease
    * @param term the Raft term of the writer, which tells silences with equal times apart
    */
   record Silence(long subject, long since, long term) implements LeaseItem {
@@ -133,12 +135,12 @@ public sealed interface LeaseItem extends Message {
 
   /**
    * The source of a shard's tokens, which outlives its leases. A token is an epoch followed by a
-   * count. Whatever may have lost tickets, such as a recovery or a restore from a backup, must
+   * count. Whatever may have lost leases, such as a recovery or a restore from a backup, must
    * {@linkplain #nextEpoch start a new epoch}.
    *
    * @param last the last token that was issued, or the start of the epoch
    * @param recoveries the number of recoveries of the arc that {@code last} accounts for
-   * @param isRecovering whether grants must wait, because lost leases may still be valid
+   * @param isRecovering whether nothing may be granted yet, because lost leases may still be valid
    */
   record TokenCounter(long last, int recoveries, boolean isRecovering, UnknownFields unknown)
       implements LeaseItem {

@@ -13,10 +13,10 @@ import java.util.Optional;
 public sealed interface LeaseMessage extends Message {
 
   /**
-   * Requests a ticket.
+   * Acquires a lease, or waits for it.
    *
-   * @param id identifies the ticket until its token is known
-   * @param session shared by the tickets that one node renews; a detached lease has its own id
+   * @param id identifies the lease until its token is known
+   * @param session shared by the leases that one node renews; a detached lease has its own id
    * @param mayWait whether to join the line if nothing is free
    * @param node receives the {@link Granted}
    * @param bid present if the name is that of a singleton
@@ -47,9 +47,9 @@ public sealed interface LeaseMessage extends Message {
   /**
    * A node's offer to run one more instance of a singleton.
    *
-   * @param count the ticket is granted only a slot whose index is less than this
+   * @param count the waiter is granted only a slot whose index is less than this
    * @param running the number of instances on the node
-   * @param isReady if false, the ticket is never granted, and only keeps the singleton listed
+   * @param isReady if false, the waiter is never granted, and only keeps the singleton listed
    */
   record Bid(int count, int running, boolean isReady) {
 
@@ -63,9 +63,9 @@ public sealed interface LeaseMessage extends Message {
   sealed interface AcquireResponse extends Message {}
 
   /**
-   * Confirms a ticket, and counts as a renewal.
+   * Confirms a lease or a waiter, and counts as a renewal.
    *
-   * @param resource empty while the ticket waits
+   * @param resource empty for a waiter
    * @param arc the number of the shard's arc
    */
   record Queued(long token, Optional<String> resource, long ttlMillis, long arc)
@@ -76,14 +76,14 @@ public sealed interface LeaseMessage extends Message {
     }
   }
 
-  /** Reports that nothing is free, and that no ticket was issued. */
+  /** Reports that nothing is free, and that no waiter was added. */
   record Taken() implements LeaseMessage, AcquireResponse {}
 
-  /** Notifies a waiter of its grant. Sent directly and once; renewals repeat it. */
+  /** Tells a waiter that its lease is granted. Sent directly and once; renewals repeat it. */
   record Granted(long id, long token, String resource) implements LeaseMessage {}
 
-  /** Renews tickets in all listed shards that share the addressed shard's arc. */
-  record Renew(List<ShardTickets> shards) implements LeaseMessage, Request<Renewed> {
+  /** Renews leases in all listed shards that share the addressed shard's arc. */
+  record Renew(List<ShardTokens> shards) implements LeaseMessage, Request<Renewed> {
 
     public Renew {
       shards = Ranges.atMost("shards", LeaseFields.SHARDS, shards);
@@ -91,9 +91,9 @@ public sealed interface LeaseMessage extends Message {
   }
 
   /** The tokens that a node renews in one shard. */
-  record ShardTickets(int shard, List<Long> held, List<Long> waiting) {
+  record ShardTokens(int shard, List<Long> held, List<Long> waiting) {
 
-    public ShardTickets {
+    public ShardTokens {
       LeaseFields.shard(shard);
       held = List.copyOf(held);
       waiting = List.copyOf(waiting);
@@ -108,7 +108,7 @@ public sealed interface LeaseMessage extends Message {
     }
   }
 
-  /** Confirms all of a shard's {@link ShardTickets} except the {@code lost} tokens. */
+  /** Confirms all of a shard's {@link ShardTokens} except the {@code lost} tokens. */
   record ShardRenewal(int shard, List<Long> lost, List<Granted> granted) {
 
     public ShardRenewal {
@@ -119,7 +119,7 @@ public sealed interface LeaseMessage extends Message {
   }
 
   /**
-   * Removes the tickets of these {@link Acquire} requests, whether they wait or are held.
+   * Removes the leases and waiters of these {@link Acquire} requests.
    *
    * @param isInDoubt whether one of the requests is unanswered, and so may still arrive
    */
@@ -217,10 +217,10 @@ public sealed interface LeaseMessage extends Message {
   }
 
   /** A lease, a pool or a resource in a {@link Listing}. */
-  record Listed(String name, boolean isRemoved, Optional<Holding> holding) {}
+  record Listed(String name, boolean isRemoved, Optional<ListedLease> lease) {}
 
-  /** The holder of a {@link Listed} lease or resource. */
-  record Holding(
+  /** The lease on a {@link Listed} name or resource. */
+  record ListedLease(
       String holder, long token, long ageMillis, long ttlMillis, boolean isRevoked, int waiters) {}
 
   /** Reports that a request has taken effect. */

@@ -6,7 +6,7 @@ import io.kringle.common.Result;
 import io.kringle.leases.messages.LeaseMessage;
 import io.kringle.leases.messages.LeaseMessage.AcquireResponse;
 import io.kringle.leases.messages.LeaseMessage.Withdraw;
-import io.kringle.leases.protocol.LeaseClaim.State;
+import io.kringle.leases.protocol.LocalLease.State;
 import io.kringle.node.spi.MetricsSnapshot;
 import io.kringle.replication.service.ServiceClient;
 import io.kringle.replication.service.ServiceHost;
@@ -23,8 +23,8 @@ import java.util.function.Consumer;
 /**
  * Acquires, holds and releases leases for the callers on one node.
  *
- * <p>A waiter renews its ticket just as a holder does. So a grant needs no round trip: it is valid
- * for as long as the ticket, counted from the sending of the last confirmed renewal.
+ * <p>A waiter is renewed just as a lease is. So granting needs no round trip: the lease is valid
+ * from the sending of the last confirmed renewal.
  */
 public final class LeaseClient {
 
@@ -39,13 +39,13 @@ public final class LeaseClient {
   private final ServiceHost node;
   private final World world;
   private final ServiceClient shards;
-  private final int maxClaims;
-  private final ClaimRenewer renewer;
+  private final int maxLeases;
+  private final LeaseRenewer renewer;
 
-  /** The claims that wait or are held, by request id. */
-  private final Map<Long, LeaseClaim> claims = new LinkedHashMap<>();
+  /** The leases and waiters, by id. */
+  private final Map<Long, LocalLease> leases = new LinkedHashMap<>();
 
-  /** Random, and drawn at first use; zero before. Request ids count up from it. */
+  /** Random, and drawn at first use; zero before. The ids of leases count up from it. */
   private long session;
 
   private long requests;
@@ -53,12 +53,12 @@ public final class LeaseClient {
   private long acquired;
   private long lost;
 
-  LeaseClient(ServiceHost node, ServiceClient shards, int maxClaims) {
+  LeaseClient(ServiceHost node, ServiceClient shards, int maxLeases) {
     this.node = node;
     this.world = node.world();
     this.shards = shards;
-    this.maxClaims = maxClaims;
-    renewer = new ClaimRenewer(world, shards, claims.values(), new RenewalOutcomes());
+    this.maxLeases = maxLeases;
+    renewer = new LeaseRenewer(world, shards, leases.values(), new RenewalOutcomes());
   }
 
   private long nextId() {
@@ -71,195 +71,195 @@ public final class LeaseClient {
   /**
    * Acquires a lease.
    *
-   * @param done called once, in a later step: with the claim when it is granted, or with empty if
+   * @param done called once, in a later step: with the lease when it is granted, or with empty if
    *     the wait ends first
    */
-  public LeaseClaim acquire(LeaseRequest request, Consumer<Result<Optional<LeaseClaim>>> done) {
-    LeaseClaim claim = new LeaseClaim(request, done);
-    if (isDraining || claims.size() >= maxClaims) {
+  public LocalLease acquire(LeaseSpec spec, Consumer<Result<Optional<LocalLease>>> done) {
+    LocalLease lease = new LocalLease(spec, done);
+    if (isDraining || leases.size() >= maxLeases) {
       String full =
           "this node holds or waits for "
-              + maxClaims
+              + maxLeases
               + " leases, which is the limit (leases.max-per-node)";
       Failure failure = isDraining ? STOPPING : Failure.of(Failure.Kind.OVERLOADED, full);
-      claim.state = State.ENDED;
+      lease.state = State.ENDED;
       world.after(Duration.ZERO, () -> done.accept(Result.failed(failure)));
-      return claim;
+      return lease;
     }
-    if (request.maxWait().isZero()) {
-      waitEnded(claim);
+    if (spec.maxWait().isZero()) {
+      waitEnded(lease);
     } else {
-      claim.timeout = world.after(request.maxWait(), () -> waitEnded(claim));
+      lease.timeout = world.after(spec.maxWait(), () -> waitEnded(lease));
     }
-    enqueue(claim);
-    return claim;
+    enqueue(lease);
+    return lease;
   }
 
-  /** Gives a claim that has no ticket yet, or has a grant to confirm, time for a response. */
-  private void waitEnded(LeaseClaim claim) {
-    claim.isOverdue = true;
-    if (claim.token != 0 && !claim.isGranted()) {
-      giveUp(claim, Result.ok(Optional.empty()));
+  /** Gives a waiter that has no token yet, or a granted lease to confirm, time for a response. */
+  private void waitEnded(LocalLease lease) {
+    lease.isOverdue = true;
+    if (lease.token != 0 && !lease.isGranted()) {
+      giveUp(lease, Result.ok(Optional.empty()));
     } else {
-      claim.timeout =
-          world.after(LeaseShards.TIMEOUT, () -> giveUp(claim, Result.failed(NO_RESPONSE)));
+      lease.timeout =
+          world.after(LeaseShards.TIMEOUT, () -> giveUp(lease, Result.failed(NO_RESPONSE)));
     }
   }
 
   /** Joins the end of the line under a new id. */
-  private void enqueue(LeaseClaim claim) {
-    claim.id = nextId();
-    claim.token = 0;
-    claim.callsInDoubt = 0;
-    claims.put(claim.id, claim);
+  private void enqueue(LocalLease lease) {
+    lease.id = nextId();
+    lease.token = 0;
+    lease.callsInDoubt = 0;
+    leases.put(lease.id, lease);
     renewer.changed();
-    LeaseRequest request = claim.request;
+    LeaseSpec spec = lease.spec;
     send(
-        claim,
+        lease,
         new LeaseMessage.Acquire(
-            claim.id,
-            request.detachedHolder().isPresent() ? claim.id : session,
-            request.name(),
-            request.isPool(),
-            request.ttl().toMillis(),
-            !request.maxWait().isZero(),
-            request.detachedHolder().orElseGet(() -> node.ring().self().id().toString()),
+            lease.id,
+            spec.detachedHolder().isPresent() ? lease.id : session,
+            spec.name(),
+            spec.isPool(),
+            spec.ttl().toMillis(),
+            !spec.maxWait().isZero(),
+            spec.detachedHolder().orElseGet(() -> node.ring().self().id().toString()),
             node.ring().self(),
-            request.bid()));
+            spec.bid()));
   }
 
-  private void send(LeaseClaim claim, LeaseMessage.Acquire request) {
-    if (claim.state != State.WAITING) {
+  private void send(LocalLease lease, LeaseMessage.Acquire request) {
+    if (lease.state != State.WAITING) {
       return;
     }
     long sentAt = world.clock();
-    claim.callsInDoubt++;
+    lease.callsInDoubt++;
     shards.call(
-        LeaseShards.IDS.get(claim.shard),
+        LeaseShards.IDS.get(lease.shard),
         request,
         LeaseShards.TIMEOUT,
         result -> {
-          if (claim.state != State.WAITING) {
+          if (lease.state != State.WAITING) {
             // The leader remembers only so many withdrawals that have overtaken their requests.
-            withdraw(claim.shard, new Withdraw(List.of(claim.id), false));
+            withdraw(lease.shard, new Withdraw(List.of(lease.id), false));
             return;
           }
           if (result.fold(
               response -> true, failure -> failure.kind() != Failure.Kind.OUTCOME_UNKNOWN)) {
-            claim.callsInDoubt--;
+            lease.callsInDoubt--;
           }
           if (result instanceof Result.Failed<AcquireResponse> failed) {
-            onFailure(claim, request, failed.failure());
+            onFailure(lease, request, failed.failure());
           } else if (result instanceof Result.Ok<AcquireResponse> ok
               && ok.value() instanceof LeaseMessage.Queued queued) {
-            onQueued(claim, queued, sentAt);
+            onQueued(lease, queued, sentAt);
           } else {
-            giveUp(claim, Result.ok(Optional.empty()));
+            giveUp(lease, Result.ok(Optional.empty()));
           }
         });
   }
 
-  private void onFailure(LeaseClaim claim, LeaseMessage.Acquire request, Failure failure) {
+  private void onFailure(LocalLease lease, LeaseMessage.Acquire request, Failure failure) {
     Failure.Kind kind = failure.kind();
     if (kind == Failure.Kind.NOT_HELD) {
-      requeue(claim);
+      requeue(lease);
     } else if (kind != Failure.Kind.UNAVAILABLE && kind != Failure.Kind.OUTCOME_UNKNOWN) {
-      giveUp(claim, Result.failed(failure));
-    } else if (claim.isOverdue) {
-      giveUp(claim, Result.failed(Failure.Kind.UNAVAILABLE, failure.message()));
+      giveUp(lease, Result.failed(failure));
+    } else if (lease.isOverdue) {
+      giveUp(lease, Result.failed(Failure.Kind.UNAVAILABLE, failure.message()));
     } else {
       // A wait outlasts an outage, whereas a call ends at its timeout.
-      world.after(LeaseShards.RETRY_DELAY, () -> send(claim, request));
+      world.after(LeaseShards.RETRY_DELAY, () -> send(lease, request));
     }
   }
 
-  private void onQueued(LeaseClaim claim, LeaseMessage.Queued queued, long sentAt) {
-    claim.token = queued.token();
-    claim.validUntil = sentAt + claim.validityNanos;
+  private void onQueued(LocalLease lease, LeaseMessage.Queued queued, long sentAt) {
+    lease.token = queued.token();
+    lease.validUntil = sentAt + lease.validityNanos;
     if (queued.resource().isPresent()) {
-      claim.grant =
-          Optional.of(new LeaseMessage.Granted(claim.id, claim.token, queued.resource().get()));
+      lease.granted =
+          Optional.of(new LeaseMessage.Granted(lease.id, lease.token, queued.resource().get()));
     }
-    renewer.located(claim.shard, queued.arc());
-    renewer.schedule(claim);
-    if (claim.isGranted()) {
-      deliverOrRenew(claim);
-    } else if (claim.isOverdue) {
-      giveUp(claim, Result.ok(Optional.empty()));
+    renewer.located(lease.shard, queued.arc());
+    renewer.schedule(lease);
+    if (lease.isGranted()) {
+      deliverOrRenew(lease);
+    } else if (lease.isOverdue) {
+      giveUp(lease, Result.ok(Optional.empty()));
     }
   }
 
-  void onGranted(LeaseMessage.Granted grant) {
-    LeaseClaim claim = claims.get(grant.id());
-    if (claim != null && !claim.isGranted()) {
-      claim.grant = Optional.of(grant);
+  void onGranted(LeaseMessage.Granted granted) {
+    LocalLease lease = leases.get(granted.id());
+    if (lease != null && !lease.isGranted()) {
+      lease.granted = Optional.of(granted);
       renewer.changed();
-      if (claim.isGranted()) {
-        deliverOrRenew(claim);
+      if (lease.isGranted()) {
+        deliverOrRenew(lease);
       }
     }
   }
 
-  private void deliverOrRenew(LeaseClaim claim) {
-    deliverIfFresh(claim);
-    if (claim.state == State.WAITING) {
-      renewer.renewNow(claim);
+  private void deliverOrRenew(LocalLease lease) {
+    deliverIfFresh(lease);
+    if (lease.state == State.WAITING) {
+      renewer.renewNow(lease);
     }
   }
 
   /** A caller receives a lease only with at least half of its validity left. */
-  private void deliverIfFresh(LeaseClaim claim) {
-    if (claim.validUntil - world.clock() >= claim.validityNanos / 2) {
-      claim.timeout.cancel();
-      claim.state = State.HELD;
-      if (claim.request.detachedHolder().isPresent()) {
-        end(claim);
+  private void deliverIfFresh(LocalLease lease) {
+    if (lease.validUntil - world.clock() >= lease.validityNanos / 2) {
+      lease.timeout.cancel();
+      lease.state = State.HELD;
+      if (lease.spec.detachedHolder().isPresent()) {
+        end(lease);
       }
       acquired++;
-      claim.done.accept(Result.ok(Optional.of(claim)));
+      lease.done.accept(Result.ok(Optional.of(lease)));
     }
   }
 
-  private void requeue(LeaseClaim claim) {
-    claims.remove(claim.id);
-    withdraw(claim.shard, withdrawal(List.of(claim)));
-    enqueue(claim);
+  private void requeue(LocalLease lease) {
+    leases.remove(lease.id);
+    withdraw(lease.shard, withdrawal(List.of(lease)));
+    enqueue(lease);
   }
 
-  private void giveUp(LeaseClaim claim, Result<Optional<LeaseClaim>> result) {
-    end(claim);
-    // A request that could not wait and found nothing free has left no ticket.
-    if (!result.isOk() || !claim.request.maxWait().isZero()) {
-      withdraw(claim.shard, withdrawal(List.of(claim)));
+  private void giveUp(LocalLease lease, Result<Optional<LocalLease>> result) {
+    end(lease);
+    // A request that could not wait and found nothing free has left no waiter.
+    if (!result.isOk() || !lease.spec.maxWait().isZero()) {
+      withdraw(lease.shard, withdrawal(List.of(lease)));
     }
-    claim.done.accept(result);
+    lease.done.accept(result);
   }
 
-  private void end(LeaseClaim claim) {
-    claim.state = State.ENDED;
-    claim.timeout.cancel();
-    claims.remove(claim.id);
+  private void end(LocalLease lease) {
+    lease.state = State.ENDED;
+    lease.timeout.cancel();
+    leases.remove(lease.id);
     renewer.changed();
   }
 
   /**
-   * Ends a claim, whether it waits, is held or was lost. The holder must have stopped using the
-   * lease. A waiting claim completes with empty.
+   * Ends a lease, whether it waits, is held or was lost. The holder must have stopped using the
+   * lease. A waiter completes with empty.
    */
-  public void release(LeaseClaim claim, Consumer<Result<LeaseMessage.Applied>> done) {
-    boolean wasWaiting = claim.state == State.WAITING;
-    end(claim);
+  public void release(LocalLease lease, Consumer<Result<LeaseMessage.Applied>> done) {
+    boolean wasWaiting = lease.state == State.WAITING;
+    end(lease);
     shards.deliver(
-        LeaseShards.IDS.get(claim.shard), withdrawal(List.of(claim)), LeaseShards.TIMEOUT, done);
+        LeaseShards.IDS.get(lease.shard), withdrawal(List.of(lease)), LeaseShards.TIMEOUT, done);
     if (wasWaiting) {
-      claim.done.accept(Result.ok(Optional.empty()));
+      lease.done.accept(Result.ok(Optional.empty()));
     }
   }
 
-  private static Withdraw withdrawal(List<LeaseClaim> ended) {
+  private static Withdraw withdrawal(List<LocalLease> ended) {
     return new Withdraw(
-        ended.stream().map(claim -> claim.id).toList(),
-        ended.stream().anyMatch(claim -> claim.callsInDoubt > 0));
+        ended.stream().map(lease -> lease.id).toList(),
+        ended.stream().anyMatch(lease -> lease.callsInDoubt > 0));
   }
 
   private void withdraw(int shard, Withdraw withdrawal) {
@@ -276,42 +276,42 @@ public final class LeaseClient {
           }
         });
     withdrawAll(
-        earlier.claims.values().stream().filter(each -> each.state == State.WAITING).toList());
+        earlier.leases.values().stream().filter(each -> each.state == State.WAITING).toList());
   }
 
   /** Continues to renew a lease that an earlier instance of this node held. */
-  public LeaseClaim adopt(LeaseRequest request, LeaseMessage.Granted grant, long validUntil) {
-    LeaseClaim claim = new LeaseClaim(request, none -> {});
-    claim.state = State.HELD;
-    claim.id = grant.id();
-    claim.token = grant.token();
-    claim.grant = Optional.of(grant);
-    claim.validUntil = validUntil;
-    claims.put(claim.id, claim);
-    renewer.schedule(claim);
-    return claim;
+  public LocalLease adopt(LeaseSpec spec, LeaseMessage.Granted granted, long validUntil) {
+    LocalLease lease = new LocalLease(spec, none -> {});
+    lease.state = State.HELD;
+    lease.id = granted.id();
+    lease.token = granted.token();
+    lease.granted = Optional.of(granted);
+    lease.validUntil = validUntil;
+    leases.put(lease.id, lease);
+    renewer.schedule(lease);
+    return lease;
   }
 
-  /** Fails all waiting and future claims, because the node stops. Held leases are still renewed. */
+  /** Fails all waiters and future calls, because the node stops. Held leases are still renewed. */
   public void drain() {
     isDraining = true;
-    for (LeaseClaim claim : List.copyOf(claims.values())) {
-      if (claim.state == State.WAITING) {
-        giveUp(claim, Result.failed(STOPPING));
+    for (LocalLease lease : List.copyOf(leases.values())) {
+      if (lease.state == State.WAITING) {
+        giveUp(lease, Result.failed(STOPPING));
       }
     }
   }
 
   /** Releases leases whose holders have stopped using them. */
-  public void releaseAll(List<LeaseClaim> held) {
+  public void releaseAll(List<LocalLease> held) {
     held.forEach(this::end);
     withdrawAll(held);
   }
 
-  private void withdrawAll(List<LeaseClaim> ended) {
-    Map<Integer, List<LeaseClaim>> byShard = new TreeMap<>();
-    for (LeaseClaim claim : ended) {
-      byShard.computeIfAbsent(claim.shard, none -> new ArrayList<>()).add(claim);
+  private void withdrawAll(List<LocalLease> ended) {
+    Map<Integer, List<LocalLease>> byShard = new TreeMap<>();
+    for (LocalLease lease : ended) {
+      byShard.computeIfAbsent(lease.shard, none -> new ArrayList<>()).add(lease);
     }
     int max = Withdraw.MAX_IDS;
     byShard.forEach(
@@ -325,64 +325,63 @@ public final class LeaseClient {
   /** Leaves the leases that are still held to expire, since their holders may be at work. */
   void stop(Runnable done) {
     drain();
-    for (LeaseClaim claim : List.copyOf(claims.values())) {
-      end(claim);
-      claim.holder.ifPresent(LeaseClaim.Holder::lost);
+    for (LocalLease lease : List.copyOf(leases.values())) {
+      end(lease);
+      lease.holder.ifPresent(LocalLease.Holder::lost);
     }
     shards.whenDelivered(STOP_TIMEOUT, done);
   }
 
-  private final class RenewalOutcomes implements ClaimRenewer.Outcomes {
+  private final class RenewalOutcomes implements LeaseRenewer.Outcomes {
 
     @Override
-    public void renewed(LeaseClaim claim, long sentAt, long now) {
-      long until = sentAt + claim.validityNanos;
-      if (claim.hasLapsed(now)) {
-        lost(claim);
-      } else if (until - claim.validUntil > 0) {
-        claim.validUntil = until;
-        if (claim.state == State.WAITING && claim.isGranted()) {
-          deliverIfFresh(claim);
-        } else if (claim.holder.isPresent()) {
-          claim.holder.get().extended(until);
+    public void renewed(LocalLease lease, long sentAt, long now) {
+      long until = sentAt + lease.validityNanos;
+      if (lease.hasLapsed(now)) {
+        lost(lease);
+      } else if (until - lease.validUntil > 0) {
+        lease.validUntil = until;
+        if (lease.state == State.WAITING && lease.isGranted()) {
+          deliverIfFresh(lease);
+        } else if (lease.holder.isPresent()) {
+          lease.holder.get().extended(until);
         }
       }
     }
 
     @Override
-    public void granted(LeaseMessage.Granted grant) {
-      onGranted(grant);
+    public void granted(LeaseMessage.Granted granted) {
+      onGranted(granted);
     }
 
     /** A lost lease is not released here: its holder may need the remaining time to stop. */
     @Override
-    public void lost(LeaseClaim claim) {
-      if (claim.state == State.WAITING) {
-        requeue(claim);
+    public void lost(LocalLease lease) {
+      if (lease.state == State.WAITING) {
+        requeue(lease);
       } else {
-        end(claim);
+        end(lease);
         lost++;
-        claim.holder.ifPresent(LeaseClaim.Holder::lost);
+        lease.holder.ifPresent(LocalLease.Holder::lost);
       }
     }
   }
 
   void metrics(MetricsSnapshot metrics) {
-    long held = claims.values().stream().filter(claim -> claim.state == State.HELD).count();
+    long held = leases.values().stream().filter(lease -> lease.state == State.HELD).count();
     metrics
         .gauge("leases.held", (double) held)
-        .gauge("leases.waiting", (double) (claims.size() - held))
+        .gauge("leases.waiting", (double) (leases.size() - held))
         .counter("leases.acquired", acquired)
         .counter("leases.lost", lost)
         .counter("leases.renewals", renewer.requests());
   }
 
   void checkInvariants() {
-    for (LeaseClaim claim : claims.values()) {
+    for (LocalLease lease : leases.values()) {
+      Invariant.holds(lease.state != State.ENDED, "a lease has ended, but is still being renewed");
       Invariant.holds(
-          claim.state != State.ENDED, "a lease request has ended, but is still being renewed");
-      Invariant.holds(
-          claim.state != State.HELD || claim.isGranted(),
+          lease.state != State.HELD || lease.isGranted(),
           "a lease is marked as held, but was never granted");
     }
   }

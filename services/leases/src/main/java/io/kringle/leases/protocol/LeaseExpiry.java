@@ -5,7 +5,7 @@ import static java.util.concurrent.TimeUnit.NANOSECONDS;
 
 import io.kringle.KringleLeases;
 import io.kringle.leases.messages.LeaseItem.Silence;
-import io.kringle.leases.messages.LeaseItem.Ticket;
+import io.kringle.leases.messages.LeaseItem.StoredLease;
 import io.kringle.replication.service.ServiceContext;
 import java.util.HashMap;
 import java.util.List;
@@ -13,18 +13,18 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Decides at the leader when leases and waiting requests expire because they were not renewed. It
- * covers the tickets of one shard, during one leader's term.
+ * Decides at the leader when leases and waiters expire because they were not renewed. It covers the
+ * leases of one shard, during one leader's term.
  *
  * <p>Renewals are kept in memory only, so a new leader must restart each time to live. To keep
  * successive leaders from doing that forever, a leader stores a {@link Silence} for each session
- * that it has not heard from, and removes it before it confirms another renewal. A ticket that a
+ * that it has not heard from, and removes it before it confirms another renewal. A lease that a
  * live session no longer renews gets a silence of its own.
  */
 final class LeaseExpiry {
 
   /** Longer than a healthy node's renewal interval. */
-  private static final long SILENCE_NANOS = ClaimRenewer.MAX_INTERVAL.toNanos() * 3 / 2;
+  private static final long SILENCE_NANOS = LeaseRenewer.MAX_INTERVAL.toNanos() * 3 / 2;
 
   /** A silence is stored again if the arc's clock was set back by more than this. */
   private static final long MAX_ERROR_MILLIS = 100;
@@ -33,7 +33,7 @@ final class LeaseExpiry {
   private final LeaseTable table;
   private final long termStart;
 
-  /** When each ticket was last renewed, or may have been, by token. */
+  /** When each lease was last renewed, or may have been, by token. */
   private final Map<Long, Long> renewedAt = new HashMap<>();
 
   /** The last renewal of each session in this term. */
@@ -42,11 +42,11 @@ final class LeaseExpiry {
   /** When each silence began, on this node's clock. */
   private final Map<Silence, Long> starts = new HashMap<>();
 
-  /** The shortest time to live of the tickets that were renewed in this term. */
+  /** The shortest time to live of the leases that were renewed in this term. */
   private long shortestTtlMillis = KringleLeases.MAX_TTL.toMillis();
 
   /**
-   * Restarts the time to live of all tickets that are not silent.
+   * Restarts the time to live of all leases that are not silent.
    *
    * @param known the {@link #starts} of this node's previous term. A merge can set the arc's clock
    *     back by any amount, but normally keeps the leader
@@ -60,12 +60,12 @@ final class LeaseExpiry {
       long start = termStart - MILLISECONDS.toNanos(Math.max(0, millis));
       starts.put(silence, earlier(start, known.getOrDefault(silence, start)));
     }
-    for (Ticket ticket : table.tickets()) {
+    for (StoredLease lease : table.leases()) {
       renewedAt.put(
-          ticket.token(),
+          lease.token(),
           earlier(
-              silentSince(ticket.session()).orElse(termStart),
-              silentSince(ticket.request().id()).orElse(termStart)));
+              silentSince(lease.session()).orElse(termStart),
+              silentSince(lease.request().id()).orElse(termStart)));
     }
   }
 
@@ -90,17 +90,17 @@ final class LeaseExpiry {
     return Math.max(0, arcTime() - NANOSECONDS.toMillis(context.world().now() - nanos) + 1);
   }
 
-  /** Restarts a ticket's time to live. The caller must commit the table before confirming that. */
-  void renew(Ticket ticket, Long now) {
-    shortestTtlMillis = Math.min(shortestTtlMillis, ticket.request().ttlMillis());
-    renewedAt.put(ticket.token(), now);
-    heardAt.put(ticket.session(), now);
-    table.silence(ticket.session()).ifPresent(table::remove);
-    table.silence(ticket.request().id()).ifPresent(table::remove);
+  /** Restarts a lease's time to live. The caller must commit the table before confirming that. */
+  void renew(StoredLease lease, Long now) {
+    shortestTtlMillis = Math.min(shortestTtlMillis, lease.request().ttlMillis());
+    renewedAt.put(lease.token(), now);
+    heardAt.put(lease.session(), now);
+    table.silence(lease.session()).ifPresent(table::remove);
+    table.silence(lease.request().id()).ifPresent(table::remove);
   }
 
-  private long lastRenewal(Ticket ticket) {
-    return renewedAt.getOrDefault(ticket.token(), termStart);
+  private long lastRenewal(StoredLease lease) {
+    return renewedAt.getOrDefault(lease.token(), termStart);
   }
 
   private long lastRenewal(long session) {
@@ -109,22 +109,21 @@ final class LeaseExpiry {
         .orElse(termStart);
   }
 
-  /** Returns the nanoseconds until a ticket expires. A waiter of an earlier epoch has expired. */
-  long remaining(Ticket ticket) {
-    if (!ticket.isHeld() && !table.isRenewable(ticket)) {
+  /** Returns the nanoseconds until a lease expires. A waiter of an earlier epoch has expired. */
+  long remaining(StoredLease lease) {
+    if (!lease.isHeld() && !table.isRenewable(lease)) {
       return 0;
     }
-    long ttl = MILLISECONDS.toNanos(ticket.request().ttlMillis());
-    return lastRenewal(ticket) + ttl - context.world().now();
+    long ttl = MILLISECONDS.toNanos(lease.request().ttlMillis());
+    return lastRenewal(lease) + ttl - context.world().now();
   }
 
   /**
-   * Returns nanoseconds in which certainly no ticket expires and no silence is due; not positive if
-   * the tickets have to be examined. This spares a shard of healthy holders the look-ups per
-   * ticket.
+   * Returns nanoseconds in which certainly no lease expires and no silence is due; not positive if
+   * the leases have to be examined. This spares a shard of healthy holders the look-ups per lease.
    */
   long quietFor() {
-    if (table.tickets().isEmpty() || !table.silences().isEmpty()) {
+    if (table.leases().isEmpty() || !table.silences().isEmpty()) {
       return 0;
     }
     long now = context.world().now();
@@ -143,9 +142,9 @@ final class LeaseExpiry {
         recordSilence(session, lastRenewal(session));
       }
     }
-    for (Ticket ticket : table.tickets()) {
-      if (table.edits() < maxEdits && untilSilent(ticket) <= 0) {
-        recordSilence(ticket.request().id(), lastRenewal(ticket));
+    for (StoredLease lease : table.leases()) {
+      if (table.edits() < maxEdits && untilSilent(lease) <= 0) {
+        recordSilence(lease.request().id(), lastRenewal(lease));
       }
     }
   }
@@ -160,11 +159,11 @@ final class LeaseExpiry {
     return isRecorded(session) ? Long.MAX_VALUE : untilSilentAfter(lastRenewal(session));
   }
 
-  private long untilSilent(Ticket ticket) {
-    long id = ticket.request().id();
+  private long untilSilent(StoredLease lease) {
+    long id = lease.request().id();
     boolean isCovered =
-        table.silence(id).isPresent() ? isRecorded(id) : isRecorded(ticket.session());
-    return isCovered ? Long.MAX_VALUE : untilSilentAfter(lastRenewal(ticket));
+        table.silence(id).isPresent() ? isRecorded(id) : isRecorded(lease.session());
+    return isCovered ? Long.MAX_VALUE : untilSilentAfter(lastRenewal(lease));
   }
 
   /** Whatever has not been renewed in this term is silent at once, as the term may be short. */
@@ -179,11 +178,11 @@ final class LeaseExpiry {
         .isPresent();
   }
 
-  /** Returns the nanoseconds until a ticket expires or a silence is due. */
+  /** Returns the nanoseconds until a lease expires or a silence is due. */
   long untilNext() {
     long next = Long.MAX_VALUE;
-    for (Ticket ticket : table.tickets()) {
-      next = Math.min(next, Math.min(remaining(ticket), untilSilent(ticket)));
+    for (StoredLease lease : table.leases()) {
+      next = Math.min(next, Math.min(remaining(lease), untilSilent(lease)));
     }
     for (long session : table.sessions()) {
       next = Math.min(next, untilSilent(session));
@@ -193,8 +192,8 @@ final class LeaseExpiry {
 
   /** Forgets the times of removed items. The table must have no uncommitted edits. */
   void prune() {
-    if (renewedAt.size() > table.tickets().size()) {
-      renewedAt.keySet().removeIf(token -> table.ticket(token).isEmpty());
+    if (renewedAt.size() > table.leases().size()) {
+      renewedAt.keySet().removeIf(token -> table.lease(token).isEmpty());
     }
     heardAt.keySet().retainAll(table.sessions());
     // Until a silence's replacement is committed, the next term may still load the old one.

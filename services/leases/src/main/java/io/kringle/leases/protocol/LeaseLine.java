@@ -1,7 +1,7 @@
 package io.kringle.leases.protocol;
 
 import io.kringle.common.Invariant;
-import io.kringle.leases.messages.LeaseItem.Ticket;
+import io.kringle.leases.messages.LeaseItem.StoredLease;
 import io.kringle.leases.messages.LeaseMessage.Acquire;
 import io.kringle.leases.messages.LeaseMessage.Bid;
 import java.util.List;
@@ -37,10 +37,10 @@ final class LeaseLine {
   final NavigableSet<String> free = new TreeSet<>();
 
   /** By resource. A removed resource stays here until its lease ends. */
-  final NavigableMap<String, Ticket> holders = new TreeMap<>();
+  final NavigableMap<String, StoredLease> holders = new TreeMap<>();
 
   /** By token, which is the order of arrival. */
-  final NavigableMap<Long, Ticket> waiters = new TreeMap<>();
+  final NavigableMap<Long, StoredLease> waiters = new TreeMap<>();
 
   LeaseLine(String name, Kind kind) {
     this.name = name;
@@ -57,13 +57,13 @@ final class LeaseLine {
     }
   }
 
-  void add(Ticket ticket) {
-    if (ticket.isHeld()) {
-      String resource = ticket.resource().orElseThrow();
-      Invariant.holds(holders.put(resource, ticket) == null, "a resource has two holders");
+  void add(StoredLease lease) {
+    if (lease.isHeld()) {
+      String resource = lease.resource().orElseThrow();
+      Invariant.holds(holders.put(resource, lease) == null, "a resource has two holders");
       free.remove(resource);
     } else {
-      waiters.put(ticket.token(), ticket);
+      waiters.put(lease.token(), lease);
     }
   }
 
@@ -72,10 +72,10 @@ final class LeaseLine {
     free.remove(resource);
   }
 
-  void remove(Ticket ticket) {
-    waiters.remove(ticket.token());
-    ticket.resource().ifPresent(holders::remove);
-    ticket.resource().filter(resources::contains).ifPresent(free::add);
+  void remove(StoredLease lease) {
+    waiters.remove(lease.token());
+    lease.resource().ifPresent(holders::remove);
+    lease.resource().filter(resources::contains).ifPresent(free::add);
   }
 
   /** Returns the free resource that a request would be granted, if nobody is ahead of it. */
@@ -91,7 +91,7 @@ final class LeaseLine {
    * Returns the first waiter for which a resource is free. A bid is overtaken only for slots that
    * it never accepts, so the tokens of each slot still rise.
    */
-  Optional<Ticket> next() {
+  Optional<StoredLease> next() {
     if (kind == Kind.SINGLETON) {
       int index = firstFreeSlot();
       return waiters.values().stream().filter(each -> accepts(each.request(), index)).findFirst();
@@ -114,7 +114,7 @@ final class LeaseLine {
   }
 
   /** Returns the waiters that are ready to start an instance, and run more than a given number. */
-  List<Ticket> busierThan(int running) {
+  List<StoredLease> busierThan(int running) {
     return waiters.values().stream()
         .filter(
             each ->
@@ -136,10 +136,10 @@ final class LeaseLine {
           free.contains(resource) != holders.containsKey(resource),
           "a resource in a lease pool must be either free or leased, but is both or neither");
     }
-    for (Ticket holder : holders.values()) {
+    for (StoredLease holder : holders.values()) {
       Invariant.holds(
           kind == Kind.SINGLETON || waiters.headMap(holder.token()).isEmpty(),
-          "a lease was granted out of order: an earlier request is still waiting");
+          "a lease was granted out of order: an earlier waiter is still in line");
     }
   }
 }

@@ -1,11 +1,11 @@
 package io.kringle.leases.protocol;
 
-import io.kringle.leases.messages.LeaseItem.Ticket;
-import io.kringle.leases.messages.LeaseMessage.Holding;
+import io.kringle.leases.messages.LeaseItem.StoredLease;
 import io.kringle.leases.messages.LeaseMessage.ListNames;
 import io.kringle.leases.messages.LeaseMessage.ListResources;
 import io.kringle.leases.messages.LeaseMessage.ListSingletons;
 import io.kringle.leases.messages.LeaseMessage.Listed;
+import io.kringle.leases.messages.LeaseMessage.ListedLease;
 import io.kringle.leases.messages.LeaseMessage.Listing;
 import io.kringle.leases.protocol.LeaseLine.Kind;
 import java.util.List;
@@ -58,12 +58,12 @@ record LeaseListings(LeaseTable table, long time) {
     return new Listing(rows, line.resources.size(), line.free.size(), line.waiters.size());
   }
 
-  /** The largest count of any ticket decides the number of slots. */
+  /** The largest count of any bid decides the number of slots. */
   Listing slots(String singleton) {
     LeaseLine line = table.line(singleton, Kind.SINGLETON);
     int count =
         Stream.concat(line.holders.values().stream(), line.waiters.values().stream())
-            .mapToInt(ticket -> ticket.request().bid().orElseThrow().count())
+            .mapToInt(lease -> lease.request().bid().orElseThrow().count())
             .max()
             .orElse(0);
     List<Listed> rows =
@@ -75,16 +75,16 @@ record LeaseListings(LeaseTable table, long time) {
     return new Listed(
         resource,
         !line.resources.contains(resource),
-        Optional.ofNullable(line.holders.get(resource)).map(ticket -> holding(line, ticket)));
+        Optional.ofNullable(line.holders.get(resource)).map(lease -> lease(line, lease)));
   }
 
-  private Holding holding(LeaseLine line, Ticket ticket) {
-    return new Holding(
-        ticket.request().holder(),
-        ticket.token(),
-        Math.max(0, time - ticket.grantedAt()),
-        ticket.request().ttlMillis(),
-        !table.isRenewable(ticket),
+  private ListedLease lease(LeaseLine line, StoredLease lease) {
+    return new ListedLease(
+        lease.request().holder(),
+        lease.token(),
+        Math.max(0, time - lease.grantedAt()),
+        lease.request().ttlMillis(),
+        !table.isRenewable(lease),
         line.kind == Kind.SINGLETON ? 0 : line.waiters.size());
   }
 }

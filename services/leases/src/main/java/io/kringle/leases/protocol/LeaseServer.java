@@ -6,7 +6,7 @@ import io.kringle.leases.messages.LeaseItem.Silence;
 import io.kringle.leases.messages.LeaseItem.TokenCounter;
 import io.kringle.leases.messages.LeaseMessage;
 import io.kringle.leases.messages.LeaseMessage.ShardRenewal;
-import io.kringle.leases.messages.LeaseMessage.ShardTickets;
+import io.kringle.leases.messages.LeaseMessage.ShardTokens;
 import io.kringle.replication.CollectionKind;
 import io.kringle.replication.LeaderTerm;
 import io.kringle.replication.service.OpenRequest;
@@ -32,7 +32,7 @@ final class LeaseServer implements ShardLeader.Observer {
   private static final Duration SILENCES_KEPT = Duration.ofSeconds(10);
 
   private final ServiceHost node;
-  private final Consumer<LeaseMessage.Granted> localGrants;
+  private final Consumer<LeaseMessage.Granted> onLocalGranted;
   private final ReplicatedService<ShardLeader> service;
 
   /** The state of recently ended terms, by shard; see {@link LeaseExpiry}. */
@@ -41,9 +41,9 @@ final class LeaseServer implements ShardLeader.Observer {
   private long expired;
 
   LeaseServer(
-      ServiceHost node, Duration recoveryDelay, Consumer<LeaseMessage.Granted> localGrants) {
+      ServiceHost node, Duration recoveryDelay, Consumer<LeaseMessage.Granted> onLocalGranted) {
     this.node = node;
-    this.localGrants = localGrants;
+    this.onLocalGranted = onLocalGranted;
     service =
         ReplicatedService.of(
                 CollectionKind.LEASES,
@@ -109,7 +109,7 @@ final class LeaseServer implements ShardLeader.Observer {
   private void renew(
       ShardLeader addressed, LeaseMessage.Renew renew, OpenRequest<LeaseMessage.Renewed> open) {
     LeaderTerm term = addressed.term();
-    List<ShardTickets> here =
+    List<ShardTokens> here =
         renew.shards().stream()
             .filter(each -> service.term(idOf(each)).equals(Optional.of(term)))
             .toList();
@@ -123,33 +123,33 @@ final class LeaseServer implements ShardLeader.Observer {
           }
         };
     answerIfComplete.run();
-    for (ShardTickets tickets : here) {
+    for (ShardTokens leases : here) {
       Consumer<Optional<ShardRenewal>> done =
           result -> {
             results.add(result);
             answerIfComplete.run();
           };
-      if (!service.with(idOf(tickets), leader -> leader.renew(tickets, done))) {
+      if (!service.with(idOf(leases), leader -> leader.renew(leases, done))) {
         done.accept(Optional.empty());
       }
     }
   }
 
-  private static Id idOf(ShardTickets tickets) {
-    return LeaseShards.IDS.get(tickets.shard());
+  private static Id idOf(ShardTokens leases) {
+    return LeaseShards.IDS.get(leases.shard());
   }
 
   @Override
-  public void granted(LeaseItem.Ticket ticket) {
-    if (ticket.node().id().equals(node.ring().self().id())) {
-      localGrants.accept(ShardLeader.notice(ticket));
+  public void granted(LeaseItem.StoredLease lease) {
+    if (lease.node().id().equals(node.ring().self().id())) {
+      onLocalGranted.accept(ShardLeader.notice(lease));
     } else {
-      node.world().send(ticket.node(), ShardLeader.notice(ticket));
+      node.world().send(lease.node(), ShardLeader.notice(lease));
     }
   }
 
   @Override
-  public void expired(LeaseItem.Ticket ticket) {
+  public void expired(LeaseItem.StoredLease lease) {
     expired++;
   }
 

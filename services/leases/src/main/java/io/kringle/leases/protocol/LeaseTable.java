@@ -5,7 +5,7 @@ import io.kringle.common.Result;
 import io.kringle.leases.messages.LeaseItem;
 import io.kringle.leases.messages.LeaseItem.PoolResource;
 import io.kringle.leases.messages.LeaseItem.Silence;
-import io.kringle.leases.messages.LeaseItem.Ticket;
+import io.kringle.leases.messages.LeaseItem.StoredLease;
 import io.kringle.leases.messages.LeaseItem.TokenCounter;
 import io.kringle.leases.messages.LeaseItem.Withdrawn;
 import io.kringle.leases.protocol.LeaseLine.Kind;
@@ -23,8 +23,8 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps the leases and waiting requests of one shard in its leader's memory, with indexes. Edits
- * are visible at once, and must be committed in the same step.
+ * Keeps the leases and waiters of one shard in its leader's memory, with indexes. Edits are visible
+ * at once, and must be committed in the same step.
  */
 final class LeaseTable {
 
@@ -37,9 +37,9 @@ final class LeaseTable {
   /** The value of each edited key before the uncommitted edits. */
   private final Map<String, Optional<LeaseItem>> undo = new LinkedHashMap<>();
 
-  private final Map<Long, Ticket> byToken = new LinkedHashMap<>();
-  private final Map<Long, Ticket> byRequest = new HashMap<>();
-  private final Map<Long, Integer> ticketsPerSession = new LinkedHashMap<>();
+  private final Map<Long, StoredLease> byToken = new LinkedHashMap<>();
+  private final Map<Long, StoredLease> byRequest = new HashMap<>();
+  private final Map<Long, Integer> leasesPerSession = new LinkedHashMap<>();
   private final Map<Long, Silence> silences = new HashMap<>();
   private final Map<Kind, NavigableMap<String, LeaseLine>> lines = new EnumMap<>(Kind.class);
   private TokenCounter counter = TokenCounter.INITIAL;
@@ -61,21 +61,21 @@ final class LeaseTable {
     return items.get(Withdrawn.NONE.key()) instanceof Withdrawn stored ? stored : Withdrawn.NONE;
   }
 
-  Collection<Ticket> tickets() {
+  Collection<StoredLease> leases() {
     return byToken.values();
   }
 
-  Optional<Ticket> ticket(long token) {
+  Optional<StoredLease> lease(long token) {
     return Optional.ofNullable(byToken.get(token));
   }
 
-  Optional<Ticket> ticketOfRequest(long id) {
+  Optional<StoredLease> leaseWithId(long id) {
     return Optional.ofNullable(byRequest.get(id));
   }
 
-  /** Returns the sessions that have tickets. */
+  /** Returns the sessions that have leases. */
   Set<Long> sessions() {
-    return ticketsPerSession.keySet();
+    return leasesPerSession.keySet();
   }
 
   Collection<Silence> silences() {
@@ -96,13 +96,13 @@ final class LeaseTable {
     return line == null ? new LeaseLine(name, kind) : line;
   }
 
-  LeaseLine line(Ticket ticket) {
-    return line(ticket.request().name(), Kind.of(ticket.request()));
+  LeaseLine line(StoredLease lease) {
+    return line(lease.request().name(), Kind.of(lease.request()));
   }
 
-  /** Returns whether a ticket can be renewed: it is neither revoked nor of an earlier epoch. */
-  boolean isRenewable(Ticket ticket) {
-    return !ticket.isRevoked() && counter.isCurrent(ticket.token());
+  /** Returns whether a lease can be renewed: it is neither revoked nor of an earlier epoch. */
+  boolean isRenewable(StoredLease lease) {
+    return !lease.isRevoked() && counter.isCurrent(lease.token());
   }
 
   long heapBytes() {
@@ -129,10 +129,10 @@ final class LeaseTable {
 
   void remove(LeaseItem item) {
     clear(item.key());
-    if (item instanceof Ticket ticket) {
-      silence(ticket.request().id()).ifPresent(this::remove);
-      if (!sessions().contains(ticket.session())) {
-        silence(ticket.session()).ifPresent(this::remove);
+    if (item instanceof StoredLease lease) {
+      silence(lease.request().id()).ifPresent(this::remove);
+      if (!sessions().contains(lease.session())) {
+        silence(lease.session()).ifPresent(this::remove);
       }
     }
   }
@@ -176,11 +176,11 @@ final class LeaseTable {
 
   private void index(LeaseItem item) {
     heapBytes += bytesOf(item) - bytesOf(items.put(item.key(), item));
-    if (item instanceof Ticket ticket) {
-      byToken.put(ticket.token(), ticket);
-      byRequest.put(ticket.request().id(), ticket);
-      ticketsPerSession.merge(ticket.session(), 1, Integer::sum);
-      retain(line(ticket)).add(ticket);
+    if (item instanceof StoredLease lease) {
+      byToken.put(lease.token(), lease);
+      byRequest.put(lease.request().id(), lease);
+      leasesPerSession.merge(lease.session(), 1, Integer::sum);
+      retain(line(lease)).add(lease);
     } else if (item instanceof PoolResource member) {
       retain(line(member.pool(), Kind.POOL)).add(member.resource());
     } else if (item instanceof Silence silence) {
@@ -193,12 +193,12 @@ final class LeaseTable {
   private void unindex(String key) {
     LeaseItem item = items.remove(key);
     heapBytes -= bytesOf(item);
-    if (item instanceof Ticket ticket) {
-      byToken.remove(ticket.token());
-      byRequest.remove(ticket.request().id());
-      ticketsPerSession.computeIfPresent(ticket.session(), (id, n) -> n == 1 ? null : n - 1);
-      LeaseLine line = line(ticket);
-      line.remove(ticket);
+    if (item instanceof StoredLease lease) {
+      byToken.remove(lease.token());
+      byRequest.remove(lease.request().id());
+      leasesPerSession.computeIfPresent(lease.session(), (id, n) -> n == 1 ? null : n - 1);
+      LeaseLine line = line(lease);
+      line.remove(lease);
       dropIfUnused(line);
     } else if (item instanceof PoolResource member) {
       LeaseLine line = line(member.pool(), Kind.POOL);
@@ -226,11 +226,11 @@ final class LeaseTable {
     for (long subject : silences.keySet()) {
       Invariant.holds(
           sessions().contains(subject) || byRequest.containsKey(subject),
-          "a silence has no tickets");
+          "a silence has no leases");
     }
-    for (Ticket ticket : tickets()) {
+    for (StoredLease lease : leases()) {
       Invariant.holds(
-          ticket.token() <= counter.last(),
+          lease.token() <= counter.last(),
           "a lease's fencing token is higher than the last token issued");
     }
     lines.values().forEach(ofKind -> ofKind.values().forEach(LeaseLine::checkInvariants));

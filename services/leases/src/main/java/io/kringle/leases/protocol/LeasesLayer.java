@@ -42,8 +42,8 @@ public final class LeasesLayer implements Layer {
     client = new LeaseClient(node, shards, config.maxPerNode());
   }
 
-  private void onGranted(LeaseMessage.Granted grant) {
-    client.onGranted(grant);
+  private void onGranted(LeaseMessage.Granted granted) {
+    client.onGranted(granted);
   }
 
   public LeaseClient client() {
@@ -51,8 +51,8 @@ public final class LeasesLayer implements Layer {
   }
 
   /** Creates a candidate, which joins the line on {@link SingletonCandidate#changed}. */
-  public SingletonCandidate candidate(LeaseRequest request, SingletonCandidate.Host host) {
-    return new SingletonCandidate(node.world(), client, request, host);
+  public SingletonCandidate candidate(LeaseSpec spec, SingletonCandidate.Host host) {
+    return new SingletonCandidate(node.world(), client, spec, host);
   }
 
   /** Returns the thread-safe clock on which the validity of leases is measured. */
@@ -136,8 +136,8 @@ public final class LeasesLayer implements Layer {
 
   @Override
   public void received(Peer from, Message message) {
-    if (message instanceof LeaseMessage.Granted grant) {
-      onGranted(grant);
+    if (message instanceof LeaseMessage.Granted granted) {
+      onGranted(granted);
     }
   }
 

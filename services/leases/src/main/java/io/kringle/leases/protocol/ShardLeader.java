@@ -9,7 +9,7 @@ import io.kringle.common.Result;
 import io.kringle.common.Timer;
 import io.kringle.leases.messages.LeaseItem.PoolResource;
 import io.kringle.leases.messages.LeaseItem.Silence;
-import io.kringle.leases.messages.LeaseItem.Ticket;
+import io.kringle.leases.messages.LeaseItem.StoredLease;
 import io.kringle.leases.messages.LeaseMessage;
 import io.kringle.leases.messages.LeaseMessage.Acquire;
 import io.kringle.leases.messages.LeaseMessage.AcquireResponse;
@@ -22,7 +22,7 @@ import io.kringle.leases.messages.LeaseMessage.ReleaseDetached;
 import io.kringle.leases.messages.LeaseMessage.RenewDetached;
 import io.kringle.leases.messages.LeaseMessage.Revoke;
 import io.kringle.leases.messages.LeaseMessage.ShardRenewal;
-import io.kringle.leases.messages.LeaseMessage.ShardTickets;
+import io.kringle.leases.messages.LeaseMessage.ShardTokens;
 import io.kringle.leases.messages.LeaseMessage.Withdraw;
 import io.kringle.leases.protocol.LeaseLine.Kind;
 import io.kringle.replication.LeaderTerm;
@@ -45,7 +45,7 @@ import java.util.function.Consumer;
  */
 final class ShardLeader implements ServiceState {
 
-  /** The maximum number of tickets and pool resources in a shard. */
+  /** The maximum number of leases, waiters and pool resources in a shard. */
   private static final int MAX_ITEMS = 32_768;
 
   /** Bounds the size of one change. A later sweep continues the work. */
@@ -59,8 +59,8 @@ final class ShardLeader implements ServiceState {
   private final LeaseExpiry expiry;
   private final long recoveryEnd;
 
-  /** The grants among the uncommitted edits. */
-  private final List<Ticket> granted = new ArrayList<>();
+  /** The leases that the uncommitted edits grant. */
+  private final List<StoredLease> granted = new ArrayList<>();
 
   private Timer sweep = Timer.NONE;
   private Optional<Long> sweepAt = Optional.empty();
@@ -68,9 +68,9 @@ final class ShardLeader implements ServiceState {
   /** Learns of committed events, and of the end of the term. */
   interface Observer {
 
-    void granted(Ticket ticket);
+    void granted(StoredLease lease);
 
-    void expired(Ticket ticket);
+    void expired(StoredLease lease);
 
     void ended(Id collection, Map<Silence, Long> knownSilences);
   }
@@ -97,9 +97,9 @@ final class ShardLeader implements ServiceState {
   }
 
   Result<AcquireResponse> acquire(Acquire request) {
-    Optional<Ticket> known = table.ticketOfRequest(request.id());
+    Optional<StoredLease> known = table.leaseWithId(request.id());
     if (table.withdrawn().ids().contains(request.id())
-        || known.filter(ticket -> !table.isRenewable(ticket)).isPresent()) {
+        || known.filter(lease -> !table.isRenewable(lease)).isPresent()) {
       return Result.failed(
           Failure.Kind.NOT_HELD, "the request for the lease was withdrawn or revoked");
     }
@@ -123,69 +123,70 @@ final class ShardLeader implements ServiceState {
       return full();
     }
     table.put(table.counter().next());
-    Ticket ticket =
-        new Ticket(table.counter().last(), request, Optional.empty(), 0, false, UnknownFields.NONE);
+    StoredLease lease =
+        new StoredLease(
+            table.counter().last(), request, Optional.empty(), 0, false, UnknownFields.NONE);
     if (isFree && !table.counter().isRecovering()) {
-      ticket = ticket.granted(line.freeFor(request).orElseThrow(), expiry.arcTime());
+      lease = lease.granted(line.freeFor(request).orElseThrow(), expiry.arcTime());
     }
-    table.put(ticket);
-    if (!ticket.isHeld()) {
+    table.put(lease);
+    if (!lease.isHeld()) {
       request.bid().filter(Bid::isReady).ifPresent(bid -> displace(line, bid));
     }
-    // Singletons keep running when space is low. Their tickets are bounded by nodes and slots.
-    return commit(confirm(ticket), request.bid().isEmpty());
+    // Singletons keep running when space is low. Their leases are bounded by nodes and slots.
+    return commit(confirm(lease), request.bid().isEmpty());
   }
 
   /**
-   * Keeps the line of a singleton ordered by the nodes' numbers of instances. A ticket cannot move
+   * Keeps the line of a singleton ordered by the nodes' numbers of instances. A waiter cannot move
    * back, because its token is its place; so it is removed, and its node joins the line again.
    */
   private void displace(LeaseLine line, Bid bid) {
     line.busierThan(bid.running()).stream().limit(MAX_EDITS / 2).forEach(table::remove);
   }
 
-  /** Renews a ticket, and returns the response to commit. */
-  private Queued confirm(Ticket ticket) {
-    expiry.renew(ticket, context.world().now());
+  /** Renews a lease, and returns the response to commit. */
+  private Queued confirm(StoredLease lease) {
+    expiry.renew(lease, context.world().now());
     return new Queued(
-        ticket.token(), ticket.resource(), ticket.request().ttlMillis(), context.term().arc());
+        lease.token(), lease.resource(), lease.request().ttlMillis(), context.term().arc());
   }
 
-  /** Renews tickets, and reports the result once it is committed; empty if nothing is confirmed. */
-  void renew(ShardTickets tickets, Consumer<Optional<ShardRenewal>> done) {
+  /** Renews leases, and reports the result once it is committed; empty if nothing is confirmed. */
+  void renew(ShardTokens leases, Consumer<Optional<ShardRenewal>> done) {
     List<Long> lost = new ArrayList<>();
-    List<Granted> grants = new ArrayList<>();
+    List<Granted> notices = new ArrayList<>();
     Long now = context.world().now();
-    tickets.held().forEach(token -> renew(token, now, lost));
-    for (long token : tickets.waiting()) {
+    leases.held().forEach(token -> renew(token, now, lost));
+    for (long token : leases.waiting()) {
       renew(token, now, lost)
-          .filter(Ticket::isHeld)
+          .filter(StoredLease::isHeld)
           .map(ShardLeader::notice)
-          .ifPresent(grants::add);
+          .ifPresent(notices::add);
     }
     if (table.edits() > 0) {
-      // A session's silence has ended, but perhaps not that of all its tickets.
+      // A session's silence has ended, but perhaps not that of all its leases.
       sweepWithin(0);
     }
     Optional<ShardRenewal> result =
         commit(new Applied(), false).isOk()
-            ? Optional.of(new ShardRenewal(tickets.shard(), lost, grants))
+            ? Optional.of(new ShardRenewal(leases.shard(), lost, notices))
             : Optional.empty();
     table.whenCommitted(() -> done.accept(result));
   }
 
-  private Optional<Ticket> renew(long token, Long now, List<Long> lost) {
-    Optional<Ticket> ticket = table.ticket(token).filter(table::isRenewable);
-    ticket.ifPresentOrElse(found -> expiry.renew(found, now), () -> lost.add(token));
-    return ticket;
+  private Optional<StoredLease> renew(long token, Long now, List<Long> lost) {
+    Optional<StoredLease> lease = table.lease(token).filter(table::isRenewable);
+    lease.ifPresentOrElse(found -> expiry.renew(found, now), () -> lost.add(token));
+    return lease;
   }
 
-  static Granted notice(Ticket ticket) {
-    return new Granted(ticket.request().id(), ticket.token(), ticket.resource().orElseThrow());
+  static Granted notice(StoredLease lease) {
+    return new Granted(lease.request().id(), lease.token(), lease.resource().orElseThrow());
   }
 
   Result<Applied> withdraw(Withdraw request) {
-    request.ids().forEach(id -> table.ticketOfRequest(id).ifPresent(this::remove));
+    request.ids().forEach(id -> table.leaseWithId(id).ifPresent(this::remove));
     if (request.isInDoubt()) {
       table.put(table.withdrawn().plus(request.ids()));
     }
@@ -195,17 +196,17 @@ final class ShardLeader implements ServiceState {
   Result<Queued> renewDetached(RenewDetached request) {
     return detached(request.name(), request.token())
         .then(
-            ticket ->
-                table.isRenewable(ticket)
-                    ? commit(confirm(ticket), false)
+            lease ->
+                table.isRenewable(lease)
+                    ? commit(confirm(lease), false)
                     : notHeld(request.name(), request.token(), "was revoked"));
   }
 
   Result<Applied> releaseDetached(ReleaseDetached request) {
     return detached(request.name(), request.token())
         .then(
-            ticket -> {
-              remove(ticket);
+            lease -> {
+              remove(lease);
               return commit(new Applied(), false);
             });
   }
@@ -213,27 +214,27 @@ final class ShardLeader implements ServiceState {
   Result<Applied> revoke(Revoke request) {
     return held(request.name(), request.token())
         .then(
-            ticket -> {
-              table.put(ticket.revoked());
+            lease -> {
+              table.put(lease.revoked());
               return commit(new Applied(), false);
             });
   }
 
-  private Result<Ticket> held(String name, long token) {
+  private Result<StoredLease> held(String name, long token) {
     return table
-        .ticket(token)
-        .filter(ticket -> ticket.isHeld() && ticket.request().bid().isEmpty())
-        .filter(ticket -> ticket.request().name().equals(name))
+        .lease(token)
+        .filter(lease -> lease.isHeld() && lease.request().bid().isEmpty())
+        .filter(lease -> lease.request().name().equals(name))
         .map(Result::ok)
         .orElseGet(() -> notHeld(name, token, "has expired, was released, or never existed"));
   }
 
-  private Result<Ticket> detached(String name, long token) {
+  private Result<StoredLease> detached(String name, long token) {
     return held(name, token)
         .then(
-            ticket ->
-                ticket.request().isDetached()
-                    ? Result.ok(ticket)
+            lease ->
+                lease.request().isDetached()
+                    ? Result.ok(lease)
                     : notHeld(
                         name, token, "belongs to a node, which renews it; it can only be revoked"));
   }
@@ -275,9 +276,9 @@ final class ShardLeader implements ServiceState {
             + " leases, waiters and resources; release some");
   }
 
-  private void remove(Ticket ticket) {
-    table.remove(ticket);
-    grantNext(table.line(ticket));
+  private void remove(StoredLease lease) {
+    table.remove(lease);
+    grantNext(table.line(lease));
   }
 
   /** Grants a free resource to the first waiter, unless the waiter is about to be removed. */
@@ -286,19 +287,19 @@ final class ShardLeader implements ServiceState {
         .filter(first -> !table.counter().isRecovering() && expiry.remaining(first) > 0)
         .map(first -> first.granted(line.freeFor(first.request()).orElseThrow(), expiry.arcTime()))
         .ifPresent(
-            ticket -> {
-              table.put(ticket);
-              granted.add(ticket);
+            lease -> {
+              table.put(lease);
+              granted.add(lease);
             });
   }
 
   /** Proposes the edits, and returns the response unless they are rejected. */
   private <R extends Message> Result<R> commit(R response, boolean addsData) {
-    List<Ticket> grants = List.copyOf(granted);
+    List<StoredLease> committing = List.copyOf(granted);
     granted.clear();
     Result<R> result = table.commit(response, addsData);
-    if (result.isOk() && !grants.isEmpty()) {
-      table.whenCommitted(() -> grants.forEach(observer::granted));
+    if (result.isOk() && !committing.isEmpty()) {
+      table.whenCommitted(() -> committing.forEach(observer::granted));
     }
     if (hasDeadline()) {
       sweepWithin(KringleLeases.MIN_TTL.toNanos());
@@ -315,7 +316,7 @@ final class ShardLeader implements ServiceState {
     }
   }
 
-  /** Removes expired tickets, makes outstanding grants, and records silent sessions. */
+  /** Removes expired leases, grants free resources, and records silent sessions. */
   private void expire() {
     sweepAt = Optional.empty();
     if (!context.isLeading()) {
@@ -326,15 +327,15 @@ final class ShardLeader implements ServiceState {
       table.put(table.counter().recovered());
     }
     long quiet = expiry.quietFor();
-    List<Ticket> expired =
+    List<StoredLease> expired =
         quiet > 0
             ? List.of()
-            : table.tickets().stream()
-                .filter(ticket -> expiry.remaining(ticket) <= 0)
+            : table.leases().stream()
+                .filter(lease -> expiry.remaining(lease) <= 0)
                 .limit(MAX_EDITS / 2)
                 .toList();
     expired.forEach(table::remove);
-    for (Ticket waiter : table.tickets().stream().filter(each -> !each.isHeld()).toList()) {
+    for (StoredLease waiter : table.leases().stream().filter(each -> !each.isHeld()).toList()) {
       if (table.edits() < MAX_EDITS) {
         grantNext(table.line(waiter));
       }
@@ -347,7 +348,8 @@ final class ShardLeader implements ServiceState {
       sweepWithin(LeaseShards.RETRY_DELAY.toNanos());
       return;
     }
-    table.whenCommitted(() -> expired.stream().filter(Ticket::isHeld).forEach(observer::expired));
+    table.whenCommitted(
+        () -> expired.stream().filter(StoredLease::isHeld).forEach(observer::expired));
     expiry.prune();
     long next = isUnfinished ? 0 : quiet > 0 ? quiet : expiry.untilNext();
     next = table.counter().isRecovering() ? Math.min(next, untilRecovered) : next;
@@ -390,7 +392,7 @@ final class ShardLeader implements ServiceState {
 
   @Override
   public boolean hasDeadline() {
-    return !table.tickets().isEmpty();
+    return !table.leases().isEmpty();
   }
 
   @Override

@@ -12,8 +12,8 @@ import java.util.Optional;
  * Competes with other nodes for a lease that lets this node run an instance of a background job (a
  * singleton). Used on the event loop only.
  *
- * <p>The candidate keeps one ticket in line, and replaces it whenever its {@link Bid} changes. A
- * node that cannot start an instance has a ticket too, so that listings show the empty slots.
+ * <p>The candidate keeps one waiter in line, and replaces it whenever its {@link Bid} changes. A
+ * node that cannot start an instance has a waiter too, so that listings show the empty slots.
  */
 public final class SingletonCandidate {
 
@@ -22,11 +22,11 @@ public final class SingletonCandidate {
 
   private final World world;
   private final LeaseClient client;
-  private final LeaseRequest template;
+  private final LeaseSpec template;
   private final int count;
   private final Host host;
 
-  private Optional<LeaseClaim> waiting = Optional.empty();
+  private Optional<LocalLease> waiting = Optional.empty();
 
   /** While true, the node takes only one slot, so that nodes that start together share them. */
   private boolean isNew = true;
@@ -40,8 +40,8 @@ public final class SingletonCandidate {
   /** Runs the node's instances, and calls {@link #changed} when one of its answers changes. */
   public interface Host {
 
-    /** Starts an instance, which {@link #running} counts from now on. The host ends the claim. */
-    void start(LeaseClaim claim);
+    /** Starts an instance, which {@link #running} counts from now on. The host ends the lease. */
+    void start(LocalLease lease);
 
     /** Returns the number of instances that are not yet closed. */
     int running();
@@ -53,7 +53,7 @@ public final class SingletonCandidate {
     void rejected(Failure failure);
   }
 
-  SingletonCandidate(World world, LeaseClient client, LeaseRequest template, Host host) {
+  SingletonCandidate(World world, LeaseClient client, LeaseSpec template, Host host) {
     this.world = world;
     this.client = client;
     this.template = template;
@@ -67,28 +67,28 @@ public final class SingletonCandidate {
         });
   }
 
-  /** Joins the line, or replaces the ticket if its bid is out of date. */
+  /** Joins the line, or replaces the waiter if its bid is out of date. */
   public void changed() {
     int running = Math.min(count, host.running());
     boolean isReady = host.isReady() && !isBackingOff && !(isNew && running > 0);
-    LeaseRequest request = template.withBid(new Bid(count, running, isReady));
-    Optional<LeaseClaim> old = waiting;
-    if (!isStopped && old.filter(claim -> claim.request().equals(request)).isEmpty()) {
-      waiting = Optional.of(client.acquire(request, this::onResult));
+    LeaseSpec spec = template.withBid(new Bid(count, running, isReady));
+    Optional<LocalLease> old = waiting;
+    if (!isStopped && old.filter(lease -> lease.spec().equals(spec)).isEmpty()) {
+      waiting = Optional.of(client.acquire(spec, this::onResult));
       old.ifPresent(this::withdraw);
     }
   }
 
-  private void onResult(Result<Optional<LeaseClaim>> result) {
-    if (result instanceof Result.Ok<Optional<LeaseClaim>> ok) {
-      // An empty result is that of a withdrawn ticket.
+  private void onResult(Result<Optional<LocalLease>> result) {
+    if (result instanceof Result.Ok<Optional<LocalLease>> ok) {
+      // An empty result is that of a withdrawn waiter.
       if (ok.value().isPresent()) {
         waiting = Optional.empty();
         host.start(ok.value().get());
         changed();
       }
-    } else if (result instanceof Result.Failed<Optional<LeaseClaim>> failed) {
-      waiting = waiting.filter(claim -> claim.state == LeaseClaim.State.WAITING);
+    } else if (result instanceof Result.Failed<Optional<LocalLease>> failed) {
+      waiting = waiting.filter(lease -> lease.state == LocalLease.State.WAITING);
       if (failed.failure().kind() != Failure.Kind.CLOSED) {
         host.rejected(failed.failure());
         world.after(MIN_BACKOFF, this::changed);
@@ -115,14 +115,14 @@ public final class SingletonCandidate {
     changed();
   }
 
-  /** Leaves the line for good. The claims of running instances are not affected. */
+  /** Leaves the line for good. The leases of running instances are not affected. */
   public void stop() {
     isStopped = true;
     waiting.ifPresent(this::withdraw);
     waiting = Optional.empty();
   }
 
-  private void withdraw(LeaseClaim claim) {
-    client.release(claim, ignored -> {});
+  private void withdraw(LocalLease lease) {
+    client.release(lease, ignored -> {});
   }
 }

@@ -2,9 +2,9 @@ package io.kringle.leases.runtime;
 
 import io.kringle.Registration;
 import io.kringle.common.Result;
-import io.kringle.leases.protocol.LeaseClaim;
 import io.kringle.leases.protocol.LeaseClient;
 import io.kringle.leases.protocol.LeasesLayer;
+import io.kringle.leases.protocol.LocalLease;
 import io.kringle.node.spi.Handlers;
 import io.kringle.node.spi.NodeContext;
 import io.kringle.node.spi.ProtocolStack;
@@ -42,7 +42,7 @@ final class HeldLeases {
   private final NodeContext context;
   private final Handlers handlers;
 
-  /** In the order of their grants, which keeps simulations reproducible. */
+  /** In the order in which they were granted, which keeps simulations reproducible. */
   private final Set<LiveLease> held = Collections.synchronizedSet(new LinkedHashSet<>());
 
   private final AtomicBoolean isEnding = new AtomicBoolean();
@@ -61,10 +61,10 @@ final class HeldLeases {
     this.context = context;
   }
 
-  /** Creates the lease of a claim in the step of its grant; {@code actions} runs its callbacks. */
-  LiveLease hold(ProtocolStack stack, LeaseClaim claim, Executor actions) {
-    LiveLease lease = new LiveLease(context, actions, stack, claim, held::remove);
-    claim.heldBy(lease);
+  /** Wraps a lease in the step in which it is granted; {@code actions} runs its callbacks. */
+  LiveLease hold(ProtocolStack stack, LocalLease local, Executor actions) {
+    LiveLease lease = new LiveLease(context, actions, stack, local, held::remove);
+    local.heldBy(lease);
     hasHeld = true;
     held.add(lease);
     if (isStopping) {
@@ -140,7 +140,7 @@ final class HeldLeases {
                       .releaseAll(
                           leases.stream()
                               .filter(LiveLease::mayPassOn)
-                              .map(LiveLease::claim)
+                              .map(LiveLease::local)
                               .toList());
                   done.accept(Result.ok(true));
                   taken.complete(null);

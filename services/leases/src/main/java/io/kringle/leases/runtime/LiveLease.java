@@ -7,9 +7,9 @@ import io.kringle.Lease;
 import io.kringle.Names;
 import io.kringle.Registration;
 import io.kringle.leases.messages.LeaseMessage;
-import io.kringle.leases.protocol.LeaseClaim;
-import io.kringle.leases.protocol.LeaseRequest;
+import io.kringle.leases.protocol.LeaseSpec;
 import io.kringle.leases.protocol.LeasesLayer;
+import io.kringle.leases.protocol.LocalLease;
 import io.kringle.node.spi.NodeContext;
 import io.kringle.node.spi.ProtocolStack;
 import io.kringle.ring.Id;
@@ -28,18 +28,18 @@ import java.util.function.LongSupplier;
  * Implements {@link Lease}, the application's thread-safe handle to a lease that it holds. Its
  * timers do not belong to the protocol, so they also fire while the node restarts.
  */
-final class LiveLease implements Lease, LeaseClaim.Holder {
+final class LiveLease implements Lease, LocalLease.Holder {
 
   private final NodeContext context;
   private final Executor handlers;
   private final Consumer<LiveLease> onEnd;
-  private final LeaseRequest request;
-  private final LeaseMessage.Granted grant;
+  private final LeaseSpec spec;
+  private final LeaseMessage.Granted granted;
   private final Optional<Id> ring;
   private final AtomicBoolean isReleased = new AtomicBoolean();
 
-  /** The claim in the current instance of the node. Event loop only. */
-  private LeaseClaim claim;
+  /** The lease's state in the current instance of the node. Event loop only. */
+  private LocalLease local;
 
   private volatile Validity validity;
 
@@ -79,22 +79,22 @@ final class LiveLease implements Lease, LeaseClaim.Holder {
     }
   }
 
-  /** Creates the lease in the step in which its claim is granted. */
+  /** Creates the lease in the step in which it is granted. */
   LiveLease(
       NodeContext context,
       Executor handlers,
       ProtocolStack stack,
-      LeaseClaim claim,
+      LocalLease local,
       Consumer<LiveLease> onEnd) {
     this.context = context;
     this.handlers = handlers;
     this.onEnd = onEnd;
-    this.claim = claim;
-    request = claim.request();
-    grant = claim.grant();
+    this.local = local;
+    spec = local.spec();
+    granted = local.granted();
     ring = stack.ringId();
     noticeEnd = context.loopClock().nanos();
-    validity = new Validity(stack.layer(LeasesLayer.class).clock(), claim.validUntil());
+    validity = new Validity(stack.layer(LeasesLayer.class).clock(), local.validUntil());
   }
 
   /** Loses the lease if the node has restarted into another ring than the one that granted it. */
@@ -112,25 +112,25 @@ final class LiveLease implements Lease, LeaseClaim.Holder {
     if (left.isZero()) {
       lost();
     } else {
-      claim = layer.client().adopt(request, grant, now + left.toNanos());
-      claim.heldBy(this);
-      validity = new Validity(layer.clock(), claim.validUntil());
+      local = layer.client().adopt(spec, granted, now + left.toNanos());
+      local.heldBy(this);
+      validity = new Validity(layer.clock(), local.validUntil());
     }
   }
 
   @Override
   public String name() {
-    return request.name();
+    return spec.name();
   }
 
   @Override
   public String resource() {
-    return grant.resource();
+    return granted.resource();
   }
 
   @Override
   public long token() {
-    return grant.token();
+    return granted.token();
   }
 
   @Override
@@ -225,13 +225,13 @@ final class LiveLease implements Lease, LeaseClaim.Holder {
     return work.isDone() && noticeLeft().isZero();
   }
 
-  LeaseClaim claim() {
-    return claim;
+  LocalLease local() {
+    return local;
   }
 
   @Override
   public void onExpiring(Duration notice, Runnable action) {
-    Duration max = request.ttl().dividedBy(3);
+    Duration max = spec.ttl().dividedBy(3);
     if (notice.isNegative() || notice.compareTo(max) > 0) {
       throw new IllegalArgumentException(
           "the notice before expiry must be between 0s and a third of the lease's ttl, %s, was %s"
@@ -322,7 +322,7 @@ final class LiveLease implements Lease, LeaseClaim.Holder {
     KringleFuture<LeaseMessage.Applied> confirmed =
         context
             .calls()
-            .cleanUp((stack, done) -> stack.layer(LeasesLayer.class).client().release(claim, done));
+            .cleanUp((stack, done) -> stack.layer(LeasesLayer.class).client().release(local, done));
     released.complete(null);
     return wasValid
         ? confirmed.thenRun(() -> {})

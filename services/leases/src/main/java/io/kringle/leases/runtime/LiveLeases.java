@@ -14,9 +14,9 @@ import io.kringle.common.Result;
 import io.kringle.leases.messages.LeaseFields;
 import io.kringle.leases.messages.LeaseMessage;
 import io.kringle.leases.messages.LeaseMessage.Listed;
-import io.kringle.leases.protocol.LeaseClaim;
-import io.kringle.leases.protocol.LeaseRequest;
+import io.kringle.leases.protocol.LeaseSpec;
 import io.kringle.leases.protocol.LeasesLayer;
+import io.kringle.leases.protocol.LocalLease;
 import io.kringle.node.spi.CallQueue;
 import io.kringle.node.spi.FeatureRuntime;
 import io.kringle.node.spi.Handlers;
@@ -66,8 +66,8 @@ final class LiveLeases implements KringleLeases, FeatureRuntime {
   KringleFuture<Lease> acquire(String name, boolean isPool, Duration ttl, Duration wait) {
     return calls.validating(
         () -> {
-          LeaseRequest request = new LeaseRequest(name, isPool, ttl, wait, Optional.empty());
-          return claim(request, this::hold, lease -> orTimeout(request, lease));
+          LeaseSpec spec = new LeaseSpec(name, isPool, ttl, wait, Optional.empty());
+          return acquireAs(spec, this::hold, lease -> orTimeout(spec, lease));
         });
   }
 
@@ -79,8 +79,8 @@ final class LiveLeases implements KringleLeases, FeatureRuntime {
   KringleFuture<Optional<Lease>> tryAcquire(String name, boolean isPool, Duration ttl) {
     return calls.validating(
         () ->
-            claim(
-                new LeaseRequest(name, isPool, ttl, Duration.ZERO, Optional.empty()),
+            acquireAs(
+                new LeaseSpec(name, isPool, ttl, Duration.ZERO, Optional.empty()),
                 this::hold,
                 Result::ok));
   }
@@ -95,34 +95,34 @@ final class LiveLeases implements KringleLeases, FeatureRuntime {
       String name, boolean isPool, String holder, Duration ttl, Duration wait) {
     return calls.validating(
         () -> {
-          LeaseRequest request = new LeaseRequest(name, isPool, ttl, wait, Optional.of(holder));
-          return claim(
-              request,
-              (stack, claim) ->
+          LeaseSpec spec = new LeaseSpec(name, isPool, ttl, wait, Optional.of(holder));
+          return acquireAs(
+              spec,
+              (stack, local) ->
                   new DetachedLease(
                       name,
-                      claim.grant().resource(),
-                      claim.grant().token(),
-                      LeaseRequest.validity(ttl),
+                      local.granted().resource(),
+                      local.granted().token(),
+                      LeaseSpec.validity(ttl),
                       ringOf(stack)),
-              lease -> orTimeout(request, lease));
+              lease -> orTimeout(spec, lease));
         });
   }
 
-  /** Acquires a lease. If the caller leaves, the claim is given up in any state. */
-  private <L, T> KringleFuture<T> claim(
-      LeaseRequest request,
-      BiFunction<ProtocolStack, LeaseClaim, L> toLease,
+  /** Acquires a lease. If the caller leaves, the lease is released in any state. */
+  private <L, T> KringleFuture<T> acquireAs(
+      LeaseSpec spec,
+      BiFunction<ProtocolStack, LocalLease, L> toLease,
       Function<Optional<L>, Result<T>> toResult) {
     AtomicReference<Consumer<ProtocolStack>> undo = new AtomicReference<>(stack -> {});
     KringleFuture<T> future =
         calls.ask(
             (stack, done) -> {
-              LeaseClaim claim =
+              LocalLease local =
                   layer(stack)
                       .client()
                       .acquire(
-                          request,
+                          spec,
                           result -> {
                             Result<Optional<L>> lease =
                                 result.map(found -> found.map(each -> toLease.apply(stack, each)));
@@ -132,24 +132,24 @@ final class LiveLeases implements KringleLeases, FeatureRuntime {
                             }
                             done.accept(lease.then(toResult));
                           });
-              undo.set(current -> layer(current).client().release(claim, ignored -> {}));
+              undo.set(current -> layer(current).client().release(local, ignored -> {}));
             });
     Runnable giveUp =
         () -> inStep(stack -> Objects.requireNonNull(undo.getAndSet(again -> {})).accept(stack));
     return calls.own(future, unwanted -> giveUp.run(), giveUp);
   }
 
-  private Lease hold(ProtocolStack stack, LeaseClaim claim) {
-    return held.hold(stack, claim, action -> handlers.run(HANDLER, action));
+  private Lease hold(ProtocolStack stack, LocalLease local) {
+    return held.hold(stack, local, action -> handlers.run(HANDLER, action));
   }
 
   HeldLeases held() {
     return held;
   }
 
-  private static <L> Result<L> orTimeout(LeaseRequest request, Optional<L> lease) {
+  private static <L> Result<L> orTimeout(LeaseSpec spec, Optional<L> lease) {
     String form =
-        request.isPool()
+        spec.isPool()
             ? "no resource of the pool %s became free within %s"
             : "the lease %s did not become free within %s";
     return lease
@@ -159,7 +159,7 @@ final class LiveLeases implements KringleLeases, FeatureRuntime {
                 Result.failed(
                     Failure.Kind.TIMEOUT,
                     form.formatted(
-                        Names.abbreviate(request.name()), DurationText.of(request.maxWait()))));
+                        Names.abbreviate(spec.name()), DurationText.of(spec.maxWait()))));
   }
 
   @Override
@@ -190,7 +190,7 @@ final class LiveLeases implements KringleLeases, FeatureRuntime {
         name,
         renewal.resource().orElse(name),
         token,
-        LeaseRequest.validity(Duration.ofMillis(renewal.ttlMillis())),
+        LeaseSpec.validity(Duration.ofMillis(renewal.ttlMillis())),
         ringOf(stack));
   }
 
@@ -287,18 +287,18 @@ final class LiveLeases implements KringleLeases, FeatureRuntime {
   }
 
   static Optional<LeaseStatus> statusOf(String name, Listed row) {
-    return row.holding()
+    return row.lease()
         .map(
-            holding ->
+            lease ->
                 new LeaseStatus(
                     name,
                     row.name(),
-                    holding.holder(),
-                    holding.token(),
-                    Duration.ofMillis(holding.ageMillis()),
-                    Duration.ofMillis(holding.ttlMillis()),
-                    holding.isRevoked(),
-                    holding.waiters()));
+                    lease.holder(),
+                    lease.token(),
+                    Duration.ofMillis(lease.ageMillis()),
+                    Duration.ofMillis(lease.ttlMillis()),
+                    lease.isRevoked(),
+                    lease.waiters()));
   }
 
   @Override

@@ -10,9 +10,9 @@ import io.kringle.SingletonOptions;
 import io.kringle.SingletonStatus;
 import io.kringle.common.Failure;
 import io.kringle.leases.messages.LeaseMessage;
-import io.kringle.leases.protocol.LeaseClaim;
-import io.kringle.leases.protocol.LeaseRequest;
+import io.kringle.leases.protocol.LeaseSpec;
 import io.kringle.leases.protocol.LeasesLayer;
+import io.kringle.leases.protocol.LocalLease;
 import io.kringle.leases.protocol.SingletonCandidate;
 import io.kringle.node.spi.ApiFailures;
 import io.kringle.node.spi.Handlers;
@@ -62,14 +62,14 @@ final class LiveSingletons implements KringleSingletons {
           "a singleton's node tag must have 1 to 64 letters, digits or . _ = : -, was "
               + Names.abbreviate(options.tag().get()));
     }
-    LeaseRequest request = LeaseRequest.ofSingleton(name, count, options.ttl());
-    if (offers.stream().anyMatch(other -> other.request.name().equals(name) && !other.isClosed)) {
+    LeaseSpec spec = LeaseSpec.ofSingleton(name, count, options.ttl());
+    if (offers.stream().anyMatch(other -> other.spec.name().equals(name) && !other.isClosed)) {
       throw new IllegalStateException(
           "this node already runs the singleton %s; close its registration first"
               .formatted(Names.abbreviate(name)));
     }
     boolean hasTag = options.tag().map(context.member().tags()::contains).orElse(true);
-    Offer offer = new Offer(request, hasTag, factory);
+    Offer offer = new Offer(spec, hasTag, factory);
     offers.add(offer);
     offer.connect();
     return () -> {
@@ -141,7 +141,7 @@ final class LiveSingletons implements KringleSingletons {
   /** One call of {@link #run}, and the instances that it has started. */
   private final class Offer implements SingletonCandidate.Host, SingletonInstance.Owner {
 
-    private final LeaseRequest request;
+    private final LeaseSpec spec;
     private final boolean hasTag;
     private final SingletonFactory factory;
     private final String description;
@@ -149,11 +149,11 @@ final class LiveSingletons implements KringleSingletons {
     private volatile Optional<Connection> connection = Optional.empty();
     private volatile boolean isClosed;
 
-    Offer(LeaseRequest request, boolean hasTag, SingletonFactory factory) {
-      this.request = request;
+    Offer(LeaseSpec spec, boolean hasTag, SingletonFactory factory) {
+      this.spec = spec;
       this.hasTag = hasTag;
       this.factory = factory;
-      description = "the singleton " + Names.abbreviate(request.name());
+      description = "the singleton " + Names.abbreviate(spec.name());
     }
 
     void connect() {
@@ -172,7 +172,7 @@ final class LiveSingletons implements KringleSingletons {
 
     private boolean connect(ProtocolStack stack) {
       if (connection.filter(current -> current.stack().equals(stack)).isEmpty()) {
-        SingletonCandidate candidate = stack.layer(LeasesLayer.class).candidate(request, this);
+        SingletonCandidate candidate = stack.layer(LeasesLayer.class).candidate(spec, this);
         connection = Optional.of(new Connection(stack, candidate));
         if (isClosed) {
           candidate.stop();
@@ -188,15 +188,15 @@ final class LiveSingletons implements KringleSingletons {
     }
 
     @Override
-    public void start(LeaseClaim claim) {
+    public void start(LocalLease local) {
       // Stopping never blocks, so it need not queue behind the actions of the application's leases.
-      LiveLease lease = leases.held().hold(connection.orElseThrow().stack(), claim, Runnable::run);
+      LiveLease lease = leases.held().hold(connection.orElseThrow().stack(), local, Runnable::run);
       SingletonInstance instance = new SingletonInstance(lease, handlers, this, description);
       lease.keepUntil(instance.closed());
       instances.add(instance);
       starts.incrementAndGet();
       lease.onExpiring(
-          request.ttl().dividedBy(3),
+          spec.ttl().dividedBy(3),
           () -> {
             var unused = instance.stop(false);
           });
@@ -216,7 +216,7 @@ final class LiveSingletons implements KringleSingletons {
     public boolean isReady() {
       return hasTag
           && offers.stream()
-              .filter(offer -> offer.request.name().equals(request.name()))
+              .filter(offer -> offer.spec.name().equals(spec.name()))
               .flatMap(offer -> offer.instances.stream())
               .noneMatch(SingletonInstance::isStopping);
     }
@@ -238,7 +238,7 @@ final class LiveSingletons implements KringleSingletons {
     public void closed(SingletonInstance instance) {
       instances.remove(instance);
       offers.stream()
-          .filter(offer -> offer.request.name().equals(request.name()))
+          .filter(offer -> offer.spec.name().equals(spec.name()))
           .forEach(offer -> offer.tell(SingletonCandidate::changed));
     }
 

@@ -26,7 +26,7 @@ final class LeasesHttpTest extends GatewayFixture {
     return send(at(path).POST(BodyPublishers.noBody()));
   }
 
-  /** Acquires a lease, and returns the path of the grant. */
+  /** Acquires a lease, and returns its path. */
   private static String acquire(String path) {
     HttpResponse<String> granted = post(path);
     assertThat(granted.statusCode()).as(granted.body()).isEqualTo(201);
@@ -78,11 +78,11 @@ final class LeasesHttpTest extends GatewayFixture {
 
   @Test
   void aRevokedLeaseCanBeReleasedButNotRenewed() {
-    String grant = acquire("/v1/leases/revoked?ttl=1h");
-    assertThat(post(grant + "/revoke").statusCode()).isEqualTo(204);
-    assertType(post(grant + "/renew"), 409, "not-held");
+    String path = acquire("/v1/leases/revoked?ttl=1h");
+    assertThat(post(path + "/revoke").statusCode()).isEqualTo(204);
+    assertType(post(path + "/renew"), 409, "not-held");
     assertThat(json(get("/v1/leases/revoked")).path("revoked").asBoolean()).isTrue();
-    assertThat(delete(grant).statusCode()).isEqualTo(204);
+    assertThat(delete(path).statusCode()).isEqualTo(204);
     assertProblem(get("/v1/leases/revoked"), 404);
   }
 
@@ -96,14 +96,14 @@ final class LeasesHttpTest extends GatewayFixture {
 
   @Test
   void waitersAreBoundedAndLeaveTheLineWhenTheyDisconnect() throws IOException {
-    String grant = acquire("/v1/leases/crowded?ttl=1h");
+    String path = acquire("/v1/leases/crowded?ttl=1h");
     List<Socket> waiters = new ArrayList<>();
     for (int i = 0; i < 8; i++) {
       waiters.add(waitFor("crowded"));
     }
     awaitWaiters("crowded", 8);
     assertProblem(post("/v1/leases/crowded?ttl=1h&wait=1h"), 503);
-    assertThat(post(grant + "/renew").statusCode()).isEqualTo(200);
+    assertThat(post(path + "/renew").statusCode()).isEqualTo(200);
 
     // One resets its connection; the others close theirs in the normal way.
     waiters.get(0).setSoLinger(true, 0);
@@ -111,7 +111,7 @@ final class LeasesHttpTest extends GatewayFixture {
       waiter.close();
     }
     awaitWaiters("crowded", 0);
-    delete(grant);
+    delete(path);
     acquire("/v1/leases/crowded?ttl=1h&wait=1h");
   }
 
@@ -148,16 +148,16 @@ final class LeasesHttpTest extends GatewayFixture {
   void aPoolLeasesEachResourceOnce() {
     assertType(post("/v1/pools/ips?ttl=1h&wait=1h"), 409, "refused");
     assertThat(put("/v1/pools/ips/resources/one", "").statusCode()).isEqualTo(204);
-    String grant = acquire("/v1/pools/ips?ttl=1h&holder=bo");
+    String path = acquire("/v1/pools/ips?ttl=1h&holder=bo");
     assertType(post("/v1/pools/ips?ttl=1h"), 409, "timeout");
-    assertThat(json(post(grant + "/renew")).path("resource").asText()).isEqualTo("one");
+    assertThat(json(post(path + "/renew")).path("resource").asText()).isEqualTo("one");
     assertThat(json(get("/v1/pools")).path("pools").get(0).asText()).isEqualTo("ips");
 
     assertThat(delete("/v1/pools/ips/resources/one").statusCode()).isEqualTo(204);
     JsonNode removed = json(get("/v1/pools/ips")).path("resources").get(0);
     assertThat(removed.path("removed").asBoolean()).isTrue();
     assertThat(removed.path("lease").path("holder").asText()).isEqualTo("bo");
-    assertThat(delete(grant).statusCode()).isEqualTo(204);
+    assertThat(delete(path).statusCode()).isEqualTo(204);
     assertThat(json(get("/v1/pools/ips")).path("resources")).isEmpty();
   }
 

@@ -1,7 +1,7 @@
 package io.kringle.workloads.leases;
 
-import io.kringle.leases.protocol.LeaseClaim;
 import io.kringle.leases.protocol.LeasesLayer;
+import io.kringle.leases.protocol.LocalLease;
 import io.kringle.sim.SimulatedProcess;
 import io.kringle.sim.stack.StackNode;
 
@@ -9,21 +9,21 @@ import io.kringle.sim.stack.StackNode;
  * Records the period during which a simulated client believes that it holds a lease. The holder
  * judges by its own clock, which may drift, and keeps its conviction while its process is paused.
  */
-final class Belief implements LeaseClaim.Holder, LeaseChecker.Holder {
+final class Belief implements LocalLease.Holder, LeaseChecker.Holder {
 
-  final LeaseClaim claim;
+  final LocalLease lease;
   private final SimulatedProcess<StackNode> process;
   private final StackNode node;
   private long validUntil;
   private boolean isEnded;
 
-  /** Creates the belief in the step of the grant. */
-  Belief(SimulatedProcess<StackNode> process, LeaseClaim claim) {
-    this.claim = claim;
+  /** Creates the belief in the step in which the lease is granted. */
+  Belief(SimulatedProcess<StackNode> process, LocalLease lease) {
+    this.lease = lease;
     this.process = process;
     node = process.runningNode();
-    validUntil = claim.validUntil();
-    claim.heldBy(this);
+    validUntil = lease.validUntil();
+    lease.heldBy(this);
   }
 
   /** Returns what {@link io.kringle.Lease#isValid} would return at this moment of true time. */
@@ -36,7 +36,7 @@ final class Belief implements LeaseClaim.Holder, LeaseChecker.Holder {
 
   @Override
   public long token() {
-    return claim.grant().token();
+    return lease.granted().token();
   }
 
   /** Stops using the lease. Without a release, it then expires like that of a dead holder. */

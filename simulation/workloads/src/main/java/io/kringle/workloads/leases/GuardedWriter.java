@@ -41,7 +41,7 @@ final class GuardedWriter {
     this.isStopped = isStopped;
   }
 
-  /** Schedules the writes of one grant. */
+  /** Schedules the writes of one lease. */
   void start(String resource, long token) {
     Duration delay = Duration.ZERO;
     for (int i = 0; i < WRITES; i++) {

@@ -1,6 +1,6 @@
 package io.kringle.workloads.leases;
 
-import io.kringle.leases.protocol.LeaseRequest;
+import io.kringle.leases.protocol.LeaseSpec;
 import io.kringle.sim.RunContext;
 import io.kringle.sim.workload.Figure;
 import io.kringle.sim.workload.Measurements;
@@ -51,7 +51,7 @@ final class LeaseChecker {
   private long calls;
   private Optional<String> violation = Optional.empty();
 
-  /** The holder of one grant. */
+  /** The holder of one lease. */
   interface Holder {
     /** Returns whether the holder believes, at this moment of true time, that it has the lease. */
     boolean isValid();
@@ -60,7 +60,7 @@ final class LeaseChecker {
   }
 
   /** A call that has not completed, and its true start time. */
-  record Wait(long number, LeaseRequest request, long since) {}
+  record Wait(long number, LeaseSpec spec, long since) {}
 
   LeaseChecker(RunContext context, Measurements measured, boolean isFaultless) {
     this.context = context;
@@ -68,8 +68,8 @@ final class LeaseChecker {
     this.isFaultless = isFaultless;
   }
 
-  Wait requested(LeaseRequest request) {
-    Wait wait = new Wait(calls++, request, context.simulation().now());
+  Wait requested(LeaseSpec spec) {
+    Wait wait = new Wait(calls++, spec, context.simulation().now());
     waits.add(wait);
     return wait;
   }
@@ -81,23 +81,23 @@ final class LeaseChecker {
   void granted(Wait wait, Belief belief) {
     waits.remove(wait);
     measured.add(GRANTS, 1);
-    String name = wait.request().name();
-    String resource = belief.claim.grant().resource();
-    String what = wait.request().isPool() ? resource + " of " + name : name;
+    String name = wait.spec().name();
+    String resource = belief.lease.granted().resource();
+    String what = wait.spec().isPool() ? resource + " of " + name : name;
     follows(what, belief);
-    // Grants of several resources can overtake each other on their way to the waiters.
+    // Leases of several resources can overtake each other on their way to the waiters.
     if (isFaultless
-        && !wait.request().isPool()
+        && !wait.spec().isPool()
         && waits.stream()
             .anyMatch(
                 other ->
-                    other.request().name().equals(name)
+                    other.spec().name().equals(name)
                         && wait.since() - other.since() > IN_LINE_NANOS)) {
       fail("%s is granted to %s, ahead of an earlier waiter".formatted(what, belief));
     }
   }
 
-  /** Checks a grant against the previous holder of the same lease, resource or slot. */
+  /** Checks a new holder against the previous one of the same lease, resource or slot. */
   void follows(String what, Holder belief) {
     context.log(what + " is granted to " + belief);
     Holder previous = latest.put(what, belief);

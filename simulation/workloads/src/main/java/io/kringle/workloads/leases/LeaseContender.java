@@ -1,9 +1,9 @@
 package io.kringle.workloads.leases;
 
 import io.kringle.common.Result;
-import io.kringle.leases.protocol.LeaseClaim;
-import io.kringle.leases.protocol.LeaseRequest;
+import io.kringle.leases.protocol.LeaseSpec;
 import io.kringle.leases.protocol.LeasesLayer;
+import io.kringle.leases.protocol.LocalLease;
 import io.kringle.sim.SeededRandom;
 import io.kringle.sim.SimulatedProcess;
 import io.kringle.sim.stack.StackNode;
@@ -66,18 +66,18 @@ final class LeaseContender {
       layer.changePool(POOL, random.pick(RESOURCES), random.chance(0.7), result -> {});
     }
     Optional<String> detached = Optional.of("a client").filter(holder -> random.chance(0.25));
-    LeaseRequest request =
-        new LeaseRequest(name, name.equals(POOL), random.pick(TTLS), random.pick(WAITS), detached);
-    LeaseChecker.Wait wait = checker.requested(request);
+    LeaseSpec spec =
+        new LeaseSpec(name, name.equals(POOL), random.pick(TTLS), random.pick(WAITS), detached);
+    LeaseChecker.Wait wait = checker.requested(spec);
     layer
         .client()
         .acquire(
-            request,
+            spec,
             result -> {
-              if (result instanceof Result.Ok<Optional<LeaseClaim>> ok && ok.value().isPresent()) {
+              if (result instanceof Result.Ok<Optional<LocalLease>> ok && ok.value().isPresent()) {
                 Belief belief = new Belief(process, ok.value().get());
                 checker.granted(wait, belief);
-                writer.start(belief.claim.grant().resource(), belief.token());
+                writer.start(belief.lease.granted().resource(), belief.token());
                 hold(belief);
               } else {
                 checker.notGranted(wait);
@@ -87,35 +87,35 @@ final class LeaseContender {
   }
 
   private void hold(Belief belief) {
-    LeaseRequest request = belief.claim.request();
-    if (request.detachedHolder().isPresent()) {
+    LeaseSpec spec = belief.lease.spec();
+    if (spec.detachedHolder().isPresent()) {
       renew(belief);
     }
     Duration time =
-        faults.maybeStrand(process, request.ttl())
-            ? request.ttl().multipliedBy(2)
+        faults.maybeStrand(process, spec.ttl())
+            ? spec.ttl().multipliedBy(2)
             : random.between(Duration.ofMillis(100), Duration.ofSeconds(15));
     boolean isRevoked = random.chance(0.1);
     if (isRevoked) {
-      layer.revoke(request.name(), belief.token(), result -> checker.revoked());
+      layer.revoke(spec.name(), belief.token(), result -> checker.revoked());
     }
     node.after(time, () -> finish(belief, isRevoked));
   }
 
   /** Renews a detached lease as an HTTP client would. */
   private void renew(Belief belief) {
-    LeaseRequest request = belief.claim.request();
+    LeaseSpec spec = belief.lease.spec();
     if (belief.isValid()) {
-      long validUntil = layer.clock().getAsLong() + LeaseRequest.validity(request.ttl()).toNanos();
+      long validUntil = layer.clock().getAsLong() + LeaseSpec.validity(spec.ttl()).toNanos();
       layer.renew(
-          request.name(),
+          spec.name(),
           belief.token(),
           result -> {
             if (result.isOk()) {
               belief.extended(validUntil);
             }
           });
-      node.after(request.ttl().dividedBy(3), () -> renew(belief));
+      node.after(spec.ttl().dividedBy(3), () -> renew(belief));
     }
   }
 
@@ -124,12 +124,12 @@ final class LeaseContender {
       checker.lost(belief, isRevoked);
     }
     belief.end();
-    LeaseRequest request = belief.claim.request();
+    LeaseSpec spec = belief.lease.spec();
     if (random.chance(0.9)) {
-      if (request.detachedHolder().isPresent()) {
-        layer.release(request.name(), belief.token(), result -> {});
+      if (spec.detachedHolder().isPresent()) {
+        layer.release(spec.name(), belief.token(), result -> {});
       } else {
-        layer.client().release(belief.claim, result -> {});
+        layer.client().release(belief.lease, result -> {});
       }
     }
     rest();

@@ -62,7 +62,7 @@ final class LeasesActivity implements Activity {
     context.onSuccess(
         node.kringle().leases().acquire(name, TIME_TO_LIVE, WAIT),
         lease -> {
-          // A paused node may learn of a grant when the lease has long passed on.
+          // A paused node may learn of its lease when that has long passed on.
           if (lease.isValid()) {
             checker.follows("the lease " + name, new Held(node, lease));
             context.measured().add(LeaseChecker.GRANTS, 1);

@@ -26,7 +26,7 @@ import java.util.Optional;
  * <ol>
  *   <li>The ring forms without faults.
  *   <li>A {@link LeaseContender} starts on every node, also after a restart, and then the faults
- *       start. {@link LeaseChecker} checks each grant, and {@link FenceChecker} the holders'
+ *       start. {@link LeaseChecker} checks each lease, and {@link FenceChecker} the holders'
  *       guarded writes.
  *   <li>The ring heals, and {@link ReclaimCheck} times the leases of dead holders.
  *   <li>All instances of the singleton must run; {@link SingletonCheck} counts them throughout.

@@ -2,9 +2,9 @@ package io.kringle.workloads.leases;
 
 import io.kringle.common.Result;
 import io.kringle.leases.messages.LeaseMessage;
-import io.kringle.leases.protocol.LeaseClaim;
-import io.kringle.leases.protocol.LeaseRequest;
+import io.kringle.leases.protocol.LeaseSpec;
 import io.kringle.leases.protocol.LeasesLayer;
+import io.kringle.leases.protocol.LocalLease;
 import io.kringle.sim.RunContext;
 import io.kringle.sim.SimulatedCluster;
 import io.kringle.sim.SimulatedProcess;
@@ -69,8 +69,8 @@ final class ReclaimCheck {
 
   private void acquire(
       SimulatedProcess<StackNode> process, String name, Duration wait, Consumer<Belief> granted) {
-    LeaseRequest request = new LeaseRequest(name, false, TTL, wait, Optional.empty());
-    LeaseChecker.Wait call = checker.requested(request);
+    LeaseSpec spec = new LeaseSpec(name, false, TTL, wait, Optional.empty());
+    LeaseChecker.Wait call = checker.requested(spec);
     StackNode node = process.runningNode();
     unfinished.put(call, () -> process.runs(node));
     inStep(
@@ -79,10 +79,10 @@ final class ReclaimCheck {
             layer
                 .client()
                 .acquire(
-                    request,
+                    spec,
                     result -> {
                       unfinished.remove(call);
-                      if (result instanceof Result.Ok<Optional<LeaseClaim>> ok
+                      if (result instanceof Result.Ok<Optional<LocalLease>> ok
                           && ok.value().isPresent()) {
                         Belief belief = new Belief(process, ok.value().get());
                         checker.granted(call, belief);
@@ -100,7 +100,7 @@ final class ReclaimCheck {
 
   void killHalf() {
     holders.stream()
-        .filter(holder -> NAMES.indexOf(holder.claim.request().name()) % 2 == 0)
+        .filter(holder -> NAMES.indexOf(holder.lease.spec().name()) % 2 == 0)
         .forEach(Belief::end);
   }
 

@@ -1,9 +1,9 @@
 package io.kringle.workloads.leases;
 
 import io.kringle.common.Failure;
-import io.kringle.leases.protocol.LeaseClaim;
-import io.kringle.leases.protocol.LeaseRequest;
+import io.kringle.leases.protocol.LeaseSpec;
 import io.kringle.leases.protocol.LeasesLayer;
+import io.kringle.leases.protocol.LocalLease;
 import io.kringle.leases.protocol.SingletonCandidate;
 import io.kringle.sim.RunContext;
 import io.kringle.sim.SimulatedProcess;
@@ -77,12 +77,12 @@ final class SingletonCheck {
       node = process.runningNode();
       layer = node.layer(LeasesLayer.class);
       // The name is also that of a contended lease, with which it must not collide.
-      candidate = layer.candidate(LeaseRequest.ofSingleton("lease a", COUNT, TTL), this);
+      candidate = layer.candidate(LeaseSpec.ofSingleton("lease a", COUNT, TTL), this);
     }
 
     @Override
-    public void start(LeaseClaim claim) {
-      Belief instance = new Belief(process, claim);
+    public void start(LocalLease lease) {
+      Belief instance = new Belief(process, lease);
       running++;
       instances.add(instance);
       measured.add(LeaseChecker.INSTANCES, 1);
@@ -91,7 +91,7 @@ final class SingletonCheck {
             "the singleton job has more running instances than its limit of %d: %s"
                 .formatted(COUNT, instances));
       }
-      checker.follows("the singleton's slot " + claim.grant().resource(), instance);
+      checker.follows("the singleton's slot " + lease.granted().resource(), instance);
       node.after(CHECK_INTERVAL, () -> watch(instance));
     }
 
@@ -109,7 +109,7 @@ final class SingletonCheck {
       } else {
         candidate.changed();
       }
-      layer.client().release(instance.claim, result -> {});
+      layer.client().release(instance.lease, result -> {});
     }
 
     @Override

@@ -32,8 +32,8 @@ enum PlantedLeaseBug {
           List<Item> page = super.items(collection, after, maxBytes);
           List<Item> items = new ArrayList<>();
           for (Item item : page) {
-            if (codec.decode(item.value().array()) instanceof LeaseItem.Ticket ticket) {
-              LeaseItem silence = new LeaseItem.Silence(ticket.request().id(), 0, 0);
+            if (codec.decode(item.value().array()) instanceof LeaseItem.StoredLease lease) {
+              LeaseItem silence = new LeaseItem.Silence(lease.request().id(), 0, 0);
               items.add(new Item(silence.key(), Bytes.of(codec.encode(silence))));
             }
           }
@@ -45,7 +45,7 @@ enum PlantedLeaseBug {
   },
 
   /**
-   * The holder counts from the reply. A reply also answers the newest renewal of the same tickets,
+   * The holder counts from the reply. A reply also answers the newest renewal of the same leases,
    * which was sent before the reply arrived, but may never have reached a leader.
    */
   HOLDER_COUNTS_FROM_THE_REPLY("has two holders") {
@@ -90,7 +90,7 @@ enum PlantedLeaseBug {
     }
   },
 
-  /** A new leader of a shard without tickets starts to count from zero. */
+  /** A new leader of a shard without leases starts to count from zero. */
   COUNTER_IS_FORGOTTEN("does not rise") {
     @Override
     ItemCollections around(Codec codec, World world, ItemCollections collections) {
@@ -98,12 +98,13 @@ enum PlantedLeaseBug {
         @Override
         public List<Item> items(Id collection, String after, int maxBytes) {
           List<Item> all = super.items(collection, "", Integer.MAX_VALUE);
-          boolean hasTickets =
+          boolean hasLeases =
               all.stream()
-                  .anyMatch(item -> codec.decode(item.value().array()) instanceof LeaseItem.Ticket);
+                  .anyMatch(
+                      item -> codec.decode(item.value().array()) instanceof LeaseItem.StoredLease);
           String counter = LeaseItem.TokenCounter.INITIAL.key();
           return super.items(collection, after, maxBytes).stream()
-              .filter(item -> hasTickets || !item.key().equals(counter))
+              .filter(item -> hasLeases || !item.key().equals(counter))
               .toList();
         }
       };

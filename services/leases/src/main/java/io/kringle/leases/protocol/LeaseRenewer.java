@@ -5,7 +5,7 @@ import io.kringle.common.Result;
 import io.kringle.common.Timer;
 import io.kringle.leases.messages.LeaseMessage;
 import io.kringle.leases.messages.LeaseMessage.ShardRenewal;
-import io.kringle.leases.messages.LeaseMessage.ShardTickets;
+import io.kringle.leases.messages.LeaseMessage.ShardTokens;
 import io.kringle.replication.service.ServiceClient;
 import io.kringle.ring.World;
 import java.time.Duration;
@@ -25,7 +25,7 @@ import java.util.TreeMap;
  * (arc). Rounds do not wait for each other: validity counts from the start of a request, so a
  * request that outlasts an election is worth little.
  */
-final class ClaimRenewer {
+final class LeaseRenewer {
 
   static final Duration MAX_INTERVAL = Duration.ofSeconds(1);
   private static final Duration MIN_INTERVAL = Duration.ofMillis(200);
@@ -34,67 +34,67 @@ final class ClaimRenewer {
 
   private final World world;
   private final ServiceClient shards;
-  private final Collection<LeaseClaim> claims;
+  private final Collection<LocalLease> leases;
   private final Outcomes outcomes;
 
   /** The last known arc of each shard. A shard without one is renewed separately. */
   private final Map<Integer, Long> arcs = new HashMap<>();
 
-  /** The tickets by shard, kept between rounds while no claim changes. */
-  private Optional<Map<Integer, Tickets>> unchanged = Optional.empty();
+  /** The leases by shard, kept between rounds while none changes. */
+  private Optional<Map<Integer, ShardLeases>> unchanged = Optional.empty();
 
   private Timer timer = Timer.NONE;
   private Optional<Long> nextRound = Optional.empty();
   private long requests;
 
-  /** Receives what happened to claims. */
+  /** Receives what happened to leases. */
   interface Outcomes {
 
-    void renewed(LeaseClaim claim, long sentAt, long now);
+    void renewed(LocalLease lease, long sentAt, long now);
 
-    void granted(LeaseMessage.Granted grant);
+    void granted(LeaseMessage.Granted granted);
 
-    void lost(LeaseClaim claim);
+    void lost(LocalLease lease);
   }
 
-  /** A claim's ticket when a request was sent. A waiter may have another ticket by the response. */
-  private record Sent(LeaseClaim claim, long token) {}
+  /** A lease's token when a request was sent. A waiter may have another token by the response. */
+  private record Sent(LocalLease lease, long token) {}
 
-  /** The tickets of one shard, and what a round needs of them without visiting each. */
-  private static final class Tickets {
+  /** The leases of one shard, and what a round needs of them without visiting each. */
+  private static final class ShardLeases {
 
     private final List<Sent> all;
-    private final ShardTickets message;
+    private final ShardTokens message;
     private final Duration shortestTtl;
 
     /** No held lease among them runs out before this time. */
     private long validUntil;
 
-    Tickets(int shard, List<Sent> all) {
+    ShardLeases(int shard, List<Sent> all) {
       this.all = all;
       List<Long> held = new ArrayList<>();
       List<Long> waiting = new ArrayList<>();
       Duration ttl = KringleLeases.MAX_TTL;
-      validUntil = all.get(0).claim().validUntil;
+      validUntil = all.get(0).lease().validUntil;
       for (Sent each : all) {
-        LeaseClaim claim = each.claim();
-        if (claim.state != LeaseClaim.State.ENDED) {
-          (claim.isGranted() ? held : waiting).add(each.token());
+        LocalLease lease = each.lease();
+        if (lease.state != LocalLease.State.ENDED) {
+          (lease.isGranted() ? held : waiting).add(each.token());
         }
-        ttl = claim.request.ttl().compareTo(ttl) < 0 ? claim.request.ttl() : ttl;
-        validUntil = claim.validUntil - validUntil < 0 ? claim.validUntil : validUntil;
+        ttl = lease.spec.ttl().compareTo(ttl) < 0 ? lease.spec.ttl() : ttl;
+        validUntil = lease.validUntil - validUntil < 0 ? lease.validUntil : validUntil;
       }
-      message = new ShardTickets(shard, held, waiting);
+      message = new ShardTokens(shard, held, waiting);
       shortestTtl = ttl;
     }
   }
 
-  /** Creates a renewer for a live view of the node's claims. */
-  ClaimRenewer(
-      World world, ServiceClient shards, Collection<LeaseClaim> claims, Outcomes outcomes) {
+  /** Creates a renewer for a live view of the node's leases. */
+  LeaseRenewer(
+      World world, ServiceClient shards, Collection<LocalLease> leases, Outcomes outcomes) {
     this.world = world;
     this.shards = shards;
-    this.claims = claims;
+    this.leases = leases;
     this.outcomes = outcomes;
   }
 
@@ -102,15 +102,15 @@ final class ClaimRenewer {
     arcs.put(shard, arc);
   }
 
-  /** Must be called when a claim gets or loses a ticket or a grant. */
+  /** Must be called when a lease gets or loses its token, or is granted. */
   void changed() {
     unchanged = Optional.empty();
   }
 
-  /** Makes sure that the next round includes a claim, and is early enough for it. */
-  void schedule(LeaseClaim claim) {
+  /** Makes sure that the next round includes a lease, and is early enough for it. */
+  void schedule(LocalLease lease) {
     changed();
-    schedule(claim.request.ttl());
+    schedule(lease.spec.ttl());
   }
 
   private void schedule(Duration ttl) {
@@ -129,52 +129,52 @@ final class ClaimRenewer {
   private void round() {
     nextRound = Optional.empty();
     long now = world.clock();
-    Map<Integer, Tickets> byShard =
+    Map<Integer, ShardLeases> byShard =
         unchanged
             .filter(last -> last.values().stream().allMatch(each -> each.validUntil - now > 0))
             .orElseGet(() -> collect(now));
-    Map<Long, Map<Integer, Tickets>> byArc = new LinkedHashMap<>();
+    Map<Long, Map<Integer, ShardLeases>> byArc = new LinkedHashMap<>();
     byShard.forEach(
-        (shard, tickets) -> {
-          schedule(tickets.shortestTtl);
+        (shard, leases) -> {
+          schedule(leases.shortestTtl);
           Long arc = arcs.get(shard);
           if (arc == null) {
-            send(shard, tickets);
+            send(shard, leases);
           } else {
-            byArc.computeIfAbsent(arc, none -> new TreeMap<>()).put(shard, tickets);
+            byArc.computeIfAbsent(arc, none -> new TreeMap<>()).put(shard, leases);
           }
         });
     byArc.values().forEach(this::send);
   }
 
-  /** Ends the claims that have lapsed, and groups the others. */
-  private Map<Integer, Tickets> collect(long now) {
-    claims.stream().filter(claim -> claim.hasLapsed(now)).toList().forEach(outcomes::lost);
+  /** Ends the leases that have lapsed, and groups the others. */
+  private Map<Integer, ShardLeases> collect(long now) {
+    leases.stream().filter(lease -> lease.hasLapsed(now)).toList().forEach(outcomes::lost);
     Map<Integer, List<Sent>> sent = new HashMap<>();
-    for (LeaseClaim claim : claims) {
-      if (claim.token != 0) {
-        sent.computeIfAbsent(claim.shard, none -> new ArrayList<>())
-            .add(new Sent(claim, claim.token));
+    for (LocalLease lease : leases) {
+      if (lease.token != 0) {
+        sent.computeIfAbsent(lease.shard, none -> new ArrayList<>())
+            .add(new Sent(lease, lease.token));
       }
     }
-    Map<Integer, Tickets> byShard = new TreeMap<>();
-    sent.forEach((shard, all) -> byShard.put(shard, new Tickets(shard, all)));
+    Map<Integer, ShardLeases> byShard = new TreeMap<>();
+    sent.forEach((shard, all) -> byShard.put(shard, new ShardLeases(shard, all)));
     unchanged = Optional.of(byShard);
     return byShard;
   }
 
-  void renewNow(LeaseClaim claim) {
-    send(claim.shard, new Tickets(claim.shard, List.of(new Sent(claim, claim.token))));
+  void renewNow(LocalLease lease) {
+    send(lease.shard, new ShardLeases(lease.shard, List.of(new Sent(lease, lease.token))));
   }
 
-  private void send(int shard, Tickets tickets) {
-    Map<Integer, Tickets> batch = new TreeMap<>();
-    batch.put(shard, tickets);
+  private void send(int shard, ShardLeases leases) {
+    Map<Integer, ShardLeases> batch = new TreeMap<>();
+    batch.put(shard, leases);
     send(batch);
   }
 
-  private void send(Map<Integer, Tickets> batch) {
-    List<ShardTickets> parts = batch.values().stream().map(tickets -> tickets.message).toList();
+  private void send(Map<Integer, ShardLeases> batch) {
+    List<ShardTokens> parts = batch.values().stream().map(leases -> leases.message).toList();
     int addressed = parts.get(0).shard();
     long sentAt = world.clock();
     requests++;
@@ -188,36 +188,36 @@ final class ClaimRenewer {
             for (ShardRenewal part : renewed.shards()) {
               located(part.shard(), renewed.arc());
               Optional.ofNullable(batch.remove(part.shard()))
-                  .ifPresent(tickets -> apply(part, tickets, sentAt));
+                  .ifPresent(leases -> apply(part, leases, sentAt));
             }
           }
           // The remaining shards may have been split off to an arc that works.
           batch.remove(addressed);
           batch.forEach(
-              (shard, tickets) -> {
+              (shard, leases) -> {
                 if (arcs.remove(shard) != null) {
-                  // Claims may have ended or been granted in the meantime.
-                  send(shard, new Tickets(shard, tickets.all));
+                  // Leases may have ended or been granted in the meantime.
+                  send(shard, new ShardLeases(shard, leases.all));
                 }
               });
         });
   }
 
-  private void apply(ShardRenewal result, Tickets tickets, long sentAt) {
+  private void apply(ShardRenewal result, ShardLeases leases, long sentAt) {
     long now = world.clock();
     Set<Long> lost = new HashSet<>(result.lost());
-    for (Sent each : tickets.all) {
-      LeaseClaim claim = each.claim();
-      if (claim.state == LeaseClaim.State.ENDED || claim.token != each.token()) {
+    for (Sent each : leases.all) {
+      LocalLease lease = each.lease();
+      if (lease.state == LocalLease.State.ENDED || lease.token != each.token()) {
         continue;
       }
       if (!lost.isEmpty() && lost.contains(each.token())) {
-        outcomes.lost(claim);
+        outcomes.lost(lease);
       } else {
-        outcomes.renewed(claim, sentAt, now);
+        outcomes.renewed(lease, sentAt, now);
       }
     }
-    tickets.validUntil = sentAt + LeaseRequest.validity(tickets.shortestTtl).toNanos();
+    leases.validUntil = sentAt + LeaseSpec.validity(leases.shortestTtl).toNanos();
     result.granted().forEach(outcomes::granted);
   }
 

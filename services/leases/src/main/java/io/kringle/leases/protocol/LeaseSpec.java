@@ -14,7 +14,7 @@ import java.util.Optional;
  * @param detachedHolder the holder's name, if the holder renews the lease itself
  * @param bid present if the name is that of a singleton
  */
-public record LeaseRequest(
+public record LeaseSpec(
     String name,
     boolean isPool,
     Duration ttl,
@@ -22,7 +22,7 @@ public record LeaseRequest(
     Optional<String> detachedHolder,
     Optional<Bid> bid) {
 
-  public LeaseRequest {
+  public LeaseSpec {
     LeaseFields.name("name", name);
     detachedHolder.ifPresent(holder -> LeaseFields.name("holder", holder));
     if (ttl.compareTo(KringleLeases.MIN_TTL) < 0 || ttl.compareTo(KringleLeases.MAX_TTL) > 0) {
@@ -38,8 +38,8 @@ public record LeaseRequest(
     maxWait = maxWait.compareTo(KringleLeases.FOREVER) > 0 ? KringleLeases.FOREVER : maxWait;
   }
 
-  /** Creates a request for a lease, or for a resource of a pool. */
-  public LeaseRequest(
+  /** Creates the arguments for a lease, or for a resource of a pool. */
+  public LeaseSpec(
       String name,
       boolean isPool,
       Duration ttl,
@@ -48,14 +48,14 @@ public record LeaseRequest(
     this(name, isPool, ttl, maxWait, detachedHolder, Optional.empty());
   }
 
-  /** Returns the request from which a {@link SingletonCandidate} derives its bids. */
-  public static LeaseRequest ofSingleton(String name, int count, Duration ttl) {
-    return new LeaseRequest(name, false, ttl, KringleLeases.FOREVER, Optional.empty())
+  /** Returns the arguments from which a {@link SingletonCandidate} derives its bids. */
+  public static LeaseSpec ofSingleton(String name, int count, Duration ttl) {
+    return new LeaseSpec(name, false, ttl, KringleLeases.FOREVER, Optional.empty())
         .withBid(new Bid(count, 0, false));
   }
 
-  LeaseRequest withBid(Bid newBid) {
-    return new LeaseRequest(name, isPool, ttl, maxWait, detachedHolder, Optional.of(newBid));
+  LeaseSpec withBid(Bid newBid) {
+    return new LeaseSpec(name, isPool, ttl, maxWait, detachedHolder, Optional.of(newBid));
   }
 
   /**

@@ -7,7 +7,7 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /** A node's state for one lease that it waits for or holds. Used on the event loop only. */
-public final class LeaseClaim {
+public final class LocalLease {
 
   enum State {
     WAITING,
@@ -30,10 +30,10 @@ public final class LeaseClaim {
     void lost();
   }
 
-  final LeaseRequest request;
+  final LeaseSpec spec;
   final int shard;
   final long validityNanos;
-  final Consumer<Result<Optional<LeaseClaim>>> done;
+  final Consumer<Result<Optional<LocalLease>>> done;
 
   State state = State.WAITING;
   long id;
@@ -41,24 +41,24 @@ public final class LeaseClaim {
   /** The number of calls under this id that have no known outcome, and so may still arrive. */
   int callsInDoubt;
 
-  /** Zero until the leader has issued a ticket. */
+  /** Zero until the leader has issued a token. */
   long token;
 
-  /** Invariant: no leader removes the ticket before this time, unless it is withdrawn. */
+  /** Invariant: no leader removes the lease before this time, unless it is withdrawn. */
   long validUntil;
 
-  /** The last grant heard of. It may arrive before the ticket, or belong to an expired ticket. */
-  Optional<LeaseMessage.Granted> grant = Optional.empty();
+  /** The last one received. It may arrive before the token, or name an expired one. */
+  Optional<LeaseMessage.Granted> granted = Optional.empty();
 
   Optional<Holder> holder = Optional.empty();
   boolean isOverdue;
   Timer timeout = Timer.NONE;
 
-  LeaseClaim(LeaseRequest request, Consumer<Result<Optional<LeaseClaim>>> done) {
-    this.request = request;
+  LocalLease(LeaseSpec spec, Consumer<Result<Optional<LocalLease>>> done) {
+    this.spec = spec;
     this.done = done;
-    shard = LeaseShards.of(request.name());
-    validityNanos = LeaseRequest.validity(request.ttl()).toNanos();
+    shard = LeaseShards.of(spec.name());
+    validityNanos = LeaseSpec.validity(spec.ttl()).toNanos();
   }
 
   /** Returns whether a held lease has run out, or its holder has ended it. */
@@ -68,16 +68,16 @@ public final class LeaseClaim {
   }
 
   boolean isGranted() {
-    return token != 0 && grant.isPresent() && grant.get().token() == token;
+    return token != 0 && granted.isPresent() && granted.get().token() == token;
   }
 
-  public LeaseRequest request() {
-    return request;
+  public LeaseSpec spec() {
+    return spec;
   }
 
-  /** Returns the grant of a claim that was granted. It does not change afterwards. */
-  public LeaseMessage.Granted grant() {
-    return grant.orElseThrow();
+  /** Returns the token and resource of a granted lease. They do not change afterwards. */
+  public LeaseMessage.Granted granted() {
+    return granted.orElseThrow();
   }
 
   /** Returns the end of the lease's validity, on {@link io.kringle.ring.World#clock}. */
@@ -85,7 +85,7 @@ public final class LeaseClaim {
     return validUntil;
   }
 
-  /** Sets the user of the lease. Call it in the step of the grant. */
+  /** Sets the user of the lease. Call it in the step in which the lease is granted. */
   public void heldBy(Holder user) {
     holder = Optional.of(user);
   }
