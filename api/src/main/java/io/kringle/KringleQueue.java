@@ -217,9 +217,10 @@ public interface KringleQueue<T> {
 
   /**
    * Deletes the queue with all its tasks, outcomes, unique keys, schedules and limits. Running
-   * attempts are interrupted and their outcomes are ignored. Changes to the queue fail with {@code
-   * UNAVAILABLE} until the deletion is complete. The name can then be used or {@linkplain #create
-   * created} again; workers stay registered, and task ids are not reused.
+   * attempts are interrupted and their outcomes are ignored. Until the deletion is complete, new
+   * tasks fail with {@code UNAVAILABLE}; other changes wait for it, and fail likewise after about
+   * ten seconds. The name can then be used or {@linkplain #create created} again; workers stay
+   * registered, and task ids are not reused.
    *
    * @return false if the queue did not exist; the stage completes and fails like that of {@link
    *     #purge}

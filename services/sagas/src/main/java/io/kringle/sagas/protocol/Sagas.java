@@ -8,7 +8,6 @@ import io.kringle.node.spi.HealthReport;
 import io.kringle.node.spi.Layer;
 import io.kringle.node.spi.MetricsSnapshot;
 import io.kringle.replication.CollectionKind;
-import io.kringle.replication.service.CollectionContext;
 import io.kringle.replication.service.ReplicatedService;
 import io.kringle.replication.service.ServiceHost;
 import io.kringle.replication.service.StoredItems;
@@ -63,7 +62,7 @@ public final class Sagas implements Layer {
     this.node = node;
     this.tasks =
         Tasks.isolated(
-            new CollectionContext(node.world(), node.codec(), node.ring(), node.collections()),
+            node,
             QUEUES,
             "sagas",
             new TasksConfig(

@@ -468,14 +468,4 @@ public sealed interface TaskItem extends Message {
       return new Lane(task, next, unknown);
     }
   }
-
-  /** The last response of a producer's session, kept for a repeated request. */
-  record Session(long number, List<TaskMessage.Accepted> accepted, long at, UnknownFields unknown)
-      implements TaskItem {
-    public Session {
-      Ranges.number("number", number);
-      Ranges.number("at", at);
-      accepted = Ranges.atMost("accepted", TaskMessage.MAX_TASKS, accepted);
-    }
-  }
 }

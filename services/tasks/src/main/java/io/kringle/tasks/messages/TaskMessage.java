@@ -5,8 +5,8 @@ import io.kringle.TaskFilter;
 import io.kringle.TaskOptions;
 import io.kringle.TaskState;
 import io.kringle.common.Bytes;
-import io.kringle.common.Failure;
 import io.kringle.common.Ranges;
+import io.kringle.replication.service.Request;
 import io.kringle.ring.Id;
 import io.kringle.ring.Message;
 import io.kringle.ring.UnknownFields;
@@ -14,10 +14,7 @@ import io.kringle.tasks.BulkAction;
 import java.util.List;
 import java.util.Optional;
 
-/**
- * The requests to the leader of a queue partition, and its responses. A request may arrive several
- * times, and at several leaders.
- */
+/** The requests to the leader of a queue partition, and its responses. */
 public sealed interface TaskMessage extends Message {
   /** The maximum number of tasks in one message. */
   int MAX_TASKS = 512;
@@ -38,28 +35,30 @@ public sealed interface TaskMessage extends Message {
    * Enqueues tasks.
    *
    * @param generation the generation of the layout by which the tasks were routed
-   * @param session a random id of the producer
-   * @param number the number of this request in the session; the previous one has had its response
    */
-  record Enqueue(String queue, long generation, long session, long number, List<NewTask> tasks)
-      implements TaskMessage, OfQueue {
+  record Enqueue(String queue, long generation, List<NewTask> tasks)
+      implements TaskMessage, Request<EnqueueResponse>, OfQueue {
     public Enqueue {
       Names.check(queue);
       Ranges.number("generation", generation);
-      Ranges.number("number", number);
+
       tasks.forEach(task -> TaskFields.requestedStart(task.at()));
       tasks = Ranges.atMost("tasks", MAX_TASKS, tasks);
     }
   }
 
-  /** No task was added, because the queue has a newer layout than the producer knows. */
-  record StaleLayout() implements TaskMessage {}
+  /** The response to {@link Enqueue}. */
+  sealed interface EnqueueResponse extends Message {}
+
+  /** No task was added, because the layout that the producer knows is replaced or being deleted. */
+  record StaleLayout() implements TaskMessage, EnqueueResponse {}
 
   /**
    * Asks the first partition to create the queue. Answered by {@link CurrentLayout}, which is that
    * of the existing queue if there is one.
    */
-  record CreateQueue(String queue, int partitions) implements TaskMessage, OfQueue {
+  record CreateQueue(String queue, int partitions)
+      implements TaskMessage, Request<CurrentLayout>, OfQueue {
     public CreateQueue {
       Names.check(queue);
       TaskItem.Layout.checkPartitions(partitions);
@@ -67,13 +66,13 @@ public sealed interface TaskMessage extends Message {
   }
 
   /** Asks the first partition for the layout of the queue. */
-  record GetLayout() implements TaskMessage {}
+  record GetLayout() implements TaskMessage, Request<CurrentLayout> {}
 
   /** The committed layout of a queue. */
   record CurrentLayout(TaskItem.Layout layout) implements TaskMessage {}
 
-  /** The response to {@link Enqueue}, once the tasks are committed. */
-  record Enqueued(List<Accepted> tasks) implements TaskMessage {
+  /** The tasks are committed. */
+  record Enqueued(List<Accepted> tasks) implements TaskMessage, EnqueueResponse {
     public Enqueued {
       tasks = List.copyOf(tasks);
     }
@@ -90,7 +89,7 @@ public sealed interface TaskMessage extends Message {
    */
   record PollRequest(
       String queue, Id node, long session, int slots, boolean waits, List<Long> holding)
-      implements TaskMessage, OfQueue {
+      implements TaskMessage, Request<PollResponse>, OfQueue {
     public PollRequest {
       Names.check(queue);
       Ranges.within("slots", slots, 0, MAX_TASKS);
@@ -116,7 +115,8 @@ public sealed interface TaskMessage extends Message {
   }
 
   /** Reports the results of attempts. */
-  record ReportResults(String queue, List<AttemptResult> attempts) implements TaskMessage, OfQueue {
+  record ReportResults(String queue, List<AttemptResult> attempts)
+      implements TaskMessage, Request<ResultsAck>, OfQueue {
     public ReportResults {
       Names.check(queue);
       attempts = Ranges.atMost("attempts", MAX_TASKS, attempts);
@@ -127,7 +127,7 @@ public sealed interface TaskMessage extends Message {
   record ResultsAck() implements TaskMessage {}
 
   /** Requests the state of one task. */
-  record FindTask(String id) implements TaskMessage {
+  record FindTask(String id) implements TaskMessage, Request<FindTaskResponse> {
     public FindTask {
       TaskFields.id(id);
     }
@@ -136,8 +136,8 @@ public sealed interface TaskMessage extends Message {
   /** The state of a task; empty if the partition does not know it. */
   record FindTaskResponse(Optional<TaskInfo> task) implements TaskMessage {}
 
-  /** Cancels a task, or retries a dead one. Answered by {@link Ack}. */
-  record CancelOrRetry(String id, boolean retries) implements TaskMessage {
+  /** Cancels a task, or retries a dead one. */
+  record CancelOrRetry(String id, boolean retries) implements TaskMessage, Request<Ack> {
     public CancelOrRetry {
       TaskFields.id(id);
     }
@@ -146,15 +146,15 @@ public sealed interface TaskMessage extends Message {
   /** Confirms a change; {@code isApplied} is false if its target did not exist. */
   record Ack(boolean isApplied) implements TaskMessage {}
 
-  /** Removes a dead task. Answered by {@link Ack}. */
-  record RemoveDead(String id) implements TaskMessage {
+  /** Removes a dead task. */
+  record RemoveDead(String id) implements TaskMessage, Request<Ack> {
     public RemoveDead {
       TaskFields.id(id);
     }
   }
 
   /** Requests the {@link JobStatus} of a partition. */
-  record GetJob() implements TaskMessage {}
+  record GetJob() implements TaskMessage, Request<JobStatus> {}
 
   /**
    * Starts a bulk job. Answered by {@link JobStatus}, which shows whether it has started.
@@ -162,7 +162,8 @@ public sealed interface TaskMessage extends Message {
    * @param after the number of the latest job; the request is ignored if there is a later one
    * @param id by which the caller recognizes its job
    */
-  record StartJob(long after, long id, BulkAction action) implements TaskMessage {
+  record StartJob(long after, long id, BulkAction action)
+      implements TaskMessage, Request<JobStatus> {
     public StartJob {
       Ranges.number("after", after);
     }
@@ -182,7 +183,8 @@ public sealed interface TaskMessage extends Message {
    *
    * @param generation of the layout after the deletion
    */
-  record DeletePartition(String queue, long generation) implements TaskMessage, OfQueue {
+  record DeletePartition(String queue, long generation)
+      implements TaskMessage, Request<Ack>, OfQueue {
     public DeletePartition {
       Names.check(queue);
       Ranges.number("generation", generation);
@@ -190,7 +192,7 @@ public sealed interface TaskMessage extends Message {
   }
 
   /** Requests the {@link TaskCounts} of a partition. */
-  record CountTasks() implements TaskMessage {}
+  record CountTasks() implements TaskMessage, Request<TaskCounts> {}
 
   /**
    * The statistics of a partition.
@@ -219,7 +221,8 @@ public sealed interface TaskMessage extends Message {
   }
 
   /** Requests a {@link TaskPage} of the tasks after an id, or from the start if it is empty. */
-  record ListTasks(TaskFilter kind, String after, int max) implements TaskMessage {
+  record ListTasks(TaskFilter kind, String after, int max)
+      implements TaskMessage, Request<TaskPage> {
     public ListTasks {
       TaskFields.id(after);
       Ranges.within("max", max, 0, MAX_TASKS);
@@ -233,32 +236,33 @@ public sealed interface TaskMessage extends Message {
     }
   }
 
-  /** Pauses or resumes a partition. Answered by {@link Ack}. */
-  record SetPaused(String queue, boolean isPaused) implements TaskMessage, OfQueue {
+  /** Pauses or resumes a partition. */
+  record SetPaused(String queue, boolean isPaused) implements TaskMessage, Request<Ack>, OfQueue {
     public SetPaused {
       Names.check(queue);
     }
   }
 
-  /** Sets or removes the limits of a partition. Answered by {@link Ack}. */
-  record SetLimits(String queue, Optional<TaskItem.Limits> limits) implements TaskMessage, OfQueue {
+  /** Sets or removes the limits of a partition. */
+  record SetLimits(String queue, Optional<TaskItem.Limits> limits)
+      implements TaskMessage, Request<Ack>, OfQueue {
     public SetLimits {
       Names.check(queue);
     }
   }
 
-  /** Sets or removes the retry policy of a partition. Answered by {@link Ack}. */
+  /** Sets or removes the retry policy of a partition. */
   record SetRetries(String queue, Optional<TaskItem.Retries> retries)
-      implements TaskMessage, OfQueue {
+      implements TaskMessage, Request<Ack>, OfQueue {
     public SetRetries {
       Names.check(queue);
     }
   }
 
-  /** Creates or replaces a schedule. Answered by {@link SchedulePage}. */
+  /** Creates or replaces a schedule. */
   record PutSchedule(
       String queue, String name, String times, int missed, boolean overlaps, NewTask task)
-      implements TaskMessage, OfQueue {
+      implements TaskMessage, Request<SchedulePage>, OfQueue {
     public PutSchedule {
       Names.check(queue);
       TaskFields.schedule(name, times, missed);
@@ -266,14 +270,14 @@ public sealed interface TaskMessage extends Message {
   }
 
   /** Requests the schedule with this name. */
-  record FindSchedule(String name) implements TaskMessage {
+  record FindSchedule(String name) implements TaskMessage, Request<SchedulePage> {
     public FindSchedule {
       Names.check(name);
     }
   }
 
   /** Requests a page of the schedules whose names follow this one; an empty page is the last. */
-  record ListSchedules(String after) implements TaskMessage {
+  record ListSchedules(String after) implements TaskMessage, Request<SchedulePage> {
     public ListSchedules {
       Ranges.length("the cursor", after, Names.MAX_BYTES);
     }
@@ -286,17 +290,11 @@ public sealed interface TaskMessage extends Message {
     }
   }
 
-  /** Removes, pauses or resumes a schedule. Answered by {@link Ack}. */
-  record UpdateSchedule(String name, boolean ends, boolean isPaused) implements TaskMessage {
+  /** Removes, pauses or resumes a schedule. */
+  record UpdateSchedule(String name, boolean ends, boolean isPaused)
+      implements TaskMessage, Request<Ack> {
     public UpdateSchedule {
       Names.check(name);
-    }
-  }
-
-  /** Reports that the request was rejected without any effect. */
-  record Rejected(Failure.Kind kind, String reason) implements TaskMessage {
-    public static Rejected of(Failure failure) {
-      return new Rejected(failure.kind(), failure.message());
     }
   }
 

@@ -7,7 +7,8 @@ import io.kringle.TaskOptions;
 import io.kringle.common.Bytes;
 import io.kringle.common.Failure;
 import io.kringle.common.Result;
-import io.kringle.replication.service.CollectionContext;
+import io.kringle.replication.service.Request;
+import io.kringle.replication.service.ServiceHost;
 import io.kringle.tasks.messages.TaskMessage;
 import io.kringle.tasks.protocol.origin.PartitionClient;
 import io.kringle.tasks.protocol.origin.Producer;
@@ -28,10 +29,10 @@ import java.util.function.Function;
  * <p>Methods are called within steps of the node. Each callback runs once, in a later step.
  */
 public final class RingSchedules {
-  private final CollectionContext node;
+  private final ServiceHost node;
   private final PartitionClient requests;
 
-  RingSchedules(CollectionContext node, PartitionClient requests) {
+  RingSchedules(ServiceHost node, PartitionClient requests) {
     this.node = node;
     this.requests = requests;
   }
@@ -47,12 +48,11 @@ public final class RingSchedules {
     send(
         queue,
         request(queue, name, schedule, body, options),
-        TaskMessage.SchedulePage.class,
         page -> status(page.schedules().get(0)),
         done);
   }
 
-  private static Result<TaskMessage> request(
+  private static Result<TaskMessage.PutSchedule> request(
       String queue, String name, Schedule schedule, Bytes body, TaskOptions options) {
     Optional<Failure> tooLarge = Producer.checkSize(body);
     if (tooLarge.isPresent()) {
@@ -87,15 +87,11 @@ public final class RingSchedules {
   }
 
   /** Sends a valid request to the first partition, or reports an invalid one in a later step. */
-  private <R extends TaskMessage, T> void send(
-      String queue,
-      Result<TaskMessage> request,
-      Class<R> type,
-      Function<R, T> value,
-      Consumer<Result<T>> done) {
-    if (request instanceof Result.Ok<TaskMessage> ok) {
-      requests.request(queue, 0, ok.value(), type, result -> done.accept(result.map(value)));
-    } else if (request instanceof Result.Failed<TaskMessage> failed) {
+  private <Q extends Request<R>, R extends TaskMessage, T> void send(
+      String queue, Result<Q> request, Function<R, T> value, Consumer<Result<T>> done) {
+    if (request instanceof Result.Ok<Q> ok) {
+      requests.request(queue, 0, ok.value(), result -> done.accept(result.map(value)));
+    } else if (request instanceof Result.Failed<Q> failed) {
       node.world().after(Duration.ZERO, () -> done.accept(Result.failed(failed.failure())));
     }
   }
@@ -123,7 +119,6 @@ public final class RingSchedules {
     send(
         queue,
         checked(queue, name).map(TaskMessage.FindSchedule::new),
-        TaskMessage.SchedulePage.class,
         page -> page.schedules().stream().findFirst().map(RingSchedules::status),
         done);
   }
@@ -139,7 +134,6 @@ public final class RingSchedules {
     send(
         queue,
         checked(queue, queue).map(valid -> new TaskMessage.ListSchedules(after)),
-        TaskMessage.SchedulePage.class,
         page -> page.schedules().stream().map(RingSchedules::status).toList(),
         result -> {
           if (result instanceof Result.Ok<List<ScheduleStatus>> ok && !ok.value().isEmpty()) {
@@ -166,7 +160,6 @@ public final class RingSchedules {
     send(
         queue,
         checked(queue, name).map(valid -> new TaskMessage.UpdateSchedule(name, ends, pauses)),
-        TaskMessage.Ack.class,
         TaskMessage.Ack::isApplied,
         done);
   }

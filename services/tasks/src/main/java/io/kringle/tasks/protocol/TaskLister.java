@@ -55,13 +55,8 @@ final class TaskLister {
                   task -> listed.add(status(Partitions.externalId(partition, task.id()), task)));
           list(partition + 1, partitions, "");
         };
-    TaskMessage request = new TaskMessage.ListTasks(kind, after, max - listed.size());
-    requests.request(
-        queue,
-        partition,
-        request,
-        TaskMessage.TaskPage.class,
-        result -> result.proceed(done, next));
+    TaskMessage.ListTasks request = new TaskMessage.ListTasks(kind, after, max - listed.size());
+    requests.request(queue, partition, request, result -> result.proceed(done, next));
   }
 
   static TaskStatus status(String id, TaskMessage.TaskInfo task) {

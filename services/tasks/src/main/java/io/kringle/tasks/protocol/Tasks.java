@@ -15,15 +15,10 @@ import io.kringle.common.Bytes;
 import io.kringle.common.Failure;
 import io.kringle.common.Result;
 import io.kringle.replication.CollectionKind;
-import io.kringle.replication.ItemCollections;
-import io.kringle.replication.service.CollectionContext;
-import io.kringle.replication.service.LedCollections;
-import io.kringle.ring.Arc;
-import io.kringle.ring.Codec;
-import io.kringle.ring.Id;
-import io.kringle.ring.Message;
-import io.kringle.ring.RingView;
-import io.kringle.ring.World;
+import io.kringle.replication.service.ReplicatedService;
+import io.kringle.replication.service.Request;
+import io.kringle.replication.service.ServiceBuilder;
+import io.kringle.replication.service.ServiceHost;
 import io.kringle.tasks.BulkAction;
 import io.kringle.tasks.TaskPerformer;
 import io.kringle.tasks.TasksConfig;
@@ -34,9 +29,7 @@ import io.kringle.tasks.messages.TaskMessage.Ack;
 import io.kringle.tasks.protocol.origin.BulkCall;
 import io.kringle.tasks.protocol.origin.PartitionClient;
 import io.kringle.tasks.protocol.origin.Producer;
-import io.kringle.tasks.protocol.partition.PartitionClocks;
 import io.kringle.tasks.protocol.partition.PartitionLeader;
-import io.kringle.tasks.protocol.partition.RestoredItems;
 import io.kringle.tasks.protocol.partition.SuspendedPartition;
 import io.kringle.tasks.protocol.support.Partitions;
 import io.kringle.tasks.protocol.worker.AttemptCounts;
@@ -63,7 +56,7 @@ public final class Tasks {
   private static final Duration STOP_TIMEOUT = Duration.ofSeconds(1);
   private static final Duration POLL_INTERVAL = Duration.ofMillis(5);
 
-  private final CollectionContext node;
+  private final ServiceHost node;
   private final Producer producer;
   private final PartitionClient requests;
   private final RingSchedules schedules;
@@ -76,92 +69,36 @@ public final class Tasks {
   /** The workers of this node, including stopped ones that are still draining. */
   private final List<QueueWorker> work = new ArrayList<>();
 
-  /** The partitions that this node leads, loaded on first use. */
-  private final LedCollections<PartitionLeader> leaders;
+  private final ReplicatedService<PartitionLeader> leaders;
 
-  public Tasks(
-      World world, Codec codec, RingView ring, ItemCollections collections, TasksConfig config) {
-    this.node = new CollectionContext(world, codec, ring, collections);
-    this.requests = new PartitionClient(node);
+  public Tasks(ServiceHost node, TasksConfig config) {
+    this(node, PartitionLeader.service(Partitions.KIND, config));
+  }
+
+  private Tasks(ServiceHost node, ServiceBuilder<PartitionLeader> service) {
+    this.node = node;
+    this.leaders = service.start(node);
+    this.requests = new PartitionClient(leaders.client());
     this.producer = new Producer(node, requests);
     this.schedules = new RingSchedules(node, requests);
-
-    PartitionClocks clocks = new PartitionClocks(collections);
-    this.leaders =
-        new LedCollections<>(
-            node,
-            (scope, collection, term) ->
-                new PartitionLeader(scope, config, collection, term, clocks, this::evict));
-    collections.register(Partitions.KIND, new Leader());
   }
 
   /**
    * Creates a second set of queues for another feature. They are stored in collections of their own
    * kind, so they share no names with the application's queues.
    *
+   * <p>Their tasks continue work that was already accepted, so they are not rejected as new data
+   * when space is low. The feature must bound their number.
+   *
    * @param owner names the feature in messages
    */
   public static Tasks isolated(
-      CollectionContext node, CollectionKind kind, String owner, TasksConfig config) {
-    Tasks tasks =
-        new Tasks(
-            node.world(),
-            node.codec(),
-            node.ring(),
-            new IsolatedCollections(node.collections(), kind, owner),
-            config);
-    tasks.leaders.admitAll();
-    return tasks;
-  }
-
-  private void evict(PartitionLeader leader) {
-    leaders.evict(leader);
-  }
-
-  /** Handles the requests to the partitions that this node leads. */
-  private final class Leader implements ItemCollections.Handler {
-    @Override
-    public List<Class<? extends Message>> requestTypes() {
-      return PartitionLeader.REQUEST_TYPES;
-    }
-
-    @Override
-    public String describe(Id collection) {
-      return new SuspendedPartition(node, collection).describe();
-    }
-
-    @Override
-    public List<ItemCollections.Item> remainder(Id collection, int recoveries) {
-      return new SuspendedPartition(node, collection).remainder();
-    }
-
-    @Override
-    public void onRequest(Id collection, Message request, Consumer<Message> reply) {
-      leaders.with(collection, leader -> leader.onRequest((TaskMessage) request, reply));
-    }
-
-    @Override
-    public void onLeadershipChanged() {
-      leaders.changed();
-    }
-
-    @Override
-    public boolean hasDeadline(Arc range) {
-      return leaders.hasDeadline(range);
-    }
-
-    /** A task that ran on a node of the original ring waits again, without losing an attempt. */
-    @Override
-    public Optional<Bytes> restoredValue(ItemCollections.Item item) {
-      return RestoredItems.isKept(node.codec(), item)
-          ? Optional.of(item.value())
-          : Optional.empty();
-    }
-
-    @Override
-    public void onItemsFound(Id collection) {
-      leaders.with(collection, PartitionLeader::cleanUp);
-    }
+      ServiceHost node, CollectionKind kind, String owner, TasksConfig config) {
+    return new Tasks(
+        node,
+        PartitionLeader.service(kind, config)
+            .admitAll()
+            .describedAs(items -> new SuspendedPartition(items).describe() + " of " + owner));
   }
 
   /**
@@ -175,7 +112,6 @@ public final class Tasks {
           queue,
           0,
           new TaskMessage.CreateQueue(queue, partitions),
-          TaskMessage.CurrentLayout.class,
           result ->
               done.accept(
                   result.then(
@@ -248,7 +184,9 @@ public final class Tasks {
     if (sessions == 0) {
       sessions = node.world().random().nextLong() << Integer.SIZE;
     }
-    QueueWorker begun = new QueueWorker(node, queue, concurrency, performer, sessions++, attempts);
+    QueueWorker begun =
+        new QueueWorker(
+            node, leaders.client(), queue, concurrency, performer, sessions++, attempts);
     work.removeIf(QueueWorker::isOver);
     work.add(begun);
     return begun;
@@ -278,7 +216,6 @@ public final class Tasks {
         queue,
         id,
         TaskMessage.FindTask::new,
-        TaskMessage.FindTaskResponse.class,
         found -> found.task().map(task -> TaskLister.status(id, task)),
         Optional.empty(),
         done);
@@ -313,7 +250,7 @@ public final class Tasks {
 
   /** Removes a dead task; false if there is no dead task with this id. */
   public void removeDead(String queue, String id, Consumer<Result<Boolean>> done) {
-    ask(queue, id, TaskMessage.RemoveDead::new, Ack.class, Ack::isApplied, false, done);
+    ask(queue, id, TaskMessage.RemoveDead::new, Ack::isApplied, false, done);
   }
 
   /**
@@ -333,7 +270,6 @@ public final class Tasks {
         queue,
         id,
         inner -> new TaskMessage.CancelOrRetry(inner, retries),
-        Ack.class,
         Ack::isApplied,
         false,
         done);
@@ -343,8 +279,7 @@ public final class Tasks {
   private <R extends TaskMessage, T> void ask(
       String queue,
       String id,
-      Function<String, TaskMessage> request,
-      Class<R> type,
+      Function<String, Request<R>> request,
       Function<R, T> value,
       T none,
       Consumer<Result<T>> done) {
@@ -359,7 +294,6 @@ public final class Tasks {
           queue,
           partition,
           request.apply(Partitions.localId(id)),
-          type,
           result -> done.accept(result.map(value)));
     }
   }
@@ -369,7 +303,6 @@ public final class Tasks {
       requests.requestAll(
           queue,
           new TaskMessage.CountTasks(),
-          TaskMessage.TaskCounts.class,
           result -> done.accept(result.map(counts -> QueueStats.sum(queue, counts))));
     }
   }
@@ -395,10 +328,9 @@ public final class Tasks {
   }
 
   private void updateAll(
-      String queue, Supplier<TaskMessage> request, Consumer<Result<Boolean>> done) {
+      String queue, Supplier<Request<Ack>> request, Consumer<Result<Boolean>> done) {
     if (checkName(queue, done)) {
-      requests.requestAll(
-          queue, request.get(), Ack.class, result -> done.accept(result.map(acks -> true)));
+      requests.requestAll(queue, request.get(), result -> done.accept(result.map(acks -> true)));
     }
   }
 
@@ -423,14 +355,14 @@ public final class Tasks {
 
   /** Returns the queues that have a suspended partition here; its id if the name is unreadable. */
   public List<String> suspended() {
-    return node.collections().suspended(Partitions.KIND).stream()
-        .map(id -> new SuspendedPartition(node, id).queue().orElse(id.toString()))
+    return leaders.suspended().stream()
+        .map(items -> new SuspendedPartition(items).queue().orElse(items.id().toString()))
         .distinct()
         .limit(MAX_LISTED_QUEUES)
         .toList();
   }
 
   public void checkInvariants() {
-    leaders.all().forEach(PartitionLeader::checkInvariants);
+    leaders.loaded().forEach(PartitionLeader::checkInvariants);
   }
 }

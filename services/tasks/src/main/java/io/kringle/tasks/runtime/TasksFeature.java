@@ -32,8 +32,7 @@ public final class TasksFeature implements Feature {
   @Override
   public Layer layer(LayerContext context) {
     TasksConfig config = context.settings().get(TasksConfig.class);
-    return new TasksLayer(
-        new Tasks(context.world(), context.codec(), context.ring(), context.collections(), config));
+    return new TasksLayer(new Tasks(context.services(), config));
   }
 
   @Override

@@ -12,6 +12,7 @@ import io.kringle.TaskState;
 import io.kringle.common.Bytes;
 import io.kringle.common.Result;
 import io.kringle.fixtures.FakeCollections;
+import io.kringle.replication.messages.Receipt;
 import io.kringle.tasks.BulkAction;
 import io.kringle.tasks.TaskPerformer;
 import io.kringle.tasks.TaskPerformer.Outcome;
@@ -146,7 +147,7 @@ class BulkActionsTest {
 
     assertThat(bulkUnderFaults(BulkAction.PURGE)).isEqualTo(2_500);
     assertThat(storedTypes())
-        .containsOnly(TaskItem.Metadata.class, TaskItem.Job.class, TaskItem.Session.class);
+        .containsOnly(TaskItem.Metadata.class, TaskItem.Job.class, Receipt.class);
 
     assertThat(add(10, BulkActionsTest::mixed)).allMatch(EnqueuedTask::isNew);
     fixture.cluster.run(Duration.ofSeconds(1)); // Late duplicates of the purge arrive.
@@ -202,7 +203,7 @@ class BulkActionsTest {
     assertThat(bulkUnderFaults(BulkAction.REMOVE_DEAD)).isEqualTo(699);
     assertThat(status().dead()).isZero();
     assertThat(storedTypes())
-        .containsOnly(TaskItem.Metadata.class, TaskItem.Job.class, TaskItem.Session.class);
+        .containsOnly(TaskItem.Metadata.class, TaskItem.Job.class, Receipt.class);
   }
 
   @Test
@@ -244,7 +245,7 @@ class BulkActionsTest {
     fixture.cluster.run(Duration.ofSeconds(5));
     assertThat(fixture.revoked).hasSize(2);
     assertThat(storedTypes())
-        .containsOnly(TaskItem.Metadata.class, TaskItem.Job.class, TaskItem.Session.class);
+        .containsOnly(TaskItem.Metadata.class, TaskItem.Job.class, Receipt.class);
     assertThat(fixture.cluster.nodes).allSatisfy(node -> assertThat(node.tasks.led()).isEmpty());
     assertThat(bulk(BulkAction.DELETE)).isZero();
 

@@ -10,6 +10,7 @@ import io.kringle.fixtures.FakeCollections;
 import io.kringle.fixtures.LoneNode;
 import io.kringle.replication.LeaderMemory;
 import io.kringle.replication.messages.ReplicationWireNumbers;
+import io.kringle.replication.service.ServiceHost;
 import io.kringle.ring.Endpoint;
 import io.kringle.ring.Id;
 import io.kringle.ring.Peer;
@@ -97,7 +98,7 @@ final class Cluster {
                     },
                     CODEC,
                     collections);
-            tasks = new Tasks(bare, CODEC, new LoneNode(peer), mine, config);
+            tasks = new Tasks(new ServiceHost(bare, CODEC, new LoneNode(peer), mine), config);
             return new LoneNode(peer);
           });
       collections.started(mine);

@@ -85,18 +85,15 @@ class InvalidRequestsTest {
   }
 
   private void assertRejected(TaskMessage request) {
-    Message reply =
-        cluster.await(
-            node.<Message>call(
-                done ->
-                    node.mine.request(
-                        Partitions.collection(Cluster.QUEUE, 0),
-                        request,
-                        QueueFixture.LONG,
-                        done)));
-    assertThat(reply)
+    Cluster.Answer<Message> answer =
+        node.call(
+            done ->
+                node.mine.request(
+                    Partitions.collection(Cluster.QUEUE, 0), request, QueueFixture.LONG, done));
+    cluster.run(answer::isThere, QueueFixture.LONG);
+    assertThat(answer.result())
         .isInstanceOfSatisfying(
-            TaskMessage.Rejected.class,
-            rejected -> assertThat(rejected.kind()).isEqualTo(Failure.Kind.INVALID));
+            Result.Failed.class,
+            failed -> assertThat(failed.failure().kind()).isEqualTo(Failure.Kind.INVALID));
   }
 }

@@ -354,6 +354,26 @@ final class SchedulesTest {
   }
 
   @Test
+  void aRemovalThatIsRepeatedAfterALeaderChangeStillFindsItsSchedule() {
+    Cluster.Node node = cluster.nodes.get(0);
+    RingSchedules schedules = node.tasks.schedules();
+    for (int round = 0; round < 40; round++) {
+      cluster.await(
+          node.<ScheduleStatus>call(
+              done ->
+                  schedules.put(
+                      Cluster.QUEUE, "report", Schedule.every(HOUR), Bytes.EMPTY, options, done)));
+      Cluster.Answer<Boolean> removed =
+          node.call(done -> schedules.remove(Cluster.QUEUE, "report", done));
+      // The removal is proposed, but not yet committed.
+      cluster.run(Duration.ofMillis(2));
+      cluster.collections.moveSome();
+
+      assertThat(cluster.await(removed)).isTrue();
+    }
+  }
+
+  @Test
   void whatIsNoScheduleIsRefused() {
     for (Schedule wrong :
         List.of(Schedule.cron("0 0 3 * * *", "UTC"), Schedule.cron("0 3 * * *", "Atlantis"))) {

@@ -397,11 +397,7 @@ enum PlantedTaskBug {
         request ->
             request instanceof TaskMessage.Enqueue each
                 ? new TaskMessage.Enqueue(
-                    each.queue(),
-                    each.generation(),
-                    each.session(),
-                    each.number(),
-                    each.tasks().stream().map(altered).toList())
+                    each.queue(), each.generation(), each.tasks().stream().map(altered).toList())
                 : request);
   }
 

@@ -2,7 +2,7 @@ package io.kringle.tasks.protocol.origin;
 
 import io.kringle.common.Failure;
 import io.kringle.common.Result;
-import io.kringle.replication.service.CollectionContext;
+import io.kringle.replication.service.ServiceHost;
 import io.kringle.tasks.BulkAction;
 import io.kringle.tasks.messages.TaskItem;
 import io.kringle.tasks.messages.TaskMessage;
@@ -19,10 +19,7 @@ import java.util.function.Consumer;
 public final class BulkCall {
   private static final long MAX_POLL_MILLIS = 128;
 
-  /** Failed requests are retried for this long after the last sign of progress. */
-  private static final Duration RETRY_TIMEOUT = Duration.ofSeconds(5);
-
-  private final CollectionContext node;
+  private final ServiceHost node;
   private final PartitionClient requests;
   private final String queue;
   private final BulkAction action;
@@ -31,7 +28,7 @@ public final class BulkCall {
   private int partitions = 1;
   private int partition;
   private long pollMillis;
-  private long progressedAt;
+
   private long total;
 
   /** The last known count of this call's job in the current partition; -1 before it has started. */
@@ -41,7 +38,7 @@ public final class BulkCall {
   private boolean mayHaveEffect;
 
   public BulkCall(
-      CollectionContext node,
+      ServiceHost node,
       PartitionClient requests,
       String queue,
       BulkAction action,
@@ -60,13 +57,12 @@ public final class BulkCall {
 
   private void start(TaskItem.Layout layout) {
     partitions = action == BulkAction.DELETE ? 1 : layout.partitions();
-    progressedAt = node.world().now();
+
     poll();
   }
 
   private void poll() {
-    requests.request(
-        queue, partition, new TaskMessage.GetJob(), TaskMessage.JobStatus.class, this::onResponse);
+    requests.request(queue, partition, new TaskMessage.GetJob(), this::onResponse);
   }
 
   private void pollLater() {
@@ -78,11 +74,7 @@ public final class BulkCall {
     if (result instanceof Result.Ok<TaskMessage.JobStatus> ok) {
       proceed(ok.value());
     } else if (result instanceof Result.Failed<TaskMessage.JobStatus> failed) {
-      if (node.world().now() - progressedAt < RETRY_TIMEOUT.toNanos()) {
-        pollLater();
-      } else {
-        fail(failed.failure().message());
-      }
+      fail(failed.failure().message());
     }
   }
 
@@ -96,14 +88,14 @@ public final class BulkCall {
     if (isOwn ? job.isDone() : isSuperseded || !status.exists()) {
       nextPartition();
     } else if (!job.isDone() && status.stalled().isEmpty()) {
-      progressedAt = node.world().now();
+
       pollLater();
     } else if (isOwn) {
       fail(status.stalled().orElseThrow());
     } else {
       mayHaveEffect = true;
-      TaskMessage start = new TaskMessage.StartJob(job.number(), id, action);
-      requests.request(queue, partition, start, TaskMessage.JobStatus.class, this::onResponse);
+      TaskMessage.StartJob start = new TaskMessage.StartJob(job.number(), id, action);
+      requests.request(queue, partition, start, this::onResponse);
     }
   }
 
@@ -111,7 +103,7 @@ public final class BulkCall {
     total += Math.max(0, count);
     count = -1;
     pollMillis = 0;
-    progressedAt = node.world().now();
+
     if (++partition < partitions) {
       poll();
     } else {

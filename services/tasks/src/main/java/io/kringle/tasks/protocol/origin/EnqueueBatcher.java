@@ -1,11 +1,13 @@
 package io.kringle.tasks.protocol.origin;
 
 import io.kringle.EnqueuedTask;
+import io.kringle.common.Failure;
 import io.kringle.common.Result;
-import io.kringle.replication.service.CollectionContext;
+import io.kringle.replication.service.ServiceClient;
+import io.kringle.replication.service.ServiceHost;
 import io.kringle.ring.Id;
-import io.kringle.ring.Message;
 import io.kringle.tasks.messages.TaskMessage;
+import io.kringle.tasks.messages.TaskMessage.EnqueueResponse;
 import io.kringle.tasks.protocol.origin.QueueProducer.Pending;
 import io.kringle.tasks.protocol.support.Partitions;
 import java.time.Duration;
@@ -16,32 +18,32 @@ import java.util.List;
 
 /**
  * Batches new tasks bound for one queue partition. One request is in flight at a time, and tasks
- * that arrive meanwhile form the next. The leader can thus deduplicate requests by their number.
+ * that arrive meanwhile form the next. So the requests share one command session, and a late copy
+ * never overtakes the next request.
  */
 final class EnqueueBatcher {
   /** The maximum size of the tasks in one request, unless a single task is larger. */
   private static final int MAX_BYTES = 256 * 1024;
 
-  private static final Duration TIMEOUT = Duration.ofSeconds(10);
-
-  private final CollectionContext node;
+  private final ServiceHost node;
   private final QueueProducer producer;
   private final String queue;
   private final int partition;
   private final Id collection;
-  private final long session;
+  private final ServiceClient client;
   private final Deque<Pending> waiting = new ArrayDeque<>();
-  private long requests;
+
   private boolean isInFlight;
   private boolean isDue;
 
-  EnqueueBatcher(CollectionContext node, QueueProducer producer, String queue, int partition) {
+  EnqueueBatcher(
+      ServiceHost node, ServiceClient client, QueueProducer producer, String queue, int partition) {
     this.node = node;
     this.producer = producer;
     this.queue = queue;
     this.partition = partition;
     this.collection = Partitions.collection(queue, partition);
-    this.session = node.world().random().nextLong();
+    this.client = client;
   }
 
   void add(Pending task) {
@@ -79,15 +81,11 @@ final class EnqueueBatcher {
       tasks.add(waiting.remove());
     }
     isInFlight = true;
-    requests++;
-    TaskMessage request =
+    TaskMessage.Enqueue request =
         new TaskMessage.Enqueue(
-            queue,
-            producer.generation(),
-            session,
-            requests,
-            tasks.stream().map(Pending::task).toList());
-    node.collections().request(collection, request, TIMEOUT, result -> onResponse(tasks, result));
+            queue, producer.generation(), tasks.stream().map(Pending::task).toList());
+
+    client.call(collection, request, result -> onResponse(tasks, result));
   }
 
   /** Counts the names too: they take space in the request and in the change that it causes. */
@@ -96,9 +94,10 @@ final class EnqueueBatcher {
     return task.body().size() + 3 * names;
   }
 
-  private void onResponse(List<Pending> tasks, Result<Message> result) {
+  private void onResponse(List<Pending> tasks, Result<EnqueueResponse> result) {
     isInFlight = false;
-    if (result instanceof Result.Ok<Message> ok && ok.value() instanceof TaskMessage.StaleLayout) {
+    if (result instanceof Result.Ok<EnqueueResponse> ok
+        && ok.value() instanceof TaskMessage.StaleLayout) {
       tasks.addAll(waiting);
       waiting.clear();
       producer.rejected(tasks);
@@ -115,7 +114,8 @@ final class EnqueueBatcher {
       }
       completions.add(() -> task.done().accept(own));
     }
-    if (!(result instanceof Result.Ok<Message> ok && ok.value() instanceof TaskMessage.Enqueued)) {
+    if (!(result instanceof Result.Ok<EnqueueResponse> ok
+        && ok.value() instanceof TaskMessage.Enqueued)) {
       dropAborted(completions);
     }
     send();
@@ -132,11 +132,12 @@ final class EnqueueBatcher {
     waiting.removeIf(task -> task.submission().abort().isPresent());
   }
 
-  private Result<EnqueuedTask> enqueued(Message reply, int index, int count) {
+  private Result<EnqueuedTask> enqueued(EnqueueResponse reply, int index, int count) {
     if (reply instanceof TaskMessage.Enqueued enqueued && enqueued.tasks().size() == count) {
       TaskMessage.Accepted task = enqueued.tasks().get(index);
       return Result.ok(new EnqueuedTask(Partitions.externalId(partition, task.id()), task.isNew()));
     }
-    return PartitionClient.unexpected(reply);
+    return Result.failed(
+        Failure.Kind.OUTCOME_UNKNOWN, "unexpected response from the queue: " + reply);
   }
 }

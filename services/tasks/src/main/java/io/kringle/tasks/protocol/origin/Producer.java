@@ -7,7 +7,7 @@ import io.kringle.TaskRequest;
 import io.kringle.common.Bytes;
 import io.kringle.common.Failure;
 import io.kringle.common.Result;
-import io.kringle.replication.service.CollectionContext;
+import io.kringle.replication.service.ServiceHost;
 import io.kringle.ring.UnknownFields;
 import io.kringle.tasks.messages.TaskItem;
 import io.kringle.tasks.messages.TaskMessage;
@@ -31,12 +31,12 @@ public final class Producer {
   /** Partitions count whole milliseconds, and no task may start a fraction of one early. */
   private static final Duration ROUNDING_UP = Duration.ofMillis(1).minusNanos(1);
 
-  private final CollectionContext node;
+  private final ServiceHost node;
   private final PartitionClient requests;
   private final Map<String, QueueProducer> producers = new HashMap<>();
   private int inFlight;
 
-  public Producer(CollectionContext node, PartitionClient requests) {
+  public Producer(ServiceHost node, PartitionClient requests) {
     this.node = node;
     this.requests = requests;
   }

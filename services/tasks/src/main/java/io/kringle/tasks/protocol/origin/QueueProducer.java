@@ -3,7 +3,7 @@ package io.kringle.tasks.protocol.origin;
 import io.kringle.EnqueuedTask;
 import io.kringle.common.Failure;
 import io.kringle.common.Result;
-import io.kringle.replication.service.CollectionContext;
+import io.kringle.replication.service.ServiceHost;
 import io.kringle.tasks.messages.TaskItem;
 import io.kringle.tasks.messages.TaskMessage;
 import io.kringle.tasks.protocol.support.Partitions;
@@ -24,7 +24,7 @@ final class QueueProducer {
   /** A batch of this size is worth a request of its own to the next partition. */
   private static final int BATCH_SIZE = 32;
 
-  private final CollectionContext node;
+  private final ServiceHost node;
   private final PartitionClient requests;
   private final String queue;
   private final List<EnqueueBatcher> partitions = new ArrayList<>();
@@ -38,7 +38,7 @@ final class QueueProducer {
   record Pending(
       TaskMessage.NewTask task, Submission submission, Consumer<Result<EnqueuedTask>> done) {}
 
-  QueueProducer(CollectionContext node, PartitionClient requests, String queue) {
+  QueueProducer(ServiceHost node, PartitionClient requests, String queue) {
     this.node = node;
     this.requests = requests;
     this.queue = queue;
@@ -68,7 +68,7 @@ final class QueueProducer {
 
   private EnqueueBatcher partition(int number) {
     while (partitions.size() <= number) {
-      partitions.add(new EnqueueBatcher(node, this, queue, partitions.size()));
+      partitions.add(new EnqueueBatcher(node, requests.client, this, queue, partitions.size()));
     }
     return partitions.get(number);
   }

@@ -1,14 +1,13 @@
 package io.kringle.tasks.protocol.partition;
 
 import io.kringle.common.Failure;
+import io.kringle.common.Result;
 import io.kringle.replication.service.CollectionView;
-import io.kringle.ring.Message;
 import io.kringle.tasks.BulkAction;
 import io.kringle.tasks.messages.TaskItem;
 import io.kringle.tasks.messages.TaskMessage;
 import java.time.Duration;
 import java.util.Optional;
-import java.util.function.Consumer;
 
 /**
  * Runs a queue partition's bulk jobs, such as purges, one at a time. A job is a sequence of bounded
@@ -24,12 +23,11 @@ final class BulkJobs {
   private final PartitionState partition;
   private final TaskCompleter completer;
   private final Runnable progressed;
-  private final Runnable deleted;
+
   private Optional<Batches> batches = Optional.empty();
   private Optional<Failure> refusal = Optional.empty();
   private long progressedAt;
   private boolean isScheduled;
-  private boolean isOver;
 
   /** The work of one job in one term. */
   interface Batches {
@@ -40,33 +38,27 @@ final class BulkJobs {
     default boolean isProgressingElsewhere() {
       return false;
     }
-
-    /** Stops any requests; the term is over. */
-    default void cancel() {}
   }
 
   /**
    * Resumes the job of the previous leader, if there is one.
    *
    * @param progressed runs after each change
-   * @param deleted runs when a deletion is committed; this term's state is obsolete then
    */
-  BulkJobs(
-      PartitionState partition, TaskCompleter completer, Runnable progressed, Runnable deleted) {
+  BulkJobs(PartitionState partition, TaskCompleter completer, Runnable progressed) {
     this.partition = partition;
     this.completer = completer;
     this.progressed = progressed;
-    this.deleted = deleted;
+
     resume();
   }
 
-  void start(TaskMessage.StartJob request, Consumer<Message> reply) {
+  Result<TaskMessage.JobStatus> start(TaskMessage.StartJob request) {
     TaskItem.Job last = partition.job();
     boolean isNext = request.after() == last.number() && exists();
     Optional<Failure> refused = Optional.empty();
     if (isNext && partition.isDeleting()) {
-      reply.accept(partition.busy());
-      return;
+      return Result.failed(partition.busy());
     } else if (isNext && (last.isDone() || stalled().isPresent())) {
       TaskItem.Metadata metadata = partition.metadata();
       refused =
@@ -77,11 +69,11 @@ final class BulkJobs {
                   ? metadata.plusOpen(-metadata.open())
                   : metadata);
     }
-    partition.reply(refused, status(), reply);
+    return PartitionState.unless(refused, status());
   }
 
   /** Deletes a partition other than the first. The generation makes the request idempotent. */
-  void deletePartition(TaskMessage.DeletePartition request, Consumer<Message> reply) {
+  Result<TaskMessage.Ack> deletePartition(TaskMessage.DeletePartition request) {
     TaskItem.Metadata metadata = partition.metadata();
     Optional<String> problem = stalled();
     if (metadata.layout().generation() < request.generation() && !partition.isDeleting()) {
@@ -93,11 +85,9 @@ final class BulkJobs {
                   metadata.plusOpen(-metadata.open()).named(request.queue()).withLayout(fence))
               .map(Failure::message);
     }
-    Message response =
-        problem
-            .<Message>map(reason -> new TaskMessage.Rejected(Failure.Kind.UNAVAILABLE, reason))
-            .orElse(new TaskMessage.Ack(!partition.isDeleting()));
-    partition.reply(response, reply);
+    return PartitionState.unless(
+        problem.map(reason -> Failure.of(Failure.Kind.UNAVAILABLE, reason)),
+        new TaskMessage.Ack(!partition.isDeleting()));
   }
 
   private Optional<Failure> begin(long id, BulkAction action, TaskItem.Metadata metadata) {
@@ -125,38 +115,37 @@ final class BulkJobs {
               case DELETE -> new DeletionJob(partition);
             });
     refusal = Optional.empty();
-    progressedAt = partition.node.world().now();
+    progressedAt = partition.context.world().now();
     schedule(Duration.ZERO);
   }
 
   private void schedule(Duration delay) {
     if (!isScheduled) {
       isScheduled = true;
-      partition.items.whenCommitted(() -> partition.node.world().after(delay, this::step));
+      partition.items.whenCommitted(() -> partition.context.world().after(delay, this::step));
     }
   }
 
   private void step() {
     isScheduled = false;
-    if (isOver) {
-      return;
-    }
+
     refusal = batches.orElseThrow().next(partition.job());
     partition.reloadJob();
     if (refusal.isEmpty() || batches.orElseThrow().isProgressingElsewhere()) {
-      progressedAt = partition.node.world().now();
+      progressedAt = partition.context.world().now();
     }
     if (!partition.job().isDone()) {
       schedule(refusal.isEmpty() ? Duration.ZERO : RETRY_DELAY);
     } else if (partition.isDeleting()) {
-      partition.items.whenCommitted(deleted);
+      // This state is obsolete once the deletion is committed.
+      partition.items.whenCommitted(partition.context::evict);
     } else {
       batches = Optional.empty();
     }
     progressed.run();
   }
 
-  Message status() {
+  TaskMessage.JobStatus status() {
     return new TaskMessage.JobStatus(partition.job(), exists(), stalled());
   }
 
@@ -165,13 +154,8 @@ final class BulkJobs {
   }
 
   private Optional<String> stalled() {
-    boolean isLate = partition.node.world().now() - progressedAt > STALL_TIMEOUT.toNanos();
+    boolean isLate = partition.context.world().now() - progressedAt > STALL_TIMEOUT.toNanos();
     return refusal.filter(any -> isLate).map(Failure::message);
-  }
-
-  void end() {
-    isOver = true;
-    batches.ifPresent(Batches::cancel);
   }
 
   /** Adds the state of a job to a change. */

@@ -144,7 +144,7 @@ final class CompletionBatch {
             .orElseGet(partition.config.backoff()::policy);
     long max = policy.delayAfter(attempt.claim().attempt()).toMillis();
     long spread = (long) (max * policy.jitter());
-    return max - spread + partition.node.world().random().nextLong(spread + 1);
+    return max - spread + partition.context.world().random().nextLong(spread + 1);
   }
 
   /** Cancels or expires a task, wherever it is. Returns false if the task is not open. */

@@ -2,9 +2,8 @@ package io.kringle.tasks.protocol.partition;
 
 import io.kringle.common.Failure;
 import io.kringle.common.Result;
-import io.kringle.replication.ItemCollections;
 import io.kringle.replication.service.CollectionView;
-import io.kringle.ring.Message;
+import io.kringle.replication.service.StoredItems;
 import io.kringle.tasks.messages.TaskItem;
 import io.kringle.tasks.messages.TaskMessage;
 import io.kringle.tasks.protocol.support.Partitions;
@@ -18,13 +17,13 @@ import java.util.Optional;
  *
  * <p>The metadata and the job remain as a tombstone. They keep the generation that fences producers
  * with the old layout, and the sequence numbers that prevent the reuse of task ids and the replay
- * of jobs. Producer sessions remain until they expire, so that no retry adds a task twice.
+ * of jobs. The receipts of commands remain until they expire, so that no retry adds a task twice.
  */
 final class DeletionJob implements BulkJobs.Batches {
   private static final int MAX_BATCH_ITEMS = 1_024;
   private static final int PAGE_BYTES = 128 * 1024;
   private static final int MAX_BATCH_PAGES = 8;
-  private static final Duration TIMEOUT = Duration.ofSeconds(5);
+
   private static final Duration POLL_DELAY = Duration.ofMillis(20);
 
   private final PartitionState partition;
@@ -38,7 +37,6 @@ final class DeletionJob implements BulkJobs.Batches {
 
   private String lastFailure = "";
   private boolean hasAsked;
-  private boolean isCancelled;
 
   /** Whether another number has responded since the last batch. */
   private boolean hasHeard;
@@ -46,7 +44,7 @@ final class DeletionJob implements BulkJobs.Batches {
   DeletionJob(PartitionState partition) {
     this.partition = partition;
     this.layout = partition.metadata().layout();
-    this.isFirst = Partitions.ofCollection(partition.metadata().queue(), partition.collection) == 0;
+    this.isFirst = partition.number() == 0;
     this.remaining = layout.partitions() - 1;
   }
 
@@ -86,16 +84,13 @@ final class DeletionJob implements BulkJobs.Batches {
     int items = 0;
     boolean isAtEnd = false;
     for (int pages = 0; pages < MAX_BATCH_PAGES && items < MAX_BATCH_ITEMS && !isAtEnd; pages++) {
-      List<ItemCollections.Item> page =
-          partition.node.collections().items(partition.collection, after, PAGE_BYTES);
+      List<StoredItems.Encoded> page = partition.context.stored().page(after, PAGE_BYTES);
       isAtEnd = page.isEmpty();
-      for (ItemCollections.Item item :
+      for (StoredItems.Encoded item :
           page.subList(0, Math.min(page.size(), MAX_BATCH_ITEMS - items))) {
         items++;
         after = item.key();
-        if (!after.equals(PartitionKeys.METADATA)
-            && !after.equals(PartitionKeys.JOB)
-            && !after.startsWith(PartitionKeys.SESSION)) {
+        if (!after.equals(PartitionKeys.METADATA) && !after.equals(PartitionKeys.JOB)) {
           draft.remove(after);
         }
       }
@@ -110,33 +105,21 @@ final class DeletionJob implements BulkJobs.Batches {
 
   private void ask(int number) {
     String queue = partition.metadata().queue();
-    Message request = new TaskMessage.DeletePartition(queue, layout.generation() + 1);
-    partition
-        .node
-        .collections()
-        .request(
-            Partitions.collection(queue, number),
-            request,
-            TIMEOUT,
-            result -> onResponse(number, result));
+    partition.context.call(
+        Partitions.collection(queue, number),
+        new TaskMessage.DeletePartition(queue, layout.generation() + 1),
+        result -> onResponse(number, result));
   }
 
-  private void onResponse(int number, Result<Message> result) {
-    if (result instanceof Result.Ok<Message> ok && ok.value() instanceof TaskMessage.Ack managed) {
+  private void onResponse(int number, Result<TaskMessage.Ack> result) {
+    if (result instanceof Result.Ok<TaskMessage.Ack> ok) {
       hasHeard = true;
-      if (managed.isApplied()) {
+      if (ok.value().isApplied()) {
         remaining--;
         return;
       }
     }
     lastFailure = result.fold(any -> lastFailure, failure -> ": " + failure.message());
-    if (!isCancelled) {
-      partition.node.world().after(POLL_DELAY, () -> ask(number));
-    }
-  }
-
-  @Override
-  public void cancel() {
-    isCancelled = true;
+    partition.context.world().after(POLL_DELAY, () -> ask(number));
   }
 }

@@ -1,7 +1,6 @@
 package io.kringle.tasks.protocol.partition;
 
 import io.kringle.common.BoundedMap;
-import io.kringle.replication.ItemCollections;
 import io.kringle.ring.Id;
 import io.kringle.tasks.messages.TaskItem;
 import java.util.Map;
@@ -19,44 +18,37 @@ import java.util.Map;
 public final class PartitionClocks {
   private static final int MAX_CLOCKS = 4_096;
 
-  private final ItemCollections collections;
   private final Map<Id, Clock> latest = new BoundedMap<>(MAX_CLOCKS);
 
-  public PartitionClocks(ItemCollections collections) {
-    this.collections = collections;
-  }
-
   /** Returns the clock for a new term of a partition with this stored metadata. */
-  Clock begin(Id collection, TaskItem.Metadata stored) {
+  Clock begin(Id collection, TaskItem.Metadata stored, long arcTime) {
     Clock before = latest.remove(collection);
     long reached = before != null && before.stored.equals(stored) ? before.reached : stored.time();
-    Clock clock = new Clock(collection, stored, reached);
+    Clock clock = new Clock(stored, reached, arcTime);
     latest.put(collection, clock);
     return clock;
   }
 
   /** The time of one partition in one term, in milliseconds. */
-  final class Clock {
-    private final Id collection;
+  static final class Clock {
     private final long ahead;
     private TaskItem.Metadata stored;
     private long reached;
 
-    private Clock(Id collection, TaskItem.Metadata stored, long reached) {
-      this.collection = collection;
+    private Clock(TaskItem.Metadata stored, long reached, long arcTime) {
       this.stored = stored;
       this.reached = reached;
-      this.ahead = Math.max(stored.ahead(), reached - collections.time(collection));
+      this.ahead = Math.max(stored.ahead(), reached - arcTime);
     }
 
-    long now() {
-      reached = Math.max(reached, collections.time(collection) + ahead);
+    long now(long arcTime) {
+      reached = Math.max(reached, arcTime + ahead);
       return reached;
     }
 
     /** Returns the metadata with the current time and offset. */
-    TaskItem.Metadata stamp(TaskItem.Metadata metadata) {
-      return metadata.at(now(), ahead);
+    TaskItem.Metadata stamp(TaskItem.Metadata metadata, long arcTime) {
+      return metadata.at(now(arcTime), ahead);
     }
 
     TaskItem.Metadata stored() {

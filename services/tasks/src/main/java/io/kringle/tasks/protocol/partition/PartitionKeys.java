@@ -21,7 +21,7 @@ final class PartitionKeys {
   static final String DEAD = "d";
   static final String UNIQUE = "u";
   static final String MOVED = "m";
-  static final String SESSION = "s";
+
   static final String OUTPUT = "o";
   static final String DEAD_TASK = "g";
   static final String METADATA = "n";

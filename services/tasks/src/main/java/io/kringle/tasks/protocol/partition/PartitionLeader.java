@@ -1,12 +1,15 @@
 package io.kringle.tasks.protocol.partition;
 
 import io.kringle.common.Failure;
+import io.kringle.common.Result;
 import io.kringle.common.Timer;
-import io.kringle.replication.LeaderTerm;
-import io.kringle.replication.service.CollectionContext;
+import io.kringle.replication.CollectionKind;
 import io.kringle.replication.service.CollectionView;
-import io.kringle.replication.service.LedCollections;
-import io.kringle.ring.Id;
+import io.kringle.replication.service.ReplicatedService;
+import io.kringle.replication.service.Request;
+import io.kringle.replication.service.ServiceBuilder;
+import io.kringle.replication.service.ServiceContext;
+import io.kringle.replication.service.ServiceState;
 import io.kringle.ring.Message;
 import io.kringle.tasks.BulkAction;
 import io.kringle.tasks.TasksConfig;
@@ -14,22 +17,17 @@ import io.kringle.tasks.messages.TaskItem;
 import io.kringle.tasks.messages.TaskMessage;
 import io.kringle.tasks.protocol.support.Partitions;
 import java.time.Duration;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
-import java.util.function.BiConsumer;
-import java.util.function.Consumer;
-import java.util.function.Function;
+import java.util.function.UnaryOperator;
 
 /**
  * Serves one partition of a queue for one leader term: routes requests to its components and runs
  * its timers. The next leader rebuilds all in-memory state from the stored items.
  */
-public final class PartitionLeader implements LedCollections.Led {
-  /** The types that {@link #onRequest} accepts. */
-  public static final List<Class<? extends Message>> REQUEST_TYPES =
+public final class PartitionLeader implements ServiceState {
+  /** The requests after which tasks may be able to start. */
+  private static final List<Class<?>> DISPATCHING =
       List.of(
           TaskMessage.Enqueue.class,
           TaskMessage.PollRequest.class,
@@ -37,26 +35,13 @@ public final class PartitionLeader implements LedCollections.Led {
           TaskMessage.CancelOrRetry.class,
           TaskMessage.SetPaused.class,
           TaskMessage.SetLimits.class,
-          TaskMessage.SetRetries.class,
-          TaskMessage.CreateQueue.class,
-          TaskMessage.RemoveDead.class,
-          TaskMessage.PutSchedule.class,
-          TaskMessage.UpdateSchedule.class,
-          TaskMessage.StartJob.class,
-          TaskMessage.DeletePartition.class,
-          TaskMessage.GetJob.class,
-          TaskMessage.FindSchedule.class,
-          TaskMessage.ListSchedules.class,
-          TaskMessage.FindTask.class,
-          TaskMessage.ListTasks.class,
-          TaskMessage.GetLayout.class,
-          TaskMessage.CountTasks.class);
+          TaskMessage.CreateQueue.class);
 
   private static final Duration TICK_INTERVAL = Duration.ofMillis(100);
 
   private static final Duration IDLE_TICK_INTERVAL = Duration.ofSeconds(1);
   private static final Duration RETRY_DELAY = Duration.ofMillis(20);
-  private static final Message DONE = new TaskMessage.Ack(true);
+  private static final TaskMessage.Ack DONE = new TaskMessage.Ack(true);
 
   /** The assumed heap of the components, the metadata and the clock. */
   private static final int OWN_BYTES = 5_120;
@@ -69,95 +54,80 @@ public final class PartitionLeader implements LedCollections.Led {
   private final Scheduler schedules;
   private final TaskQueries queries;
   private final BulkJobs jobs;
-  private final LeaderTerm term;
-  private final Map<Class<?>, BiConsumer<TaskMessage, Consumer<Message>>> handlers =
-      new HashMap<>();
+
   private boolean isTickScheduled;
-  private boolean isOver;
 
   /** The timer that dispatches before the next tick. */
   private Timer alarm = () -> {};
 
   private long alarmAt = Long.MAX_VALUE;
 
-  /** Loads the partition; {@code evict} discards this instance once the partition is deleted. */
-  public PartitionLeader(
-      CollectionContext node,
-      TasksConfig config,
-      Id collection,
-      LeaderTerm term,
-      PartitionClocks clocks,
-      Consumer<PartitionLeader> evict) {
-    this.term = term;
-    this.partition = new PartitionState(node, config, collection, clocks);
+  private PartitionLeader(ServiceContext context, TasksConfig config, PartitionClocks clocks) {
+    this.partition = new PartitionState(context, config, clocks);
     this.dispatcher = new TaskDispatcher(partition);
     this.completer = new TaskCompleter(partition);
     this.enqueues = new EnqueueHandler(partition, completer);
     this.queries = new TaskQueries(partition, dispatcher, completer);
     this.schedules = new Scheduler(partition, queries, completer);
-    this.jobs = new BulkJobs(partition, completer, this::dispatch, () -> evict.accept(this));
-    registerHandlers();
+    this.jobs = new BulkJobs(partition, completer, this::dispatch);
     scheduleTick();
   }
 
-  private void registerHandlers() {
-    onChange(TaskMessage.Enqueue.class, enqueues::add);
-    onChange(TaskMessage.PollRequest.class, dispatcher::onPoll);
-    onChange(TaskMessage.ReportResults.class, completer::onResults);
-    onChange(TaskMessage.CancelOrRetry.class, completer::cancelOrRetry);
-    onChange(
-        TaskMessage.SetPaused.class,
-        (set, reply) ->
-            configure(set.queue(), partition.metadata().withPaused(set.isPaused()), reply));
-    onChange(
-        TaskMessage.SetLimits.class,
-        (set, reply) ->
-            configure(set.queue(), partition.metadata().withLimits(set.limits()), reply));
-    on(
-        TaskMessage.SetRetries.class,
-        (set, reply) ->
-            configure(set.queue(), partition.metadata().withRetries(set.retries()), reply));
-    on(TaskMessage.CreateQueue.class, this::create);
-    on(TaskMessage.RemoveDead.class, completer::removeDead);
-    on(TaskMessage.PutSchedule.class, schedules::put);
-    on(TaskMessage.UpdateSchedule.class, schedules::update);
-    on(TaskMessage.StartJob.class, jobs::start);
-    on(TaskMessage.DeletePartition.class, jobs::deletePartition);
-    onQuery(TaskMessage.GetJob.class, get -> jobs.status());
-    onQuery(TaskMessage.FindSchedule.class, schedules::find);
-    onQuery(TaskMessage.ListSchedules.class, schedules::list);
-    onQuery(
-        TaskMessage.FindTask.class,
-        find -> new TaskMessage.FindTaskResponse(queries.find(find.id())));
-    onQuery(TaskMessage.ListTasks.class, list -> new TaskMessage.TaskPage(queries.list(list)));
-    onQuery(TaskMessage.GetLayout.class, get -> layout());
-    onQuery(TaskMessage.CountTasks.class, count -> counts());
-  }
-
-  private <R extends TaskMessage> void on(Class<R> type, BiConsumer<R, Consumer<Message>> handler) {
-    handlers.put(type, (request, reply) -> handler.accept(type.cast(request), reply));
-  }
-
-  /** Registers a request after which tasks may be able to start. */
-  private <R extends TaskMessage> void onChange(
-      Class<R> type, BiConsumer<R, Consumer<Message>> handler) {
-    on(type, handler.andThen((request, reply) -> dispatch()));
-  }
-
-  private <R extends TaskMessage> void onQuery(Class<R> type, Function<R, Message> query) {
-    on(type, (request, reply) -> partition.reply(query.apply(request), reply));
-  }
-
-  @Override
-  public CollectionView view() {
-    return partition.items;
+  /** Defines the service of the partitions that are stored in collections of a kind. */
+  public static ServiceBuilder<PartitionLeader> service(CollectionKind kind, TasksConfig config) {
+    PartitionClocks clocks = new PartitionClocks();
+    return ReplicatedService.of(kind, context -> new PartitionLeader(context, config, clocks))
+        .command(TaskMessage.Enqueue.class, (leader, add) -> leader.enqueues.add(add))
+        .longPoll(
+            TaskMessage.PollRequest.class,
+            (leader, poll, open) -> leader.dispatcher.onPoll(poll, open))
+        .idempotent(
+            TaskMessage.ReportResults.class, (leader, report) -> leader.completer.onResults(report))
+        .command(
+            TaskMessage.CancelOrRetry.class,
+            (leader, change) -> leader.completer.cancelOrRetry(change))
+        .command(TaskMessage.RemoveDead.class, (leader, dead) -> leader.completer.removeDead(dead))
+        .command(TaskMessage.CreateQueue.class, PartitionLeader::create)
+        .command(
+            TaskMessage.SetPaused.class,
+            (leader, set) -> leader.configure(set.queue(), old -> old.withPaused(set.isPaused())))
+        .command(
+            TaskMessage.SetLimits.class,
+            (leader, set) -> leader.configure(set.queue(), old -> old.withLimits(set.limits())))
+        .command(
+            TaskMessage.SetRetries.class,
+            (leader, set) -> leader.configure(set.queue(), old -> old.withRetries(set.retries())))
+        .command(TaskMessage.PutSchedule.class, (leader, put) -> leader.schedules.put(put))
+        .command(TaskMessage.UpdateSchedule.class, (leader, set) -> leader.schedules.update(set))
+        .idempotent(TaskMessage.StartJob.class, (leader, start) -> leader.jobs.start(start))
+        .idempotent(
+            TaskMessage.DeletePartition.class,
+            (leader, delete) -> leader.jobs.deletePartition(delete))
+        .query(TaskMessage.GetJob.class, (leader, get) -> Result.ok(leader.jobs.status()))
+        .query(
+            TaskMessage.FindSchedule.class,
+            (leader, find) -> Result.ok(leader.schedules.find(find)))
+        .query(
+            TaskMessage.ListSchedules.class,
+            (leader, list) -> Result.ok(leader.schedules.list(list)))
+        .query(
+            TaskMessage.FindTask.class,
+            (leader, find) ->
+                Result.ok(new TaskMessage.FindTaskResponse(leader.queries.find(find.id()))))
+        .query(
+            TaskMessage.ListTasks.class,
+            (leader, list) -> Result.ok(new TaskMessage.TaskPage(leader.queries.list(list))))
+        .query(TaskMessage.GetLayout.class, (leader, get) -> leader.layout())
+        .query(TaskMessage.CountTasks.class, (leader, count) -> Result.ok(leader.counts()))
+        .describedAs(items -> new SuspendedPartition(items).describe())
+        .keepOnDelete((items, recoveries) -> new SuspendedPartition(items).remainder())
+        .onRestore((key, item) -> Optional.of(item).filter(any -> RestoredItems.isKept(key, item)));
   }
 
   @Override
   public long heapBytes() {
     return OWN_BYTES
         + partition.heapBytes()
-        + enqueues.heapBytes()
         + dispatcher.heapBytes()
         + completer.heapBytes()
         + schedules.heapBytes();
@@ -174,24 +144,13 @@ public final class PartitionLeader implements LedCollections.Led {
     completer.dropCaches();
   }
 
-  @Override
-  public Id collection() {
-    return partition.collection;
-  }
-
-  @Override
-  public LeaderTerm term() {
-    return term;
-  }
-
   /** Returns whether the partition has no work to do and no status to report. */
   @Override
   public boolean isIdle() {
     return !isInUse()
         && partition.metadata().open() == 0
         && completer.dead().size() == 0
-        && partition.job().isDone()
-        && partition.items.isSettled();
+        && partition.job().isDone();
   }
 
   /** Any open task counts: its delay, back-off, expiry and age all go by the arc's clock. */
@@ -206,28 +165,29 @@ public final class PartitionLeader implements LedCollections.Led {
             .isPresent();
   }
 
-  /** Responds to a request, now or later. */
-  public void onRequest(TaskMessage request, Consumer<Message> reply) {
+  @Override
+  public Optional<Failure> check(Request<?> request) {
     if (request instanceof TaskMessage.OfQueue named && !belongsTo(named.queue())) {
-      reply.accept(
-          new TaskMessage.Rejected(
-              Failure.Kind.INVALID, "the request was sent to a partition of another queue"));
-    } else if (conflictsWithJob(request)) {
-      reply.accept(partition.busy());
-    } else if (request instanceof TaskMessage.ReportResults && partition.isDeleting()) {
-      partition.reply(new TaskMessage.ResultsAck(), reply);
-    } else {
-      Objects.requireNonNull(handlers.get(request.getClass())).accept(request, reply);
+      return Optional.of(
+          Failure.of(Failure.Kind.INVALID, "the request was sent to a partition of another queue"));
+    }
+    return conflictsWithJob(request) ? Optional.of(partition.busy()) : Optional.empty();
+  }
+
+  @Override
+  public void afterRequest(Request<?> request) {
+    if (DISPATCHING.contains(request.getClass())) {
+      dispatch();
     }
     scheduleTick();
   }
 
   private boolean belongsTo(String queue) {
-    return queue.equals(queue()) || Partitions.find(queue, collection()).isPresent();
+    return queue.equals(queue()) || Partitions.find(queue, partition.context.id()).isPresent();
   }
 
   /** A deletion excludes other changes. A purge would take a retried task for an old one. */
-  private boolean conflictsWithJob(TaskMessage request) {
+  private boolean conflictsWithJob(Request<?> request) {
     if (request instanceof TaskMessage.CancelOrRetry change) {
       return partition.isDeleting() || (change.retries() && partition.isRunning(BulkAction.PURGE));
     }
@@ -241,45 +201,34 @@ public final class PartitionLeader implements LedCollections.Led {
             || request instanceof TaskMessage.CreateQueue);
   }
 
-  /** Cleans up after a deleted queue. Called periodically for each collection that has items. */
-  public void cleanUp() {
-    if (queue().isEmpty() && !partition.isDeleting()) {
-      enqueues.removeOldSessions();
+  private Result<TaskMessage.CurrentLayout> create(TaskMessage.CreateQueue request) {
+    if (!queue().isEmpty()) {
+      return layout();
     }
+    TaskItem.Layout layout = partition.metadata().layout().next(request.partitions());
+    return change(
+        partition.metadata().named(request.queue()).withLayout(layout),
+        new TaskMessage.CurrentLayout(layout));
   }
 
-  private void create(TaskMessage.CreateQueue request, Consumer<Message> reply) {
-    if (queue().isEmpty()) {
-      TaskItem.Layout layout = partition.metadata().layout().next(request.partitions());
-      change(
-          named(request.queue()).withLayout(layout), new TaskMessage.CurrentLayout(layout), reply);
-      dispatch();
-    } else {
-      partition.reply(layout(), reply);
-    }
-  }
-
-  private Message layout() {
-    return new TaskMessage.CurrentLayout(partition.metadata().layout());
-  }
-
-  private TaskItem.Metadata named(String queue) {
-    return partition.metadata().named(queue);
+  private Result<TaskMessage.CurrentLayout> layout() {
+    return Result.ok(new TaskMessage.CurrentLayout(partition.metadata().layout()));
   }
 
   /**
    * A request that changes nothing, such as resuming an unknown queue, does not create the queue.
    */
-  private void configure(String queue, TaskItem.Metadata changed, Consumer<Message> reply) {
-    if (queue().isEmpty() && changed.equals(partition.metadata())) {
-      partition.reply(Optional.empty(), DONE, reply);
-    } else {
-      change(changed.named(queue), DONE, reply);
-    }
+  private Result<TaskMessage.Ack> configure(String queue, UnaryOperator<TaskItem.Metadata> update) {
+    TaskItem.Metadata changed = update.apply(partition.metadata());
+    return queue().isEmpty() && changed.equals(partition.metadata())
+        ? Result.ok(DONE)
+        : change(changed.named(queue), DONE);
   }
 
-  private void change(TaskItem.Metadata metadata, Message response, Consumer<Message> reply) {
-    partition.reply(partition.change(partition.items.batch(), metadata), response, reply);
+  private <R extends Message> Result<R> change(TaskItem.Metadata metadata, R response) {
+    CollectionView.WriteBatch draft = partition.items.batch();
+    draft.respondWith(response);
+    return PartitionState.unless(partition.change(draft, metadata), response);
   }
 
   public TaskMessage.TaskCounts counts() {
@@ -292,7 +241,7 @@ public final class PartitionLeader implements LedCollections.Led {
   }
 
   private void dispatch() {
-    if (isOver || !dispatcher.hasWorkers()) {
+    if (!dispatcher.hasWorkers()) {
       return;
     }
     boolean mayBegin = !partition.isSuspended();
@@ -312,11 +261,11 @@ public final class PartitionLeader implements LedCollections.Led {
 
   /** Keeps only the earliest alarm, because each dispatch sets the next one. */
   private void dispatchAfter(Duration delay) {
-    long at = partition.node.world().now() + delay.toNanos();
+    long at = partition.context.world().now() + delay.toNanos();
     if (at < alarmAt) {
       alarm.cancel();
       alarmAt = at;
-      alarm = partition.node.world().after(delay, this::onAlarm);
+      alarm = partition.context.world().after(delay, this::onAlarm);
     }
   }
 
@@ -331,7 +280,7 @@ public final class PartitionLeader implements LedCollections.Led {
 
   /** Ticks only while the partition has workers or schedules. */
   private void scheduleTick() {
-    if (!isTickScheduled && !isOver && isInUse()) {
+    if (!isTickScheduled && isInUse()) {
       isTickScheduled = true;
       Duration longest = dispatcher.hasWorkers() ? TICK_INTERVAL : IDLE_TICK_INTERVAL;
       // A schedule that is already due could not be committed, so retry after a delay.
@@ -341,7 +290,7 @@ public final class PartitionLeader implements LedCollections.Led {
               .map(due -> due > 0 ? due : RETRY_DELAY.toMillis())
               .orElse(Long.MAX_VALUE);
       partition
-          .node
+          .context
           .world()
           .after(Duration.ofMillis(Math.min(longest.toMillis(), untilDue)), this::tick);
     }
@@ -349,9 +298,7 @@ public final class PartitionLeader implements LedCollections.Led {
 
   private void tick() {
     isTickScheduled = false;
-    if (isOver) {
-      return;
-    }
+
     if (!partition.isDeleting()) {
       partition.persistClock();
       schedules.tick();
@@ -363,13 +310,6 @@ public final class PartitionLeader implements LedCollections.Led {
     }
     dispatch();
     scheduleTick();
-  }
-
-  @Override
-  public void end() {
-    isOver = true;
-    jobs.end();
-    dispatcher.end();
   }
 
   public void checkInvariants() {

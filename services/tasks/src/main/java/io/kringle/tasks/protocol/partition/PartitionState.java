@@ -1,10 +1,9 @@
 package io.kringle.tasks.protocol.partition;
 
 import io.kringle.common.Failure;
-import io.kringle.replication.service.CollectionContext;
+import io.kringle.common.Result;
 import io.kringle.replication.service.CollectionView;
-import io.kringle.ring.Id;
-import io.kringle.ring.Message;
+import io.kringle.replication.service.ServiceContext;
 import io.kringle.tasks.BulkAction;
 import io.kringle.tasks.TasksConfig;
 import io.kringle.tasks.messages.TaskItem;
@@ -17,7 +16,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.function.Consumer;
 
 /**
  * A leader's view of its queue partition: stored items, waiting tasks and running attempts. {@link
@@ -33,9 +31,9 @@ final class PartitionState implements TenantQueue.Source {
   /** The assumed heap of a claim and its index entries. */
   private static final int CLAIM_BYTES = 256;
 
-  final CollectionContext node;
+  final ServiceContext context;
   final TasksConfig config;
-  final Id collection;
+
   final CollectionView items;
   final FairQueue fairQueue = new FairQueue(this);
   final RunTimeEstimate runTime = new RunTimeEstimate();
@@ -77,12 +75,10 @@ final class PartitionState implements TenantQueue.Source {
   }
 
   /** Loads the running attempts and discovers the tenant queues. */
-  PartitionState(
-      CollectionContext node, TasksConfig config, Id collection, PartitionClocks clocks) {
+  PartitionState(ServiceContext context, TasksConfig config, PartitionClocks clocks) {
     this.config = config;
-    this.node = node;
-    this.collection = collection;
-    this.items = new CollectionView(node, collection);
+    this.context = context;
+    this.items = context.items();
     this.lanes = new Lanes(items);
 
     items
@@ -94,7 +90,7 @@ final class PartitionState implements TenantQueue.Source {
         items.find(TaskItem.Metadata.class, PartitionKeys.METADATA).orElse(TaskItem.Metadata.NONE);
     discoverQueues();
     this.sequence = metadata.sequence();
-    this.clock = clocks.begin(collection, metadata);
+    this.clock = clocks.begin(context.id(), metadata, context.time());
   }
 
   private void discoverQueues() {
@@ -134,7 +130,7 @@ final class PartitionState implements TenantQueue.Source {
 
   @Override
   public long untilDue(String position) {
-    long now = PartitionKeys.isByDate(position) ? node.world().wallClock() : now();
+    long now = PartitionKeys.isByDate(position) ? context.world().wallClock() : now();
     return PartitionKeys.due(position) - now;
   }
 
@@ -154,7 +150,7 @@ final class PartitionState implements TenantQueue.Source {
 
   /** Proposes a batch with new metadata. Returns the failure if the leader rejects it. */
   Optional<Failure> change(CollectionView.WriteBatch draft, TaskItem.Metadata changed) {
-    TaskItem.Metadata next = clock.stamp(changed.withSequence(sequence));
+    TaskItem.Metadata next = clock.stamp(changed.withSequence(sequence), context.time());
     if (!next.equals(clock.stored())) {
       draft.put(PartitionKeys.METADATA, next);
     }
@@ -173,12 +169,13 @@ final class PartitionState implements TenantQueue.Source {
 
   /** Returns the partition's time in milliseconds. */
   long now() {
-    return clock.now();
+    return clock.now(context.time());
   }
 
   /** Persists that the arc's clock went back, so that the next leader knows. */
   void persistClock() {
-    if (!metadata.queue().isEmpty() && clock.stamp(metadata).ahead() != metadata.ahead()) {
+    if (!metadata.queue().isEmpty()
+        && clock.stamp(metadata, context.time()).ahead() != metadata.ahead()) {
       // If the change is rejected, the next tick retries.
       change(items.batch(), 0);
     }
@@ -198,7 +195,12 @@ final class PartitionState implements TenantQueue.Source {
 
   /** Returns the id by which callers know a task of this partition. */
   String externalId(String id) {
-    return Partitions.externalId(Partitions.ofCollection(metadata.queue(), collection), id);
+    return Partitions.externalId(number(), id);
+  }
+
+  /** Returns the number of this partition in its queue. */
+  int number() {
+    return Partitions.ofCollection(metadata.queue(), context.id());
   }
 
   /**
@@ -234,7 +236,7 @@ final class PartitionState implements TenantQueue.Source {
 
   /** Returns the heap that the attempts may take, and likewise the polls: workers choose both. */
   long maxWorkerBytes() {
-    return node.collections().memory().limitBytes() / 4;
+    return context.host().memory().limitBytes() / 4;
   }
 
   boolean hasMemoryForAttempts() {
@@ -294,15 +296,9 @@ final class PartitionState implements TenantQueue.Source {
     return items.find(TaskItem.TaskOutcome.class, PartitionKeys.OUTCOME + id);
   }
 
-  /** Sends a response once all changes proposed so far are committed. */
-  void reply(Message response, Consumer<Message> reply) {
-    items.whenCommitted(() -> reply.accept(response));
-  }
-
-  /** Like {@link #reply(Message, Consumer)}, but reports a rejected change immediately. */
-  void reply(Optional<Failure> refusal, Message response, Consumer<Message> reply) {
-    refusal.ifPresentOrElse(
-        failure -> reply.accept(TaskMessage.Rejected.of(failure)), () -> reply(response, reply));
+  /** Returns the response, unless the change that it reports was rejected. */
+  static <R> Result<R> unless(Optional<Failure> refusal, R response) {
+    return refusal.isPresent() ? Result.failed(refusal.get()) : Result.ok(response);
   }
 
   long sequence() {
@@ -343,11 +339,10 @@ final class PartitionState implements TenantQueue.Source {
     return metadata.isPaused() || isDeleting || isRunning(BulkAction.PURGE);
   }
 
-  /** Returns the response to a request that conflicts with a purge or a deletion. */
-  TaskMessage.Rejected busy() {
+  /** Returns the failure of a request that conflicts with a purge or a deletion. */
+  Failure busy() {
     String state = isDeleting ? "deleted" : "purged";
-    return new TaskMessage.Rejected(
-        Failure.Kind.UNAVAILABLE, "the queue is being " + state + "; try again");
+    return Failure.of(Failure.Kind.UNAVAILABLE, "the queue is being " + state + "; try again");
   }
 
   /**

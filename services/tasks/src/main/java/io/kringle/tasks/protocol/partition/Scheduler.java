@@ -12,7 +12,6 @@ import io.kringle.tasks.messages.TaskItem.OpenTask;
 import io.kringle.tasks.messages.TaskItem.ScheduleBody;
 import io.kringle.tasks.messages.TaskItem.ScheduleState;
 import io.kringle.tasks.messages.TaskMessage;
-import io.kringle.tasks.messages.TaskMessage.Rejected;
 import io.kringle.tasks.protocol.support.Recurrence;
 import java.time.Duration;
 import java.util.Comparator;
@@ -23,8 +22,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.function.Consumer;
-import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
@@ -97,7 +94,7 @@ final class Scheduler {
   private Bytes body(String name) {
     Optional<ScheduleBody> body = partition.items.find(ScheduleBody.class, bodyKey(name));
     // A corrupt item reads as absent too, but it ends the term, so that no change follows.
-    if (body.isEmpty() && partition.node.collections().term(partition.collection).isPresent()) {
+    if (body.isEmpty() && partition.context.isLeading()) {
       throw new IllegalStateException(
           "the body of schedule " + Names.abbreviate(name) + " is missing");
     }
@@ -115,7 +112,7 @@ final class Scheduler {
   }
 
   private long now(Recurrence times) {
-    return times.isByDate() ? partition.node.world().wallClock() : partition.now();
+    return times.isByDate() ? partition.context.world().wallClock() : partition.now();
   }
 
   Optional<Long> untilDue() {
@@ -135,7 +132,7 @@ final class Scheduler {
             .filter(known -> known.item().next() <= now(known.times()))
             .toList();
     long byArc = partition.now();
-    long byDate = partition.node.world().wallClock();
+    long byDate = partition.context.world().wallClock();
     Comparator<Entry> mostOverdueFirst =
         Comparator.comparingLong(
             known -> known.item().next() - (known.times().isByDate() ? byDate : byArc));
@@ -259,7 +256,7 @@ final class Scheduler {
       OpenTask added = OpenTask.fresh(position, task, expires);
       fresh.put(position, added);
       draft.put(PartitionKeys.TASK + position, added);
-      last = times.isByDate() ? time : partition.node.world().wallClock();
+      last = times.isByDate() ? time : partition.context.world().wallClock();
       lastTask = position;
       caughtUp = isMissed() ? caughtUp + 1 : 0;
       time = times.next(time);
@@ -287,36 +284,28 @@ final class Scheduler {
     return PartitionKeys.SCHEDULE_BODY + Id.ofKey(name);
   }
 
-  /** Creates or replaces a schedule. Unchanged times keep their position, so retries are safe. */
-  void put(TaskMessage.PutSchedule request, Consumer<Message> reply) {
+  /** Creates or replaces a schedule. Unchanged times keep their position. */
+  Result<TaskMessage.SchedulePage> put(TaskMessage.PutSchedule request) {
     if (!request.task().isRepeatable()) {
-      reply.accept(new Rejected(Failure.Kind.INVALID, TaskMessage.NOT_REPEATABLE));
-      return;
+      return Result.failed(Failure.Kind.INVALID, TaskMessage.NOT_REPEATABLE);
     }
     partition.named(request.queue());
     if (!(Recurrence.parse(request.times()) instanceof Result.Ok<Recurrence> read)) {
-      reply.accept(
-          new Rejected(Failure.Kind.INVALID, "invalid schedule '" + request.times() + "'"));
-      return;
+      return Result.failed(Failure.Kind.INVALID, "invalid schedule '" + request.times() + "'");
     }
     Recurrence times = read.value();
     Optional<Entry> before = Optional.ofNullable(byName.get(request.name()));
     Optional<ScheduleState> same =
         before.map(Entry::item).filter(item -> item.times().equals(request.times()));
     if (same.isEmpty() && times.next(now(times)) == 0) {
-      reply.accept(
-          new Rejected(
-              Failure.Kind.INVALID,
-              "the schedule '" + request.times() + "' has no future occurrence"));
-      return;
+      return Result.failed(
+          Failure.Kind.INVALID, "the schedule '" + request.times() + "' has no future occurrence");
     }
 
     if (before.isEmpty() && byName.size() >= MAX_SCHEDULES) {
-      reply.accept(
-          new Rejected(
-              Failure.Kind.OVERLOADED,
-              "the queue already has the maximum of " + MAX_SCHEDULES + " schedules"));
-      return;
+      return Result.failed(
+          Failure.Kind.OVERLOADED,
+          "the queue already has the maximum of " + MAX_SCHEDULES + " schedules");
     }
 
     ScheduleState item =
@@ -342,63 +331,52 @@ final class Scheduler {
       draft.put(bodyKey(item.name()), new ScheduleBody(request.task().body()));
       draft.markAddsData();
     }
-    change(
-        draft, item, times, () -> new TaskMessage.SchedulePage(List.of(info(item, times))), reply);
+    return change(draft, item, times, new TaskMessage.SchedulePage(List.of(info(item, times))));
   }
 
-  void update(TaskMessage.UpdateSchedule request, Consumer<Message> reply) {
-    Optional<Entry> known = Optional.ofNullable(byName.get(request.name()));
-    Message response = new TaskMessage.Ack(known.isPresent());
-    if (known.isEmpty()) {
-      partition.reply(response, reply);
-    } else if (request.ends()) {
-      WriteBatch draft = partition.items.batch();
+  Result<TaskMessage.Ack> update(TaskMessage.UpdateSchedule request) {
+    Entry known = byName.get(request.name());
+    TaskMessage.Ack response = new TaskMessage.Ack(known != null);
+    if (known == null) {
+      return Result.ok(response);
+    }
+    WriteBatch draft = partition.items.batch();
+    if (request.ends()) {
       draft.remove(key(request.name()));
       draft.remove(bodyKey(request.name()));
-      reply(partition.change(draft, 0), () -> unindex(request.name()), () -> response, reply);
-    } else {
-      ScheduleState item = known.get().item();
-      Recurrence times = known.get().times();
-      boolean resumes = item.isPaused() && !request.isPaused() && item.next() != 0;
-      long next = resumes ? Math.max(item.next(), times.next(now(times))) : item.next();
-      ScheduleState changed = item.withPaused(request.isPaused(), next);
-      change(partition.items.batch(), changed, times, () -> response, reply);
+      return change(draft, response, () -> unindex(request.name()));
     }
+    ScheduleState item = known.item();
+    Recurrence times = known.times();
+    boolean resumes = item.isPaused() && !request.isPaused() && item.next() != 0;
+    long next = resumes ? Math.max(item.next(), times.next(now(times))) : item.next();
+    return change(draft, item.withPaused(request.isPaused(), next), times, response);
   }
 
-  private void change(
-      WriteBatch draft,
-      ScheduleState item,
-      Recurrence times,
-      Supplier<Message> response,
-      Consumer<Message> reply) {
+  private <R extends Message> Result<R> change(
+      WriteBatch draft, ScheduleState item, Recurrence times, R response) {
     draft.put(key(item.name()), item);
-
-    reply(partition.change(draft, 0), () -> index(item, times), response, reply);
+    return change(draft, response, () -> index(item, times));
   }
 
-  private void reply(
-      Optional<Failure> refusal,
-      Runnable changed,
-      Supplier<Message> response,
-      Consumer<Message> reply) {
-    if (refusal.isPresent()) {
-      reply.accept(Rejected.of(refusal.get()));
-    } else {
-      changed.run();
-      partition.items.whenCommitted(() -> reply.accept(response.get()));
+  private <R extends Message> Result<R> change(WriteBatch draft, R response, Runnable accepted) {
+    draft.respondWith(response);
+    Optional<Failure> refusal = partition.change(draft, 0);
+    if (refusal.isEmpty()) {
+      accepted.run();
     }
+    return PartitionState.unless(refusal, response);
   }
 
-  Message find(TaskMessage.FindSchedule request) {
+  TaskMessage.SchedulePage find(TaskMessage.FindSchedule request) {
     return page(Stream.ofNullable(byName.get(request.name())));
   }
 
-  Message list(TaskMessage.ListSchedules request) {
+  TaskMessage.SchedulePage list(TaskMessage.ListSchedules request) {
     return page(byName.tailMap(request.after(), false).values().stream().limit(PAGE_SIZE));
   }
 
-  private Message page(Stream<Entry> schedules) {
+  private TaskMessage.SchedulePage page(Stream<Entry> schedules) {
     return new TaskMessage.SchedulePage(
         schedules.map(known -> info(known.item(), known.times())).toList());
   }
@@ -409,7 +387,7 @@ final class Scheduler {
         item.name(),
         item.times(),
         item.isPaused(),
-        item.next() == 0 ? 0 : partition.node.world().wallClock() + wait,
+        item.next() == 0 ? 0 : partition.context.world().wallClock() + wait,
         item.last(),
         item.lastTask(),
         item.added(),

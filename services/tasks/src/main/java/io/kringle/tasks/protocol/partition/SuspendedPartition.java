@@ -1,22 +1,18 @@
 package io.kringle.tasks.protocol.partition;
 
 import io.kringle.Names;
-import io.kringle.common.Bytes;
-import io.kringle.replication.ItemCollections;
-import io.kringle.replication.service.CollectionContext;
-import io.kringle.replication.service.CollectionView;
-import io.kringle.ring.Id;
+import io.kringle.replication.service.StoredItems;
+import io.kringle.ring.Message;
 import io.kringle.tasks.messages.TaskItem;
 import io.kringle.tasks.protocol.support.Partitions;
-import java.util.List;
+import java.util.Collections;
+import java.util.Map;
 import java.util.Optional;
 
 /** Reads what is still readable of a partition whose leader has failed. */
-public record SuspendedPartition(CollectionContext node, Id collection) {
+public record SuspendedPartition(StoredItems items) {
   private Optional<TaskItem.Metadata> metadata() {
-    return node.collections()
-        .item(collection, PartitionKeys.METADATA)
-        .flatMap(value -> CollectionView.salvage(node.codec(), TaskItem.Metadata.class, value));
+    return items.get(PartitionKeys.METADATA).flatMap(item -> item.salvage(TaskItem.Metadata.class));
   }
 
   /** Returns the name of the queue, if it is known. */
@@ -30,7 +26,7 @@ public record SuspendedPartition(CollectionContext node, Id collection) {
         .map(
             queue ->
                 "queue '%s' (partition %d)"
-                    .formatted(queue, Partitions.ofCollection(queue, collection)))
+                    .formatted(queue, Partitions.ofCollection(queue, items.id())))
         .orElse("a partition of a queue");
   }
 
@@ -38,11 +34,10 @@ public record SuspendedPartition(CollectionContext node, Id collection) {
    * Returns the metadata of an empty partition. The layout keeps the other partitions reachable,
    * and the sequence prevents the reuse of task ids.
    */
-  public List<ItemCollections.Item> remainder() {
-    return metadata().stream()
+  public Map<String, Message> remainder() {
+    return metadata()
         .map(old -> old.deleted(old.layout()).named(queue().orElse("")))
-        .map(empty -> Bytes.of(node.codec().encode(empty)))
-        .map(value -> new ItemCollections.Item(PartitionKeys.METADATA, value))
-        .toList();
+        .map(empty -> Collections.<String, Message>singletonMap(PartitionKeys.METADATA, empty))
+        .orElseGet(Collections::emptyMap);
   }
 }

@@ -2,13 +2,12 @@ package io.kringle.tasks.protocol.partition;
 
 import io.kringle.TaskState;
 import io.kringle.common.Failure;
-import io.kringle.ring.Message;
+import io.kringle.common.Result;
 import io.kringle.tasks.messages.TaskItem;
 import io.kringle.tasks.messages.TaskMessage;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.BiConsumer;
-import java.util.function.Consumer;
 
 /**
  * Records the result of each attempt to run a task, and then completes the task, schedules a retry
@@ -60,9 +59,12 @@ final class TaskCompleter {
   }
 
   /** Records a worker's results. After a rejection, the worker reports all of them again. */
-  void onResults(TaskMessage.ReportResults request, Consumer<Message> reply) {
-    Optional<Failure> refusal = proposeAll(request.attempts(), CompletionBatch::record);
-    partition.reply(refusal, new TaskMessage.ResultsAck(), reply);
+  Result<TaskMessage.ResultsAck> onResults(TaskMessage.ReportResults request) {
+    Optional<Failure> refusal =
+        partition.isDeleting()
+            ? Optional.empty()
+            : proposeAll(request.attempts(), CompletionBatch::record);
+    return PartitionState.unless(refusal, new TaskMessage.ResultsAck());
   }
 
   /** Fails the attempts of lost workers. If that is rejected, the next tick finds them again. */
@@ -86,21 +88,26 @@ final class TaskCompleter {
   }
 
   /** Cancels a task or retries a dead one. A repeated request gets the same response. */
-  void cancelOrRetry(TaskMessage.CancelOrRetry request, Consumer<Message> reply) {
+  Result<TaskMessage.Ack> cancelOrRetry(TaskMessage.CancelOrRetry request) {
     CompletionBatch batch = newBatch();
     String id = request.id();
     Optional<String> conflict = request.retries() ? batch.conflictingTask(id) : Optional.empty();
     if (conflict.isPresent()) {
       String reason =
           "task " + partition.externalId(conflict.get()) + " now has the same unique key";
-      reply.accept(new TaskMessage.Rejected(Failure.Kind.REFUSED, reason));
-      return;
+      return Result.failed(Failure.Kind.REFUSED, reason);
     }
     boolean isApplied =
         request.retries()
             ? batch.retryDead(id) || partition.waiting(id).isPresent()
             : batch.drop(id, TaskState.CANCELLED, "the task was cancelled") || isCancelled(id);
-    partition.reply(batch.propose(), new TaskMessage.Ack(isApplied), reply);
+    return acknowledge(batch, isApplied);
+  }
+
+  private static Result<TaskMessage.Ack> acknowledge(CompletionBatch batch, boolean isApplied) {
+    TaskMessage.Ack response = new TaskMessage.Ack(isApplied);
+    batch.draft.respondWith(response);
+    return PartitionState.unless(batch.propose(), response);
   }
 
   private boolean isCancelled(String id) {
@@ -110,10 +117,9 @@ final class TaskCompleter {
         .isPresent();
   }
 
-  void removeDead(TaskMessage.RemoveDead request, Consumer<Message> reply) {
+  Result<TaskMessage.Ack> removeDead(TaskMessage.RemoveDead request) {
     CompletionBatch batch = newBatch();
-    boolean isRemoved = batch.removeDead(request.id());
-    partition.reply(batch.propose(), new TaskMessage.Ack(isRemoved), reply);
+    return acknowledge(batch, batch.removeDead(request.id()));
   }
 
   long heapBytes() {

@@ -3,10 +3,10 @@ package io.kringle.tasks.protocol.partition;
 import static java.util.Objects.requireNonNull;
 
 import io.kringle.common.Failure;
-import io.kringle.replication.service.CollectionContext;
+import io.kringle.common.Result;
 import io.kringle.replication.service.CollectionView;
+import io.kringle.replication.service.OpenRequest;
 import io.kringle.ring.Id;
-import io.kringle.ring.Message;
 import io.kringle.tasks.messages.TaskItem;
 import io.kringle.tasks.messages.TaskMessage;
 import java.time.Duration;
@@ -18,7 +18,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.Consumer;
 import java.util.function.Predicate;
 
 /**
@@ -128,15 +127,18 @@ final class TaskDispatcher {
   }
 
   private record PendingPoll(
-      int freeSlots, boolean waits, Set<Long> holding, Consumer<Message> reply, long until) {}
+      int freeSlots,
+      boolean waits,
+      Set<Long> holding,
+      OpenRequest<TaskMessage.PollResponse> request) {}
 
   private Worker worker(Id node, long session) {
     Worker worker = workers.computeIfAbsent(session, none -> new Worker(node, session));
-    worker.lastSeen = partition.node.world().now();
+    worker.lastSeen = partition.context.world().now();
     return worker;
   }
 
-  void onPoll(TaskMessage.PollRequest request, Consumer<Message> reply) {
+  void onPoll(TaskMessage.PollRequest request, OpenRequest<TaskMessage.PollResponse> open) {
     // Even a rejected poll of a known worker counts as its heartbeat.
     boolean isFull =
         pollBytes() + (long) TOKEN_BYTES * request.holding().size() > partition.maxWorkerBytes();
@@ -144,8 +146,8 @@ final class TaskDispatcher {
       if (workers.containsKey(request.session())) {
         worker(request.node(), request.session());
       }
-      reply.accept(
-          new TaskMessage.Rejected(
+      open.complete(
+          Result.failed(
               Failure.Kind.OVERLOADED,
               "the queue has more workers than its leader has memory for; stop some, or raise the"
                   + " heap"));
@@ -154,17 +156,23 @@ final class TaskDispatcher {
     Worker worker = worker(request.node(), request.session());
     // A new poll means that the worker has abandoned the previous one.
     worker.poll.ifPresent(this::dismiss);
-    Duration hold = request.holding().isEmpty() ? CollectionContext.HOLD : BUSY_POLL_TIMEOUT;
+    Duration hold = request.holding().isEmpty() ? OpenRequest.MAX_WAIT : BUSY_POLL_TIMEOUT;
     worker.setPoll(
         Optional.of(
             new PendingPoll(
-                request.slots(),
-                request.waits(),
-                new HashSet<>(request.holding()),
-                reply,
-                worker.lastSeen + hold.toNanos())));
+                request.slots(), request.waits(), new HashSet<>(request.holding()), open)));
+    open.expireAfter(hold, () -> expire(worker));
     if (worker.promised == 0) {
       resendMissing(worker);
+    }
+  }
+
+  /** A poll whose tasks are not committed yet gets no response, so the worker sends it again. */
+  private void expire(Worker worker) {
+    if (worker.promised == 0) {
+      reply(worker, List.of());
+    } else {
+      worker.setPoll(Optional.empty());
     }
   }
 
@@ -191,17 +199,18 @@ final class TaskDispatcher {
     worker.setPoll(Optional.empty());
     Set<Long> revoked = new HashSet<>(poll.holding());
     partition.attempts.values().forEach(attempt -> revoked.remove(attempt.claim().token()));
-    Message response =
+    TaskMessage.PollResponse response =
         new TaskMessage.PollResponse(runs, List.copyOf(revoked), hasBacklog(), partitions());
     if (revoked.isEmpty()) {
-      poll.reply().accept(response);
+      poll.request().respondNow(response);
     } else {
-      partition.items.whenCommitted(() -> poll.reply().accept(response));
+      poll.request().respond(response);
     }
   }
 
   private void dismiss(PendingPoll poll) {
-    poll.reply().accept(new TaskMessage.PollResponse(List.of(), List.of(), true, partitions()));
+    poll.request()
+        .respondNow(new TaskMessage.PollResponse(List.of(), List.of(), true, partitions()));
   }
 
   private int partitions() {
@@ -287,7 +296,7 @@ final class TaskDispatcher {
 
   private TaskItem.Claim claim(
       CollectionView.Found<TaskItem.OpenTask> task, Worker worker, DispatchLimiter limiter) {
-    long token = partition.node.world().random().nextLong();
+    long token = partition.context.world().random().nextLong();
     return new TaskItem.Claim(
         task.key(),
         token,
@@ -334,20 +343,19 @@ final class TaskDispatcher {
         });
   }
 
-  /** Responds to polls that have timed out, and returns the attempts of workers that are gone. */
+  /** Returns the attempts of workers that are gone. */
   List<PartitionState.Running> tick() {
-    long now = partition.node.world().now();
+    long now = partition.context.world().now();
     Set<Long> silent = new HashSet<>();
+
     Map<Id, Worker> latest = new HashMap<>();
     for (Worker worker : workers.values()) {
       latest.merge(
           worker.node, worker, (one, other) -> other.lastSeen > one.lastSeen ? other : one);
     }
-    for (Worker worker : List.copyOf(workers.values())) {
-      if (worker.poll.filter(poll -> poll.until() <= now).isPresent() && worker.promised == 0) {
-        reply(worker, List.of());
-      }
+    for (Worker worker : workers.values()) {
       if (worker.promised == 0 && isGone(worker, latest.getOrDefault(worker.node, worker), now)) {
+
         silent.add(worker.session);
       }
     }
@@ -357,7 +365,11 @@ final class TaskDispatcher {
             .toList();
     // A worker stays until its attempts are released, which may need a retry.
     lost.forEach(attempt -> silent.remove(attempt.claim().session()));
-    silent.forEach(session -> requireNonNull(workers.remove(session)).setPoll(Optional.empty()));
+    for (long session : silent) {
+      Worker gone = requireNonNull(workers.remove(session));
+      gone.poll.ifPresent(this::dismiss);
+      gone.setPoll(Optional.empty());
+    }
     return lost;
   }
 
@@ -376,10 +388,5 @@ final class TaskDispatcher {
 
   List<Id> nodes() {
     return workers.values().stream().map(worker -> worker.node).distinct().toList();
-  }
-
-  /** Releases the open polls at the end of the term, so that workers poll the next leader. */
-  void end() {
-    workers.values().forEach(worker -> worker.poll.ifPresent(this::dismiss));
   }
 }

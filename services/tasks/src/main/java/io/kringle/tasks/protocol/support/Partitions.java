@@ -31,8 +31,10 @@ public final class Partitions {
 
   /** Returns the number of a partition; empty if the collection is not one of this queue. */
   public static OptionalInt find(String queue, Id collection) {
+    // Internal queues have the same ids in another kind.
+    Id id = KIND.collection(collection);
     return IntStream.range(0, KringleQueue.MAX_PARTITIONS)
-        .filter(partition -> collection(queue, partition).equals(collection))
+        .filter(partition -> collection(queue, partition).equals(id))
         .findFirst();
   }
 

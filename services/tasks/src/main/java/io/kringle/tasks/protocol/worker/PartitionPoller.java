@@ -3,9 +3,8 @@ package io.kringle.tasks.protocol.worker;
 import io.kringle.TaskOptions;
 import io.kringle.common.Result;
 import io.kringle.common.Timer;
-import io.kringle.replication.service.CollectionContext;
+import io.kringle.replication.service.ServiceHost;
 import io.kringle.ring.Id;
-import io.kringle.ring.Message;
 import io.kringle.tasks.TaskPerformer;
 import io.kringle.tasks.messages.TaskMessage;
 import io.kringle.tasks.protocol.support.Partitions;
@@ -24,7 +23,6 @@ import java.util.Optional;
  * revoked. The leader thus resends no attempt that is here, and a duplicate starts only once.
  */
 final class PartitionPoller {
-  private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
   private static final Duration RETRY_DELAY = Duration.ofMillis(100);
 
@@ -36,7 +34,7 @@ final class PartitionPoller {
   /** The interval at which a worker without free slots renews its lease. */
   private static final Duration HEARTBEAT_INTERVAL = Duration.ofSeconds(1);
 
-  private final CollectionContext node;
+  private final ServiceHost node;
   private final QueueWorker work;
   final int partition;
   private final Id collection;
@@ -71,7 +69,7 @@ final class PartitionPoller {
   private Timer due = () -> {};
   private Timer again = () -> {};
 
-  PartitionPoller(CollectionContext node, QueueWorker work, int partition, long session) {
+  PartitionPoller(ServiceHost node, QueueWorker work, int partition, long session) {
     this.node = node;
     this.work = work;
     this.partition = partition;
@@ -126,16 +124,15 @@ final class PartitionPoller {
     again.cancel();
     pollsInFlight++;
     offeredSlots += slots;
-    TaskMessage request =
+    TaskMessage.PollRequest request =
         new TaskMessage.PollRequest(
             work.queue, node.ring().self().id(), session, slots, waits, List.copyOf(held.keySet()));
-    node.collections()
-        .longPoll(collection, request, TIMEOUT, result -> onPollResponse(slots, result));
+    work.client.call(collection, request, result -> onPollResponse(slots, result));
   }
 
-  private void onPollResponse(int slots, Result<Message> result) {
-    if (result instanceof Result.Ok<Message> ok
-        && ok.value() instanceof TaskMessage.PollResponse response) {
+  private void onPollResponse(int slots, Result<TaskMessage.PollResponse> result) {
+    if (result instanceof Result.Ok<TaskMessage.PollResponse> ok) {
+      TaskMessage.PollResponse response = ok.value();
       lastContact = node.world().now();
       hasBacklog = response.hasBacklog();
       if (partition == 0) {
@@ -276,22 +273,21 @@ final class PartitionPoller {
     List<TaskMessage.AttemptResult> results = List.copyOf(finished.subList(0, count));
     finished = new ArrayList<>(finished.subList(count, finished.size()));
     isFinishing = true;
-    node.collections()
-        .request(
-            collection,
-            new TaskMessage.ReportResults(work.queue, results),
-            TIMEOUT,
-            result -> onResultsAck(results, result));
+    work.client.deliver(
+        collection,
+        new TaskMessage.ReportResults(work.queue, results),
+        result -> onResultsAck(results, result));
   }
 
-  private void onResultsAck(List<TaskMessage.AttemptResult> results, Result<Message> result) {
+  private void onResultsAck(List<TaskMessage.AttemptResult> results, Result<?> result) {
     isFinishing = false;
-    if (result instanceof Result.Ok<Message> ok && ok.value() instanceof TaskMessage.ResultsAck) {
+    if (result.isOk()) {
       results.forEach(each -> held.remove(each.token()));
       returning -= (int) results.stream().filter(TaskMessage.AttemptResult::isReturned).count();
       finish();
       work.poll();
     } else {
+      // Even a definite failure must not drop results, or their attempts would run again.
       finished.addAll(0, results);
       node.world().after(RETRY_DELAY, this::finish);
     }

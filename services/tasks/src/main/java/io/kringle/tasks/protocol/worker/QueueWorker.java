@@ -1,7 +1,8 @@
 package io.kringle.tasks.protocol.worker;
 
 import io.kringle.common.Timer;
-import io.kringle.replication.service.CollectionContext;
+import io.kringle.replication.service.ServiceClient;
+import io.kringle.replication.service.ServiceHost;
 import io.kringle.tasks.TaskPerformer;
 import io.kringle.tasks.messages.TaskMessage;
 import java.time.Duration;
@@ -27,7 +28,8 @@ public final class QueueWorker {
 
   final String queue;
   final TaskPerformer performer;
-  private final CollectionContext node;
+  private final ServiceHost node;
+  final ServiceClient client;
   private final int concurrency;
   private final long session;
   private final AttemptCounts counts;
@@ -47,13 +49,15 @@ public final class QueueWorker {
 
   /** Starts to request tasks, under a session as described in {@link TaskMessage.PollRequest}. */
   public QueueWorker(
-      CollectionContext node,
+      ServiceHost node,
+      ServiceClient client,
       String queue,
       int concurrency,
       TaskPerformer performer,
       long session,
       AttemptCounts counts) {
     this.node = node;
+    this.client = client;
     this.counts = counts;
     this.queue = queue;
     this.concurrency = concurrency;
