@@ -3,6 +3,7 @@ package io.kringle.replication.service;
 import io.kringle.common.Failure;
 import io.kringle.common.Result;
 import io.kringle.replication.ItemCollections;
+import io.kringle.replication.messages.ClientMessage;
 import io.kringle.replication.messages.CollectionMessage.CollectionRejected;
 import io.kringle.ring.Message;
 
@@ -12,11 +13,14 @@ final class Rejections {
 
   /**
    * Returns the rejection for a handler's failure. A leader that cannot accept changes usually can
-   * soon, or has a successor. Any other overload is reported at once, so that callers slow down.
+   * soon, or has a successor. A lack of space and any other overload are reported at once, so that
+   * callers slow down.
    */
   static CollectionRejected of(Failure failure) {
     boolean isTransient =
-        failure.kind() == Failure.Kind.UNAVAILABLE || failure.equals(ItemCollections.BUSY);
+        (failure.kind() == Failure.Kind.UNAVAILABLE
+                && !failure.message().startsWith(ClientMessage.OutOfSpace.PREFIX))
+            || failure.equals(ItemCollections.BUSY);
     return new CollectionRejected(failure.kind(), failure.message(), isTransient);
   }
 

@@ -23,7 +23,7 @@ import java.util.function.Function;
  *
  * <p>A call is retried with back-off until its timeout: after a lost message or leader, after a
  * handler's {@code UNAVAILABLE}, and while the leader has too many pending changes. Any other
- * failure, and the suspension of the collection, ends it at once. It fails with
+ * failure, a lack of space, and the suspension of the collection end it at once. It fails with
  *
  * <ul>
  *   <li>{@code UNAVAILABLE} or {@code OVERLOADED} if no attempt had or will have an effect;

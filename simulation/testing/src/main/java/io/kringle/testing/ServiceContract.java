@@ -117,7 +117,9 @@ public abstract class ServiceContract<R extends Message> {
   void aFullDiskRejectsNewDataWithoutEffect() {
     setSpace(SpaceLevel.FULL);
 
+    long start = simulation.now();
     assertThat(failure(callCommand()).kind()).isEqualTo(Failure.Kind.UNAVAILABLE);
+    assertThat(Duration.ofNanos(simulation.now() - start)).isLessThan(Duration.ofSeconds(1));
     assertThat(keys()).isEmpty();
 
     setSpace(SpaceLevel.OK);
