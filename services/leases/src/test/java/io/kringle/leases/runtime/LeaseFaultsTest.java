@@ -7,6 +7,7 @@ import io.kringle.Kringle;
 import io.kringle.KringlePool;
 import io.kringle.Lease;
 import io.kringle.RecoveryConsent;
+import io.kringle.testing.SimulatedRing;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -121,7 +122,9 @@ class LeaseFaultsTest extends LeaseRing {
 
   @Test
   void aNodeThatLeavesLetsItsHandlersFinishAndThenReleasesAtOnce() {
-    start(4);
+    // Handlers are interrupted after half of this timeout, however fast the data is handed over.
+    ring = SimulatedRing.builder().nodes(4).set("stop-timeout", "40s").start();
+    run(10);
     Lease holder = get(at(0).acquire("a", Duration.ofHours(1), LIMIT));
     Lease brief = acquire(0, "b");
     CompletableFuture<Lease> waiter = enqueue(1, "a");
