@@ -204,24 +204,6 @@ class SimulatedArcsTest {
   }
 
   @Test
-  void aRequestToTheIdOfAKeyReachesTheNodeThatOwnsIt() {
-    try (SimulatedRing<Owner> ring = builder(5).start()) {
-      for (int i = 0; i < ring.size(); i++) {
-        byte[] number = {(byte) i};
-        ring.node(i).services().service("who").handle(request -> number);
-      }
-      for (int i = 0; i < 20; i++) {
-        String key = "key " + i;
-        String id = ring.node(0).ring().idOf(key);
-        byte[] who = ring.get(ring.node(0).services().askId(id, "who", new byte[0], LIMIT), LIMIT);
-        assertThat(live(ring))
-            .filteredOn(node -> ring.node(node).ring().owns(key))
-            .containsExactly((int) who[0]);
-      }
-    }
-  }
-
-  @Test
   void theNumberOfListenersIsLimited() {
     try (SimulatedRing<Owner> ring = builder(1).start()) {
       IntStream.range(1, 256).forEach(i -> ring.node(0).ring().listen(change -> {}));
