@@ -148,7 +148,6 @@ final class PathSearch {
   }
 
   private void openCircuit(Peer relay) {
-    lastError = "it did not answer a call through " + relay;
     // The relay's connection to the peer may be dead without the relay knowing it yet.
     then(CIRCUIT_HEAD_START, this::round);
     int round = rounds;
@@ -166,6 +165,7 @@ final class PathSearch {
           if (result instanceof Result.Failed<Accepted> error) {
             circuitFailed.accept(error.failure().message());
           } else if (result instanceof Result.Ok<Accepted> ok && !ended) {
+            lastError = "it did not answer a call through " + relay;
             ok.value()
                 .ticket()
                 .ifPresent(

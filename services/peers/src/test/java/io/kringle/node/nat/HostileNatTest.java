@@ -146,7 +146,7 @@ class HostileNatTest {
     RelayConfig one = new RelayConfig(1, 0, 1, LIMITS.rateBytes());
     ModelInternet small =
         new ModelInternet(
-            3,
+            7,
             4,
             new StackConfig(
                 all.ring(), all.replication(), all.features(), all.defence(), all.nat(), one));
@@ -160,7 +160,6 @@ class HostileNatTest {
     List<Result<PathKind>> outcome = new ArrayList<>();
     clients.get(0).nat().connect(clients.get(1).peer, List.of(), outcome::add);
     small.simulation.run(all.nat().connectTimeout().plusSeconds(1));
-    // The error names only the last round; with this seed, its refusal arrives before the timeout.
     assertThat(outcome).singleElement().asString().contains("UNAVAILABLE", "relay.max-circuits");
   }
 }
