@@ -14,7 +14,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 class NamesTest {
   @Test
-  void anEmptyTextIsNoNameAndBeginsEachName() {
+  void emptyStringIsInvalidNameButValidPrefix() {
     assertThat(Names.validate("")).contains("is empty");
     assertThat(Names.validatePrefix("")).isEmpty();
   }
@@ -31,20 +31,20 @@ class NamesTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"\uD83D", "ab\uDE00", "\uDE00\uD83D", "\uD83D\uD83D\uDE00"})
-  void halfASurrogatePairIsNamedWithItsPlace(String text) {
+  void unpairedSurrogateErrorStatesIndex(String text) {
     assertThat(Names.validate(text).orElseThrow())
         .matches("has an unpaired surrogate, U\\+D[8E]..?.?, at index \\d");
   }
 
   @Test
-  void kringlesOwnEntriesHaveNamesThatNoOtherHas() {
+  void rejectsNameWithReservedPrefix() {
     assertThat(Names.isName(Names.RESERVED + "x")).isFalse();
     assertThat(Names.isName("x" + Names.RESERVED)).isTrue();
   }
 
   /** Against the encoder of the JDK, which copies each text. */
   @Property
-  void aTextIsANameIfItsEncodingIsShortEnough(
+  void validationAgreesWithJdkUtf8Encoder(
       @ForAll @StringLength(max = 1_200) @CharRange(from = 'a', to = '\uffff') String text) {
     boolean isEncodable = StandardCharsets.UTF_8.newEncoder().canEncode(text);
     int bytes = text.getBytes(StandardCharsets.UTF_8).length;
@@ -54,7 +54,7 @@ class NamesTest {
   }
 
   @Test
-  void aNameOfAnotherNodeIsRefusedInAShortMessage() {
+  void errorMessageTruncatesOverlongName() {
     assertThatThrownBy(() -> Names.check("x".repeat(100_000)))
         .isInstanceOf(IllegalArgumentException.class)
         .message()

@@ -70,7 +70,7 @@ class ReplicaReportsTest {
   }
 
   @Test
-  void aLearnerThatHasNotHeardOfTheDeadDoesNotMakeAnArcOk() {
+  void staleLearnerReportDoesNotMakeArcHealthy() {
     List<String> members = List.of("a", "b", "c");
 
     NodeInfo.Replica arc =
@@ -91,7 +91,7 @@ class ReplicaReportsTest {
   }
 
   @Test
-  void oneThatWasLetGoLongAgoDoesNotMakeAnArcOk() {
+  void reportsOfRemovedMembersDoNotMakeArcHealthy() {
     NodeInfo.Replica arc =
         met(
             node("x", group(2, 90, "x", List.of("x", "y", "z"), "ok")),
@@ -103,7 +103,7 @@ class ReplicaReportsTest {
   }
 
   @Test
-  void aMajorityThatFollowsALeaderThatWasNotMetMakesAnArcDegraded() {
+  void arcIsDegradedIfMajorityRespondsButLeaderDoesNot() {
     List<String> members = List.of("a", "b", "c");
 
     NodeInfo.Replica arc =
@@ -116,7 +116,7 @@ class ReplicaReportsTest {
   }
 
   @Test
-  void theLeaderOfTheHighestTermIsBelievedAndTheOthersAddWhatTheyKnowOfThemselves() {
+  void mergesReportOfNewestLeaderWithProblemsOfMembers() {
     List<NodeInfo.Replica> arcs =
         new MemberList(
                 List.of(),
@@ -131,7 +131,7 @@ class ReplicaReportsTest {
   }
 
   @Test
-  void withoutALeaderWhatAllMembersSayIsTold() {
+  void combinesProblemsOfAllMembersWithoutLeader() {
     List<NodeInfo.Replica> arcs =
         new MemberList(
                 List.of(),
@@ -145,7 +145,7 @@ class ReplicaReportsTest {
   }
 
   @Test
-  void arcsComeInTheOrderOfTheirBeginnings() {
+  void arcsAreSortedByStartId() {
     List<NodeInfo.Replica> arcs =
         new MemberList(
                 List.of(),

@@ -75,7 +75,7 @@ class RingDiagnosisTest {
   }
 
   @Test
-  void namesAreNotListedWhileARangeLacksItsMajority() {
+  void listingResourcesFailsWhileRangeLacksMajority() {
     NodeInfo survivor = node("a", State.UP, List.of(ARC));
     MemberList ring = new MemberList(List.of(survivor.member()), List.of(survivor), false);
 

@@ -8,7 +8,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class SubscribeOptionsTest {
   @ParameterizedTest
   @ValueSource(strings = {"", "half \uD83C", Names.RESERVED + "x"})
-  void aRefusedNameSaysWhatIsWrongWithIt(String name) {
+  void rejectsInvalidDurableNameWithReason(String name) {
     assertThatThrownBy(() -> SubscribeOptions.DEFAULT.durable(name))
         .isInstanceOf(IllegalArgumentException.class)
         .hasMessageContaining("durable subscription " + Names.validate(name).orElseThrow());

@@ -58,7 +58,7 @@ class CommandsOnARealNodeTest {
   }
 
   @Test
-  void exitCodesSayWhatHappened() {
+  void exitCodesReflectOutcome() {
     assertThat(run("get", "codes")).isEqualTo(Exit.NOT_FOUND);
     assertThat(run("delete", "codes")).isEqualTo(Exit.NOT_FOUND);
     assertThat(run("put", "codes", "one")).isEqualTo(Exit.DONE);
@@ -119,13 +119,13 @@ class CommandsOnARealNodeTest {
   }
 
   @Test
-  void aNodeWithoutTlsIsSaidToHaveNone() {
+  void httpsToPlainNodeSuggestsHttp() {
     assertThat(runAt("https://" + node.http(), "get", "k")).isEqualTo(Exit.UNAVAILABLE);
     assertThat(err.toString()).contains("does not use TLS: use http:// instead of https://");
   }
 
   @Test
-  void aNodeThatIsGoneIsFive() {
+  void unreachableNodeExitsWithUnavailable() {
     try (JvmNode brief =
         JvmNode.start(
             directory.resolve("brief.log"),
@@ -222,7 +222,7 @@ class CommandsOnARealNodeTest {
   }
 
   @Test
-  void aBriefRecordAStaleReadAndAScan() {
+  void putWithTtlStaleGetAndScanWork() {
     assertThat(run("put", "of a kind 1", "one", "--ttl", "2h")).isEqualTo(Exit.DONE);
     assertThat(run("put", "of a kind 2", "two")).isEqualTo(Exit.DONE);
     assertThat(run("get", "of a kind 1", "--stale-ok")).isEqualTo(Exit.DONE);

@@ -130,7 +130,7 @@ class LeaseRunTest {
   @ParameterizedTest
   @Tag("long")
   @ValueSource(strings = {"KILL", "STOP"})
-  void theCommandEndsBeforeTheLeasePassesOnIfRunItselfGets(String signal) throws IOException {
+  void commandEndsBeforeLeasePassesOnWhenRunnerIsSignalled(String signal) throws IOException {
     Process process = run(node, signal + " --ttl 10s", STUBBORN);
     String pids = awaitPids();
     KringleFuture<Lease> next = node.leases().acquire(signal, HOUR, KringleLeases.FOREVER);

@@ -31,7 +31,7 @@ class MainTest {
   }
 
   @Test
-  void aCommandIsFoundAloneByItsName() {
+  void loadsOnlyTheNamedSubcommand() {
     line()
         .getSubcommands()
         .forEach(
@@ -158,7 +158,7 @@ class MainTest {
     "get k --jsn, --json",
     "help brodcast, broadcast",
   })
-  void aMisspeltNameIsAnsweredWithTheNearest(String arguments, String meant) {
+  void misspeltNameSuggestsClosestMatch(String arguments, String meant) {
     assertThat(run(arguments.split(" "))).isEqualTo(Exit.USAGE);
     assertThat(err.toString().lines().skip(1).findFirst().orElseThrow()).contains(meant);
   }
@@ -175,7 +175,7 @@ class MainTest {
   }
 
   @Test
-  void helpIsTheSameAsACommandOfItsOwn() {
+  void helpCommandMatchesHelpOption() {
     for (String command : List.of("put", "arc recover", "sim store")) {
       out.getBuffer().setLength(0);
       assertThat(run((command + " --help").split(" "))).isEqualTo(Exit.DONE);
@@ -188,7 +188,7 @@ class MainTest {
 
   /** A list of commands shows the first piece of a description alone. */
   @Test
-  void whatACommandDoesIsSaidInWholeSentences() {
+  void descriptionsAreCompleteSentences() {
     List<String> cut = new ArrayList<>();
     forEach(
         line(),
@@ -219,7 +219,7 @@ class MainTest {
   }
 
   @Test
-  void anArgumentIsNeverTheNameOfAFileOfArguments(@TempDir Path directory) throws IOException {
+  void argumentFilesAreNotExpanded(@TempDir Path directory) throws IOException {
     Path file = Files.writeString(directory.resolve("arguments"), "--help");
 
     assertThat(run("put", "k", "@" + file, "--node", "127.0.0.1:1")).isEqualTo(Exit.UNAVAILABLE);
@@ -227,7 +227,7 @@ class MainTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"127.0.0.1:1", "http://127.0.0.1:1", "localhost:1", "[::1]:1"})
-  void aNodeIsNamedWithOrWithoutItsScheme(String address) {
+  void nodeOptionAcceptsAddressWithOrWithoutScheme(String address) {
     assertThat(run("get", "k", "--node", address)).isEqualTo(Exit.UNAVAILABLE);
     assertThat(err.toString())
         .contains((address.startsWith("http") ? "" : "http://") + address)
@@ -250,7 +250,7 @@ class MainTest {
         "broadcast m",
         "anycast t m --acceptors 3 --order random --timeout 2s --idempotent"
       })
-  void aNodeThatIsNotThereExitsWithFiveAndIsNamed(String arguments) {
+  void unreachableNodeExitsWithFiveAndPrintsAddress(String arguments) {
     List<String> all = new ArrayList<>(List.of(arguments.split(" ")));
     all.addAll(List.of("--node", "http://127.0.0.1:1"));
     assertThat(run(all.toArray(String[]::new))).isEqualTo(Exit.UNAVAILABLE);

@@ -65,8 +65,7 @@ class NamesOnEverySurfaceTest {
   }
 
   @Property(tries = 300)
-  void whatIsPutOverHttpIsReadInJavaAndTheOtherWayRound(@ForAll("names") String key)
-      throws InterruptedException {
+  void sameKeysWorkOverHttpAndJavaApi(@ForAll("names") String key) throws InterruptedException {
     byte[] value = key.getBytes(StandardCharsets.UTF_8);
     assertThat(http.put("/v1/kv/{key}", key).body(value).send().status()).isBetween(200, 201);
     assertThat(join(node.store().get(key)).value()).hasValue(value);
@@ -78,7 +77,7 @@ class NamesOnEverySurfaceTest {
   }
 
   @Example
-  void whatHasNoUtf8IsNoName() {
+  void rejectsNameWithUnpairedSurrogate() {
     String half = "half \uD83D";
     for (CompletionStage<?> refused :
         List.of(
@@ -100,7 +99,8 @@ class NamesOnEverySurfaceTest {
   }
 
   @Property(tries = 100)
-  void aTopicIsOneAsWell(@ForAll("names") String topic) throws InterruptedException {
+  void sameTopicNamesWorkOverHttpAndJavaApi(@ForAll("names") String topic)
+      throws InterruptedException {
     long sequence =
         http.post("/v1/topics/{topic}", topic)
             .body("over HTTP")

@@ -114,7 +114,7 @@ class OperatingANodeTest {
   }
 
   @Test
-  void statusWaitsInVainForASingleNodeAndSaysWhy() {
+  void statusWaitTimesOutOnSingleNodeAndReportsRisk() {
     long start = System.nanoTime();
     Outcome result = atNode("status --wait 1s");
 
@@ -162,7 +162,7 @@ class OperatingANodeTest {
   }
 
   @Test
-  void aRequestMovesOnOnlyIfItWasNotSent() throws IOException {
+  void failsOverToNextNodeOnlyIfRequestWasNotSent() throws IOException {
     Outcome nowhere = run("put k v --node " + dead() + ",localhost:" + DEAD.getLocalPort());
     assertThat(nowhere.exit()).isEqualTo(Exit.UNAVAILABLE);
     assertThat(nowhere.err()).contains("none of the nodes");

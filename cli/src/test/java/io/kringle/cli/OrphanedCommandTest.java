@@ -26,8 +26,7 @@ class OrphanedCommandTest {
 
   @ParameterizedTest
   @CsvSource({"KILL, 1h", "STOP, 3s"})
-  void allProcessesOfTheCommandEndIfTheWorkerGets(String signal, String timeout)
-      throws IOException {
+  void allChildProcessesEndWhenWorkerIsSignalled(String signal, String timeout) throws IOException {
     try (Kringle node = Kringle.builder().http("127.0.0.1:0").startAndWait()) {
       node.tasks()
           .queue("jobs", String.class)

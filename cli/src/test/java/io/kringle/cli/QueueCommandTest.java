@@ -69,7 +69,7 @@ class QueueCommandTest {
   }
 
   @Test
-  void itSaysWhyTasksWait() {
+  void listExplainsWhyTasksAreWaiting() {
     output("task", "add", "waiting", "a");
     String later = output("task", "add", "waiting", "b", "--at", "2999-01-01T00:00:00Z").strip();
     assertThat(output("queue", "list"))
@@ -192,7 +192,7 @@ class QueueCommandTest {
   }
 
   @Test
-  void limitsAreSetAndTaken() {
+  void limitsCanBeSetAndRemoved() {
     output("queue", "limit", "slow", "--running", "2", "--rate", "100/1s");
     assertThat(output("queue", "list", "--json"))
         .contains("\"limits\":{\"running\":2,\"rate\":\"100/1s\"}");
@@ -205,7 +205,7 @@ class QueueCommandTest {
   }
 
   @Test
-  void aScheduleIsSeenPausedAndRemoved() {
+  void scheduleCanBeListedPausedAndRemoved() {
     assertThat(output("schedule", "put", "reports", "nightly", "all", "--cron", "0 3 * * *"))
         .contains("nightly: 0 3 * * * UTC, next at 2", "T03:00:00Z, 0 tasks so far");
     assertThat(output("schedule", "list")).contains("reports: nightly: 0 3 * * * UTC");
@@ -262,7 +262,7 @@ class QueueCommandTest {
         "--every|1 fortnight|the interval must be between",
         "--missed|1|one of cron, every and once",
       })
-  void whatIsNoScheduleIsRefused(String option, String value, String reason) {
+  void rejectsInvalidSchedule(String option, String value, String reason) {
     assertThat(run("schedule", "put", "reports", "wrong", "all", option, value))
         .isNotEqualTo(Exit.DONE);
     assertThat(err.toString()).contains(reason);

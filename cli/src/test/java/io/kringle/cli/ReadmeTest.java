@@ -100,7 +100,7 @@ class ReadmeTest {
   }
 
   @Test
-  void everyRequestIsAnsweredAsItSays() throws IOException, InterruptedException {
+  void documentedHttpRequestsGetDocumentedResponses() throws IOException, InterruptedException {
     List<String> requests = code("HTTP").stream().filter(line -> line.startsWith("curl ")).toList();
     assertThat(requests).hasSizeGreaterThan(10);
     try (JvmNode node = freshNode()) {
@@ -137,7 +137,7 @@ class ReadmeTest {
   }
 
   @Test
-  void everyCommandEndsWell() throws IOException {
+  void documentedCommandsSucceed() throws IOException {
     List<String> commands = kringle("The command line");
     assertThat(commands).hasSizeGreaterThan(5);
     try (JvmNode node = freshNode()) {
@@ -172,7 +172,7 @@ class ReadmeTest {
   }
 
   @Test
-  void theThreeMachinesAreStartedByOptionsThatExist() throws IOException {
+  void threeMachineExampleUsesExistingOptions() throws IOException {
     List<String> commands = kringle("A ring on three machines");
     assertThat(commands).hasSize(3);
     commands.forEach(command -> assertThat(parsed(words(command))).isEqualTo("node"));
@@ -209,7 +209,7 @@ class ReadmeTest {
 
   /** What they do is shown by {@code TaskCommandTest} and {@code QueueCommandTest}. */
   @Test
-  void tasksAreAddedAndRunByOptionsThatExist() throws IOException {
+  void taskExamplesUseExistingOptions() throws IOException {
     assertThat(code("docs/tasks.md", "From a shell").stream().map(ReadmeTest::words))
         .extracting(ReadmeTest::parsed)
         .containsExactly("task", "task", "task", "task", "schedule", "queue");
@@ -217,14 +217,14 @@ class ReadmeTest {
 
   /** What they do is shown by {@code ServeCommandTest}. */
   @Test
-  void aCommandServesByOptionsThatExist() throws IOException {
+  void serviceExamplesUseExistingOptions() throws IOException {
     assertThat(code("docs/services.md", "In any language").stream().map(ReadmeTest::words))
         .extracting(ReadmeTest::parsed)
         .containsExactly("serve", "call");
   }
 
   @Test
-  void theMethodsOfASimulatedRingAreThoseThatItHas() throws IOException {
+  void documentedSimulatedRingMethodsMatchClass() throws IOException {
     Set<String> has = new TreeSet<>();
     for (Method method : SimulatedRing.class.getDeclaredMethods()) {
       if (Modifier.isPublic(method.getModifiers()) && !method.isSynthetic()) {

@@ -85,7 +85,7 @@ class ReferenceDocTest {
 
   /** Each stands in the section that has the row of its command. */
   @Test
-  void everyOptionIsThere() throws IOException {
+  void documentListsEveryOption() throws IOException {
     String[] sections = Files.readString(DOCUMENT).split("(?m)^## ", -1);
     List<String> missing = new ArrayList<>();
     kringle()

@@ -96,7 +96,7 @@ class RingKeyCommandTest {
   }
 
   @Test
-  void aNameIsOfOneNodeAndARevokedKeyStaysOutside() {
+  void admitRejectsDuplicateNameAndRevokedKey() {
     output("ring-key", "create", "--key", key());
     admit(1, "--name", "oven");
     String other = output("node-key", "--data", node(2).toString());
@@ -188,7 +188,7 @@ class RingKeyCommandTest {
   }
 
   @Test
-  void aKeyIsNotReplaced() throws IOException {
+  void createDoesNotOverwriteExistingKeyFile() throws IOException {
     output("ring-key", "create", "--key", key());
     String before = Files.readString(Path.of(key()));
 
@@ -198,7 +198,7 @@ class RingKeyCommandTest {
   }
 
   @Test
-  void whatIsNoKeyIsBadUsage() {
+  void malformedKeyIsUsageError() {
     output("ring-key", "create", "--key", key());
 
     assertThat(run("ring-key", "admit", "--key", key(), "--node", "nonsense"))

@@ -139,7 +139,7 @@ class ScriptTest {
   }
 
   @Test
-  void theLastRowOfAKeyStays() throws IOException, InterruptedException {
+  void loadKeepsLastRowOfDuplicateKey() throws IOException, InterruptedException {
     Run run =
         bash(
             "for i in {1..1000}; do echo '{\"k\":\"same\",\"i\":'$i'.10}'; done"
@@ -152,7 +152,7 @@ class ScriptTest {
   }
 
   @Test
-  void aFileWithoutTheKeyIsOneMistake() throws IOException, InterruptedException {
+  void loadReportsMissingKeyFieldOnce() throws IOException, InterruptedException {
     Run run = bash("printf '{\"a\":1}\\n{\"b\":1}\\n' | $K load - --key k");
 
     assertThat(run.exit()).isEqualTo(Exit.USAGE);
@@ -163,7 +163,7 @@ class ScriptTest {
   }
 
   @Test
-  void whatGoesInComesOutByteForByte() throws IOException, InterruptedException {
+  void binaryValueRoundTripsByteForByte() throws IOException, InterruptedException {
     Run run =
         bash(
             "head -c 20000 /dev/urandom >in; $K put bytes <in && $K get bytes >out && cmp in out;"
@@ -175,7 +175,7 @@ class ScriptTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"<&-", "</"})
-  void inputThatCannotBeReadIsNoValue(String input) throws IOException, InterruptedException {
+  void putFailsOnUnreadableStandardInput(String input) throws IOException, InterruptedException {
     Run run = bash("$K put unread " + input);
 
     assertThat(run.exit()).isEqualTo(Exit.FAILED);
@@ -183,7 +183,7 @@ class ScriptTest {
   }
 
   @Test
-  void aLoadThatIsInterruptedSaysHowFarItCame() throws IOException, InterruptedException {
+  void interruptedLoadReportsProgress() throws IOException, InterruptedException {
     Run run =
         bash(
             "mkfifo rows; exec 3<>rows; $K load - --key k <rows 3>&- & echo '{\"k\":\"early\"}'"
@@ -213,7 +213,7 @@ class ScriptTest {
         "node --print-config",
         "watch --prefix full-",
       })
-  void outputThatCannotBeWrittenIsAFailureOfOneLine(String command)
+  void unwritableOutputFailsWithOneLineError(String command)
       throws IOException, InterruptedException {
     bash("$K put full-1 v");
 
@@ -225,7 +225,7 @@ class ScriptTest {
   }
 
   @Test
-  void aNodeThatCannotSayThatItIsReadyStops() throws IOException, InterruptedException {
+  void nodeStopsIfItCannotPrintReadyLine() throws IOException, InterruptedException {
     Run run = bash("$K node --listen 127.0.0.1:0 --http 127.0.0.1:0 >/dev/full");
 
     assertThat(run.exit()).isEqualTo(Exit.FAILED);
@@ -243,7 +243,8 @@ class ScriptTest {
   }
 
   @Test
-  void whatWasNotWrittenIsNotAcknowledged() throws IOException, InterruptedException {
+  void subscribeDoesNotAcknowledgeMessagesItFailedToPrint()
+      throws IOException, InterruptedException {
     bash("$K publish lossy one; $K publish lossy two");
     Run lost = bash("$K subscribe lossy --from oldest --durable me >/dev/full");
     assertThat(lost.exit()).isEqualTo(Exit.FAILED);
@@ -252,7 +253,7 @@ class ScriptTest {
   }
 
   @Test
-  void anExitCodeOfTheJvmIsNoneOfOurs() throws IOException, InterruptedException {
+  void jvmFailuresDoNotReuseCommandExitCodes() throws IOException, InterruptedException {
     Run full = bash("KRINGLE_JAVA_OPTS=-XX:MaxMetaspaceSize=5m $K sim overlay --nodes 3");
     assertThat(full.exit()).as(full.err()).isEqualTo(128 + 9);
     assertThat(full.err()).contains("OutOfMemoryError");
@@ -263,7 +264,7 @@ class ScriptTest {
   }
 
   @Test
-  void aDataDirectoryMayHaveAnUmlautAndIsRefusedBeforeItIsMadeWhereItCannot()
+  void dataDirectoryAllowsUmlautsButRejectsUnsupportedCharacters()
       throws IOException, InterruptedException {
     Run emoji = bash("LC_ALL=C $K node --listen 127.0.0.1:0 --http 127.0.0.1:0 --data 🥨/data");
     assertThat(emoji.exit()).isEqualTo(Exit.FAILED);
@@ -308,7 +309,7 @@ class ScriptTest {
   }
 
   @Test
-  void aChangeInAnyModuleIsBuilt() throws IOException, InterruptedException {
+  void changeInAnyModuleTriggersRebuild() throws IOException, InterruptedException {
     Path home = directory.resolve("changed");
     Path changed = homes.create(home);
     maven(home, List.of("exit 1"));
@@ -321,7 +322,7 @@ class ScriptTest {
 
   /** The names of the modules are Maven's, which a stand-in for it says here. */
   @Test
-  void aBuildTellsWhatItIsAtAndPassesComplaintsOn() throws IOException, InterruptedException {
+  void buildPrintsProgressAndForwardsErrors() throws IOException, InterruptedException {
     Path home = directory.resolve("unbuilt");
     Path built = homes.create(home);
     List<String> lines = new ArrayList<>();
@@ -348,7 +349,7 @@ class ScriptTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"", "no archive"})
-  void anArchiveOfClassesThatDoesNotFitIsPassedOver(String archive)
+  void incompatibleClassDataArchiveIsIgnored(String archive)
       throws IOException, InterruptedException {
     Path other = homes.create(directory.resolve("home of " + archive.length()));
     Path made = ScriptHomes.writeArchive(other, archive);
@@ -364,8 +365,7 @@ class ScriptTest {
   }
 
   @Test
-  void theScriptCreatesAnArchiveOfClassesThatJavaAccepts()
-      throws IOException, InterruptedException {
+  void scriptCreatesValidClassDataArchive() throws IOException, InterruptedException {
     Run run = bash("KRINGLE_JAVA_OPTS=-Xshare:on $K --version");
 
     assertThat(run.exit()).as(run.err()).isZero();
@@ -373,13 +373,13 @@ class ScriptTest {
   }
 
   @Test
-  void aCollectorOfTheUserTakesThePlaceOfTheUsualOne() throws IOException, InterruptedException {
+  void userGarbageCollectorOverridesDefault() throws IOException, InterruptedException {
     assertThat(bash("KRINGLE_JAVA_OPTS=-XX:+UseG1GC $K --version").exit()).isZero();
   }
 
   /** Here a Java that writes a small archive, and else tells its options. */
   @Test
-  void aDamagedArchiveIsNotShownToJava() throws IOException, InterruptedException {
+  void damagedClassDataArchiveIsNotPassedToJava() throws IOException, InterruptedException {
     Path other = homes.create(directory.resolve("cut"));
     Files.writeString(
         Files.createDirectories(other.resolveSibling("bin")).resolve("java"),
@@ -396,7 +396,7 @@ echo "$@"
   }
 
   @Test
-  void theVersionIsTheBuilds() throws IOException, InterruptedException {
+  void versionOptionPrintsPomVersion() throws IOException, InterruptedException {
     Run run = bash("$K --version");
 
     assertThat(run.exit()).isZero();

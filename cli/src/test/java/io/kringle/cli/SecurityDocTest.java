@@ -97,7 +97,7 @@ class SecurityDocTest {
   }
 
   @Test
-  void theFirstTokensAreMadeAsItSays() throws IOException, InterruptedException {
+  void documentedTokenSetupWorks() throws IOException, InterruptedException {
     try (JvmNode node = start(code("Access over HTTP").get(0))) {
       List<String> lines = new ArrayList<>(code("The first token"));
       lines.replaceAll(
@@ -124,7 +124,7 @@ class SecurityDocTest {
   }
 
   @Test
-  void aNodeSpeaksTlsAsItSays() throws IOException, InterruptedException {
+  void documentedTlsSetupWorks() throws IOException, InterruptedException {
     TestCertificate files = TestCertificate.in(here, "EC");
     Files.copy(files.certificate(), here.resolve("ca.pem"));
     List<String> code = new ArrayList<>(code("TLS"));
@@ -144,7 +144,7 @@ class SecurityDocTest {
   }
 
   @Test
-  void contentOfAPublicRingIsCheckedByItsReaderAsItSays() throws IOException, InterruptedException {
+  void documentedContentCheckForPublicRingWorks() throws IOException, InterruptedException {
     Files.writeString(here.resolve("recipe.txt"), "flour, water, salt");
     List<String> lines = new ArrayList<>(code("Verifying content"));
     lines.addAll(List.of("echo sawdust >> copy.txt", "! " + lines.get(3) + " 2>&1"));

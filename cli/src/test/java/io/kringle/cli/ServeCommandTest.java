@@ -120,7 +120,7 @@ class ServeCommandTest {
   }
 
   @Test
-  void aCommandThatFailsIsToldTheCaller() throws IOException {
+  void commandFailureIsReportedToCaller() throws IOException {
     serve("broken", "--", "sh", "-c", "echo no flour >&2; exit 3");
     assertThat(refusal("broken", CallOptions.timeout("1m")))
         .contains("the command exited with 3: no flour");
@@ -157,7 +157,7 @@ class ServeCommandTest {
   }
 
   @Test
-  void aCommandThatTakesTooLongEndsWithWhatItHasStarted() throws IOException {
+  void timeoutKillsCommandAndItsChildProcesses() throws IOException {
     Path began = directory.resolve("began");
     Path log = serve("slow", "--", "sh", "-c", "sleep 1000 & echo $! > " + began + "; wait");
     assertThat(refusal("slow", CallOptions.timeout("3s"))).isNotEmpty();

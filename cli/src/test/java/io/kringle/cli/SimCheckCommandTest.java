@@ -51,7 +51,7 @@ class SimCheckCommandTest {
   }
 
   @Test
-  void whatTheSimulatorWritesItFindsLinearizable() throws IOException {
+  void historyWrittenBySimulatorIsLinearizable() throws IOException {
     Path history = directory.resolve("runs.jsonl");
     assertThat(
             run(
@@ -75,7 +75,7 @@ class SimCheckCommandTest {
   }
 
   @Test
-  void aStaleReadIsNamedWithItsLine() throws IOException {
+  void reportsStaleReadWithItsLine() throws IOException {
     String stale = get(40, 1, "a");
     String history = put(0, "a", written(1)) + put(20, "b", written(2)) + stale;
     assertThat(run("sim", "check", file(history))).isEqualTo(Exit.FAILED);
@@ -91,7 +91,7 @@ class SimCheckCommandTest {
   }
 
   @Test
-  void runsHaveNothingToDoWithEachOther() throws IOException {
+  void checksHistoriesOfDifferentSeedsIndependently() throws IOException {
     String first = put(0, "a", written(1));
     String second = get(40, 0, "").replace("\"\"", "null");
     assertThat(run("sim", "check", file(first + second))).isEqualTo(Exit.FAILED);
@@ -101,7 +101,7 @@ class SimCheckCommandTest {
   }
 
   @Test
-  void whatIsDeletedMayBeForgottenUnlessVersionsAscend() throws IOException {
+  void allowsCollectedTombstonesUnlessVersionsMustAscend() throws IOException {
     String delete = LINE.formatted(1, "delete", "{}", written(2), 10, 11);
     String never = get(40, 0, "").replace("\"\"", "null");
     String history = file(put(0, "a", written(1)) + delete + never);
@@ -112,14 +112,14 @@ class SimCheckCommandTest {
   }
 
   @Test
-  void aStaleReadOfWhatWasNeverWrittenIsNamed() throws IOException {
+  void reportsStaleReadOfValueNeverWritten() throws IOException {
     String stale = get(40, 1, "b").replace("\"get\"", "\"get_stale\"");
     assertThat(run("sim", "check", file(put(0, "a", written(1)) + stale))).isEqualTo(Exit.FAILED);
     assertThat(out.toString()).contains("different values for the same version");
   }
 
   @Test
-  void aSearchThatIsGivenUpSaysSo() throws IOException {
+  void reportsAbandonedSearch() throws IOException {
     StringBuilder history = new StringBuilder();
     for (int i = 0; i < 30; i++) {
       history.append(put(i, "v" + i, "{\"kind\":\"unknown\"}"));
@@ -134,7 +134,7 @@ class SimCheckCommandTest {
   }
 
   @Test
-  void aFileThatIsNoHistoryIsRefusedWithTheLine() throws IOException {
+  void rejectsMalformedHistoryWithLineNumber() throws IOException {
     assertThat(run("sim", "check", file(put(0, "a", written(1)) + "{\"client\":1")))
         .isEqualTo(Exit.USAGE);
     assertThat(err.toString()).contains("is not a valid history: line 2: is not JSON");
@@ -152,7 +152,7 @@ class SimCheckCommandTest {
         "sim store --seeds 1..1001 --history /nowhere/history | --history supports at most 1000"
             + " seeds",
       })
-  void whatCannotBeIsRefused(String arguments, String reason) {
+  void rejectsInvalidArguments(String arguments, String reason) {
     assertThat(run(arguments.split(" "))).isEqualTo(Exit.USAGE);
     assertThat(err.toString()).contains(reason);
   }

@@ -31,7 +31,7 @@ class SimEclipseCommandTest {
   }
 
   @Test
-  void theReportHasEveryFigureOfBothRings() throws JsonProcessingException {
+  void reportHasAllMetricsForBothRings() throws JsonProcessingException {
     String command = "sim eclipse --nodes 30 --lookups 20 --ids chosen --conduct misroute --json";
     assertThat(run(command)).as(err.toString()).isEqualTo(Exit.DONE);
     JsonNode report = CommandJson.MAPPER.readTree(out.toString());
@@ -75,7 +75,7 @@ class SimEclipseCommandTest {
   }
 
   @Test
-  void withoutJsonTheReportIsForPeople() {
+  void printsHumanReadableReportWithoutJsonOption() {
     assertThat(run("sim eclipse --nodes 20 --hostile 0.1 --lookups 10")).isEqualTo(Exit.DONE);
     assertThat(out.toString().replaceAll(" +", " "))
         .contains(
@@ -91,7 +91,7 @@ class SimEclipseCommandTest {
   }
 
   @Test
-  void aPublicRingHasFiguresOfNewcomers() {
+  void publicRingReportIncludesNewcomerMetrics() {
     String ring = "sim eclipse --nodes 20 --hostile 0.1 --public --networks 1 --newcomers 2";
     assertThat(run(ring + " --lookups 20")).isEqualTo(Exit.DONE);
     assertThat(out.toString().replaceAll(" +", " "))

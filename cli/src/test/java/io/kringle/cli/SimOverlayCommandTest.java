@@ -44,7 +44,7 @@ class SimOverlayCommandTest {
   }
 
   @Test
-  void everyLookupArrivesAndTheReportHasEveryFigure() throws JsonProcessingException {
+  void everyLookupArrivesAndReportHasAllMetrics() throws JsonProcessingException {
     JsonNode report = json(SMALL);
     List<String> names = new ArrayList<>();
     report.fieldNames().forEachRemaining(names::add);
@@ -84,8 +84,7 @@ class SimOverlayCommandTest {
   }
 
   @Test
-  void theSameSeedIsTheSameRunInAnotherJvmTooAndAnotherSeedIsAnother(@TempDir Path directory)
-      throws IOException {
+  void traceHashDependsOnlyOnSeedAcrossJvms(@TempDir Path directory) throws IOException {
     String here = json(SMALL).path("trace_hash").asText();
     assertThat(here).matches("[0-9a-f]{16}");
     assertThat(json(SMALL).path("trace_hash").asText()).isEqualTo(here);
@@ -102,7 +101,7 @@ class SimOverlayCommandTest {
   }
 
   @Test
-  void lookupsArriveWhileNodesComeAndGoWithoutAWord() throws JsonProcessingException {
+  void lookupsArriveUnderChurn() throws JsonProcessingException {
     JsonNode report =
         json("sim overlay --nodes 150 --lookups 1500 --duration 10m --session 60m --json");
     assertThat(report.path("lost").asInt()).isZero();
@@ -111,7 +110,7 @@ class SimOverlayCommandTest {
   }
 
   @Test
-  void theWayOfALookupAndTheTalkOfANodeCanBeSeen() throws JsonProcessingException {
+  void tracesOneLookupOrOneNodeOnRequest() throws JsonProcessingException {
     String hash = json(SMALL).path("trace_hash").asText();
     err.getBuffer().setLength(0);
     assertThat(json(SMALL + " --trace-lookup 17").path("trace_hash").asText()).isEqualTo(hash);
@@ -122,7 +121,7 @@ class SimOverlayCommandTest {
   }
 
   @Test
-  void whatWasLostIsNamedWithTheWayToSeeIt() {
+  void lostLookupsAreReportedWithCommandToTraceThem() {
     int exit = run("sim overlay --nodes 40 --lookups 400 --duration 20s --loss 0.5");
     assertThat(exit).isEqualTo(Exit.FAILED);
     assertThat(out.toString().replaceAll(" +", " "))
@@ -132,7 +131,7 @@ class SimOverlayCommandTest {
   }
 
   @Test
-  void aFileSaysWhichNodesComeAndGo(@TempDir Path directory) throws IOException {
+  void readsChurnScheduleFromFile(@TempDir Path directory) throws IOException {
     Path file = directory.resolve("churn");
     Files.writeString(file, "1 leave 0\n2 join late\n2 join later\n3 leave 7\n4 join 0\n");
     String arguments = SMALL + " --churn " + file;
@@ -145,7 +144,7 @@ class SimOverlayCommandTest {
   }
 
   @Test
-  void sessionsAreDistributedAsTheOptionSays() throws JsonProcessingException {
+  void sessionsOptionSelectsLifetimeDistribution() throws JsonProcessingException {
     String arguments = "sim overlay --nodes 40 --lookups 200 --duration 5m --session 5m --json";
     String exponential = json(arguments).path("trace_hash").asText();
     assertThat(json(arguments + " --sessions exponential").path("trace_hash").asText())
@@ -155,7 +154,7 @@ class SimOverlayCommandTest {
   }
 
   @Test
-  void nearNodesMakeShortWaysWhereDistancesAreMeasured(@TempDir Path directory) throws IOException {
+  void latencyMatrixYieldsLowRouteStretch(@TempDir Path directory) throws IOException {
     int rows = 100;
     StringBuilder matrix = new StringBuilder();
     for (int i = 0; i < rows; i++) {
@@ -173,14 +172,14 @@ class SimOverlayCommandTest {
   }
 
   @Test
-  void oneNodeAnswersItself() throws JsonProcessingException {
+  void singleNodeAnswersItsOwnLookups() throws JsonProcessingException {
     JsonNode report = json("sim overlay --nodes 1 --lookups 10 --duration 1s --json");
     assertThat(report.path("hops_max").asInt()).isZero();
     assertThat(report.path("messages").asInt()).isZero();
   }
 
   @Test
-  void withoutJsonTheReportIsForPeople() {
+  void printsHumanReadableReportWithoutJsonOption() {
     assertThat(run("sim overlay --nodes 5 --lookups 10 --duration 1s")).isEqualTo(Exit.DONE);
     assertThat(out.toString().replaceAll(" +", " "))
         .contains("nodes 5", "lookups 10", "lost 0", "misdelivered 0", "trace");

@@ -45,7 +45,7 @@ class SimRepairCommandTest {
         "split | two_rings_after_s",
         "crowd --crowd 5 | crowd,refused,join_ms_p50,join_ms_p99,join_ms_max",
       })
-  void theReportHasEveryFigureOfItsFault(String fault, String figures)
+  void reportHasAllMetricsOfChosenFault(String fault, String figures)
       throws JsonProcessingException {
     JsonNode report = json("sim repair --nodes 20 --seed 7 --json --fault " + fault);
     List<String> expected = new ArrayList<>(List.of("fault", "nodes", "seed"));
@@ -70,7 +70,7 @@ class SimRepairCommandTest {
   }
 
   @Test
-  void theSameSeedIsTheSameRunAndAnotherSeedIsAnother() throws JsonProcessingException {
+  void traceDependsOnlyOnSeed() throws JsonProcessingException {
     String command = "sim repair --fault crowd --nodes 10 --crowd 5 --json --seed ";
     String hash = json(command + 1).path("trace_hash").asText();
     assertThat(json(command + 1).path("trace_hash").asText()).isEqualTo(hash);
@@ -78,7 +78,7 @@ class SimRepairCommandTest {
   }
 
   @Test
-  void withoutJsonTheReportIsForPeople() {
+  void printsHumanReadableReportWithoutJsonOption() {
     assertThat(run("sim repair --fault crowd --nodes 10 --crowd 5")).isEqualTo(Exit.DONE);
     assertThat(out.toString().replaceAll(" +", " "))
         .contains(

@@ -25,7 +25,7 @@ class SimServicesCommandTest {
   }
 
   @Test
-  void theReportHasEveryFigure() throws JsonProcessingException {
+  void reportHasAllMetrics() throws JsonProcessingException {
     assertThat(run("sim services --seeds 1..2 --seconds 10 --json")).isEqualTo(Exit.DONE);
     JsonNode report = CommandJson.MAPPER.readTree(out.toString());
     List<String> names = new ArrayList<>();
@@ -50,7 +50,7 @@ class SimServicesCommandTest {
   }
 
   @Test
-  void theStoryTellsOnlyWhatMayHappen() {
+  void logShowsOnlyEnabledFaults() {
     String command = "sim services --seeds 3..3 --nodes 4 --tasks 50 --faults pause --log";
     assertThat(run(command)).isEqualTo(Exit.DONE);
     assertThat(out.toString().replaceAll(" +", " "))
@@ -68,7 +68,7 @@ class SimServicesCommandTest {
         "--seeds 1..2 --tasks 2001 | --tasks must be between 1 and 2000, was 2001",
         "--seeds 1..2 --faults fire | crash,disk-loss,join,leave,drain,pause,suspension,drift,loss",
       })
-  void whatCannotBeIsRefused(String arguments, String reason) {
+  void rejectsInvalidArguments(String arguments, String reason) {
     assertThat(run("sim services " + arguments)).isEqualTo(Exit.USAGE);
     assertThat(err.toString()).contains(reason);
   }

@@ -25,7 +25,7 @@ class SimStoreCommandTest {
   }
 
   @Test
-  void theReportHasEveryFigure() throws JsonProcessingException {
+  void reportHasAllMetrics() throws JsonProcessingException {
     assertThat(run("sim store --seeds 1..2 --seconds 10 --json")).isEqualTo(Exit.DONE);
     JsonNode report = CommandJson.MAPPER.readTree(out.toString());
     List<String> names = new ArrayList<>();
@@ -53,7 +53,7 @@ class SimStoreCommandTest {
   }
 
   @Test
-  void theStoryTellsOnlyWhatMayHappen() {
+  void logShowsOnlyEnabledFaults() {
     String command =
         "sim store --seeds 2..2 --nodes 4 --clients 2 --keys 1 --faults pause,slow-disk --log";
     assertThat(run(command)).isEqualTo(Exit.DONE);
@@ -75,7 +75,7 @@ class SimStoreCommandTest {
         "--seeds 1..2 --seconds 3601 | --seconds must be between 1 and 3600, was 3601",
         "--seeds 1..2 --faults fire | crash,disk-loss,join,leave,drain,pause,suspension,drift,loss",
       })
-  void whatCannotBeIsRefused(String arguments, String reason) {
+  void rejectsInvalidArguments(String arguments, String reason) {
     assertThat(run("sim store " + arguments)).isEqualTo(Exit.USAGE);
     assertThat(err.toString()).contains(reason);
   }

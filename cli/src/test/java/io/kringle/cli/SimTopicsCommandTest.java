@@ -25,7 +25,7 @@ class SimTopicsCommandTest {
   }
 
   @Test
-  void theReportHasEveryFigure() throws JsonProcessingException {
+  void reportHasAllMetrics() throws JsonProcessingException {
     assertThat(run("sim topics --seeds 1..2 --seconds 10 --json")).isEqualTo(Exit.DONE);
     JsonNode report = CommandJson.MAPPER.readTree(out.toString());
     List<String> names = new ArrayList<>();
@@ -60,7 +60,7 @@ class SimTopicsCommandTest {
   }
 
   @Test
-  void theStoryTellsOnlyWhatMayHappen() {
+  void logShowsOnlyEnabledFaults() {
     String command =
         "sim topics --seeds 3..3 --nodes 4 --subscribers 2 --topics 1 --messages 50 --faults pause"
             + " --log";
@@ -82,7 +82,7 @@ class SimTopicsCommandTest {
         "--seeds 1..2 --messages 5001 | --messages must be between 1 and 5000, was 5001",
         "--seeds 1..2 --faults fire | crash,disk-loss,join,leave,drain,pause,suspension,drift,loss",
       })
-  void whatCannotBeIsRefused(String arguments, String reason) {
+  void rejectsInvalidArguments(String arguments, String reason) {
     assertThat(run("sim topics " + arguments)).isEqualTo(Exit.USAGE);
     assertThat(err.toString()).contains(reason);
   }

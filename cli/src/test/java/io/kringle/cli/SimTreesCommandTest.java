@@ -31,7 +31,7 @@ class SimTreesCommandTest {
   }
 
   @Test
-  void theReportHasEveryFigure() throws JsonProcessingException {
+  void reportHasAllMetrics() throws JsonProcessingException {
     JsonNode report = json("sim trees --nodes 20 --topics 3 --messages 2 --json");
     List<String> names = new ArrayList<>();
     report.fieldNames().forEachRemaining(names::add);
@@ -68,7 +68,7 @@ class SimTreesCommandTest {
   }
 
   @Test
-  void theSameSeedIsTheSameRunAndAnotherSeedIsAnother() throws JsonProcessingException {
+  void traceDependsOnlyOnSeed() throws JsonProcessingException {
     String command = "sim trees --nodes 10 --messages 1 --json --seed ";
     String hash = json(command + 1).path("trace_hash").asText();
     assertThat(json(command + 1).path("trace_hash").asText()).isEqualTo(hash);
@@ -76,7 +76,7 @@ class SimTreesCommandTest {
   }
 
   @Test
-  void withoutJsonTheReportIsForPeople() {
+  void printsHumanReadableReportWithoutJsonOption() {
     assertThat(run("sim trees --nodes 10 --subscribers 4 --messages 1")).isEqualTo(Exit.DONE);
     assertThat(out.toString().replaceAll(" +", " "))
         .contains("nodes 10", "subscribers 4", "missing 0", "targets_met true", "trace");

@@ -189,7 +189,7 @@ class TaskCommandTest {
   }
 
   @Test
-  void theWorkerOfTheDocumentsWorks() throws IOException {
+  void documentedPythonWorkerProcessesTasks() throws IOException {
     python(url(), "");
     String large = add("mail", "x".repeat(70_000), TaskOptions.DEFAULT.maxAttempts(1));
     await("mail", large, TaskState.DONE);
@@ -204,7 +204,7 @@ class TaskCommandTest {
 
   /** It takes the address as {@code ready} prints it, and sends its token. */
   @Test
-  void theWorkerOfTheDocumentsEndsWithItsNode() throws IOException, InterruptedException {
+  void documentedPythonWorkerExitsWhenNodeStops() throws IOException, InterruptedException {
     Path data = directory.resolve("data");
     Kringle brief =
         Kringle.builder()
@@ -228,7 +228,7 @@ class TaskCommandTest {
   }
 
   @Test
-  void exitCodesSayWhatHappened() {
+  void exitCodesReflectOutcome() {
     assertThat(run("task", "add", "codes", "body", "--in", "5m", "--unique", "one"))
         .isEqualTo(Exit.DONE);
     assertThat(run("task", "add", "codes", "body", "--priority", "7")).isEqualTo(Exit.USAGE);

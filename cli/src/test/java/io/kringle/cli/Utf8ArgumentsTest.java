@@ -21,7 +21,7 @@ class Utf8ArgumentsTest {
 
   @ParameterizedTest
   @CsvSource({"ANSI_X3.4-1968, ??", "ANSI_X3.4-1968, \uFFFD\uFFFD", "ISO-8859-1, Ã¼"})
-  void theBytesCountAndNotWhatTheLocaleMakesOfThem(String encoding, String decoded) {
+  void decodesRawArgumentBytesAsUtf8RegardlessOfLocale(String encoding, String decoded) {
     String[] typed =
         Utf8Arguments.utf8(
             commandLine("java\0-cp\0x\0Main\0put\0\0ü\0", StandardCharsets.UTF_8),
@@ -43,7 +43,7 @@ class Utf8ArgumentsTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"UTF-8", "ANSI_X3.4-1968"})
-  void bytesThatAreNotUtf8AreRefusedByName(String encoding) {
+  void rejectsInvalidUtf8AndNamesArgument(String encoding) {
     Optional<byte[]> latin1 = commandLine("java\0put\0k\0caf\u00e9\0", StandardCharsets.ISO_8859_1);
 
     assertThatThrownBy(() -> Utf8Arguments.utf8(latin1, encoding, "put", "k", "caf\uFFFD"))
@@ -53,7 +53,7 @@ class Utf8ArgumentsTest {
   }
 
   @Test
-  void withoutTheBytesOnlyWhatIsCertainIsTaken() {
+  void rejectsAmbiguousArgumentsWhenRawBytesAreUnavailable() {
     assertThat(Utf8Arguments.utf8(Optional.empty(), "UTF-8", "get", "ü"))
         .containsExactly("get", "ü");
     assertThat(Utf8Arguments.utf8(Optional.empty(), "ISO-8859-1", "get", "k"))

@@ -15,7 +15,7 @@ class BackOffTest {
   }
 
   @Test
-  void theyDoubleUpToTheLimit() {
+  void delaysDoubleUpToLimit() {
     BackOff backOff = backOff(100, 400);
     for (long mean : new long[] {100, 200, 400, 400, 400}) {
       assertThat(backOff.next())
@@ -24,14 +24,14 @@ class BackOffTest {
   }
 
   @Test
-  void zeroDoesNotWait() {
+  void zeroInitialDelayStaysZero() {
     BackOff backOff = backOff(0, 0);
     assertThat(backOff.next()).isZero();
     assertThat(backOff.next()).isZero();
   }
 
   @Test
-  void aLimitBelowTheFirstIsRefused() {
+  void rejectsNegativeDelayOrLimitBelowInitialDelay() {
     assertThatIllegalArgumentException().isThrownBy(() -> backOff(2, 1));
     assertThatIllegalArgumentException().isThrownBy(() -> backOff(-1, 1));
   }

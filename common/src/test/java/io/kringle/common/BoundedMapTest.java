@@ -14,7 +14,7 @@ final class BoundedMapTest {
   }
 
   @Test
-  void putKeepsTheAgeOfAKey() {
+  void putOfExistingKeyKeepsEvictionOrder() {
     BoundedMap<String, Integer> map = withAAndB(new BoundedMap<>(2));
     map.put("a", 3);
     map.computeIfAbsent("c", key -> 4);
@@ -23,7 +23,7 @@ final class BoundedMapTest {
   }
 
   @Test
-  void putNewestRenewsAKey() {
+  void putNewestMovesKeyToEndOfEvictionOrder() {
     BoundedMap<String, Integer> map = withAAndB(new BoundedMap<>(2));
     map.putNewest("a", 3);
     map.put("c", 4);

@@ -112,7 +112,7 @@ final class AccessHttpTest {
   }
 
   @Test
-  void aCallWithoutATokenIsRefusedWhereverTheTokenStands() {
+  void rejectsCallUnlessTokenIsInBearerHeader() {
     String token = token("\"read\"", "");
 
     assertUnauthorized(send(at(first, "/v1/kv/a")));
@@ -124,7 +124,7 @@ final class AccessHttpTest {
   }
 
   @Test
-  void aHeaderThatComesTwiceIsRefusedWithBothTokensValid() {
+  void rejectsDuplicateAuthorizationHeader() {
     String token = token("\"read\"", "");
 
     GatewayFixture.assertProblem(
@@ -133,7 +133,7 @@ final class AccessHttpTest {
   }
 
   @Test
-  void aTokenDoesWhatItsRolesAndPrefixesSayAtEveryNode() {
+  void everyNodeEnforcesTokenRolesAndPrefixes() {
     String token = token("\"read\", \"write\"", ", \"keys\": [\"shop/\"]");
 
     for (Kringle node : List.of(first, second)) {
@@ -170,7 +170,7 @@ final class AccessHttpTest {
   }
 
   @Test
-  void noCallerSeesTheRecordsOfTokens() {
+  void tokenRecordsAreHiddenFromKeyValueApi() {
     String id = create("{\"name\": \"seen\", \"roles\": [\"read\"]}").path("id").asText();
     String key = ".kringle/tokens/" + id;
 
@@ -188,7 +188,7 @@ final class AccessHttpTest {
 
   /** The body comes while the node asks the ring for the token, and must wait for its reader. */
   @Test
-  void aBodyIsTakenWholeWithATokenThatTheNodeDoesNotKnowYet() {
+  void largeBodyArrivesIntactWhileTokenIsLookedUp() {
     byte[] value = new byte[800 << 10];
     value[value.length - 1] = 1;
     for (int i = 0; i < 5; i++) {
@@ -203,7 +203,7 @@ final class AccessHttpTest {
   }
 
   @Test
-  void aRevokedTokenEndsEverywhereAndItsStreamsWithIt() throws IOException {
+  void revocationRejectsTokenOnAllNodesAndClosesItsStreams() throws IOException {
     JsonNode made = create("{\"name\": \"brief\", \"roles\": [\"read\"]}");
     String token = made.path("token").asText();
     HttpResponse<InputStream> stream =
@@ -231,7 +231,7 @@ final class AccessHttpTest {
   }
 
   @Test
-  void aTokenOfANodeIsForThatNodeAlone() throws IOException {
+  void localAdminTokenWorksOnlyOnItsOwnNode() throws IOException {
     Path file = directory.resolve("first/admin-token");
 
     assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(file)))
@@ -241,7 +241,7 @@ final class AccessHttpTest {
   }
 
   @Test
-  void probesNeedNoTokenAndTellCallersWithoutOneNoDetails() {
+  void healthProbesNeedNoTokenButHideDetailsWithoutOne() {
     assertThat(json(send(at(first, "/livez"))).fieldNames())
         .toIterable()
         .containsExactly("status", "live", "ready");
@@ -251,7 +251,7 @@ final class AccessHttpTest {
   }
 
   @Test
-  void aMalformedWishForATokenIsNamed() {
+  void malformedTokenRequestIsBadRequest() {
     for (String body :
         List.of(
             "{\"roles\": [\"read\"]}",
@@ -268,7 +268,7 @@ final class AccessHttpTest {
   }
 
   @Test
-  void anAddressWithManyWrongTokensWaitsButForTokensThatHaveWorked() throws IOException {
+  void throttlesAddressAfterBadTokensButAdmitsKnownGoodTokens() throws IOException {
     try (Kringle node = start(directory.resolve("guessed"))) {
       String own = Files.readString(directory.resolve("guessed/admin-token")).strip();
       String wrong = own.substring(0, own.length() - 3) + "xyz";
@@ -285,7 +285,7 @@ final class AccessHttpTest {
   }
 
   @Test
-  void beyondLoopbackANodeNeedsTokensAndSaysHowToBegin() throws IOException {
+  void nonLoopbackHttpRequiresTokensAndExplainsSetup() throws IOException {
     assertThatThrownBy(() -> Kringle.builder().http("0.0.0.0:0").startAndWait())
         .isInstanceOf(KringleException.class)
         .hasMessageContaining("set kringle.data (--data DIR)")

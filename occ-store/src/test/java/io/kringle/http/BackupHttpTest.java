@@ -27,7 +27,7 @@ final class BackupHttpTest extends GatewayFixture {
   }
 
   @Test
-  void aPageCanOnlyBeMerged() {
+  void ringWithDataAcceptsBackupPageOnlyAsMerge() {
     put("/v1/kv/key", "old");
     JsonNode page = json(read(""));
     byte[] content = Base64.getDecoder().decode(page.path("base64").asText());

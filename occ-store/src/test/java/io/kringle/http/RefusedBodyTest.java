@@ -85,7 +85,7 @@ class RefusedBodyTest {
   }
 
   @Test
-  void aClientThatSendsTooMuchBeforeItReadsIsToldSoAndGoesOn() throws IOException {
+  void oversizedBodyGets413AndConnectionStaysUsable() throws IOException {
     try (Client client = new Client()) {
       client.head("PUT /v1/kv/large HTTP/1.1", "Content-Length: " + LARGE);
       client.send(new byte[LARGE]);
@@ -96,7 +96,7 @@ class RefusedBodyTest {
   }
 
   @Test
-  void soIsAClientThatDoesNotSayHowMuchItIs() throws IOException {
+  void oversizedChunkedBodyGets413AndConnectionStaysUsable() throws IOException {
     byte[] chunk = new byte[1 << 20];
     byte[] size = (Integer.toHexString(chunk.length) + "\r\n").getBytes(StandardCharsets.UTF_8);
     byte[] end = "\r\n".getBytes(StandardCharsets.UTF_8);
@@ -115,7 +115,7 @@ class RefusedBodyTest {
   }
 
   @Test
-  void aClientThatSaysThatItIsTooMuchAndWaitsIsToldSo() throws IOException {
+  void oversizedContentLengthGets413BeforeBodyIsComplete() throws IOException {
     try (Client client = new Client()) {
       client.head("PUT /v1/kv/large HTTP/1.1", "Content-Length: " + LARGE);
       client.send(new byte[LIMIT]);
@@ -124,7 +124,7 @@ class RefusedBodyTest {
   }
 
   @Test
-  void anEncodedBodyIsRefusedLikeThat() throws IOException {
+  void largeGzipBodyGets415() throws IOException {
     try (Client client = new Client()) {
       client.head(
           "PUT /v1/kv/large HTTP/1.1", "Content-Encoding: gzip", "Content-Length: " + LARGE);
@@ -134,7 +134,7 @@ class RefusedBodyTest {
   }
 
   @Test
-  void aClientThatAsksFirstIsRefusedBeforeItSends() throws IOException {
+  void expectContinueWithOversizedLengthGets413() throws IOException {
     try (Client client = new Client()) {
       client.head("PUT /v1/kv/large HTTP/1.1", "Content-Length: " + LARGE, "Expect: 100-continue");
       assertThat(client.answer()).startsWith("HTTP/1.1 413");
@@ -142,7 +142,7 @@ class RefusedBodyTest {
   }
 
   @Test
-  void aClientThatAsksFirstMayGoOnWhereTheLengthIsFine() throws IOException {
+  void expectContinueWithinLimitGets100() throws IOException {
     try (Client client = new Client()) {
       client.head("PUT /v1/kv/fine HTTP/1.1", "Content-Length: " + LIMIT, "Expect: 100-continue");
       assertThat(client.answer()).startsWith("HTTP/1.1 100");
@@ -152,7 +152,7 @@ class RefusedBodyTest {
   }
 
   @Test
-  void anotherExpectationFails() throws IOException {
+  void unknownExpectHeaderGets417() throws IOException {
     try (Client client = new Client()) {
       client.head("PUT /v1/kv/fine HTTP/1.1", "Content-Length: 1", "Expect: the-unexpected");
       assertThat(client.answer()).startsWith("HTTP/1.1 417");
@@ -161,7 +161,7 @@ class RefusedBodyTest {
 
   /** A refusal it waits for in vain, before 17.0.17, whatever the server does (JDK-8286171). */
   @Test
-  void javasClientMayExpectAnAnswer() throws IOException, InterruptedException {
+  void jdkHttpClientWorksWithExpectContinue() throws IOException, InterruptedException {
     HttpRequest request =
         HttpRequest.newBuilder(
                 URI.create("http://" + node.httpEndpoint().orElseThrow() + "/v1/kv/java"))

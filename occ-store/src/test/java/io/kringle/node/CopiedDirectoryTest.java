@@ -73,7 +73,7 @@ class CopiedDirectoryTest {
   }
 
   @Test
-  void theCopyIsRefusedByNameAndTheOriginalGoesOn() throws IOException {
+  void nodeOnCopiedDirectoryIsRefusedWhileOriginalRuns() throws IOException {
     startThree();
     Path copy = copyOf(2);
     Kringle original = nodes.get(2);
@@ -90,7 +90,7 @@ class CopiedDirectoryTest {
   }
 
   @Test
-  void theCopyOfANodeThatIsAloneAsksWhereItWas() throws IOException {
+  void copyOfSingleNodeStartsOnlyAfterOriginalStops() throws IOException {
     Kringle first = start(temporary.resolve("node-0"));
     Await.join(first.store().put("key", "value"));
     Path copy = copyOf(0);
@@ -106,7 +106,7 @@ class CopiedDirectoryTest {
   }
 
   @Test
-  void aNodeThatHasMovedIsLetInAtItsNewAddress() {
+  void acceptsMovedNodeAtItsNewAddress() {
     startThree();
     Kringle original = nodes.remove(2);
     String before = original.endpoint();

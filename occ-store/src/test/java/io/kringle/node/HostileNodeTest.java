@@ -159,7 +159,7 @@ class HostileNodeTest {
   }
 
   @Test
-  void refusalFramesDoNotEndALoneNode() throws IOException {
+  void refusalFramesDoNotStopSingleNode() throws IOException {
     Path data = temporary.resolve("lone");
     NodeKeyFile.admit(data, certificate(RING, NodeKeyFile.readOrCreate(data), Optional.empty()));
     try (Kringle lone = Kringle.builder().data(data).set("restarts", 0).startAndWait()) {
@@ -176,17 +176,17 @@ class HostileNodeTest {
   }
 
   @Test
-  void inPlain() {
+  void rejectsAttackerWithoutCertificate() {
     attack(Optional.empty(), "a node without a certificate");
   }
 
   @Test
-  void withAKeyOfItsOwn() {
+  void rejectsAttackerWithSelfSignedCertificate() {
     attack(Optional.of(Credentials.of(SigningKey.create())), "is self-signed");
   }
 
   @Test
-  void withACertificateForTheVictimOfAnotherRing() {
+  void rejectsCertificateForVictimIdIssuedByAnotherRing() {
     RingKey other = RingKey.create("ring", Instant.EPOCH);
     SigningKey key = SigningKey.create();
     String forged = certificate(other, key, Optional.of(Id.ofHex(NODES.get(1).id())));
@@ -195,7 +195,7 @@ class HostileNodeTest {
   }
 
   @Test
-  void asAMemberThatClaimsToBeAnother() {
+  void rejectsMemberThatClaimsIdOfAnotherMember() {
     SigningKey key = SigningKey.create();
     String own = certificate(RING, key, Optional.empty());
 
@@ -211,7 +211,7 @@ class HostileNodeTest {
   }
 
   @Test
-  void asAClientThatClaimsToBeAMember() {
+  void rejectsClientThatClaimsToBeMember() {
     Credentials client = client();
     Endpoint target = Endpoint.parse(NODES.get(0).endpoint());
 
@@ -220,7 +220,7 @@ class HostileNodeTest {
   }
 
   @Test
-  void asAClientThatSendsTheMessagesOfMembers() throws IOException {
+  void rejectsMemberOnlyMessagesFromClient() throws IOException {
     Schema schema = Schemas.all();
     KryoCodec codec = new KryoCodec(schema);
     List<byte[]> ofMembers = new ArrayList<>();

@@ -78,7 +78,7 @@ class OneRingTest {
   }
 
   @Test
-  void theRingThatHoldsARecordStays() {
+  void ringWithDataPrevailsOverEmptyRing() {
     List<String> addresses = FreeAddresses.of(2);
     Kringle first = join(at(addresses.get(0), addresses).mayStartRing().start());
     nodes.add(first);
@@ -95,7 +95,7 @@ class OneRingTest {
   }
 
   @Test
-  void twoRingsThatHoldRecordsStayTwoAndSaySo(@TempDir Path data) {
+  void twoRingsWithDataStaySeparateAndReportProblem(@TempDir Path data) {
     List<String> addresses = FreeAddresses.of(2);
     try (Kringle elsewhere = Kringle.builder().data(data).startAndWait()) {
       join(elsewhere.store().put("key", "late"));

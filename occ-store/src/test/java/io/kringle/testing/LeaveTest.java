@@ -39,7 +39,7 @@ final class LeaveTest {
   }
 
   @Test
-  void othersAreFilledBeforeItGoesAndItsNextLifeIsThatOfANewMember() {
+  void leaveHandsOverReplicasAndNodeRejoinsAsNewMember() {
     try (SimulatedRing<Kringle> ring = ring(5)) {
       String leaver = ring.node(2).id();
       ring.get(ring.leave(2), LATER);
@@ -98,7 +98,7 @@ final class LeaveTest {
   }
 
   @Test
-  void itIsRefusedWhereArcsWouldHaveTooFewCopiesUnlessItIsForced() {
+  void refusesUnforcedLeaveThatWouldLeaveTooFewReplicas() {
     try (SimulatedRing<Kringle> ring = ring(3)) {
       assertThatThrownBy(() -> ring.get(ring.leave(1), SOON))
           .isInstanceOf(KringleException.class)
@@ -119,7 +119,7 @@ final class LeaveTest {
   }
 
   @Test
-  void ofSeveralThatLeaveAtTheSameMomentOnlySoManyGoAsCanBeSpared() {
+  void concurrentLeavesNeverGoBelowReplicaCount() {
     try (SimulatedRing<Kringle> ring = ring(5)) {
       List<CompletableFuture<Void>> leaving =
           Stream.of(0, 2, 4).map(node -> ring.leave(node).toCompletableFuture()).toList();
@@ -140,7 +140,7 @@ final class LeaveTest {
   }
 
   @Test
-  void itTellsHowFarItIsAndStaysWhenItIsTakenBack() {
+  void leaveReportsProgressAndCanBeCancelled() {
     try (SimulatedRing<Kringle> ring = ring(5)) {
       Kringle leaver = ring.node(3);
       CompletableFuture<Void> left =
@@ -161,7 +161,7 @@ final class LeaveTest {
   }
 
   @Test
-  void itStaysWhenOthersCannotTakeOverInTime() {
+  void nodeStaysIfHandoverTimesOut() {
     try (SimulatedRing<Kringle> ring = ring(5)) {
       Kringle leaver = ring.node(3);
       assertThatThrownBy(() -> ring.get(leaver.leave(false, Duration.ofMillis(10)), SOON))
@@ -176,7 +176,7 @@ final class LeaveTest {
   }
 
   @Test
-  void aNodeThatStopsWhileItTakesOverDoesNotBlockIt() {
+  void leaveCompletesWhenReplacementNodeStops() {
     try (SimulatedRing<Kringle> ring = ring(5)) {
       IntStream.range(1, 5).forEach(node -> ring.slowDisk(node, Duration.ofMillis(100)));
       KringleFuture<Void> left = ring.node(0).leave(false, Duration.ofMinutes(1));
@@ -191,7 +191,7 @@ final class LeaveTest {
   }
 
   @Test
-  void arcsThatHaveReplacedItDoNotTakeItBackWhileAnotherIsStuck() {
+  void stuckLeaveDoesNotReaddNodeToArcsAlreadyHandedOver() {
     try (SimulatedRing<Kringle> ring =
         SimulatedRing.builder().nodes(3).seed(5).set("replicas", 1).start()) {
       ring.run(Duration.ofSeconds(30));

@@ -70,7 +70,7 @@ final class OrderlyStopTest {
 
   @ParameterizedTest
   @ValueSource(longs = {1, 2, 3})
-  void aNodeThatIsBackWithinSecondsIsBroughtUpToDateByTheLog(long seed) {
+  void quicklyRestartedNodeCatchesUpFromLog(long seed) {
     try (SimulatedRing<Kringle> ring = ring(seed, "5m")) {
       List<Long> before = snapshots(ring);
       int node = (int) (seed % NODES);
@@ -98,7 +98,7 @@ final class OrderlyStopTest {
   }
 
   @Test
-  void itsPlaceIsKeptForAsLongAsItIsExpectedAndThenTaken() {
+  void stoppedNodeIsReplacedOnlyAfterGracePeriod() {
     try (SimulatedRing<Kringle> ring = ring(6, "1m")) {
       List<Long> before = snapshots(ring);
       stop(ring, 2);

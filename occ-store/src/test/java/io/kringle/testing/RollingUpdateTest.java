@@ -173,7 +173,7 @@ final class RollingUpdateTest {
   }
 
   @Test
-  void aStopThatRunsOutOfTimeSaysWhatIsAtRisk() {
+  void stopThatTimesOutReportsDataAtRisk() {
     try (SimulatedRing<Kringle> ring =
         filled(slowTransfers(Disks.KEPT, 4).set("stop-timeout", "1s"))) {
       ring.get(ring.stop(0), LIMIT);

@@ -22,7 +22,7 @@ final class SimulatedEventsTest {
   }
 
   @Test
-  void aCrashIsReadInTheLogsOfTheSurvivors() {
+  void survivorsLogCrashOfNode() {
     try (SimulatedRing<Kringle> ring = SimulatedRing.builder().nodes(4).seed(21).start()) {
       String dead = ring.node(3).id();
       ring.get(ring.node(0).store().put("greeting", "hello"), SOON);
@@ -58,7 +58,7 @@ final class SimulatedEventsTest {
   }
 
   @Test
-  void anOrderlyStopReadsDifferentlyFromADeath() {
+  void gracefulStopIsLoggedAsLeftNotAsDead() {
     try (SimulatedRing<Kringle> ring = SimulatedRing.builder().nodes(4).seed(22).start()) {
       String id = ring.node(3).id();
       ring.run(SOON);
@@ -72,7 +72,7 @@ final class SimulatedEventsTest {
   }
 
   @Test
-  void anUnservedArcIsReadOfAndItsReturnToo() {
+  void logsWhenArcBecomesUnavailableAndAvailableAgain() {
     try (SimulatedRing<Kringle> ring = SimulatedRing.builder().nodes(2).seed(23).start()) {
       ring.run(SOON);
       ring.crash(1);
@@ -88,7 +88,7 @@ final class SimulatedEventsTest {
   }
 
   @Test
-  void aDiskThatFailsIsReadOf() {
+  void logsReplicaFailureWhenDiskFails() {
     try (SimulatedRing<Kringle> ring = SimulatedRing.builder().nodes(3).seed(24).start()) {
       ring.run(SOON);
       ring.fullDisk(1, true);

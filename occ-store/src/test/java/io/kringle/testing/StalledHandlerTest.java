@@ -66,7 +66,7 @@ final class StalledHandlerTest {
 
   /** A future calls the watcher, and swallows what the call throws. */
   @Test
-  void aLatchInAWatcherOnTheLoop() {
+  void detectsWatcherBlockedOnLatchOnEventLoop() {
     node.store()
         .onLoop()
         .watch(
@@ -80,13 +80,13 @@ final class StalledHandlerTest {
   }
 
   @Test
-  void anEndlessLoop() {
+  void detectsHandlerInEndlessLoop() {
     node.clock().after(Duration.ZERO, this::loop);
     assertStalls("a task scheduled on KringleClock", "loop");
   }
 
   @Test
-  void aLockThatAWaitingHandlerHolds() {
+  void detectsHandlerBlockedOnLockOfWaitingHandler() {
     node.clock().after(Duration.ZERO, this::sleepWithLock);
     ring.run(Duration.ZERO);
     node.store().watch("key", change -> sleepWithLock());
@@ -100,7 +100,7 @@ final class StalledHandlerTest {
   }
 
   @Test
-  void aCallbackThatNeedsTheLockOfAWaitingHandler() {
+  void detectsCallbackBlockedOnLockOfWaitingHandler() {
     node.clock().after(Duration.ZERO, this::sleepWithLock);
     ring.run(Duration.ZERO);
     assertBlockedTest(
@@ -108,7 +108,7 @@ final class StalledHandlerTest {
   }
 
   @Test
-  void aTestThatNeedsTheLockOfAWaitingHandler() {
+  void detectsTestThreadBlockedOnLockOfWaitingHandler() {
     node.clock().after(Duration.ZERO, this::sleepWithLock);
     ring.run(Duration.ZERO);
     needLock();

@@ -35,7 +35,7 @@ class ArcTest {
   }
 
   @Property
-  void theArcsOfARingCoverEveryIdOnceAndItsOwnerIsTheClosest(
+  void everyIdIsInExactlyOneArcOwnedByClosestNode(
       @ForAll("rings") List<Id> ring, @ForAll("ids") Id key) {
     for (Id id : probesOf(ring, key)) {
       Id closest = ring.get(0);
@@ -73,14 +73,14 @@ class ArcTest {
   }
 
   @Test
-  void anIdInTheMiddleBelongsToTheHigherAlsoAcrossTheTop() {
+  void midpointBelongsToHigherNodeEvenAcrossWraparound() {
     assertThat(Arc.border(Ids.id(10), Ids.id(20))).isEqualTo(Ids.id(15));
     Id nearTheTop = Id.MAX.minus(Ids.id(4));
     assertThat(Arc.border(nearTheTop, Ids.id(5))).isEqualTo(Ids.id(1));
   }
 
   @Test
-  void aNodeAloneOwnsTheCircle() {
+  void singleNodeOwnsWholeRing() {
     assertThat(Arc.owned(Ids.id(7), Ids.id(7), Ids.id(7)).isCircle()).isTrue();
   }
 
@@ -108,7 +108,7 @@ class ArcTest {
   }
 
   @Property(tries = 3000)
-  void containsCoversAndOverlapsAreThoseOfSets(
+  void containsCoversAndOverlapsMatchSetSemantics(
       @ForAll @IntRange(max = POINTS - 1) int a,
       @ForAll @IntRange(max = POINTS - 1) int b,
       @ForAll @IntRange(max = POINTS - 1) int c,
@@ -124,7 +124,7 @@ class ArcTest {
   }
 
   @Property
-  void splittingLeavesTwoArcsThatAreTheWhole(
+  void splitYieldsTwoDisjointArcsCoveringOriginal(
       @ForAll @IntRange(max = POINTS - 1) int a,
       @ForAll @IntRange(max = POINTS - 1) int b,
       @ForAll @IntRange(max = POINTS - 1) int at) {
@@ -144,7 +144,7 @@ class ArcTest {
 
   /** The circle is cut at some points; others have some of the pieces. */
   @Property(tries = 3000)
-  void theFirstIdOutsideIsTheFirstPointThatNoOtherHas(
+  void firstOutsideReturnsFirstIdNotCoveredByOtherArcs(
       @ForAll @IntRange(max = POINTS - 1) int a,
       @ForAll @IntRange(max = POINTS - 1) int b,
       @ForAll @Size(min = 1) Set<@IntRange(max = POINTS - 1) Integer> cuts,

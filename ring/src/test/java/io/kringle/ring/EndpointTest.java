@@ -21,7 +21,7 @@ class EndpointTest {
         "::ffff:0.0.0.0",
         "::%eth0"
       })
-  void wildcardsLeadNowhere(String host) {
+  void wildcardAddressIsUnreachable(String host) {
     Endpoint endpoint = new Endpoint(host, 7400);
     assertThat(endpoint.isWildcard()).isTrue();
     assertThat(endpoint.unreachableReason()).get().asString().contains(host, "wildcard");
@@ -30,7 +30,7 @@ class EndpointTest {
   @ParameterizedTest
   @ValueSource(
       strings = {"not a host", "a..b", "http://a", "a/b", "\u0000", "127.0.0.1 ", "node:1:"})
-  void neitherNamesNorAddresses(String host) {
+  void malformedHostIsUnreachable(String host) {
     assertThat(new Endpoint(host, 7400).unreachableReason()).isPresent();
   }
 
@@ -46,7 +46,7 @@ class EndpointTest {
         "node-0.ring.svc.",
         "a_b"
       })
-  void namesAndAddresses(String host) {
+  void validHostNamesAndAddressesAreReachable(String host) {
     assertThat(new Endpoint(host, 1).isWildcard()).isFalse();
     assertThat(new Endpoint(host, 1).unreachableReason()).isEmpty();
   }
@@ -61,12 +61,12 @@ class EndpointTest {
     "203.0.113.256, false",
     "203.0.113.7.example, false"
   })
-  void anAddressIsNoName(String host, boolean isAddress) {
+  void distinguishesIpAddressesFromHostNames(String host, boolean isAddress) {
     assertThat(new Endpoint(host, 7400).isAddress()).isEqualTo(isAddress);
   }
 
   @Test
-  void portZeroLeadsNowhere() {
+  void portZeroIsUnreachable() {
     assertThat(new Endpoint("127.0.0.1", 0).unreachableReason())
         .contains("other nodes cannot connect to port 0");
   }

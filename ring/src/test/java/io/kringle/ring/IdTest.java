@@ -23,7 +23,7 @@ class IdTest {
   }
 
   @Property
-  void plusAndMinusAreModuloTheCircle(@ForAll("ids") Id a, @ForAll("ids") Id b) {
+  void plusAndMinusWrapAroundIdSpace(@ForAll("ids") Id a, @ForAll("ids") Id b) {
     assertThat(number(a.plus(b))).isEqualTo(number(a).add(number(b)).mod(CIRCLE));
     assertThat(number(a.minus(b))).isEqualTo(number(a).subtract(number(b)).mod(CIRCLE));
     assertThat(a.plus(b).minus(b)).isEqualTo(a);
@@ -31,7 +31,7 @@ class IdTest {
   }
 
   @Property
-  void halfRoundsDown(@ForAll("ids") Id a) {
+  void halvingAnIdRoundsDown(@ForAll("ids") Id a) {
     assertThat(number(a.half())).isEqualTo(number(a).shiftRight(1));
   }
 
@@ -47,7 +47,8 @@ class IdTest {
   }
 
   @Property
-  void theNearerIsCloser(@ForAll("ids") Id key, @ForAll("ids") Id a, @ForAll("ids") Id b) {
+  void isCloserToComparesRingDistance(
+      @ForAll("ids") Id key, @ForAll("ids") Id a, @ForAll("ids") Id b) {
     int order = distance(key, a).compareTo(distance(key, b));
     boolean expected = order != 0 ? order < 0 : number(a).compareTo(number(b)) > 0;
     assertThat(key.isCloserTo(a, b)).isEqualTo(expected);
@@ -65,7 +66,8 @@ class IdTest {
   }
 
   @Property
-  void betweenIsAWalkClockwise(@ForAll("ids") Id id, @ForAll("ids") Id from, @ForAll("ids") Id to) {
+  void isBetweenTestsClockwiseHalfOpenRange(
+      @ForAll("ids") Id id, @ForAll("ids") Id from, @ForAll("ids") Id to) {
     BigInteger walked = number(id).subtract(number(from)).mod(CIRCLE);
     BigInteger length = number(to).subtract(number(from)).mod(CIRCLE);
     assertThat(id.isBetween(from, to))
@@ -76,7 +78,7 @@ class IdTest {
   }
 
   @Property
-  void digitsAreThoseOfTheHexForm(@ForAll("ids") Id a, @ForAll("ids") Id b) {
+  void digitsMatchHexRepresentation(@ForAll("ids") Id a, @ForAll("ids") Id b) {
     String hex = a.toString();
     int shared = 0;
     for (int i = 0; i < Id.DIGITS; i++) {
@@ -101,13 +103,13 @@ class IdTest {
   }
 
   @Property
-  void orderIsThatOfUnsignedNumbers(@ForAll("ids") Id a, @ForAll("ids") Id b) {
+  void comparesAsUnsignedNumbers(@ForAll("ids") Id a, @ForAll("ids") Id b) {
     assertThat(Integer.signum(a.compareTo(b))).isEqualTo(number(a).compareTo(number(b)));
     assertThat(a.equals(b)).isEqualTo(a.compareTo(b) == 0);
   }
 
   @Property
-  void hexBytesAndWordsReadBack(@ForAll("ids") Id a) {
+  void roundTripsThroughHexBytesAndWords(@ForAll("ids") Id a) {
     assertThat(Id.ofHex(a.toString())).isEqualTo(a).hasSameHashCodeAs(a);
     assertThat(Id.ofHex(a.toString().toUpperCase(Locale.ROOT))).isEqualTo(a);
     assertThat(Id.fromBytes(a.toBytes(), 0)).isEqualTo(a);
@@ -116,12 +118,12 @@ class IdTest {
   }
 
   @Test
-  void aKeyHasTheIdThatSha1GivesIt() {
+  void idOfKeyIsItsSha1Hash() {
     assertThat(Id.ofKey("abc")).hasToString("a9993e364706816aba3e25717850c26c9cd0d89d");
   }
 
   @Test
-  void whatIsNotAnIdIsRefusedWithTheReason() {
+  void rejectsMalformedHexWithReason() {
     assertThatThrownBy(() -> Id.ofHex("abc"))
         .isInstanceOf(IllegalArgumentException.class)
         .hasMessageContaining("3");
@@ -132,7 +134,7 @@ class IdTest {
   }
 
   @Property
-  void bitsAreThoseOfTheNumber(
+  void bitsMatchBinaryRepresentation(
       @ForAll("ids") Id id, @ForAll @IntRange(min = 0, max = 159) int from) {
     int count = Math.min(5, 160 - from);
     BigInteger number = new BigInteger(1, id.toBytes());
@@ -141,7 +143,7 @@ class IdTest {
   }
 
   @Property
-  void sharedBitsAreCountedFromTheTop(@ForAll("ids") Id a, @ForAll("ids") Id b) {
+  void sharedBitsCountsCommonLeadingBits(@ForAll("ids") Id a, @ForAll("ids") Id b) {
     BigInteger difference = new BigInteger(1, a.toBytes()).xor(new BigInteger(1, b.toBytes()));
     assertThat(a.sharedBits(b)).isEqualTo(160 - difference.bitLength());
   }

@@ -53,19 +53,19 @@ class LeafLimitTest {
   }
 
   @Property(tries = TRIES)
-  void theArcIsThatWithoutALimit(@ForAll("rings") List<Peer> ring) {
+  void subnetLimitDoesNotChangeOwnedArc(@ForAll("rings") List<Peer> ring) {
     assertThat(leaves(ring, MAX_SIZE).arc()).isEqualTo(leaves(ring, SubnetCounter.UNLIMITED).arc());
   }
 
   @Property(tries = TRIES)
-  void noNetworkHasMoreLeavesThanItMay(@ForAll("rings") List<Peer> ring) {
+  void leavesPerSubnetNeverExceedLimit(@ForAll("rings") List<Peer> ring) {
     LeafSet limited = leaves(ring, MAX_SIZE);
     assertThat(count(limited).values()).allMatch(count -> count <= MAX_SIZE);
     assertThat(limited.mayHaveGaps()).isEqualTo(count(limited).containsValue(MAX_SIZE));
   }
 
   @Property(tries = TRIES)
-  void whereNoNetworkHasTooManyNothingIsLeftOut(@ForAll("rings") List<Peer> ring) {
+  void omitsNoLeafWhenAllSubnetsAreWithinLimit(@ForAll("rings") List<Peer> ring) {
     LeafSet unlimited = leaves(ring, SubnetCounter.UNLIMITED);
     boolean isWithin = count(unlimited).values().stream().allMatch(count -> count <= MAX_SIZE);
     boolean isSame = leaves(ring, MAX_SIZE).peers().equals(unlimited.peers());
@@ -74,7 +74,8 @@ class LeafLimitTest {
 
   /** As neighbours go on telling each other of their leaves, each is offered again and again. */
   @Property(tries = TRIES)
-  void theOrderOfArrivalDoesNotMatterInTheEnd(@ForAll("rings") List<Peer> ring, @ForAll long seed) {
+  void convergesToSameLeavesInAnyInsertionOrder(
+      @ForAll("rings") List<Peer> ring, @ForAll long seed) {
     LeafSet concurrency = leaves(ring, MAX_SIZE);
     List<Peer> shuffled = new ArrayList<>(ring);
     Collections.shuffle(shuffled, new Random(seed));

@@ -48,7 +48,7 @@ class LeafSetTest {
   }
 
   @Property
-  void bothSidesAreTheNearestInOrder(@ForAll("rings") List<Id> ring) {
+  void holdsNearestPeersOnEachSideInOrder(@ForAll("rings") List<Id> ring) {
     LeafSet leaves = of(ring);
     assertThat(leaves.clockwise()).isEqualTo(walk(ring, 1));
     assertThat(leaves.counterClockwise()).isEqualTo(walk(ring, -1));
@@ -60,7 +60,7 @@ class LeafSetTest {
   }
 
   @Property
-  void theOrderOfArrivalDoesNotMatter(@ForAll("rings") List<Id> ring) {
+  void insertionOrderDoesNotMatter(@ForAll("rings") List<Id> ring) {
     List<Id> backwards = new ArrayList<>(ring.subList(0, 1));
     for (int i = ring.size() - 1; i > 0; i--) {
       backwards.add(ring.get(i));
@@ -69,7 +69,7 @@ class LeafSetTest {
   }
 
   @Property
-  void wantsExactlyThePeersThatWouldChangeIt(
+  void wantsOnlyPeersThatWouldChangeLeafSet(
       @ForAll("rings") List<Id> ring, @ForAll("ids") Id other) {
     LeafSet leaves = of(ring);
     boolean changes = !leaves.contains(other) && !leaves.with(Ids.peer(other)).equals(leaves);
@@ -77,8 +77,7 @@ class LeafSetTest {
   }
 
   @Property
-  void withoutKeepsAllTheOthersThatAreKnown(
-      @ForAll("rings") List<Id> ring, @ForAll("ids") Id stranger) {
+  void removingPeerKeepsAllOtherPeers(@ForAll("rings") List<Id> ring, @ForAll("ids") Id stranger) {
     LeafSet leaves = of(ring);
     for (Peer gone : leaves.peers()) {
       List<Id> left = new ArrayList<>(List.of(ring.get(0)));
@@ -89,8 +88,7 @@ class LeafSetTest {
   }
 
   @Property
-  void neighboursHaveTheSameDigestOfSharedLeavesAndAnotherIfOneIsMissing(
-      @ForAll("rings") List<Id> ring) {
+  void digestsOfSharedLeavesMatchUnlessLeafIsMissing(@ForAll("rings") List<Id> ring) {
     Assume.that(ring.size() > 1);
     List<Id> sorted = new ArrayList<>(new TreeSet<>(ring));
     LeafSet self = of(ring);
@@ -110,7 +108,8 @@ class LeafSetTest {
   }
 
   @Property
-  void theClosestIsClosestAndTheArcAgrees(@ForAll("rings") List<Id> ring, @ForAll("ids") Id key) {
+  void closestReturnsNearestPeerConsistentWithOwnedArc(
+      @ForAll("rings") List<Id> ring, @ForAll("ids") Id key) {
     LeafSet leaves = of(ring);
     List<Peer> all = new ArrayList<>(leaves.peers());
     all.add(leaves.self());
@@ -122,7 +121,7 @@ class LeafSetTest {
   }
 
   @Property
-  void whatItCoversItsLeavesOwn(@ForAll("rings") List<Id> ring, @ForAll("ids") Id key) {
+  void closestLeafOwnsEveryCoveredKey(@ForAll("rings") List<Id> ring, @ForAll("ids") Id key) {
     LeafSet leaves = of(ring);
     Id owner = ring.get(0);
     for (Id node : ring) {
@@ -135,7 +134,7 @@ class LeafSetTest {
   }
 
   @Test
-  void oneOfManyNodesThatHasLostALeafDoesNotTakeTheOthersForTheWholeRing() {
+  void leafSetMissingOneLeafDoesNotCoverWholeLargeRing() {
     List<Id> ring = new ArrayList<>();
     for (int i = 0; i < 100; i++) {
       ring.add(Id.fromWords(i * Long.divideUnsigned(-1, 100), 0, 0));
@@ -151,7 +150,7 @@ class LeafSetTest {
   }
 
   @Test
-  void oneOfFewNodesCoversEverything() {
+  void leafSetOfSmallRingCoversEveryId() {
     List<Id> ring = new ArrayList<>();
     for (int i = 0; i < SIZE; i++) {
       ring.add(Id.fromWords(i * Long.divideUnsigned(-1, SIZE), 0, 0));
@@ -163,7 +162,7 @@ class LeafSetTest {
   }
 
   @Test
-  void aPeerUnderAKnownIdTakesItsPlace() {
+  void peerWithSameIdReplacesExistingEntry() {
     Peer old = Ids.peer(Ids.id(5));
     Peer reborn = new Peer(old.id(), new Endpoint("elsewhere", 1), 2);
     LeafSet leaves = LeafSet.alone(Ids.peer(Ids.id(1)), SIZE).with(old).with(reborn);
@@ -172,7 +171,7 @@ class LeafSetTest {
   }
 
   @Test
-  void itNeverHoldsItself() {
+  void neverContainsLocalNode() {
     Peer self = Ids.peer(Ids.id(1));
     LeafSet leaves = LeafSet.alone(self, SIZE);
     assertThat(leaves.with(self)).isSameAs(leaves);
@@ -182,7 +181,7 @@ class LeafSetTest {
   }
 
   @Test
-  void anOddSizeIsRefused() {
+  void rejectsOddLeafSetSize() {
     assertThatThrownBy(() -> LeafSet.alone(Ids.peer(Ids.id(1)), 3))
         .isInstanceOf(IllegalArgumentException.class);
   }

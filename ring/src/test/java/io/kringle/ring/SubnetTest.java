@@ -16,7 +16,7 @@ class SubnetTest {
     "fe80::1%eth0, fe80:0:0::/48",
     "::ffff:203.0.113.7, 203.0.113.0/24",
   })
-  void anAddressHasOne(String host, String network) {
+  void derivesSubnetFromIpAddress(String host, String network) {
     assertThat(Subnet.of(new Endpoint(host, 7400))).map(Subnet::toString).contains(network);
   }
 
@@ -34,12 +34,12 @@ class SubnetTest {
         "1.2.3.4.5",
         "1:2"
       })
-  void loopbackAndNamesHaveNone(String host) {
+  void loopbackAddressesAndHostNamesHaveNoSubnet(String host) {
     assertThat(Subnet.of(new Endpoint(host, 7400))).isEmpty();
   }
 
   @Test
-  void aTallyHasRoomAgainOnceAPeerIsTakenBack() {
+  void removingPeerFreesCapacityOfItsSubnet() {
     SubnetCounter tally = new SubnetCounter(1);
     Peer one = new Peer(Ids.id(1), new Endpoint("203.0.113.1", 1), 1);
     Peer other = new Peer(Ids.id(2), new Endpoint("203.0.113.2", 1), 1);

@@ -53,7 +53,7 @@ class AddressBookTest {
   }
 
   @Test
-  void ofTwoAddressesTheLaterOneCounts() {
+  void newerSignedAddressSupersedesOlderOne() {
     Peer before = peer(7, "before");
     Peer after = peer(7, "after");
     assertThat(book.check(signed(before, 1))).isEqualTo(Verdict.GOOD);
@@ -76,7 +76,7 @@ class AddressBookTest {
   }
 
   @Test
-  void aLiarCostsOneCheckAndHidesNoNode() {
+  void forgedAddressesCostOneVerificationAndDoNotHideRealOne() {
     AddressSources claims = new AddressSources(book);
     Peer first = peer(10, "first");
     for (int i = 0; i < 50; i++) {

@@ -89,7 +89,7 @@ class AskTest {
   }
 
   @Test
-  void aRequestToOneselfIsAnsweredInALaterStepWithoutTheNetwork() {
+  void requestToSelfIsAnsweredAsynchronouslyWithoutNetwork() {
     asker.echo();
     Answers byKey = asker.ask(asker.peer.id(), "by key");
     Answers byPeer = asker.ask(asker.peer, "by peer");
@@ -103,7 +103,7 @@ class AskTest {
   }
 
   @Test
-  void withoutAnAnswerARequestTimesOutExactlyWhenItSaid() {
+  void unansweredRequestTimesOutExactlyAtDeadline() {
     List<Delivery> seen = new ArrayList<>();
     owner.router.onDeliver(Word.class, (delivery, word, responder) -> seen.add(delivery));
     Duration timeout = Duration.ofMillis(2_345);
@@ -151,7 +151,7 @@ class AskTest {
   }
 
   @Test
-  void aCopyOfARequestThatIsSentOnceIsNotHandledAndAnsweredOnlyIfItWentByKey() {
+  void duplicateOfSendOnceRequestIsAnsweredOnlyIfRoutedByKey() {
     Node peer = ring.nodes.get(2);
     List<Tally> seen = new ArrayList<>();
     peer.router.onDeliver(
@@ -173,7 +173,7 @@ class AskTest {
   }
 
   @Test
-  void aDuplicateRequestThatIsBeingHandledIsLeftToTheReplyToCome() {
+  void ignoresDuplicateOfRequestStillBeingHandled() {
     List<Responder> waiting = new ArrayList<>();
     owner.router.onDeliver(Word.class, (delivery, word, responder) -> waiting.add(responder));
     owner.router.received(asker.peer, hop(1, 77, "once"));
@@ -184,7 +184,7 @@ class AskTest {
   }
 
   @Test
-  void theFirstAnswerOfAHandlerCounts() {
+  void onlyFirstReplyOfHandlerIsSent() {
     owner.router.onDeliver(
         Word.class,
         (delivery, word, responder) -> {
@@ -200,14 +200,14 @@ class AskTest {
   }
 
   @Test
-  void aRequestWithoutHandlerAtTheOwnerIsNoService() {
+  void failsWithNoServiceIfOwnerHasNoHandler() {
     Answers answers = asker.ask(key, "hello?");
     ring.run(SECOND);
     assertThat(answers.failure()).isEqualTo(Failure.Kind.NO_SERVICE);
   }
 
   @Test
-  void aTypeThatTheOwnerDoesNotKnowIsNoServiceAndTheOwnerStaysUp() {
+  void unknownRequestTypeFailsWithNoServiceAndOwnerKeepsServing() {
     owner.echo();
     Answers answers = new Answers(ring.simulation);
     asker.router.ask(key, new Tally(1), AskOptions.DEFAULT, answers);
@@ -231,7 +231,7 @@ class AskTest {
   }
 
   @Test
-  void aBodyThatIsNoMessageIsInvalidAndTheOwnerStaysUp() {
+  void refusesRequestWithUndecodableBody() {
     owner.echo();
     Bytes broken = Bytes.of(new byte[] {1});
     owner.router.received(asker.peer, new Hop(1, Kind.ASK, key, asker.peer, 1, 1, broken));
@@ -241,7 +241,7 @@ class AskTest {
   }
 
   @Test
-  void aHandlerThatThrowsRefusesWithItsMessage() {
+  void handlerExceptionFailsRequestWithExceptionMessage() {
     owner.router.onDeliver(
         Word.class,
         (delivery, word, responder) -> {
@@ -253,7 +253,7 @@ class AskTest {
   }
 
   @Test
-  void aRequestThatIsTooLargeFailsAtOnceButNotWithinTheCall() {
+  void oversizedRequestFailsImmediatelyButAsynchronously() {
     owner.echo();
     int max = RouterConfig.DEFAULT.maxBodyBytes() - ReferenceCodec.HEADER_BYTES;
     Answers fits = asker.ask(key, "x".repeat(max));
@@ -280,7 +280,7 @@ class AskTest {
   }
 
   @Test
-  void moreRequestsThanMayBeInFlightAreOverloadAndRoomComesBack() {
+  void requestsBeyondInFlightLimitFailAsOverloaded() {
     RouterConfig two = new RouterConfig(1_000, 2, RouterConfig.DEFAULT.replies());
     TestRing small = TestRing.of(3, two);
     Node from = small.nodes.get(0);
@@ -300,7 +300,7 @@ class AskTest {
   }
 
   @Test
-  void aPeerIsAskedWhetherItOwnsAnythingOrNot() {
+  void directRequestReachesPeerThatIsNotActiveInRing() {
     owner.echo().ring.activate(false);
     Answers answers = asker.ask(owner.peer, "you there?");
     ring.run(SECOND);
@@ -320,7 +320,7 @@ class AskTest {
   }
 
   @Test
-  void aTypeHasOneHandlerAndOneHook() {
+  void rejectsSecondHandlerOrHookForSameType() {
     owner.echo();
     assertThatThrownBy(owner::echo).isInstanceOf(IllegalStateException.class);
     owner.router.onForward(Word.class, (delivery, word, next) -> ForwardHook.Decision.CONTINUE);
@@ -332,7 +332,7 @@ class AskTest {
   }
 
   @Test
-  void aCallbackMayAskAgain() {
+  void callbackCanSendAnotherRequest() {
     owner.echo();
     List<Result<io.kringle.ring.Message>> second = new ArrayList<>();
     asker.router.ask(
@@ -345,7 +345,7 @@ class AskTest {
   }
 
   @Test
-  void answersToOtherRequestsAndOtherPeersAcknowledgementsChangeNothing() {
+  void ignoresUnrelatedRepliesAndAcknowledgements() {
     owner.router.onDeliver(Word.class, (delivery, word, responder) -> {});
     Answers answers = asker.ask(key, "mine", AskOptions.within(SECOND));
     Peer stranger = ring.nodes.get(2).peer;

@@ -34,7 +34,7 @@ class BackpointersTest {
   }
 
   @Test
-  void whenTheSuccessorDiesItsHoldersAreToldAndTakeTheTeller() {
+  void predecessorNotifiesNodesThatHaveDeadNodeInRoutingTable() {
     TestRing ring = ringOf(100);
     Node victim = ring.nodes.get(40);
     Node predecessor = ring.nodes.get(39);
@@ -51,7 +51,7 @@ class BackpointersTest {
   }
 
   @Test
-  void whatAThirdPartySaysOfAHolderIsNotKept() {
+  void ignoresBackpointerListFromNonSuccessor() {
     TestRing ring = ringOf(100);
     Node victim = ring.nodes.get(40);
     Node predecessor = ring.nodes.get(39);
@@ -66,7 +66,7 @@ class BackpointersTest {
   }
 
   @Test
-  void holdersAreBoundedAndTheLatestAreKept() {
+  void numberOfBackpointersIsBounded() {
     TestRing ring = TestRing.of(3);
     Node node = ring.nodes.get(1);
     List<Peer> many = TestRing.peers(TestRing.ids(5, Backpointers.MAX_HOLDERS + 10));
@@ -78,7 +78,7 @@ class BackpointersTest {
   }
 
   @Test
-  void theDeathOfANodeItselfIsNotBelieved() {
+  void nodeIgnoresNoticeOfItsOwnDeath() {
     TestRing ring = TestRing.of(3);
     Node node = ring.nodes.get(1);
     ring.nodes.forEach(other -> node.hear(other.peer));

@@ -65,7 +65,7 @@ class FaultsTest {
   }
 
   @Test
-  void whenTheOwnerDiesTheMessageGoesToItsHeir() {
+  void messageGoesToNewOwnerWhenOwnerDies() {
     TestRing ring = TestRing.of(20);
     Node origin = ring.nodes.get(0);
     Node owner = ring.nodes.get(1);
@@ -82,7 +82,7 @@ class FaultsTest {
   }
 
   @Test
-  void aNodeThatInheritsWhileAMessageIsOnItsWayToTheDeadOwnerDeliversItItself() {
+  void senderDeliversLocallyAfterInheritingKeyFromDeadOwner() {
     TestRing ring = TestRing.of(2);
     Node origin = ring.nodes.get(0).echo();
     Node owner = ring.nodes.get(1);
@@ -94,7 +94,7 @@ class FaultsTest {
   }
 
   @Test
-  void aNodeThatHasNotJoinedRefusesAHopAndTheMessageWaitsForIt() {
+  void messageIsRetriedUntilJoiningOwnerBecomesActive() {
     TestRing ring = TestRing.of(2);
     Node origin = ring.nodes.get(0);
     Node joining = ring.nodes.get(1).echo();
@@ -111,7 +111,7 @@ class FaultsTest {
   }
 
   @Test
-  void aMessageThatFindsNoNodeIsKeptGoingForAWhileAndThenGivenUp() {
+  void undeliverableMessageIsRetriedWithBackoffAndThenDropped() {
     TestRing ring = TestRing.of(2);
     Node origin = ring.nodes.get(0);
     ring.nodes.get(1).ring.activate(false);
@@ -124,7 +124,7 @@ class FaultsTest {
   }
 
   @Test
-  void aMessageThatHasGoneInCirclesIsGivenUpAndItsAskerIsTold() {
+  void dropsMessageAtHopLimitAndNotifiesOrigin() {
     TestRing ring = TestRing.of(3);
     Node node = ring.nodes.get(0);
     Peer origin = ring.nodes.get(2).peer;
@@ -140,7 +140,7 @@ class FaultsTest {
   }
 
   @Test
-  void aLostAcknowledgementCostsASecondWayButNoSecondDelivery() {
+  void lostAcknowledgementCausesRerouteButNoDuplicateDelivery() {
     TestRing ring = TestRing.of(100).fillTables();
     Node origin = ring.nodes.get(0);
     Id key = keyOverFarHop(ring, origin);
@@ -155,7 +155,7 @@ class FaultsTest {
 
   @ParameterizedTest
   @ValueSource(longs = {1, 2, 3})
-  void withLossDuplicationAndReorderingEveryRequestCompletesOnceAndIsHandledAtMostOnce(long seed) {
+  void requestsCompleteOnceDespiteLossDuplicationAndReordering(long seed) {
     TestRing ring = new TestRing(seed, TestRing.ids(seed, 40), RouterConfig.DEFAULT, true);
     ring.fillTables();
     ring.simulation.network().lose(0.1);
@@ -204,7 +204,7 @@ class FaultsTest {
   }
 
   @Test
-  void aFullQueueSendsTheMessageAnotherWayWithoutSuspicion() {
+  void fullSendQueueReroutesMessageWithoutSuspectingPeer() {
     TestRing ring = TestRing.of(100).fillTables();
     Node origin = ring.nodes.get(0);
     Id key = keyOverFarHop(ring, origin);
@@ -219,7 +219,7 @@ class FaultsTest {
   }
 
   @Test
-  void aRetryAvoidsThePeerThatHasNotYetAcknowledgedTheTryBefore() {
+  void retryAvoidsPeerThatDidNotAcknowledgePreviousAttempt() {
     TestRing ring = TestRing.of(100).fillTables();
     Node origin = ring.nodes.get(0);
     Id key = keyOverFarHop(ring, origin);

@@ -45,7 +45,7 @@ class ForwardHookTest {
   }
 
   @Test
-  void everyNodeOfThePathSeesTheMessageTheOriginAndTheOwnerIncluded() {
+  void hookRunsOnEveryNodeOfPathIncludingOriginAndOwner() {
     List<Peer> seenAt = new ArrayList<>();
     List<Peer> next = new ArrayList<>();
     List<Integer> hops = new ArrayList<>();
@@ -85,7 +85,7 @@ class ForwardHookTest {
   }
 
   @Test
-  void aHookOfAnotherTypeHasATypeDecodedOnceToLearnItsNumber() {
+  void nodeWithHookForOtherTypeDecodesEachTypeOnlyOnce() {
     owner.echo();
     Node between = path(key).get(1);
     between.router.onForward(Tally.class, (delivery, number, next) -> Decision.STOP);
@@ -97,7 +97,7 @@ class ForwardHookTest {
   }
 
   @Test
-  void aStoppedMessageIsNotDeliveredAndItsAskerHearsNothing() {
+  void messageStoppedByHookIsNotDeliveredAndRequestTimesOut() {
     for (Node stopper : path(key)) {
       TestRing fresh = TestRing.of(800).fillTables();
       Node from = fresh.nodes.get(ring.nodes.indexOf(origin));
@@ -119,7 +119,7 @@ class ForwardHookTest {
   }
 
   @Test
-  void aRedirectedMessageIsDeliveredAtTheOtherIdWhereverItIsRedirectedEvenAtTheLastHop() {
+  void hookCanRedirectMessageToAnotherIdAtAnyHop() {
     Id other = ring.peers.get((ring.nodes.indexOf(owner) + 50) % 100).id();
     for (Node redirector : path(key)) {
       TestRing fresh = TestRing.of(800).fillTables();
@@ -164,7 +164,7 @@ class ForwardHookTest {
   }
 
   @Test
-  void aMessageToOnePeerPassesNoHook() {
+  void directMessageBypassesHooks() {
     owner.echo();
     for (Node node : ring.nodes) {
       node.router.onForward(Word.class, (delivery, word, next) -> Decision.STOP);
@@ -175,7 +175,7 @@ class ForwardHookTest {
   }
 
   @Test
-  void aRoutedMessageIsDeliveredOnceAndItsResponderIsDeaf() {
+  void oneWayMessageIsDeliveredOnceAndReplyIsDiscarded() {
     owner.echo();
     origin.router.route(key, new Word("no answer, please"));
     ring.run(SECOND);

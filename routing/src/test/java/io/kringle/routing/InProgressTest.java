@@ -59,7 +59,7 @@ class InProgressTest {
   }
 
   @Test
-  void anotherNodeThatOwnsTheKeyByNowDoesNotHandleIt() {
+  void newOwnerDoesNotHandleRequestStillRunningAtOldOwner() {
     Answers answers = asker.ask(key, "slow", PATIENT);
     ring.run(Duration.ofMillis(500));
     newcomerArrives();
@@ -72,7 +72,7 @@ class InProgressTest {
   }
 
   @Test
-  void aNodeThatAskedItselfGoesOnHandlingWhatAnotherOwnsByNow() {
+  void localRequestKeepsRunningAfterKeyChangesOwner() {
     Answers answers = owner.ask(key, "slow", PATIENT);
     ring.run(Duration.ofMillis(500));
     newcomerArrives();
@@ -84,7 +84,7 @@ class InProgressTest {
   }
 
   @Test
-  void aHolderThatCannotBeHeardForAWhileIsWaitedFor() {
+  void waitsForTemporarilyUnreachableNodeHandlingRequest() {
     Answers answers = asker.ask(key, "slow", PATIENT);
     ring.run(Duration.ofMillis(500));
     newcomerArrives();
@@ -100,7 +100,7 @@ class InProgressTest {
   }
 
   @Test
-  void whenTheHolderIsFoundDeadTheOwnerHandlesIt() {
+  void newOwnerHandlesRequestAfterHandlingNodeDies() {
     Answers answers = asker.ask(key, "slow", PATIENT);
     ring.run(Duration.ofMillis(500));
     newcomerArrives();

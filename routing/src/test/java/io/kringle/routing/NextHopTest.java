@@ -170,7 +170,7 @@ class NextHopTest {
   }
 
   @Test
-  void aPeerThatCameBackReplacesItsFormerSelf() {
+  void newIncarnationReplacesOldRoutingTableEntry() {
     Peer before = TestRing.peers(TestRing.ids(5, 1)).get(0);
     Peer after = new Peer(before.id(), before.endpoint(), 2);
     RoutingTable table = new RoutingTable(Id.ZERO, new RoundTrips(Duration.ZERO));

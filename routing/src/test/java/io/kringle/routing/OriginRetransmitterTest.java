@@ -39,7 +39,7 @@ class OriginRetransmitterTest {
   }
 
   @Test
-  void theOriginSendsItAgainToTheHeir() {
+  void originResendsStuckMessageToNewOwner() {
     ring.nodes.forEach(Node::echo);
     ring.simulation.vanish(owner.peer.id());
     origin.router.route(key, new Word("not lost"));
@@ -53,7 +53,7 @@ class OriginRetransmitterTest {
   }
 
   @Test
-  void aNodeThatGetsItTwiceHandlesItOnce() {
+  void resentMessageIsHandledOnce() {
     owner.echo();
     ring.simulation.network().cut(waiting.peer.id(), owner.peer.id());
     origin.router.route(key, new Word("once"));
@@ -66,7 +66,7 @@ class OriginRetransmitterTest {
   }
 
   @Test
-  void aCopyIsSentAgainOnce() {
+  void repeatedStuckNoticesCauseOneResend() {
     owner.echo();
     Bytes body = Bytes.of(origin.codec.encode(new Word("copy")));
     for (int i = 0; i < 3; i++) {

@@ -26,20 +26,20 @@ class OwnerSearchTest {
   private static final int WORDS = 200;
 
   @Test
-  void whereNoNodeIsTrustedEveryMessageReachesItsOwner() {
+  void secureRoutingDeliversEveryMessageDespiteHostileNodes() {
     assertThat(new HostileRing(NODES, SecureRoutingConfig.AMONG_ADMITTED).send(WORDS))
         .isEqualTo(WORDS);
   }
 
   @Test
-  void whereEveryNodeIsTrustedHostileOnesGetManyAndNothingIsSearched() {
+  void plainRoutingLosesMessagesToHostileNodes() {
     HostileRing ring = new HostileRing(NODES, SecureRoutingConfig.NONE);
     assertThat(ring.send(WORDS)).isLessThan(WORDS * 9 / 10);
     assertThat(ring.sent).doesNotContainKey(NearestRequest.class);
   }
 
   @Test
-  void aRequestIsAnsweredByNoneButTheOwnerThatWasFound() {
+  void requestIsAnsweredOnlyByVerifiedOwner() {
     HostileRing ring = new HostileRing(NODES, SecureRoutingConfig.AMONG_ADMITTED);
     Peer by = ring.peers.get(1);
     Peer owner = ring.peers.get(NODES / 2 + 1);
@@ -50,7 +50,7 @@ class OwnerSearchTest {
   }
 
   @Test
-  void whereAddressesAreSignedNoNodeIsAskedAtAFalseOne() {
+  void signedAddressesPreventContactingForgedAddresses() {
     HostileRing ring = HostileRing.inPublic(NODES);
     assertThat(ring.send(WORDS)).isEqualTo(WORDS);
     assertThat(ring.unreachable).isEmpty();
@@ -61,7 +61,7 @@ class OwnerSearchTest {
    * answer in its place.
    */
   @Test
-  void aMisledNodeFindsItsTrueNeighbours() {
+  void nodeThatJoinedThroughHostileSeedFindsTrueNeighbours() {
     HostileRing ring = HostileRing.inPublic(NODES);
     Peer newcomer = TestRing.peers(TestRing.ids(2, 1)).get(0);
     FixedRing view = ring.startMisled(newcomer, List.of(ring.peers.get(0), ring.peers.get(1)));
@@ -70,7 +70,7 @@ class OwnerSearchTest {
   }
 
   @Test
-  void aCrowdFromOneNetworkIsNotAllThatIsAsked() {
+  void limitsQueriedCandidatesPerSubnet() {
     List<Peer> peers = TestRing.peers(TestRing.ids(1, 40));
     Id key = peers.get(0).id();
     Candidates candidates = new Candidates(key, 2);
@@ -109,7 +109,7 @@ class OwnerSearchTest {
   }
 
   @Test
-  void aPeerThatIsLateMayStillBeTheNearest() {
+  void tracksWhetherNearestCandidateIsOverdue() {
     List<Peer> peers = TestRing.peers(TestRing.ids(1, 2));
     Candidates candidates = new Candidates(peers.get(0).id(), SubnetCounter.UNLIMITED);
     peers.forEach(candidates::ask);
@@ -121,7 +121,7 @@ class OwnerSearchTest {
   }
 
   @Test
-  void theHostileNodesAloneAreTooFarApart() {
+  void densityTestRejectsSetOfOnlyHostileNodes() {
     HostileRing ring = new HostileRing(NODES, SecureRoutingConfig.AMONG_ADMITTED);
     DensityTest test = new DensityTest(FixedRing.at(0, ring.peers, 16, id -> false));
     Id key = ring.peers.get(NODES / 2).id();
@@ -131,7 +131,7 @@ class OwnerSearchTest {
 
   /** Whatever it says of its distance. */
   @Test
-  void aConstrainedCellKeepsThePeerNearestToItsPoint() {
+  void constrainedTableCellKeepsPeerClosestToTargetId() {
     Id self = Id.ofHex("8000000000000000000000000000000000000000");
     ConstrainedCells cells = new ConstrainedCells(self, SubnetCounter.UNLIMITED);
     Id point = cells.point(0, 1);

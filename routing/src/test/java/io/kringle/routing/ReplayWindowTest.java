@@ -13,7 +13,7 @@ final class ReplayWindowTest {
   private final ReplayWindow window = new ReplayWindow();
 
   @Test
-  void itIsASetOfRequests() {
+  void detectsDuplicatesLikeHashSet() {
     Random random = new Random(1);
     Set<ReplyCache.MessageKey> model = new HashSet<>();
     for (int i = 0; i < 20_000; i++) {
@@ -25,7 +25,7 @@ final class ReplayWindowTest {
   }
 
   @Test
-  void theOldestBlockMakesRoom() {
+  void evictsOldestBlockWhenFull() {
     for (long block = 0; block <= ReplayWindow.MAX_BLOCKS; block++) {
       window.add(Id.ZERO, block * ReplayWindow.BLOCK);
     }

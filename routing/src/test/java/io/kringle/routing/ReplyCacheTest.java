@@ -46,7 +46,7 @@ class ReplyCacheTest {
   }
 
   @Test
-  void answersBeyondTheirNumberGoOldestFirstAndLeaveTheirIds() {
+  void evictsOldestReplyAtCountLimitButKeepsRequestId() {
     ReplyCache cache = cache(10, 2, 1_000, 100);
     for (int i = 1; i <= 3; i++) {
       answer(cache, i, 10);
@@ -57,7 +57,7 @@ class ReplyCacheTest {
   }
 
   @Test
-  void answersBeyondTheirBytesGoOldestFirst() {
+  void evictsOldestReplyAtByteLimit() {
     ReplyCache cache = cache(10, 10, 250, 100);
     for (int i = 1; i <= 3; i++) {
       answer(cache, i, 100);
@@ -68,7 +68,7 @@ class ReplyCacheTest {
   }
 
   @Test
-  void anAnswerThatIsTooLargeToKeepLeavesItsId() {
+  void keepsOnlyRequestIdOfOversizedReply() {
     ReplyCache cache = cache(10, 10, 1_000, 100);
     answer(cache, 1, 100);
     answer(cache, 2, 101);
@@ -77,7 +77,7 @@ class ReplyCacheTest {
   }
 
   @Test
-  void idsBeyondTheirNumberGoOldestFirstWithTheirAnswers() {
+  void evictsOldestRequestIdWithItsReplyAtLimit() {
     ReplyCache cache = cache(2, 10, 1_000, 100);
     for (int i = 1; i <= 3; i++) {
       answer(cache, i, 10);
@@ -88,7 +88,7 @@ class ReplyCacheTest {
   }
 
   @Test
-  void answersGoInTheOrderInWhichTheyWereGiven() {
+  void evictsRepliesInOrderOfCompletion() {
     ReplyCache cache = cache(10, 2, 1_000, 100);
     for (int i = 1; i <= 3; i++) {
       begin(cache, i);
@@ -102,7 +102,7 @@ class ReplyCacheTest {
   }
 
   @Test
-  void forgottenIdsLeaveNothingBehindInWhateverOrderTheyWereAnswered() {
+  void evictedRequestsLeaveNoStateRegardlessOfReplyOrder() {
     ReplyCache cache = cache(10, 10, 1_000, 100);
     for (int i = 0; i < 100; i++) {
       begin(cache, i);
@@ -127,7 +127,7 @@ class ReplyCacheTest {
   }
 
   @Test
-  void anAnswerGoesAfterItsTimeAndLeavesItsId() {
+  void replyExpiresButRequestIdIsKept() {
     ReplyCache cache = cache(10, 10, 1_000, 100);
     answer(cache, 1, 10);
     ring.run(MINUTE);
@@ -138,7 +138,7 @@ class ReplyCacheTest {
   }
 
   @Test
-  void aRequestThatIsWithItsHandlerIsNotForgottenHoweverLongThatTakes() {
+  void requestInProgressNeverExpires() {
     ReplyCache cache = cache(10, 10, 1_000, 100);
     begin(cache, 1);
     ring.run(MINUTE.multipliedBy(10));
@@ -151,7 +151,7 @@ class ReplyCacheTest {
   }
 
   @Test
-  void aMessageWithoutReplyIsRememberedHoweverLateItsCopyIs() {
+  void idOfOneWayMessageDoesNotExpire() {
     ReplyCache cache = cache(10, 10, 1_000, 100);
     cache.passed(name(1));
     ring.run(MINUTE.multipliedBy(10));
@@ -159,7 +159,7 @@ class ReplyCacheTest {
   }
 
   @Test
-  void beyondSoManyWithTheirHandlersTheOldestCountsAsHandled() {
+  void oldestRunningRequestCountsAsHandledBeyondLimit() {
     ReplyCache cache = cache(2, 10, 1_000, 100);
     for (int i = 1; i <= 3; i++) {
       begin(cache, i);
@@ -173,7 +173,7 @@ class ReplyCacheTest {
   }
 
   @Test
-  void anAnswerToAForgottenRequestIsNotKept() {
+  void doesNotCacheReplyToEvictedRequest() {
     ReplyCache cache = cache(1, 10, 1_000, 100);
     for (int i = 1; i <= 3; i++) {
       begin(cache, i);
@@ -184,7 +184,7 @@ class ReplyCacheTest {
   }
 
   @Test
-  void aRequestThatWasForgottenAndCameAgainMayBeAnsweredTwice() {
+  void evictedRequestThatArrivesAgainMayBeAnsweredTwice() {
     ReplyCache cache = cache(1, 10, 1_000, 100);
     for (int i = 1; i <= 3; i++) {
       begin(cache, i);
@@ -231,7 +231,7 @@ class ReplyCacheTest {
   }
 
   @Test
-  void theSameNumbersOfOtherOriginsAreOthers() {
+  void sameRequestNumberFromAnotherOriginIsNewRequest() {
     List<MessageKey> names = new ArrayList<>(List.of(name(1), new MessageKey(Id.MAX, 1)));
     ReplyCache cache = cache(10, 10, 1_000, 100);
     begin(cache, 1);

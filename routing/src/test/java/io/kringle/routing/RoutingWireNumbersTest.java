@@ -94,7 +94,7 @@ class RoutingWireNumbersTest {
   }
 
   @Test
-  void everyMessageHasANumberOfThisLayer() {
+  void everyMessageHasWireNumberInRoutingRange() {
     Schema schema = new Schema();
     RoutingWireNumbers.register(schema);
     Set<Class<?>> registered = new LinkedHashSet<>(schema.types().values());
@@ -104,7 +104,7 @@ class RoutingWireNumbersTest {
   }
 
   @Test
-  void everyMessageIsUnderstood() {
+  void routerHandlesEveryMessageType() {
     Set<Class<?>> samples = new LinkedHashSet<>();
     ONE_OF_EACH.forEach(message -> samples.add(message.getClass()));
     assertThat(samples).isEqualTo(permitted());
@@ -117,7 +117,7 @@ class RoutingWireNumbersTest {
 
   /** A change of these bytes is a change of the wire: older nodes must still read it. */
   @Test
-  void everyMessageIsWrittenAsItAlwaysWasAndReadBack() {
+  void everyMessageMatchesGoldenBytesAndRoundTrips() {
     Schema schema = new Schema();
     RingWireNumbers.register(schema);
     RoutingWireNumbers.register(schema);
@@ -132,7 +132,7 @@ class RoutingWireNumbersTest {
   }
 
   @Test
-  void theNumberOfAnEncodedMessageIsReadFromItsBeginning() {
+  void readsWireNumberFromStartOfEncodedMessage() {
     Schema schema = new Schema().add(5, Word.class).add(1_234_567, Tally.class);
     Codec codec = new KryoCodec(schema);
     assertThat(Upcalls.number(Bytes.of(codec.encode(new Word("word"))))).isEqualTo(5);

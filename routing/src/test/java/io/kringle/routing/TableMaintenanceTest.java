@@ -21,7 +21,7 @@ class TableMaintenanceTest {
   private static final Duration SECOND = Duration.ofSeconds(1);
 
   @Test
-  void afterJoiningTheNeighboursRowsAreTakenOver() {
+  void joiningNodeCopiesRoutingTableRowsFromNeighbours() {
     TestRing ring = TestRing.of(100).fillTables();
     Node newcomer = new TestRing(8, TestRing.ids(7, 100), RouterConfig.DEFAULT, true).nodes.get(0);
     assertThat(newcomer.router.stats().tableSize()).isZero();
@@ -34,7 +34,7 @@ class TableMaintenanceTest {
   }
 
   @Test
-  void fromTimeToTimeRowsAreComparedSoThatARingOfEmptyTablesFillsThem() {
+  void periodicRowExchangeFillsEmptyRoutingTables() {
     TestRing ring = TestRing.of(60);
     TestRing full = TestRing.of(60).fillTables();
     ring.nodes.forEach(node -> node.ring.join());
@@ -45,7 +45,7 @@ class TableMaintenanceTest {
   }
 
   @Test
-  void aPeerSaidToHaveLivedLatelyIsTakenAndOneLongSilentIsNot() {
+  void addsRecentlySeenPeerButNotLongSilentPeer() {
     TestRing ring = TestRing.of(100);
     Node node = ring.nodes.get(0);
     Peer teller = ring.nodes.get(1).peer;
@@ -67,7 +67,7 @@ class TableMaintenanceTest {
   }
 
   @Test
-  void ofTwoThatOthersTellOfTheNearerOneOverTheTellerIsKept() {
+  void prefersGossipedPeerWithLowerEstimatedRoundTrip() {
     RoundTrips trips = new RoundTrips(Duration.ZERO);
     RoutingTable table = new RoutingTable(Id.ZERO, trips);
     Peer far = TestRing.peers(List.of(Id.ofHex("8" + "1".repeat(39)))).get(0);
@@ -83,7 +83,7 @@ class TableMaintenanceTest {
   }
 
   @Test
-  void questionsAreBounded() {
+  void outstandingPingsAreBounded() {
     TestRing ring = TestRing.of(3);
     Node node = ring.nodes.get(0);
     List<Sighting> many =
@@ -98,7 +98,7 @@ class TableMaintenanceTest {
   }
 
   @Test
-  void anEntryThatWasSilentForLongIsAskedAndGoesIfItDoesNotAnswer() {
+  void removesLongSilentEntryThatDoesNotAnswerPing() {
     TestRing ring = TestRing.of(8);
     Node node = ring.nodes.get(0);
     node.ring.join();
@@ -111,7 +111,7 @@ class TableMaintenanceTest {
   }
 
   @Test
-  void aPeerKnowsTheNodesThatHaveItInTheirTables() {
+  void notifiesPeersWhenAddingThemToRoutingTable() {
     TestRing ring = TestRing.of(100);
     Node newcomer = ring.nodes.get(0);
     ring.nodes.stream().skip(1).forEach(node -> ring.peers.forEach(node::hear));
@@ -121,7 +121,7 @@ class TableMaintenanceTest {
   }
 
   @Test
-  void theMoreDieTheSoonerSilenceIsNoticed() {
+  void estimatedNodeLifetimeFallsAsMorePeersDie() {
     TestRing ring = TestRing.of(1);
     FailureRate failureRate = new FailureRate(ring.nodes.get(0).world);
     double atFirst = failureRate.meanLifetimeNanos(60);
@@ -140,7 +140,7 @@ class TableMaintenanceTest {
   }
 
   @Test
-  void sendersAndOriginsOfMessagesFindTheirWayIntoTheTable() {
+  void addsSendersAndOriginsOfMessagesToRoutingTable() {
     TestRing ring = TestRing.of(100).fillTables();
     TestRing.Node owner = ring.nodes.get(50);
     TestRing empty = TestRing.of(100);
@@ -156,7 +156,7 @@ class TableMaintenanceTest {
   }
 
   @Test
-  void aLostConnectionTakesThePeerOut() {
+  void lostConnectionRemovesPeerFromRoutingTable() {
     TestRing ring = TestRing.of(3);
     Node node = ring.nodes.get(0);
     Peer peer = ring.nodes.get(1).peer;
@@ -194,7 +194,7 @@ class TableMaintenanceTest {
   }
 
   @Test
-  void roundTripsOfSoManyPeersAreRememberedAndNoMore() {
+  void numberOfTrackedRoundTripTimesIsBounded() {
     RoundTrips trips = new RoundTrips(Duration.ZERO);
     List<Id> ids = TestRing.ids(1, RoundTrips.MAX_PEERS + 1);
     ids.forEach(id -> trips.sample(id, 1));

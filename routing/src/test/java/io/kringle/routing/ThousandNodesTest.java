@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 class ThousandNodesTest {
 
   @Test
-  void inARingOfAThousandNodesEveryRequestArrivesWithinLessThanThreeHopsOnAverage() {
+  void requestsInThousandNodeRingAverageFewerThanThreeHops() {
     TestRing ring = new TestRing(1, TestRing.ids(1, 1_000), RouterConfig.DEFAULT, false);
     ring.fillTables();
     ring.nodes.forEach(Node::echo);

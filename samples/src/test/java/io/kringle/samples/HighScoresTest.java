@@ -20,7 +20,7 @@ class HighScoresTest {
   private final Map<String, Integer> expected = new HashMap<>();
 
   @Test
-  void aJoiningNodeIsHandedScoresThatWereNeverSaved() {
+  void joiningNodeReceivesInMemoryScores() {
     try (SimulatedRing<HighScores> ring =
         SimulatedRing.builder().nodes(2).service(HighScores::new).start()) {
       play(ring, 0, 100);

@@ -51,7 +51,7 @@ class SamplesTest {
   }
 
   @Test
-  void helloRing() throws IOException, InterruptedException {
+  void helloRingSamplePrintsExpectedOutput() throws IOException, InterruptedException {
     Process process = run(HelloRing.class);
 
     assertThat(output(process).lines()).containsExactly("fresh kringles", "HEY!");
@@ -59,7 +59,7 @@ class SamplesTest {
   }
 
   @Test
-  void mapsAndCounters() throws IOException, InterruptedException {
+  void mapsAndCountersSamplePrintsExpectedOutput() throws IOException, InterruptedException {
     Process process = run(MapsAndCounters.class);
 
     assertThat(output(process).lines())
@@ -68,7 +68,7 @@ class SamplesTest {
   }
 
   @Test
-  void prefixScans() throws IOException, InterruptedException {
+  void prefixScansSamplePrintsExpectedOutput() throws IOException, InterruptedException {
     Process process = run(PrefixScans.class);
 
     assertThat(output(process).lines())
@@ -78,7 +78,7 @@ class SamplesTest {
   }
 
   @Test
-  void wordService() throws IOException, InterruptedException {
+  void wordServiceSamplePrintsExpectedOutput() throws IOException, InterruptedException {
     Process process = run(WordService.class, "yeast", "rye");
 
     List<String> lines = output(process).lines().toList();
@@ -89,7 +89,7 @@ class SamplesTest {
   }
 
   @Test
-  void ticketService() throws IOException, InterruptedException {
+  void ticketServiceSamplePrintsExpectedOutput() throws IOException, InterruptedException {
     Process process = run(TicketService.class, "bakery");
 
     assertThat(output(process).lines()).containsExactly("1", "2", "3");
@@ -97,7 +97,7 @@ class SamplesTest {
   }
 
   @Test
-  void highScores() throws IOException, InterruptedException {
+  void highScoresSamplePrintsExpectedOutput() throws IOException, InterruptedException {
     Process process = run(HighScores.class);
     assertThat(output(process).lines().toList())
         .startsWith("high score: 900", "arcade-2 [gpu, team=b] UP");
@@ -105,7 +105,7 @@ class SamplesTest {
   }
 
   @Test
-  void bakeryService() throws IOException, InterruptedException {
+  void bakeryServiceSamplePrintsExpectedOutput() throws IOException, InterruptedException {
     Process process = run(BakeryService.class);
 
     assertThat(output(process).lines()).containsExactly("Receipt[table=table 4, price=12]");
@@ -113,7 +113,7 @@ class SamplesTest {
   }
 
   @Test
-  void paymentService() throws IOException, InterruptedException {
+  void paymentServiceSampleChargesOnce() throws IOException, InterruptedException {
     Process process = run(PaymentService.class);
 
     String receipt = "Receipt[customer=ann, price=12]";
@@ -122,7 +122,7 @@ class SamplesTest {
   }
 
   @Test
-  void thumbnailService() throws IOException, InterruptedException {
+  void thumbnailServiceSamplePrintsExpectedOutput() throws IOException, InterruptedException {
     Process process = run(ThumbnailService.class);
 
     assertThat(output(process).lines()).containsExactly("Image[name=lake, width=400]");
@@ -130,7 +130,7 @@ class SamplesTest {
   }
 
   @Test
-  void mailQueue() throws IOException, InterruptedException {
+  void mailQueueSamplePrintsExpectedOutput() throws IOException, InterruptedException {
     Process process = run(MailQueue.class);
 
     assertThat(output(process).lines()).containsExactly("to ann");
@@ -138,7 +138,7 @@ class SamplesTest {
   }
 
   @Test
-  void orderService() throws IOException, InterruptedException {
+  void orderServiceSamplePrintsExpectedOutput() throws IOException, InterruptedException {
     Process process = run(OrderService.class);
 
     assertThat(output(process).lines())
@@ -147,7 +147,7 @@ class SamplesTest {
   }
 
   @Test
-  void tripBooking() throws IOException, InterruptedException {
+  void tripBookingSamplePrintsExpectedOutput() throws IOException, InterruptedException {
     Process process = run(TripBooking.class);
 
     assertThat(output(process).lines())
@@ -160,7 +160,7 @@ class SamplesTest {
   }
 
   @Test
-  void newsActor() throws IOException, InterruptedException {
+  void newsActorSampleReceivesMessage() throws IOException, InterruptedException {
     Process process = run(NewsActor.class);
 
     assertThat(output(process).lines()).contains("actor received: fresh kringles");
@@ -168,7 +168,7 @@ class SamplesTest {
   }
 
   @Test
-  void topicChat() throws IOException, InterruptedException {
+  void topicChatSampleDeliversLinesBetweenProcesses() throws IOException, InterruptedException {
     Process ann = run(TopicChat.class, "ann");
     BufferedReader heardByAnn = output(ann);
     String invitation = heardByAnn.readLine();

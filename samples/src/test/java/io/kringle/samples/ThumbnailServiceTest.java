@@ -90,7 +90,7 @@ class ThumbnailServiceTest {
   }
 
   @Test
-  void picturesAreMadeThroughACrashAndACut() {
+  void thumbnailsAreCreatedDespiteCrashAndPartition() {
     try (SimulatedRing<ThumbnailService> ring = ring()) {
       ask(ring, 300, 300);
       ring.crash(4);

@@ -107,8 +107,7 @@ final class LostRangeTest {
 
   @ParameterizedTest
   @ValueSource(ints = {2, 4})
-  void aPartialScanAndAPartialBackupHaveTheRestAndNameWhatIsMissing(int crashes)
-      throws IOException {
+  void partialScanAndBackupReturnAvailableKeysAndReportLostRange(int crashes) throws IOException {
     start(crashes);
     lose(crashes);
     List<IdRange> missing = members().unavailableRanges();
@@ -294,7 +293,7 @@ final class LostRangeTest {
   }
 
   @Test
-  void aRangeThatIsLostTwiceReusesNoVersion() {
+  void rangeLostTwiceReusesNoVersion() {
     start(1);
     String id = ring.node(clockwise.get((clockwise.indexOf(0) + 4) % 8)).id();
     String key =

@@ -41,7 +41,7 @@ final class MergeExpiryTest {
 
   /** A leader tracks fewer deadlines than this, so some expired values are still stored. */
   @Test
-  void whatHadExpiredAtTheBackupDoesNotExist() throws IOException {
+  void backupOmitsExpiredRecords() throws IOException {
     write(70_000, Optional.of(TTL));
     ring.run(TTL.plusSeconds(5));
     byte[] file = endpoint.backup();
@@ -60,7 +60,7 @@ final class MergeExpiryTest {
   }
 
   @Test
-  void whatHasExpiredSinceTheBackupIsNotMerged() throws IOException {
+  void mergeSkipsRecordsThatExpiredSinceBackup() throws IOException {
     store.put("rewritten", "old", TTL).await();
     store.put("gone", "old", TTL).await();
     store.put("lasting", "old", HOUR).await();
@@ -78,7 +78,7 @@ final class MergeExpiryTest {
   }
 
   @Test
-  void aMergeNeverShortensTheLifeOfARecord() throws IOException {
+  void mergeNeverShortensTimeToLive() throws IOException {
     store.put("permanent", "old", TTL).await();
     store.put("extended", "old", TTL).await();
     byte[] file = endpoint.backup();
@@ -94,7 +94,7 @@ final class MergeExpiryTest {
   }
 
   @Test
-  void ofADeletedRecordOnlyTheFenceIsMerged() throws IOException {
+  void mergeTakesOnlyFenceFromDeletedRecord() throws IOException {
     store.guardedBy(7).delete("fenced").await();
     byte[] file = endpoint.backup();
 

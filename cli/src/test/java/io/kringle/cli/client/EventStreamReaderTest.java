@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 class EventStreamReaderTest {
 
   @Test
-  void eventsAreReadAsTheStandardSays() throws IOException {
+  void parsesEventsAccordingToSseSpecification() throws IOException {
     String text =
         ": hello\n\nid: 7\ndata: one\ndata:two\n\nevent: anycast\ndata:  x\n\ndata: cut off";
     try (EventStreamReader events =

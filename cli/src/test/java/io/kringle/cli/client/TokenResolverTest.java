@@ -24,7 +24,7 @@ class TokenResolverTest {
   }
 
   @Test
-  void aFileOfItsOwnerHasAToken() throws IOException {
+  void readsTokenFromOwnerOnlyFile() throws IOException {
     assertThat(read("rw-------", "kringle_1_a\n")).contains("kringle_1_a");
     assertThat(read("r--------", "kringle_1_a")).contains("kringle_1_a");
   }
@@ -39,7 +39,7 @@ class TokenResolverTest {
   }
 
   @Test
-  void whatCannotBeATokenIsNotShown() {
+  void errorDoesNotRevealMalformedToken() {
     assertThatThrownBy(() -> TokenResolver.find(Optional.of("se\ncret"), Optional.empty()))
         .isInstanceOf(CommandFailure.class)
         .hasMessageNotContaining("cret");

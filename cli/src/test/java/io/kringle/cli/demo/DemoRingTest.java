@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 class DemoRingTest {
 
   @Test
-  void aNodeThatDoesNotStartIsNamedWithTheEndOfItsLog() throws IOException {
+  void startFailureNamesNodeAndIncludesLogTail() throws IOException {
     try (DemoRing ring = new DemoRing(Main.class)) {
       ring.startOne("node-1", "");
       ring.process("node-1").kill();

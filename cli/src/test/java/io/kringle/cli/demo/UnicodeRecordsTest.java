@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Test;
 class UnicodeRecordsTest {
 
   @Test
-  void thereAreMoreThanThirtyThousandWithAKeyOfTheirOwn() {
+  void providesOverThirtyThousandRecordsWithUniqueKeys() {
     List<UnicodeRecords.Row> records = UnicodeRecords.all();
     assertThat(records).hasSizeGreaterThan(30_000);
     assertThat(records.stream().map(UnicodeRecords.Row::key).distinct()).hasSize(records.size());

@@ -108,7 +108,7 @@ class BulkLoaderTest {
   }
 
   @Test
-  void aRowThatIsNotTakenOrNotAnsweredIsPutAgainInItsOrder() throws InterruptedException {
+  void retriesUnavailableOrTimedOutRowsInOrder() throws InterruptedException {
     status = number -> number % 7 == 0 ? 503 + number % 2 : number % 40 == 0 ? 0 : 200;
     for (int row = 1; row <= 300; row++) {
       loader.put(row, "k" + row % 10, Bytes.utf8(String.valueOf(row)));

@@ -30,7 +30,7 @@ class RingDiagramTest {
   }
 
   @Test
-  void eachNodeStandsWhereItsIdIsAndOwnsTheLettersAroundIt() throws JsonProcessingException {
+  void drawsEachNodeAtItsIdWithItsOwnedRange() throws JsonProcessingException {
     String picture =
         draw(
             MAPPER.readTree(
@@ -57,7 +57,7 @@ class RingDiagramTest {
   }
 
   @Test
-  void anArcStandsBelowTheNodes() throws JsonProcessingException {
+  void listsArcsBelowNodes() throws JsonProcessingException {
     String picture =
         draw(
             MAPPER.readTree(
@@ -126,7 +126,7 @@ class RingDiagramTest {
   }
 
   @Test
-  void whatIsToldOfOneArcFitsTheTerminal() throws IOException {
+  void arcDetailsFitTerminalWidth() throws IOException {
     String members =
         """
         "members": [
@@ -164,7 +164,7 @@ class RingDiagramTest {
   }
 
   @Test
-  void aWalkThatWasNotAnsweredByAllSaysSo() throws JsonProcessingException {
+  void notesWhenSomeNodesDidNotRespond() throws JsonProcessingException {
     assertThat(draw(MAPPER.readTree("{\"nodes\": [], \"partial\": true}")))
         .endsWith("0 nodes; some nodes did not respond");
   }

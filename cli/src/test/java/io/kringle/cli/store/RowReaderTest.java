@@ -59,7 +59,7 @@ class RowReaderTest {
   }
 
   @Test
-  void aQuoteThatIsNeverClosedIsOneLine() throws IOException {
+  void unclosedQuoteIsReportedAsOneError() throws IOException {
     assertThat(read("k,name\n1,\"a\n"))
         .containsExactly("2 refused: not CSV: Missing closing quote for value");
   }
@@ -71,14 +71,14 @@ class RowReaderTest {
   }
 
   @Test
-  void whatGzipWroteIsRefusedWithTheWayOut() {
+  void rejectsGzipInputAndSuggestsGunzip() {
     assertThatThrownBy(() -> read("\u001F\u008B\b"))
         .isInstanceOf(CommandFailure.class)
         .hasMessageContaining("gunzip");
   }
 
   @Test
-  void aRowIsItsOwnText() throws IOException {
+  void preservesOriginalTextOfJsonRow() throws IOException {
     String row =
         "{\"k\": 1.10, \"a\":123456789.123456789012,\"b\" :1E400, \"c\":{\"k\":\"x\"},"
             + " \"d\":\"\\u00fc\\ud83e\\udd68\"}";
@@ -126,7 +126,7 @@ class RowReaderTest {
   }
 
   @Test
-  void textThatOnlyLooksBrokenIsKept() throws IOException {
+  void keepsLiteralReplacementCharacter() throws IOException {
     assertThat(read("{\"k\":\"\uFFFD\"}")).containsExactly("1 \uFFFD={\"k\":\"\uFFFD\"}");
   }
 
@@ -137,7 +137,7 @@ class RowReaderTest {
   }
 
   @Test
-  void aHeaderWithoutTheKeyIsOneMistakeThatNamesTheFields() {
+  void headerWithoutKeyFieldFailsOnceAndListsFields() {
     assertThatThrownBy(() -> read("id,name\n1,x\n2,y\n"))
         .isInstanceOf(CommandFailure.class)
         .hasMessage("no row has the key field 'k'; the fields are id, name")
@@ -145,7 +145,7 @@ class RowReaderTest {
   }
 
   @Test
-  void aRowWithoutAKeyTellsItsFields() throws IOException {
+  void errorForRowWithoutKeyListsItsFields() throws IOException {
     assertThat(
             read(
                 "{\"a\":1,\"b\":{\"k\":2}}\n{\"k\":null}\n{\"k\":[1]}\n{\"k\":\"\"}\n{\"k\":true}"))

@@ -9,14 +9,14 @@ import org.junit.jupiter.api.Test;
 class TerminalEscapesTest {
 
   @Test
-  void whatBreaksLinesOrSteersTerminalsIsEscaped() {
+  void escapesLineBreaksAndControlCharacters() {
     assertThat(TerminalEscapes.text("a\tb\nc\rd\\e\u001b[31m\u0085\u2028ü🥨"))
         .isEqualTo("a\\tb\\nc\\rd\\\\e\\u001b[31m\\u0085\\u2028ü🥨");
     assertThat(TerminalEscapes.bytes(new byte[] {'a', (byte) 0xFF, '\n'})).isEqualTo("a\\xff\\x0a");
   }
 
   @Property
-  void twoTextsNeverLookAlike(@ForAll String a, @ForAll String b) {
+  void distinctStringsHaveDistinctEscapedForms(@ForAll String a, @ForAll String b) {
     assertThat(TerminalEscapes.text(a).equals(TerminalEscapes.text(b))).isEqualTo(a.equals(b));
     assertThat(TerminalEscapes.text(a)).doesNotContain("\n", "\t", "\r");
   }

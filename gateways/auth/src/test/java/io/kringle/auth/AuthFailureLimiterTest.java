@@ -26,7 +26,7 @@ class AuthFailureLimiterTest {
   }
 
   @Test
-  void anAddressWaitsForTheEndOfTheWindow() {
+  void blocksAddressUntilWindowEndsAfterTooManyFailures() {
     count("10.0.0.1", AuthFailureLimiter.MAX_FAILURES - 1);
     assertThat(invalid.retryAfter(address("10.0.0.1"))).isEmpty();
     count("10.0.0.1", 1);
@@ -41,7 +41,7 @@ class AuthFailureLimiterTest {
   }
 
   @Test
-  void aNetworkOfIpv6IsOneAddress() {
+  void countsIpv6SubnetAsOneAddress() {
     count("2001:db8::1", AuthFailureLimiter.MAX_FAILURES);
 
     assertThat(invalid.retryAfter(address("2001:db8::2"))).isPresent();

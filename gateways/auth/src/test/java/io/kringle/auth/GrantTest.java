@@ -28,13 +28,13 @@ class GrantTest {
   }
 
   @Test
-  void withoutAPrefixOfAKindThereIsNothingOfThatKind() {
+  void tokenWithOnlyKeyPrefixesPermitsNoTopics() {
     assertThat(shop.topicDenial(Role.READ, "shop/1"))
         .contains("the token 'shop' permits no topics, not 'shop/1'");
   }
 
   @Test
-  void aRoleIsNeededBesides() {
+  void matchingPrefixStillRequiresRole() {
     assertThat(shop.keyDenial(Role.WRITE, "shop/1"))
         .contains("the token 'shop' lacks the role write");
     assertThat(shop.denial(Role.READ)).isEmpty();
@@ -42,7 +42,7 @@ class GrantTest {
 
   /** Else it could make a token without prefixes for itself. */
   @Test
-  void anAdministratorOfSomeKeysIsNoneOfTheRing() {
+  void prefixRestrictedAdminCannotAdministerRing() {
     Grant some =
         new Grant("1", "some", EnumSet.of(Role.ADMIN), Grant.ALL, List.of("a"), Optional.empty());
     Grant all =

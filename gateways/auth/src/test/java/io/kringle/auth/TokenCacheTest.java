@@ -36,7 +36,7 @@ class TokenCacheTest {
   }
 
   @Test
-  void callersThatAskAtTheSameTimeShareOneQuestion() {
+  void concurrentCallersShareOneLookup() {
     var first = tokens.find("1");
     var second = tokens.find("1");
     lookup.get(0).complete(GOOD);
@@ -48,7 +48,7 @@ class TokenCacheTest {
 
   /** The ring may have read the record at any time since, so a slow answer is good for less. */
   @Test
-  void anAnswerCountsFromTheQuestionOn() {
+  void cacheEntryAgesFromStartOfLookup() {
     ask();
     pass(TokenCache.TTL.minusNanos(1));
     lookup.get(0).complete(GOOD);
@@ -63,7 +63,7 @@ class TokenCacheTest {
   }
 
   @Test
-  void aQuestionWithoutAnAnswerIsAskedAgain() {
+  void failedLookupIsNotCached() {
     lookup.clear();
     var failed = tokens.find("1");
     lookup.get(0).completeExceptionally(new IllegalStateException("no majority"));

@@ -19,7 +19,7 @@ class TokenTest {
   private final String text = Token.generate(new SecureRandom());
 
   @Test
-  void aTokenIsKnownByItsHashAlone() {
+  void tokenIsVerifiedByHashThatHidesSecret() {
     Token token = Token.parse(text).orElseThrow();
     String changed = text.substring(0, text.length() - 1) + (text.endsWith("A") ? "B" : "A");
 
@@ -31,7 +31,7 @@ class TokenTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"kringle_", "kringle_0123456789abcdef_short", "a b", "kringle_local_"})
-  void anythingElseIsNoToken(String other) {
+  void rejectsMalformedToken(String other) {
     assertThat(Token.parse(other)).isEmpty();
     assertThat(Token.parse(other + text)).isEmpty();
     assertThat(Token.parse(text + " ")).isEmpty();
@@ -50,7 +50,7 @@ class TokenTest {
   }
 
   @Test
-  void aRecordHasAllOfAToken() {
+  void issuedTokenRoundTripsThroughBytes() {
     for (Optional<Duration> ttl :
         List.of(Optional.<Duration>empty(), Optional.of(Duration.ofDays(1)))) {
       IssuedToken token = issued(ttl);
@@ -60,7 +60,7 @@ class TokenTest {
   }
 
   @Test
-  void aTokenEndsAtItsTime() {
+  void tokenExpiresExactlyAtExpiryTime() {
     IssuedToken token = issued(Optional.of(Duration.ofDays(1)));
 
     assertThat(token.isExpired(NOW.plus(Duration.ofDays(1)).minusMillis(1))).isFalse();
@@ -69,7 +69,7 @@ class TokenTest {
   }
 
   @Test
-  void aDamagedRecordAllowsNothingAndANewRoleNothingEither() {
+  void corruptRecordOrUnknownRoleGrantsNothing() {
     String record = new String(issued(Optional.empty()).toBytes(), StandardCharsets.UTF_8);
 
     assertThat(IssuedToken.parse(new byte[] {1, 2})).isEmpty();

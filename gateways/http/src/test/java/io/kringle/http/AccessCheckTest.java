@@ -130,7 +130,7 @@ class AccessCheckTest {
   }
 
   @Test
-  void aTokenOfWhichTheRingCannotTellIsNoAccess() {
+  void answers503WhenTokenCannotBeLookedUp() {
     CompletableFuture<Response> answer = put();
     ring.completeExceptionally(
         new KringleException(KringleException.Kind.UNAVAILABLE, "no majority"));

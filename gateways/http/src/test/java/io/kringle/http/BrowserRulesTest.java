@@ -81,7 +81,7 @@ class BrowserRulesTest {
         "kringle.example",
         "Kringle.Example.:443"
       })
-  void aHostThatIsThisNodeIsAnswered(String host) throws IOException {
+  void acceptsHostHeaderOfThisNode(String host) throws IOException {
     assertThat(get(node, "Host: " + host)).startsWith("HTTP/1.1 200 ");
   }
 
@@ -96,7 +96,7 @@ class BrowserRulesTest {
         "[2001:db8::1]",
         "127.1"
       })
-  void aHostThatIsNotIsRefusedOnEveryPath(String host) throws IOException {
+  void rejectsForeignHostHeaderOnEveryPath(String host) throws IOException {
     for (String path : List.of("/v1/ring", "/metrics", "/healthz", "/v1/leave", "/nowhere")) {
       assertForbidden(
           send(node, "GET " + path + " HTTP/1.1", "Host: " + host),
@@ -105,7 +105,7 @@ class BrowserRulesTest {
   }
 
   @Test
-  void aRequestWithoutAHostIsOfNoBrowser() throws IOException {
+  void missingHostHeaderIsAllowedOnlyInHttp10() throws IOException {
     assertThat(send(node, "GET /healthz HTTP/1.0", "Accept: */*")).contains(" 200 ");
     assertThat(send(node, "GET /healthz HTTP/1.1", "Accept: */*")).startsWith("HTTP/1.1 400 ");
     assertThat(get(node, "Host: localhost", "Host: evil.example")).startsWith("HTTP/1.1 400 ");
@@ -150,7 +150,7 @@ class BrowserRulesTest {
   }
 
   @Test
-  void anOriginThatIsAllowedIsToldSo() throws IOException {
+  void allowedOriginGetsCorsHeaders() throws IOException {
     assertThat(get(node, "Host: localhost", FRIEND))
         .startsWith("HTTP/1.1 200 ")
         .contains("Access-Control-Allow-Origin: https://console.example\r\n")
@@ -169,7 +169,7 @@ class BrowserRulesTest {
   }
 
   @Test
-  void aPageMayAskBeforeItSends() throws IOException {
+  void answersCorsPreflightOnlyForAllowedOrigin() throws IOException {
     String request = "OPTIONS /v1/leave HTTP/1.1";
     String method = "Access-Control-Request-Method: PUT";
     assertThat(send(node, request, "Host: localhost", FRIEND, method))
@@ -192,7 +192,7 @@ class BrowserRulesTest {
         "Content-Type: application/x-www-form-urlencoded",
         "Content-Type: multipart/form-data; boundary=x"
       })
-  void whatAFormCanSendIsNotTakenFromABrowser(String header) throws IOException {
+  void rejectsFormContentTypesFromBrowser(String header) throws IOException {
     String line = RECOVER;
     String body = "Content-Length: 2";
     for (String browser : List.of(FRIEND, "Sec-Fetch-Site: same-origin")) {
@@ -207,7 +207,7 @@ class BrowserRulesTest {
   }
 
   @Test
-  void otherTypesAreTakenFromABrowser() throws IOException {
+  void acceptsNonFormContentTypesFromBrowser() throws IOException {
     for (String type : List.of("application/json", "application/octet-stream", "text/csv")) {
       assertThat(
               send(
@@ -236,7 +236,7 @@ class BrowserRulesTest {
         "GET /healthz HTTP/7.0",
         "GET"
       })
-  void noAnswerIsTakenForWhatItIsNot(String line) throws IOException {
+  void everyResponseHasNosniffHeader(String line) throws IOException {
     assertThat(send(node, line, "Host: localhost")).contains("X-Content-Type-Options: nosniff\r\n");
   }
 }

@@ -22,13 +22,13 @@ final class ProblemTest {
 
   @ParameterizedTest
   @EnumSource(names = {"OUTCOME_UNKNOWN", "TIMEOUT"})
-  void whatMayHaveHappenedIsNotToBeTriedAgain(Kind kind) {
+  void unknownOutcomeMapsTo504WithoutRetryAfter(Kind kind) {
     assertThat(response(kind).status()).isEqualTo(504);
     assertThat(response(kind).header("Retry-After")).isEmpty();
   }
 
   @Test
-  void aRefusalIsAConflictWhereTheStateOfThingsIsInTheWay() {
+  void refusalMapsTo409OnConflictAnd502Otherwise() {
     KringleException refused = new KringleException(Kind.REFUSED, "its unique key is taken");
     CompletableFuture<Response> answer =
         ProblemException.conflicting(CompletableFuture.<Response>failedFuture(refused))
@@ -40,14 +40,14 @@ final class ProblemTest {
 
   @ParameterizedTest
   @EnumSource(names = {"UNAVAILABLE", "OVERLOADED", "RETRIES_EXHAUSTED"})
-  void whatHasNotHappenedIs(Kind kind) {
+  void failureWithoutEffectMapsTo503WithRetryAfter(Kind kind) {
     assertThat(response(kind).status()).isEqualTo(503);
     assertThat(response(kind).header("Retry-After")).hasValue("1");
   }
 
   @ParameterizedTest
   @CsvSource({"3, 1", "2000, 2", "2001, 3"})
-  void theTimeToComeBackIsRoundedUp(long millis, String seconds) {
+  void retryAfterIsRoundedUpToSeconds(long millis, String seconds) {
     assertThat(
             Responses.failure(KringleException.overloaded("reason", Duration.ofMillis(millis)))
                 .header("Retry-After"))

@@ -83,7 +83,7 @@ final class TlsHttpTest {
 
   @ParameterizedTest
   @CsvSource({"EC, TLSv1.3", "RSA, TLSv1.2", "Ed25519, TLSv1.3"})
-  void aNodeSpeaksTls(String algorithm, String version) throws IOException {
+  void servesHttps(String algorithm, String version) throws IOException {
     TestCertificate files = TestCertificate.in(directory, algorithm);
     try (Kringle node = start(files);
         SSLSocket socket = connect(node, certificate(files))) {
@@ -95,7 +95,7 @@ final class TlsHttpTest {
   }
 
   @Test
-  void aClientThatSpeaksPlainHttpIsToldSo() throws IOException {
+  void plainHttpOnTlsPortGets400WithExplanation() throws IOException {
     try (Kringle node = start(TestCertificate.in(directory, "EC"));
         Socket socket = new Socket(InetAddress.getLoopbackAddress(), port(node))) {
       socket.setSoTimeout(Await.millis());
@@ -107,7 +107,7 @@ final class TlsHttpTest {
   }
 
   @Test
-  void aNewCertificateIsShownWithoutARestart() throws IOException {
+  void renewedCertificateIsServedWithoutRestart() throws IOException {
     TestCertificate files = TestCertificate.in(directory, "EC");
     Certificate before = certificate(files);
     try (Kringle node = start(files)) {
@@ -139,7 +139,7 @@ final class TlsHttpTest {
   /** The forms of key that older tools write, and some issuers still do. */
   @ParameterizedTest
   @ValueSource(strings = {"RSA", "EC"})
-  void aKeyInItsOldFormIsRead(String algorithm) throws IOException {
+  void readsPrivateKeyInLegacyFormat(String algorithm) throws IOException {
     TestCertificate files = TestCertificate.in(directory, algorithm);
     String pem = Files.readString(files.key()).replaceAll("-----.*-----", "");
     byte[] pkcs8 = Base64.getMimeDecoder().decode(pem);

@@ -200,7 +200,7 @@ final class CachingTest {
   record Login(String user, @JsonProperty(access = Access.WRITE_ONLY) String password) {}
 
   @Test
-  void aKeyIncludesWhatItsJsonHidesButDoesNotRevealIt() {
+  void cacheKeyIncludesJsonIgnoredFieldsWithoutExposingThem() {
     cache("many").put(new Login("ada", "right"), true);
 
     assertThat(cache("many").get(new Login("ada", "wrong"))).isNull();

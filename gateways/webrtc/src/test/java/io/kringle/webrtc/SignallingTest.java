@@ -185,7 +185,7 @@ final class SignallingTest {
   }
 
   @Test
-  void aNodeThatMissedTheNoticeLearnsOfTheSuccessorWhenItRenews() {
+  void supersededSessionIsDetectedOnRenewalIfNoticeWasLost() {
     BrowserSession old = register(1, bob);
     SessionAddress successor = SessionAddress.random(ring.node(2).id());
     SessionDirectory directory = new SessionDirectory(ring.node(2).store());

@@ -162,7 +162,7 @@ final class WebRtcHttpTest {
   }
 
   @Test
-  void aTokenNeedsTheRoleAndThePrefixAndNoneReachesTheDirectory() throws Exception {
+  void signallingRequiresRoleAndPrefixAndHidesDirectory() throws Exception {
     for (String other : List.of(createToken("read", "webrtc"), createToken("publish", "shop"))) {
       assertProblem(GatewayFixture.send(at("/v1/webrtc/events", other)), 403);
       assertProblem(post("/v1/webrtc/register", other, Map.of()), 403);
@@ -195,7 +195,7 @@ final class WebRtcHttpTest {
   }
 
   @Test
-  void theModuleNeedsNoTokenAndSignallingIsOffByDefault() {
+  void javaScriptModuleNeedsNoTokenAndSignallingIsOffByDefault() {
     assertThat(GatewayFixture.send(at("/webrtc/kringle-webrtc.js", "none")).body())
         .contains("export async function join");
     assertProblem(GatewayFixture.send(at("/webrtc/..%2Fmeters.properties", "none")), 404);

@@ -103,7 +103,7 @@ final class TokenAbuseTest {
   }
 
   @Test
-  void consumingNeedsTheRoleWorkAndListeningTheRoleRead() throws IOException {
+  void consumingRequiresWorkRoleAndSubscribingRequiresReadRole() throws IOException {
     String reader = token(Role.READ);
     String worker = token(Role.WORK);
 
@@ -116,7 +116,7 @@ final class TokenAbuseTest {
   }
 
   @Test
-  void aTokenLeavesUploadsToOthersAndRevocationEndsAllThatItHasOpen() throws IOException {
+  void oneTokenCannotExhaustUploadsAndRevocationClosesItsRequests() throws IOException {
     String hog = token(Role.WRITE, Role.WORK);
     assertThat(status(admin, "POST /v1/leases/held?ttl=1h")).isEqualTo(201);
     List<Socket> pending = new ArrayList<>();
@@ -173,7 +173,7 @@ final class TokenAbuseTest {
   }
 
   @Test
-  void aRecordThatNamesAnotherIdIsNoToken() throws IOException {
+  void rejectsTokenWhoseStoredRecordHasDifferentId() throws IOException {
     String forged = "kringle_0123456789abcdef_" + "a".repeat(43);
     String falseId = "f".repeat(16);
     Grant grant =

@@ -55,7 +55,7 @@ class HttpDocTest {
   }
 
   @Test
-  void whatAnyCallMayAnswerIsExplained() throws IOException {
+  void documentListsAllCommonStatusCodes() throws IOException {
     assertThat(Files.readAllLines(DOCUMENT))
         .filteredOn(line -> line.matches("\\| \\d{3} \\|.*"))
         .extracting(line -> Integer.valueOf(line.substring(2, 5)))

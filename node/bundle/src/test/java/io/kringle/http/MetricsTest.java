@@ -117,7 +117,7 @@ final class MetricsTest extends GatewayFixture {
   }
 
   @Test
-  void theDocumentListsWhatThereIs() throws IOException {
+  void documentedMetricsMatchExportedMetrics() throws IOException {
     Set<String> documented = new TreeSet<>();
     for (String line : Files.readAllLines(root().resolve("docs/monitoring.md"))) {
       Matcher row = ROW.matcher(line);

@@ -33,7 +33,7 @@ final class RingHttpTest extends GatewayFixture {
     "POST, /livez, 'GET, HEAD'",
     "POST, /readyz, 'GET, HEAD'"
   })
-  void aWrongMethodIsToldTheRightOnes(String method, String path, String allowed) {
+  void wrongMethodResponseListsAllowedMethods(String method, String path, String allowed) {
     HttpResponse<String> response = send(at(path).method(method, BodyPublishers.noBody()));
 
     assertProblem(response, 405);
@@ -52,7 +52,7 @@ final class RingHttpTest extends GatewayFixture {
         "/v1/topics/t/anycast/x",
         "/metrics/x"
       })
-  void anUnknownPathIsAProblemToo(String path) {
+  void unknownPathReturnsProblemDetails(String path) {
     assertProblem(get(path), 404);
   }
 
@@ -76,12 +76,12 @@ final class RingHttpTest extends GatewayFixture {
         "/v1/locate/%ff",
         "/v1/locate/"
       })
-  void whatIsNotUnderstoodIsRefused(String path) {
+  void malformedRequestIsBadRequest(String path) {
     assertProblem(get(path), 400);
   }
 
   @Test
-  void aConsentThatIsMisspeltIsNone() {
+  void recoverRejectsMalformedAcceptDataLossField() {
     for (String body : List.of("{\"acceptDataLos\": true}", "{\"acceptDataLoss\": 1}", "[]")) {
       assertProblem(
           send(at("/v1/arcs/0000000000000001/recover").POST(BodyPublishers.ofString(body))), 400);
@@ -95,7 +95,7 @@ final class RingHttpTest extends GatewayFixture {
   }
 
   @Test
-  void aNodeTellsOfItselfAndOfItsRing() {
+  void ringEndpointDescribesNodeAndItsArcs() {
     JsonNode self = json(get("/v1/ring"));
     assertThat(self.path("id").asText()).isEqualTo(node.id());
     assertThat(self.path("ringId").asText()).hasSize(40);
@@ -134,7 +134,7 @@ final class RingHttpTest extends GatewayFixture {
   }
 
   @Test
-  void aKeyIsLocated() {
+  void locateEndpointReturnsPlacementOfKey() {
     JsonNode place = json(get("/v1/locate/some%2Fkey"));
 
     assertThat(place.path("key").asText()).isEqualTo("some/key");
@@ -167,7 +167,7 @@ final class RingHttpTest extends GatewayFixture {
   }
 
   @Test
-  void aNodeWhoseLoopIsHeldIsNotLive() {
+  void livenessFailsWhileEventLoopIsBlocked() {
     CountDownLatch over = new CountDownLatch(1);
     try {
       holdTheLoop(over);
@@ -213,7 +213,7 @@ final class RingHttpTest extends GatewayFixture {
   }
 
   @Test
-  void aBroadcastSaysHowManyNodesHeardIt() {
+  void broadcastReportsNumberOfNodesReached() {
     HttpResponse<String> response = send(at("/v1/broadcast").POST(BodyPublishers.ofString("a")));
     assertThat(response.statusCode()).isEqualTo(200);
     assertThat(json(response).path("nodes").asInt()).isEqualTo(1);
@@ -228,7 +228,7 @@ final class RingHttpTest extends GatewayFixture {
   }
 
   @Test
-  void theLastNodeOfARingIsNotLeftToLeave() {
+  void lastNodeOfRingCannotLeave() {
     assertThat(json(get("/v1/leave")).path("state").asText()).isEqualTo("not-leaving");
     HttpResponse<String> refused = send(at("/v1/leave").POST(BodyPublishers.noBody()));
     assertProblem(refused, 409);
@@ -239,7 +239,7 @@ final class RingHttpTest extends GatewayFixture {
   }
 
   @Test
-  void aMoveNeedsAMemberAndAnIdThatItsKeyProves() {
+  void moveRequiresMemberAndIdProvableByItsKey() {
     String own = "/v1/moves/" + json(get("/v1/ring")).path("id").asText();
     String other = "1".repeat(40);
     assertThat(json(get(own)).path("state").asText()).isEqualTo("idle");

@@ -44,12 +44,12 @@ class RouteLookupTest {
     "/v1/topics/kv, /v1/topics/{topic}",
     "/v1/topics/t/groups/g/dead-letters, /v1/topics/{topic}/groups/{group}/dead-letters"
   })
-  void aPathHasItsRoute(String path, String template) {
+  void resolvesPathToRouteTemplate(String path, String template) {
     assertThat(find(HttpMethod.GET, path).path()).hasToString(template);
   }
 
   @Test
-  void namesAreDecodedAndARestKeepsItsSlashes() {
+  void decodesPathVariablesAndKeepsSlashesInLastOne() {
     RequestPath path = RequestPath.parse("/v1/topics/a%2Fb/durable/c/d%20e/");
     PathTemplate template = find(HttpMethod.DELETE, path.toString()).path();
 
@@ -61,7 +61,7 @@ class RouteLookupTest {
   }
 
   @Test
-  void headGoesWithAGetThatEnds() {
+  void headMatchesOnlyNonStreamingGetRoutes() {
     assertThat(find(HttpMethod.HEAD, "/v1/kv/a").method()).isEqualTo(HttpMethod.GET);
     assertThatThrownBy(() -> find(HttpMethod.HEAD, "/v1/watch"))
         .isInstanceOf(ProblemException.class)
@@ -86,7 +86,7 @@ class RouteLookupTest {
         "/metrics/x | the URL path must end after /metrics",
         "/healthz/ | the URL path must end after /healthz"
       })
-  void anUnknownPathIsToldTheNearest(String path, String hint) {
+  void unknownPathErrorSuggestsClosestRoute(String path, String hint) {
     assertThatThrownBy(() -> find(HttpMethod.GET, path))
         .isInstanceOf(ProblemException.class)
         .hasMessage("no route matches " + path + ": " + hint);
@@ -145,7 +145,7 @@ class RouteLookupTest {
   }
 
   @Test
-  void aHandlerTakesAsManyNamesAsItsPathHas() {
+  void handlerArityMustMatchPathVariables() {
     assertThatIllegalArgumentException()
         .isThrownBy(
             () ->

@@ -264,7 +264,7 @@ class RoutePermissionsTest {
       List.of("putBlob", "getBlob", "getBlobStatus", "pushBlob");
 
   @Test
-  void prefixesKeepATokenFromEverythingElse() {
+  void prefixesDenyAccessToAllOtherNames() {
     Grant within = grant(EnumSet.allOf(Role.class), List.of("a"));
     Grant outside = grant(EnumSet.allOf(Role.class), List.of("b"));
     for (Route route : RouteTable.ROUTES) {
@@ -292,7 +292,7 @@ class RoutePermissionsTest {
 
   /** Not even in a node that lets every caller in. */
   @Test
-  void theRingsOwnRecordsAreForNoCaller() {
+  void reservedKeysAreForbiddenForEveryCaller() {
     for (Route route : RouteTable.ROUTES) {
       String path =
           switch (route.permission().scope()) {

@@ -36,7 +36,7 @@ final class RouteTableTest extends GatewayFixture {
 
   @ParameterizedTest
   @MethodSource("templates")
-  void anotherMethodIsToldTheAllowedOnes(String template) {
+  void wrongMethodResponseListsAllowedMethods(String template) {
     List<String> allowed =
         rows()
             .filter(route -> route.path().toString().equals(template))
@@ -54,7 +54,7 @@ final class RouteTableTest extends GatewayFixture {
 
   @ParameterizedTest
   @MethodSource("rows")
-  void anUnknownParameterIsNamed(Route route) {
+  void rejectsUnknownQueryParameterAndNamesIt(Route route) {
     HttpResponse<String> response =
         send(route.method().name(), path(route.path().toString()) + "?tll=1s");
 

@@ -14,7 +14,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** The routes of different features follow the same rules, and do not disturb each other. */
 final class RoutesAcrossFeaturesTest extends GatewayFixture {
   @Test
-  void aPageIsFullUnlessItIsTheLastHoweverMuchIsInTopics() {
+  void scanPagesAreFullDespiteLargeTopicData() {
     byte[] large = new byte[100_000];
     for (int topic = 0; topic < 8; topic++) {
       for (int i = 0; i < 8; i++) {
@@ -45,7 +45,7 @@ final class RoutesAcrossFeaturesTest extends GatewayFixture {
         "GET /v1/topics/t?group=g&retry-delay=0s",
         "GET /v1/services/s?deduplicate=0s",
       })
-  void aTimeOutOfRangeIsNamedAsTheClientWroteIt(String call) {
+  void outOfRangeDurationErrorNamesQueryParameter(String call) {
     String[] words = call.split(" ", 2);
     HttpResponse<String> refused = send(at(words[1]).method(words[0], BodyPublishers.noBody()));
     String parameter = call.replaceFirst(".*[?&](.*)=0s", "$1");

@@ -104,7 +104,7 @@ class StreamLimitsTest {
   }
 
   @Test
-  void aClientThatLeavesIsNoNews() throws IOException {
+  void clientDisconnectIsNotLogged() throws IOException {
     Logger root = (Logger) LoggerFactory.getLogger(org.slf4j.Logger.ROOT_LOGGER_NAME);
     ListAppender<ILoggingEvent> log = new ListAppender<>();
     log.start();

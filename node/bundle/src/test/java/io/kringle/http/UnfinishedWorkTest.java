@@ -82,7 +82,7 @@ final class UnfinishedWorkTest {
   }
 
   @Test
-  void aCallerThatGivesUpSpoilsNoName() throws IOException {
+  void callerTimeoutLeavesIdempotencyKeyUsable() throws IOException {
     try (StreamWorker worker = new StreamWorker(node, PAY)) {
       CompletionStage<String> first = pay("begun", "2s");
       JsonNode begun = worker.next();

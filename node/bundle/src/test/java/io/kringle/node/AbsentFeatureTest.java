@@ -47,7 +47,8 @@ public final class AbsentFeatureTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"sagas", "sagas tasks blobs"})
-  void theOtherFeaturesWork(String features) throws IOException, InterruptedException {
+  void remainingFeaturesWorkWhenFeatureModuleIsMissing(String features)
+      throws IOException, InterruptedException {
     String[] absent = features.split(" ");
     List<String> classPath =
         ChildApplication.CLASS_PATH.stream()

@@ -66,7 +66,7 @@ class AwaitTest {
   }
 
   @Test
-  void throwsAnExceptionOfADerivedStageAsItIs() {
+  void rethrowsExceptionOfDerivedStageUnwrapped() {
     ArithmeticException thrown = new ArithmeticException("of the application");
     KringleFuture<Void> derived =
         node.health()

@@ -49,7 +49,7 @@ final class BeforeJoinTest {
   }
 
   @Test
-  void aSetupThatWaitsForItsNodeFailsTheStartAndItsCalls() {
+  void beforeJoinCallbackThatBlocksOnNodeFailsStart() {
     assertThatThrownBy(
             () ->
                 Kringle.builder()

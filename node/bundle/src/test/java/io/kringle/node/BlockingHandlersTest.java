@@ -140,7 +140,7 @@ final class BlockingHandlersTest {
   }
 
   @Test
-  void aServiceThatBlocksHoldsUpNothingAndNoOtherNodeHandlesItsRequest() {
+  void blockingServiceDoesNotStallNodeAndIsInvokedOnce() {
     List<Kringle> ring = ringOfThree();
     AtomicInteger handled = new AtomicInteger();
     for (Kringle node : ring) {
@@ -175,7 +175,7 @@ final class BlockingHandlersTest {
   }
 
   @Test
-  void aSubscriberThatBlocksHoldsUpNothing() {
+  void blockingSubscriberDoesNotStallNode() {
     Kringle node = start(Kringle.builder());
     List<Long> seen = new ArrayList<>();
     join(
@@ -199,7 +199,7 @@ final class BlockingHandlersTest {
   }
 
   @Test
-  void aMemberOfAGroupThatBlocksHoldsUpNothing() {
+  void blockingGroupMemberDoesNotStallNode() {
     Kringle node = start(Kringle.builder());
     join(node.topics().join("work", "group", message -> block(), GroupOptions.DEFAULT));
     join(node.topics().publish("work", "text"));
@@ -208,7 +208,7 @@ final class BlockingHandlersTest {
   }
 
   @Test
-  void aSlowMemberIsSparedTheRepetitionsOfWhatItHasHandledMeanwhile() {
+  void slowGroupMemberSkipsRedeliveriesOfHandledMessages() {
     Kringle node = start(Kringle.builder());
     List<Long> handled = new CopyOnWriteArrayList<>();
     GroupOptions hasty =
@@ -237,7 +237,7 @@ final class BlockingHandlersTest {
   }
 
   @Test
-  void aAcceptorOfAnycastsThatBlocksHoldsUpNothing() {
+  void blockingAnycastHandlerDoesNotStallNode() {
     Kringle node = start(Kringle.builder());
     join(
         node.topics()
@@ -265,7 +265,7 @@ final class BlockingHandlersTest {
   }
 
   @Test
-  void aWatcherThatBlocksHoldsUpNothing() {
+  void blockingWatcherDoesNotStallNode() {
     Kringle node = start(Kringle.builder());
     join(node.store().watch("key 1", change -> block()));
     await(begun);
@@ -273,7 +273,7 @@ final class BlockingHandlersTest {
   }
 
   @Test
-  void aListenerOfBroadcastsThatBlocksHoldsUpNothing() {
+  void blockingBroadcastListenerDoesNotStallNode() {
     Kringle node = start(Kringle.builder());
     node.broadcasts().listen(message -> block());
     join(node.broadcasts().broadcast("text".getBytes(UTF_8), LONG));
@@ -282,7 +282,7 @@ final class BlockingHandlersTest {
   }
 
   @Test
-  void aChangeOfAnUpdateThatBlocksHoldsUpNothing() {
+  void blockingUpdateFunctionDoesNotStallNode() {
     Kringle node = start(Kringle.builder());
     CompletionStage<UpdateResult<StoreEntry>> update =
         node.store()
@@ -309,7 +309,7 @@ final class BlockingHandlersTest {
   }
 
   @Test
-  void aTaskOfTheClockAndAWalkThatBlockHoldUpNothing() {
+  void blockingTimerTaskAndForEachCallbackDoNotStallNode() {
     Kringle node = start(Kringle.builder());
     join(node.store().put("key 1", "value"));
     node.clock().after(Duration.ZERO, this::block);
@@ -321,7 +321,7 @@ final class BlockingHandlersTest {
   }
 
   @Test
-  void aHandlerMayWaitForTheNodeItRunsAt() {
+  void handlerCanBlockOnCallToItsOwnNode() {
     Kringle node = start(Kringle.builder());
     node.services()
         .service("store")
@@ -339,7 +339,7 @@ final class BlockingHandlersTest {
   }
 
   @Test
-  void requestsBeyondTheBoundAreRefusedByName() {
+  void requestsBeyondLimitFailAsOverloaded() {
     Kringle node = start(Kringle.builder().set("handlers.requests", 4));
     node.services()
         .service("slow")
@@ -381,7 +381,7 @@ final class BlockingHandlersTest {
   }
 
   @Test
-  void aHandlerThatHoldsTheLoopIsNamedInTheNodesHealth() {
+  void healthNamesHandlerThatBlocksEventLoop() {
     Kringle node = start(Kringle.builder());
     node.services()
         .onLoop()

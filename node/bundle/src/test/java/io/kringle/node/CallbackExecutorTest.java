@@ -40,7 +40,7 @@ final class CallbackExecutorTest {
 
   @ParameterizedTest
   @MethodSource("executors")
-  void callbacksAndHandlersMayWait(ExecutorService executor) {
+  void callbacksAndHandlersMayBlock(ExecutorService executor) {
     try (Kringle node =
         Kringle.builder().set("store.timeout", "1m").callbackExecutor(executor).startAndWait()) {
       KringleService<String, String> reader =

@@ -61,7 +61,7 @@ class ClientGateTest {
 
   /** Review each new line, and then write the file with {@code -Dkringle.golden=write}. */
   @Test
-  void theAllowedMessagesAreTheReviewedOnes() throws IOException {
+  void messagesAllowedFromClientsMatchGoldenFile() throws IOException {
     Path file = Checkout.root().resolve("node/bundle/src/test/golden/client-messages.txt");
     List<String> lines = new ArrayList<>();
     SCHEMA
@@ -80,7 +80,7 @@ class ClientGateTest {
   }
 
   @Test
-  void anAllowedMessageThatNamesANodeOrHoldsAnyMessageHasACondition() {
+  void everyForgeableClientMessageHasValidationRule() {
     assertThat(SCHEMA.types().values())
         .filteredOn(type -> SCHEMA.isAllowedFromClients(type) && isForgeable(type))
         .isNotEmpty()
@@ -144,7 +144,7 @@ class ClientGateTest {
   }
 
   @Test
-  void aClientCannotSpeakForAnotherNodeOrAddress() {
+  void clientCannotImpersonateAnotherNodeOrAddress() {
     Bytes query = encoded(new NodeMessage.MemberQuery());
     assertRefused(hop(MEMBER, query), "a client may send Hop only in its own name");
     assertRefused(
@@ -178,7 +178,7 @@ class ClientGateTest {
   }
 
   @Test
-  void carriedMessagesAreCheckedAtEveryDepth() {
+  void validatesNestedMessagesAtEveryDepth() {
     Message redirect = ClientMessage.NotLeader.UNKNOWN;
     assertRefused(new Reply(1, 0, encoded(redirect)), "a client may not send NotLeader");
     assertRefused(hop(CLIENT, encoded(inCollection(redirect))), "a client may not send NotLeader");
@@ -191,7 +191,7 @@ class ClientGateTest {
   }
 
   @Test
-  void aClientLogsARefusalThatFailsNoRequest() {
+  void clientLogsRefusalUnrelatedToAnyRequest() {
     assertThat(gate.admits(MEMBER, new Refusal(0, 0, Failure.Kind.REFUSED, "why"))).isTrue();
 
     assertThat(effects)

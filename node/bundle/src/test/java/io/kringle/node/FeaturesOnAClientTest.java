@@ -91,7 +91,7 @@ class FeaturesOnAClientTest {
   }
 
   @Test
-  void storeWatchesAndNearCaches() throws InterruptedException {
+  void clientUsesStoreWatchesAndNearCaches() throws InterruptedException {
     client
         .store()
         .watchPrefix(
@@ -117,7 +117,7 @@ class FeaturesOnAClientTest {
   }
 
   @Test
-  void subscriptionsAndGroups() throws InterruptedException {
+  void clientSubscribesAndJoinsConsumerGroups() throws InterruptedException {
     client
         .topics()
         .subscribe(
@@ -137,7 +137,7 @@ class FeaturesOnAClientTest {
   }
 
   @Test
-  void anycastInBothRoles() {
+  void clientSendsAndAcceptsAnycasts() {
     TopicHandler acceptor =
         new TopicHandler() {
           @Override
@@ -193,7 +193,7 @@ class FeaturesOnAClientTest {
   }
 
   @Test
-  void tasksAndSchedules() throws InterruptedException {
+  void clientRunsTasksAndSchedules() throws InterruptedException {
     client.tasks().queue("mails", String.class).work(seen::add);
     KringleQueue<String> mails = other.tasks().queue("mails", String.class);
 
@@ -205,7 +205,7 @@ class FeaturesOnAClientTest {
   }
 
   @Test
-  void sagas() {
+  void clientRunsSagaSteps() {
     client
         .sagas()
         .define("trip", String.class)
@@ -220,7 +220,7 @@ class FeaturesOnAClientTest {
   }
 
   @Test
-  void leasesPoolsAndSingletons() throws InterruptedException {
+  void clientUsesLeasesPoolsAndSingletons() throws InterruptedException {
     Lease first = client.leases().acquire("report", TTL, TTL).await(LIMIT);
     var waiting = other.leases().acquire("report", TTL, LIMIT);
     first.close();
@@ -275,7 +275,7 @@ class FeaturesOnAClientTest {
   }
 
   @Test
-  void httpWithTokensOfTheRing() throws IOException {
+  void clientHttpApiAcceptsTokensIssuedByRing() throws IOException {
     String admin = Files.readString(directory.resolve("client/admin-token")).strip();
     Grant grant = new Grant("", "app", Set.of(Role.WRITE), Grant.ALL, Grant.ALL, Optional.empty());
     String token =

@@ -84,7 +84,7 @@ class GoldenBytesTest {
   }
 
   @Test
-  void everyRegisteredRecordIsInSomeMessage() {
+  void goldenMessagesCoverEveryRegisteredRecordType() {
     everything();
     assertThat(made).containsExactlyInAnyOrderElementsOf(TYPES.values());
   }

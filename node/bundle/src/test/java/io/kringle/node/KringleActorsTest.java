@@ -72,7 +72,7 @@ final class KringleActorsTest {
   }
 
   @Test
-  void anActorIsToldNoMoreThanItIsDoneWith() throws InterruptedException {
+  void actorReceivesNoMoreMessagesUntilItAcknowledges() throws InterruptedException {
     publish(5);
     TopicSubscription subscription =
         join(KringleActors.of(node, actor).subscribe("news", actor, FEW));
@@ -93,7 +93,7 @@ final class KringleActorsTest {
   }
 
   @Test
-  void anActorIsToldWhatItMissesAndThatItIsOver() throws InterruptedException {
+  void actorIsNotifiedOfMissedMessagesAndDisconnection() throws InterruptedException {
     join(
         KringleActors.of(node, actor).subscribe("news", actor, FEW.whenSlow(WhenSlow.DROP_OLDEST)));
     publish(10);

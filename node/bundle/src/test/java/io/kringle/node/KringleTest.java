@@ -118,7 +118,7 @@ class KringleTest {
   }
 
   @Test
-  void whatOneNodeWritesAnotherReads() {
+  void valueWrittenOnOneNodeIsReadOnAnother() {
     List<Kringle> ring = ringOfThree();
 
     assertThat(join(ring.get(0).store().put("key", "value")))
@@ -134,7 +134,7 @@ class KringleTest {
   }
 
   @Test
-  void updatesFromAllNodesAtOnceAreAllThere() {
+  void concurrentUpdatesFromAllNodesAreNotLost() {
     List<Kringle> ring = ringOfThree();
     List<CompletionStage<?>> updates = new ArrayList<>();
     for (int i = 0; i < 15; i++) {
@@ -147,7 +147,7 @@ class KringleTest {
   }
 
   @Test
-  void aTopicReachesEverySubscriberAndAnAnycastOne() throws InterruptedException {
+  void publishReachesAllSubscribersAndAnycastReachesOne() throws InterruptedException {
     List<Kringle> ring = ringOfThree();
     BlockingQueue<String> heard = new LinkedBlockingQueue<>();
     for (Kringle node : ring) {
@@ -181,7 +181,7 @@ class KringleTest {
   }
 
   @Test
-  void aGroupSharesATopicAndWhatOneFailsAtGoesToAnother() throws InterruptedException {
+  void consumerGroupSharesMessagesAndRedeliversFailures() throws InterruptedException {
     List<Kringle> ring = ringOfThree();
     BlockingQueue<String> handled = new LinkedBlockingQueue<>();
     TopicHandler broken =
@@ -235,7 +235,7 @@ class KringleTest {
   }
 
   @Test
-  void aServiceIsAskedById() {
+  void callsServiceByNodeId() {
     List<Kringle> ring = ringOfThree();
     Kringle asked = ring.get(2);
     asked.services().service("who").handle((request, context) -> utf8(asked.id()));
@@ -258,7 +258,7 @@ class KringleTest {
   }
 
   @Test
-  void aBrokenNodeComesBackByItself() {
+  void nodeRestartsItselfAfterInternalFailure() {
     Kringle node = start(Kringle.builder().data(temporary.resolve("a")));
     BlockingQueue<String> heard = new LinkedBlockingQueue<>();
     join(node.topics().subscribe("t", message -> heard.add(message.text())));
@@ -279,7 +279,7 @@ class KringleTest {
   }
 
   @Test
-  void aNodeThatBreaksWhileItLeavesStaysAndSaysSo() {
+  void leaveFailsAndNodeStaysAfterInternalFailure() {
     Kringle first = start(Kringle.builder());
     Kringle leaver = start(Kringle.builder().seeds(first.endpoint()));
     Await.await().until(() -> !join(leaver.describe()).arcs().isEmpty());
@@ -349,7 +349,7 @@ class KringleTest {
 
   /** There is no other node to look for, and no copy of this one, as it has the address. */
   @Test
-  void aNodeThatHasNeverMetAnotherWaitsForNoneWhenItReturns() {
+  void singleNodeRestartsWithoutWaitingForPeers() {
     KringleBuilder builder =
         Kringle.builder()
             .data(temporary.resolve("alone"))
@@ -377,7 +377,7 @@ class KringleTest {
 
   /** Long before the time to start is over. */
   @Test
-  void aNodeWhoseOnlySeedIsItselfSaysSoAtOnce() {
+  void startFailsImmediatelyIfOnlySeedIsSelf() {
     String itself = FreeAddresses.one();
     for (String name : List.of(itself, itself.replace("127.0.0.1", "localhost"))) {
       assertCannotStart(
@@ -394,7 +394,7 @@ class KringleTest {
   }
 
   @Test
-  void aNodeThatMayStartsARingWhenNoSeedAnswers() {
+  void mayStartRingFoundsRingWhenNoSeedAnswers() {
     Kringle node =
         start(Kringle.builder().seeds("127.0.0.1:1").mayStartRing().set("start-timeout", "3s"));
 
@@ -402,7 +402,7 @@ class KringleTest {
   }
 
   @Test
-  void aRingOfOneIsGivenUpForThatOfASeedThatAppears() {
+  void loneNodeAbandonsItsRingWhenSeedAppears() {
     String address = FreeAddresses.one();
     Kringle early =
         start(
@@ -434,7 +434,7 @@ class KringleTest {
   }
 
   @Test
-  void callbacksRunWhereTheBuilderSays() {
+  void callbacksRunOnConfiguredExecutor() {
     // A stage that is complete already runs its callbacks in the thread that adds them: the
     // executor begins its work when the callback is there.
     BlockingQueue<Runnable> tasks = new LinkedBlockingQueue<>();
@@ -464,7 +464,7 @@ class KringleTest {
   }
 
   @Test
-  void closingFailsWhatWaits() {
+  void closeFailsPendingAndLaterCalls() {
     Kringle node = start(Kringle.builder().set("stop-timeout", "1s"));
     node.services().service("never").handleAsync((request, context) -> new CompletableFuture<>());
     CompletionStage<byte[]> asked =

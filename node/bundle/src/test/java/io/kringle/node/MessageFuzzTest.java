@@ -87,7 +87,7 @@ class MessageFuzzTest {
 
   @Test
   @Timeout(value = 1, unit = TimeUnit.HOURS) // For a million messages.
-  void whateverAStrangerSaysNoStepThrowsAndNothingIsLost() {
+  void fuzzedMessagesCrashNoNodeAndLoseNoData() {
     startThree();
     useTopics();
     SteadyWriter writer = new SteadyWriter(List.of(nodes.get(1), nodes.get(2)));

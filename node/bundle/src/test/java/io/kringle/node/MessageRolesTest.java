@@ -53,7 +53,7 @@ class MessageRolesTest {
   private final KryoCodec codec = new KryoCodec(schema);
 
   @Test
-  void everyMessageIsOfALayerThatTakesItOrIsCarried() {
+  void everyMessageTypeIsHandledByLayerOrMarkedAsNestedOnly() {
     assertThat(schema.types().values())
         .filteredOn(Message.class::isAssignableFrom)
         .filteredOn(type -> BY_THEMSELVES.stream().noneMatch(each -> each.isAssignableFrom(type)))
@@ -61,7 +61,7 @@ class MessageRolesTest {
   }
 
   @Test
-  void theAnswerToABroadcastIsNoMessageByItself() {
+  void rejectsBroadcastResponseAsTopLevelMessage() {
     // Reached: sent twice it ended the process.
     byte[] frame = HexFormat.of().parseHex("e70100010000");
     assertThat(codec.decode(frame)).isEqualTo(new RingWideMessage.BroadcastResponse(0, true, 0));

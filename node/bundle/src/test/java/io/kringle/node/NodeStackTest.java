@@ -147,7 +147,7 @@ class NodeStackTest {
   }
 
   @Test
-  void updatesFromEveryNodeAtOnceAreAllThere() {
+  void concurrentUpdatesFromAllNodesAreNotLost() {
     ring(5);
     List<Result<KeyValues.Updated>> answers = new ArrayList<>();
     for (Node node : nodes) {
@@ -201,7 +201,7 @@ class NodeStackTest {
   }
 
   @Test
-  void anAnycastEndsAtTheOneThatAccepts() {
+  void anycastReturnsReplyOfAcceptingSubscriber() {
     ring(5);
     for (Node node : nodes) {
       this.<TopicOperations.Subscription>await(
@@ -241,7 +241,7 @@ class NodeStackTest {
   }
 
   @Test
-  void aWalkRoundTheRingMeetsEveryNode() {
+  void ringWalkVisitsEveryNode() {
     ring(5);
     List<MemberList> walks = new ArrayList<>();
 
@@ -255,7 +255,7 @@ class NodeStackTest {
   }
 
   @Test
-  void whatWasWrittenOutlivesTheDeathOfAnyOneNode() {
+  void dataSurvivesCrashOfOneNode() {
     ring(5);
     put(0, "key", "value");
 

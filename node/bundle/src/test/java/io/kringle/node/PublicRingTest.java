@@ -69,7 +69,7 @@ class PublicRingTest {
   }
 
   @Test
-  void aServiceIsAskedAtEachNode() {
+  void serviceCanBeCalledOnEveryNode() {
     for (Kringle node : NODES) {
       node.services().service("who").handle((request, context) -> node.id().getBytes(UTF_8));
     }
@@ -91,7 +91,7 @@ class PublicRingTest {
   }
 
   @Test
-  void aNodeWithTooLittleWorkIsRefusedAndLearnsWhy() {
+  void refusesNodeWithInsufficientProofOfWork() {
     KringleBuilder idle =
         inPublic().set("security.id-work", 0).data(idle()).seeds(NODES.get(0).endpoint());
 
@@ -100,7 +100,7 @@ class PublicRingTest {
   }
 
   @Test
-  void aNodeThatProvesNothingIsRefusedAndLearnsWhy() {
+  void refusesNodeWithoutProofOfWork() {
     KringleBuilder open = Kringle.builder().seeds(NODES.get(0).endpoint());
 
     assertThatThrownBy(open::startAndWait)
@@ -134,7 +134,7 @@ class PublicRingTest {
   }
 
   @Test
-  void aNodeThatShowsTheIdOfAnotherIsRefused() throws IOException, InterruptedException {
+  void refusesNodeThatClaimsIdOfAnotherNode() throws IOException, InterruptedException {
     SigningKey key = SigningKey.create();
     Credentials own = Credentials.withProofOfWork(key, ASKED.search(key, tried -> {}), ASKED);
     PeerAuthenticator thief = new PeerAuthenticator(Mode.PUBLIC, () -> own, InstantSource.system());

@@ -75,7 +75,7 @@ final class RingIdentityTest {
   }
 
   @Test
-  void aFounderThatIsFoundLateJoinsIfEmptyAndIsOtherwiseNotReady(@TempDir Path data) {
+  void lateDiscoveredFounderJoinsIfEmptyElseReportsNotReady(@TempDir Path data) {
     String other = FreeAddresses.of(1).get(0);
     KringleBuilder member =
         Kringle.builder()

@@ -37,7 +37,7 @@ final class StopFromCallbackTest {
   }
 
   @Test
-  void aBlockedCallbackOfTheEndDelaysNoOther() {
+  void blockedShutdownCallbackDelaysNoOtherCallback() {
     Kringle node = start();
     CompletableFuture<Void> release = new CompletableFuture<>();
     var earlier = node.ended();

@@ -59,7 +59,7 @@ final class WaitingOnTheLoopTest {
   }
 
   @Test
-  void everyWayToWaitThrows() {
+  void everyBlockingCallThrowsOnEventLoop() {
     assertRefused(() -> read().join());
     assertRefused(() -> read().get());
     assertRefused(() -> read().get(1, TimeUnit.HOURS));
@@ -74,7 +74,7 @@ final class WaitingOnTheLoopTest {
   }
 
   @Test
-  void stagesThatDoNotComeFromTheEventLoopRefuseToo() {
+  void blockingOnStagesFromOtherThreadsAlsoThrowsOnEventLoop() {
     StoreWatch watch = Await.join(NODE.store().watch("a", change -> {}));
     Await.join(watch.cancel());
     for (CompletionStage<?> stage :

@@ -63,7 +63,7 @@ final class ArcClockRestartTest {
 
   @ParameterizedTest
   @EnumSource
-  void timeThatHasRunIsKept(Restart restart) {
+  void elapsedTimeOfDeadlinesSurvivesRestart(Restart restart) {
     for (Deadline deadline : Deadline.values()) {
       ring = SimulatedRing.builder().nodes(restart.nodes).seed(3).start();
       ring.run(Duration.ofSeconds(10));

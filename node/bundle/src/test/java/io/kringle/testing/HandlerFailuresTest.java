@@ -105,7 +105,7 @@ final class HandlerFailuresTest {
   }
 
   @Test
-  void theFailureOfAClientIsKeptVerbatimAndNotLogged() {
+  void externalWorkerFailureIsKeptVerbatimAndNotLogged() {
     assertThat(reasonOfTaskThatThrows(new ClientFailureException("exit 1"))).isEqualTo("exit 1");
     assertLogged();
   }
@@ -136,7 +136,7 @@ final class HandlerFailuresTest {
   }
 
   @Test
-  void theCallerOfAnUpdateGetsTheExceptionOfItsChange() {
+  void updateCallerGetsExceptionOfUpdateFunction() {
     assertThat(
             failureOf(
                 node.store()
@@ -162,7 +162,7 @@ final class HandlerFailuresTest {
   }
 
   @Test
-  void theLogIsLimitedForEachHandlerAndInAll() {
+  void failureLogIsRateLimitedPerHandlerAndOverall() {
     for (int i = 0; i < 30; i++) {
       node.services()
           .service("s" + i)

@@ -146,7 +146,7 @@ final class SimulatedBlockingTest {
   }
 
   @Test
-  void theTestWaitsForABoundedTime() {
+  void awaitOnCrashedNodeFailsInsteadOfHanging() {
     KringleFuture<?> lost = node.store().put("key", "value");
     ring.crash(0);
     assertThatThrownBy(lost::await)

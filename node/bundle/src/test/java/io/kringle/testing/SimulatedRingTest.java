@@ -42,7 +42,7 @@ final class SimulatedRingTest {
   }
 
   @Test
-  void theSameSeedIsTheSameRun() {
+  void sameSeedReproducesRun() {
     assertThat(traceOf(3)).isEqualTo(traceOf(3));
     assertThat(traceOf(3)).isNotEqualTo(traceOf(4));
   }
@@ -86,7 +86,7 @@ final class SimulatedRingTest {
   }
 
   @Test
-  void anObjectIsThereForItsTime() {
+  void valueExpiresAfterTimeToLiveInVirtualTime() {
     try (SimulatedRing<Kringle> ring = ring(3)) {
       KringleMap<Integer> numbers = ring.node(1).store().map("numbers", Integer.class);
       ring.get(numbers.put("short", 1, Duration.ofSeconds(30)), SOON);
@@ -125,7 +125,7 @@ final class SimulatedRingTest {
   }
 
   @Test
-  void theSmallerSideOfACutIsUnavailableUntilItHeals() {
+  void minoritySideOfPartitionIsUnavailableUntilHealed() {
     try (SimulatedRing<Kringle> ring =
         SimulatedRing.builder().nodes(5).seed(5).set("replicas", 5).start()) {
       ring.run(Duration.ofSeconds(30));
@@ -169,7 +169,7 @@ final class SimulatedRingTest {
   }
 
   @Test
-  void whatOneDiskHasLostTheOthersStillHave() {
+  void dataSurvivesLossOfOneDisk() {
     try (SimulatedRing<Kringle> ring = ring(4)) {
       put(ring, 0, "key", "value");
       ring.crashAndLoseDisk(2);
@@ -182,7 +182,7 @@ final class SimulatedRingTest {
   }
 
   @Test
-  void whatAllDisksHaveLostIsGone() {
+  void dataIsGoneAfterLossOfAllDisks() {
     try (SimulatedRing<Kringle> ring = ring(3)) {
       put(ring, 0, "key", "value");
       for (int node = 0; node < 3; node++) {
@@ -214,7 +214,7 @@ final class SimulatedRingTest {
   }
 
   @Test
-  void aNodeThatStopsTakesLeaveAndIsClosed() {
+  void stoppedNodeIsDownAndRejectsCalls() {
     try (SimulatedRing<Kringle> ring = ring(4)) {
       Kringle leaver = ring.node(2);
       ring.get(ring.stop(2), Duration.ofSeconds(20));
@@ -254,7 +254,7 @@ final class SimulatedRingTest {
   }
 
   @Test
-  void aPausedNodeHandlesWhatHasWaitedWhenItWakes() {
+  void pausedNodeHandlesQueuedCallsAfterResuming() {
     try (SimulatedRing<Kringle> ring = ring(5)) {
       ring.pause(2, Duration.ofSeconds(2));
       CompletionStage<Health> answer = ring.node(2).health();
@@ -266,7 +266,7 @@ final class SimulatedRingTest {
   }
 
   @Test
-  void aClockThatDriftsGainsOnTheOthers() {
+  void driftingClockRunsFasterThanOthers() {
     try (SimulatedRing<Kringle> ring = ring(2)) {
       KringleClock fast = ring.node(0).clock();
       long begun = fast.nanos();
@@ -283,7 +283,7 @@ final class SimulatedRingTest {
   }
 
   @Test
-  void theLogOfANodeTellsWhatItSentAndHeardOverItsLives() {
+  void nodeLogRecordsMessagesAcrossRestartsAndIsBounded() {
     try (SimulatedRing<Kringle> ring = ring(3)) {
       ring.crash(1);
       ring.restart(1);

@@ -34,14 +34,14 @@ class HostileBytesTest {
   }
 
   @Property(tries = 2000)
-  void randomBytes(@ForAll Random random) {
+  void decoderSurvivesRandomBytes(@ForAll Random random) {
     byte[] bytes = new byte[random.nextInt(600)];
     random.nextBytes(bytes);
     decode(bytes);
   }
 
   @Property(tries = 2000)
-  void randomBytesBehindAKnownNumber(@ForAll Random random) {
+  void decoderSurvivesRandomBytesAfterValidTypeNumber(@ForAll Random random) {
     byte[] bytes = new byte[2 + random.nextInt(600)];
     random.nextBytes(bytes);
     int number = 1000 + random.nextInt(12);
@@ -51,7 +51,7 @@ class HostileBytesTest {
   }
 
   @Property(tries = 1000)
-  void mutatedMessages(@ForAll("messages") Message message, @ForAll Random random) {
+  void decoderSurvivesMutatedMessages(@ForAll("messages") Message message, @ForAll Random random) {
     byte[] bytes = codec.encode(message);
     for (int round = 0; round < 20; round++) {
       byte[] mutated = bytes.clone();
@@ -63,7 +63,7 @@ class HostileBytesTest {
   }
 
   @Property(tries = 300)
-  void hugeCounts(@ForAll("messages") Message message, @ForAll Random random) {
+  void decoderSurvivesHugeLengthFields(@ForAll("messages") Message message, @ForAll Random random) {
     byte[] bytes = codec.encode(message);
     int at = random.nextInt(bytes.length);
     byte[] mutated = new byte[bytes.length + 5];

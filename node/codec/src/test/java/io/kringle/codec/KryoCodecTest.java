@@ -52,7 +52,7 @@ class KryoCodecTest {
   }
 
   @Property(tries = 500)
-  void everyMessageComesBackAsItWasSent(@ForAll("messages") Message message) {
+  void everyMessageRoundTrips(@ForAll("messages") Message message) {
     assertThat(codec.decode(codec.encode(message))).isEqualTo(message);
   }
 
@@ -65,7 +65,7 @@ class KryoCodecTest {
   }
 
   @Property(tries = 200)
-  void aMessageBehindSomeRoomHasTheSameBytes(@ForAll("messages") Message message) {
+  void encodingWithHeadroomProducesSameBytes(@ForAll("messages") Message message) {
     byte[] withRoom = codec.encode(5, message);
     assertThat(Arrays.copyOfRange(withRoom, 5, withRoom.length)).isEqualTo(codec.encode(message));
     assertThat(Arrays.copyOf(withRoom, 5)).containsOnly(0);
@@ -73,7 +73,7 @@ class KryoCodecTest {
   }
 
   @Test
-  void theBytesOfEveryFormatAreThoseOnRecord() throws IOException {
+  void encodingsMatchGoldenFile() throws IOException {
     Map<String, Message> messages = golden();
     StringBuilder lines = new StringBuilder();
     messages.forEach(
@@ -125,7 +125,7 @@ class KryoCodecTest {
   }
 
   @Test
-  void anUnknownNumberIsAnUnknownMessage() {
+  void unknownTypeNumberDecodesAsUnknownMessage() {
     KryoCodec knowsLess = new KryoCodec(new Schema().add(1003, Envelope.class));
     assertThat(knowsLess.decode(codec.encode(new Raw(new byte[5]))))
         .isEqualTo(new UnknownMessage(1002));
@@ -150,7 +150,7 @@ class KryoCodecTest {
   }
 
   @Test
-  void aRecordThatMayNotStandThereIsMalformed() {
+  void rejectsRecordOfWrongTypeInField() {
     byte[] bytes =
         codec.encode(
             new Containers(
@@ -160,7 +160,7 @@ class KryoCodecTest {
   }
 
   @Test
-  void whatEndsEarlyOrLateIsMalformed() {
+  void rejectsTruncatedInputAndTrailingBytes() {
     golden()
         .values()
         .forEach(
@@ -174,7 +174,7 @@ class KryoCodecTest {
   }
 
   @Test
-  void whatTheConstructorRefusesIsMalformed() {
+  void constructorExceptionIsReportedAsMalformedMessage() {
     String five = HEX.formatHex(codec.encode(new Positive(5)));
     assertThatThrownBy(() -> codec.decode(HEX.parseHex(five.replace("0a00", "0900"))))
         .isInstanceOf(MalformedMessageException.class)
@@ -194,12 +194,12 @@ class KryoCodecTest {
   }
 
   @Test
-  void aRecordThatIsNoMessageDoesNotStandAlone() {
+  void rejectsNonMessageRecordAtTopLevel() {
     assertMalformed("f207" + "3ff0000000000000" + "00");
   }
 
   @Test
-  void nestingIsBoundedInBothDirections() {
+  void limitsNestingDepthWhenEncodingAndDecoding() {
     assertThatThrownBy(() -> codec.encode(nested(WireLimits.MAX_DEPTH + 1)))
         .isInstanceOf(IllegalArgumentException.class);
     assertThat(codec.decode(codec.encode(nested(WireLimits.MAX_DEPTH))))
@@ -221,7 +221,7 @@ class KryoCodecTest {
   }
 
   @Test
-  void textsAreBounded() {
+  void rejectsStringLongerThanLimit() {
     Message long1 =
         new Basics(
             true,
@@ -237,7 +237,7 @@ class KryoCodecTest {
   }
 
   @Test
-  void messagesAreBounded() {
+  void rejectsMessageLargerThanLimit() {
     KryoCodec small = new KryoCodec(SampleMessages.schema(), 100);
     assertThat(small.encode(new Raw(new byte[90]))).hasSize(94);
     assertThatThrownBy(() -> small.encode(new Raw(new byte[100])))
@@ -247,7 +247,7 @@ class KryoCodecTest {
   }
 
   @Test
-  void aTypeWithoutANumberIsRefused() {
+  void rejectsEncodingOfUnregisteredType() {
     assertThatThrownBy(() -> codec.encode(new UnknownMessage(3)))
         .isInstanceOf(IllegalArgumentException.class);
     assertThat(codec.knows(UnknownMessage.class)).isFalse();
@@ -274,7 +274,7 @@ class KryoCodecTest {
   record Zeroless(@Added Peer peer) implements Message {}
 
   @Test
-  void aMessageThatCannotTravelIsFoundWhenTheCodecIsMade() {
+  void constructorRejectsUnserializableMessageTypes() {
     for (Class<? extends Record> bad :
         List.of(Unsupported.class, Misplaced.class, Zeroless.class)) {
       assertThatThrownBy(() -> new KryoCodec(new Schema().add(1, bad)))

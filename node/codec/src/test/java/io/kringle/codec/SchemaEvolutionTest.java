@@ -55,7 +55,7 @@ class SchemaEvolutionTest {
   private final KryoCodec newer = new KryoCodec(New.SCHEMA);
 
   @Test
-  void theOldReleaseStillWritesWhatIsOnRecord() throws IOException {
+  void oldSchemaEncodingMatchesRecordedBytes() throws IOException {
     assertThat(older.encode(oldEntry())).isEqualTo(recorded("entry"));
     assertThat(older.encode(oldBatch())).isEqualTo(recorded("batch"));
   }
@@ -74,7 +74,7 @@ class SchemaEvolutionTest {
   }
 
   @Test
-  void theOldReleaseSkipsAlsoWithinAList() {
+  void oldSchemaSkipsNewFieldsInsideLists() {
     Message batch = new New.Batch(List.of(newEntry(5, "five"), newEntry(6, "six")), 77, true);
     assertThat(older.decode(newer.encode(batch))).isEqualTo(oldBatch());
   }
@@ -118,7 +118,7 @@ class SchemaEvolutionTest {
   }
 
   @Test
-  void unknownFieldsStandLast() {
+  void unknownFieldsComponentMustBeDeclaredLast() {
     assertThatThrownBy(() -> new KryoCodec(new Schema().add(1000, Misplaced.class)))
         .hasMessageContaining(
             "Misplaced.unknown holds the fields that this version does not know, so it must be the"

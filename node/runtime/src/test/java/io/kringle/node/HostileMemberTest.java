@@ -109,7 +109,7 @@ class HostileMemberTest {
   }
 
   @Test
-  void aMemberCannotSpeakForAnother() {
+  void memberCannotImpersonateAnotherMember() {
     monitor(() -> reply(HONEST, State.LEFT, List.of()));
 
     assertOnlyReported(SELF, HONEST);

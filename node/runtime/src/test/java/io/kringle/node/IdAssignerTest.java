@@ -157,13 +157,13 @@ final class IdAssignerTest {
   }
 
   @Test
-  void threeFoundersGrowEvenly() {
+  void idsStayEvenlySpacedAsRingGrowsFromThreeFounders() {
     growEvenly(3, 12);
   }
 
   @Test
   @Tag("long")
-  void fiveFoundersGrowEvenlyTo100() {
+  void idsStayEvenlySpacedAsRingGrowsFromFiveToHundred() {
     growEvenly(5, 100);
   }
 
@@ -192,7 +192,7 @@ final class IdAssignerTest {
   }
 
   @Test
-  void aStoppedMemberKeepsItsPlaceExceptForANewNodeAtItsAddress() {
+  void idOfStoppedMemberIsReusedOnlyByNewNodeAtSameAddress() {
     Peer stopped = found(4).get(2);
     members
         .remove(stopped.id())
@@ -206,7 +206,7 @@ final class IdAssignerTest {
   }
 
   @Test
-  void aLateFounderKeepsItsRankOnlyIfThatPlaceIsFree() {
+  void lateFounderKeepsPlannedIdOnlyIfPositionIsFree() {
     List<Endpoint> seeds =
         IntStream.range(0, 5).mapToObj(n -> new Endpoint("host" + n, 7400)).toList();
     List<Peer> founders =

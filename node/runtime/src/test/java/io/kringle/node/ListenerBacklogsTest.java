@@ -27,7 +27,7 @@ class ListenerBacklogsTest {
   }
 
   @Test
-  void anIdIsLostIfItWasEverLostAndGainedIfItIsOwnedAgain() {
+  void coalescedArcChangesReportEveryLostAndRegainedId() {
     SplittableRandom random = new SplittableRandom(1);
     for (int round = 0; round < 100; round++) {
       Id self = Id.random(random);

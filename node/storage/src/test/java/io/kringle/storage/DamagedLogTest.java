@@ -94,7 +94,7 @@ final class DamagedLogTest {
   /** Of the first block, and of one in the middle: checksum, length, type, content. */
   @ParameterizedTest
   @ValueSource(ints = {0, 4, 5, 6, CONTENT, 65_536, 65_540, 65_541, 65_542, 65_536 + CONTENT})
-  void aFlippedBitIsDamageThatNamesTheFileAndThePlace(int at) throws IOException {
+  void flippedBitFailsOpenWithFileAndOffset(int at) throws IOException {
     Path directory = killedAfter(BATCHES);
     Path log = onlyLog(directory);
     flip(log, at);
@@ -106,7 +106,7 @@ final class DamagedLogTest {
   }
 
   @Test
-  void soItIsInALogOfOneBlock() throws IOException {
+  void detectsFlippedBitInSingleBlockLog() throws IOException {
     Path directory = killedAfter(20);
     flip(onlyLog(directory), Files.size(onlyLog(directory)) / 2);
 
@@ -114,7 +114,7 @@ final class DamagedLogTest {
   }
 
   @Test
-  void whatIsDamagedIsLeftAsItIs() throws IOException {
+  void failedOpenLeavesDamagedLogUnchanged() throws IOException {
     Path directory = killedAfter(BATCHES);
     flip(onlyLog(directory), Files.size(onlyLog(directory)) / 2);
     byte[] before = Files.readAllBytes(onlyLog(directory));
@@ -126,7 +126,7 @@ final class DamagedLogTest {
   }
 
   @Test
-  void itCanBeOpenedAsOfTheMomentBefore() throws IOException {
+  void canRecoverStateFromBeforeDamage() throws IOException {
     Path directory = killedAfter(BATCHES);
     flip(onlyLog(directory), Files.size(onlyLog(directory)) / 2);
 
@@ -161,7 +161,7 @@ final class DamagedLogTest {
   }
 
   @Test
-  void aLogThatEndsTooEarlyBeforeTheLastOneIsDamage() throws IOException {
+  void truncatedEarlierLogFileFailsOpen() throws IOException {
     Path directory = twoLogs();
     Path first = LogScan.logs(directory).get(0);
     cut(first, Files.size(first) / 2);
@@ -170,7 +170,7 @@ final class DamagedLogTest {
   }
 
   @Test
-  void aLogThatIsMissingBeforeTheLastOneIsDamage() throws IOException {
+  void missingEarlierLogFileFailsOpen() throws IOException {
     Path directory = twoLogs();
     Files.delete(LogScan.logs(directory).get(0));
 

@@ -31,7 +31,7 @@ final class GroupSyncTest {
   }
 
   @Test
-  void allThatWereWrittenBeforeASyncAreConfirmedByItInOrder() {
+  void oneSyncConfirmsAllEarlierWritesInOrder() {
     write("a");
     write("b");
     write("c");
@@ -42,7 +42,7 @@ final class GroupSyncTest {
   }
 
   @Test
-  void whatIsWrittenWhileASyncRunsWaitsForTheNext() {
+  void writeDuringSyncWaitsForNextSync() {
     duringSync =
         () -> {
           duringSync = () -> {};

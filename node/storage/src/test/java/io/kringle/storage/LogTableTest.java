@@ -63,7 +63,7 @@ final class LogTableTest {
   }
 
   @Property
-  void itIsATableLikeAnyOther(
+  void behavesLikeSortedMapTable(
       @ForAll("steps") List<Step> steps, @ForAll("steps") List<Step> later) {
     MemoryTable logs = new LogTable();
     MemoryTable tree = new TreeTable();

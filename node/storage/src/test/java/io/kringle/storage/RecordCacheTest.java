@@ -18,7 +18,7 @@ final class RecordCacheTest {
   }
 
   @Test
-  void itHasTheLatestOrNothing() {
+  void neverReturnsStaleValue() {
     RecordCache cache = new RecordCache();
     Map<Bytes, Bytes> tables = new HashMap<>();
     SplittableRandom random = new SplittableRandom(1);
@@ -48,7 +48,7 @@ final class RecordCacheTest {
   }
 
   @Test
-  void whatIsNotAskedForGoes() {
+  void evictsEntriesThatAreNotRead() {
     RecordCache cache = new RecordCache();
     cache.read(key(0), Bytes.of(new byte[100]));
     cache.read(key(1), Bytes.of(new byte[100]));
@@ -60,7 +60,7 @@ final class RecordCacheTest {
   }
 
   @Test
-  void whatIsOnlyWrittenTakesNoRoom() {
+  void writeAloneDoesNotPopulateCache() {
     RecordCache cache = new RecordCache();
     cache.written(List.of(new Change.Put(Table.RECORDS, key(0), key(1))));
     assertThat(cache.find(key(0))).isEmpty();

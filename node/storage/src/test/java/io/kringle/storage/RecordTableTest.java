@@ -44,7 +44,7 @@ final class RecordTableTest {
 
   @ParameterizedTest
   @ValueSource(longs = {1, 2, 3})
-  void hasTheRowsOfATree(long seed) {
+  void behavesLikeSortedMapTable(long seed) {
     SplittableRandom random = new SplittableRandom(seed);
     MemoryTable tree = new TreeTable();
     for (int step = 0; step < 1_500; step++) {
@@ -73,7 +73,7 @@ final class RecordTableTest {
   }
 
   @Test
-  void anItemNeedsNoKeyInMemory() {
+  void ledgerItemsAreStoredWithoutKeyOverhead() {
     Id id = Id.ofKey("a");
     for (int i = 1; i <= 1_000; i++) {
       table.put(Keys.record(id, StorageKeys.ofItem(id, i)), Bytes.of(new byte[100]));

@@ -59,7 +59,7 @@ final class RocksStorageTest extends StorageContract {
   }
 
   @Test
-  void theLessIsFreeOfTheReserveTheLessRoomThereIs(@TempDir Path directory) throws IOException {
+  void spaceLevelFollowsFreeSpaceRelativeToReserve(@TempDir Path directory) throws IOException {
     long free = directory.toFile().getUsableSpace();
     assertThat(roomWith(directory, 0)).isEqualTo(SpaceLevel.OK);
     assertThat(roomWith(directory, 3 * free / 2)).isEqualTo(SpaceLevel.LOW);
@@ -82,7 +82,7 @@ final class RocksStorageTest extends StorageContract {
 
   @ParameterizedTest
   @EnumSource(Durability.class)
-  void closedAndOpenedAgainItHasEverything(Durability durability) throws IOException {
+  void dataSurvivesCloseAndReopen(Durability durability) throws IOException {
     Path directory = temporary.resolve("data");
     RocksStorage before = open(directory, durability);
     commitWrite(before, 1);
@@ -96,7 +96,7 @@ final class RocksStorageTest extends StorageContract {
   }
 
   @Test
-  void afterAKillEveryBatchThatTheSystemHadIsThere() throws IOException {
+  void committedBatchesSurviveProcessKill() throws IOException {
     Path directory = temporary.resolve("live");
     RocksStorage live = open(directory, Durability.OS);
     for (int i = 1; i <= 500; i++) {
@@ -142,7 +142,7 @@ final class RocksStorageTest extends StorageContract {
 
   @ParameterizedTest
   @EnumSource(Tail.class)
-  void aBatchThatWasTornIsMissedAsAWholeAndThoseBeforeItAreThere(Tail tail) throws IOException {
+  void tornBatchIsDroppedWholeAndEarlierBatchesSurvive(Tail tail) throws IOException {
     Path directory = temporary.resolve("live");
     RocksStorage live = open(directory, Durability.OS);
     for (int i = 1; i <= 20; i++) {
@@ -188,7 +188,7 @@ final class RocksStorageTest extends StorageContract {
   }
 
   @Test
-  void whatTheLogCouldMakeAgainWaitsForNoSync() throws Exception {
+  void replayableBatchIsConfirmedWithoutSync() throws Exception {
     Path directory = temporary.resolve("data");
     RocksStorage storage = open(directory, Durability.FSYNC);
     List<Boolean> told = new ArrayList<>();
@@ -205,7 +205,7 @@ final class RocksStorageTest extends StorageContract {
   }
 
   @Test
-  void closingConfirmsWhatWasInFlight() throws IOException {
+  void closeConfirmsPendingCommits() throws IOException {
     RocksStorage storage = open(temporary.resolve("data"), Durability.FSYNC);
     List<Boolean> told = new ArrayList<>();
     storage.commit(storage.batch(), result -> told.add(result.isOk()));
@@ -215,7 +215,7 @@ final class RocksStorageTest extends StorageContract {
   }
 
   @Test
-  void aClosedStorageSaysSo() throws IOException {
+  void closedStorageThrowsOnUse() throws IOException {
     Path directory = temporary.resolve("data");
     RocksStorage storage = open(directory, Durability.OS);
     storage.close();
@@ -225,7 +225,7 @@ final class RocksStorageTest extends StorageContract {
   }
 
   @Test
-  void aDirectoryIsOpenedOnceAtATime() throws IOException {
+  void rejectsSecondOpenOfSameDirectory() throws IOException {
     Path directory = temporary.resolve("data");
     RocksStorage first = open(directory, Durability.OS);
     assertThatThrownBy(() -> open(directory, Durability.OS))
@@ -237,7 +237,7 @@ final class RocksStorageTest extends StorageContract {
   }
 
   @Test
-  void aCorruptDirectoryIsNamed() throws IOException {
+  void errorNamesCorruptDirectory() throws IOException {
     Path directory = temporary.resolve("data");
     RocksStorage storage = open(directory, Durability.OS);
     commitWrite(storage, 1);
@@ -249,7 +249,7 @@ final class RocksStorageTest extends StorageContract {
   }
 
   @Test
-  void aFileInPlaceOfTheDirectoryIsNamed() throws IOException {
+  void rejectsFileInPlaceOfDirectory() throws IOException {
     Path file = Files.writeString(temporary.resolve("file"), "not a directory");
     assertThatThrownBy(() -> open(file, Durability.OS))
         .isInstanceOf(IOException.class)
@@ -287,7 +287,7 @@ final class RocksStorageTest extends StorageContract {
 
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
-  void aFullDiskGetsTheSpaceOfOverwrittenRowsBack(boolean restart) throws IOException {
+  void fullDiskReclaimsSpaceOfOverwrittenRows(boolean restart) throws IOException {
     Path directory = temporary.resolve("full");
     StorageOptions full =
         new StorageOptions(Durability.OS, Long.MAX_VALUE / 2, 0, RocksMemory.DEFAULT, steps);
@@ -320,7 +320,7 @@ final class RocksStorageTest extends StorageContract {
 
   /** Whole ones would no longer fit the cache one day, and then each read would read them anew. */
   @Test
-  void theIndexesOfLargeFilesAreDivided() throws Exception {
+  void largeFilesUsePartitionedIndexes() throws Exception {
     Path directory = temporary.resolve("data");
     RocksMemory small = new RocksMemory(1 << 20, 1 << 20);
     RocksStorage storage =
@@ -338,7 +338,7 @@ final class RocksStorageTest extends StorageContract {
   }
 
   @Test
-  void theMarkersOfDeletedKeysLeaveTheIndexWithoutFurtherWrites() throws Exception {
+  void keyIndexTombstonesAreCompactedWithoutFurtherWrites() throws Exception {
     Path directory = temporary.resolve("data");
     RocksStorage storage = open(directory, Durability.OS);
     Batch batch = storage.batch();
@@ -379,7 +379,7 @@ final class RocksStorageTest extends StorageContract {
   }
 
   @Test
-  void theNativeLibraryLeavesNothingBehind() {
+  void nativeLibraryLeavesNoTemporaryFiles() {
     assertThat(temporary.resolve("contract").resolve("native")).doesNotExist();
   }
 

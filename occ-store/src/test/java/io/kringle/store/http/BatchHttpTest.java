@@ -51,7 +51,7 @@ final class BatchHttpTest extends GatewayFixture {
   }
 
   @Test
-  void eachOperationHasTheStatusOfACallOfItsOwn() {
+  void eachOperationGetsSameStatusAsIndividualCall() {
     put("/v1/kv/batch-old", "old");
     put("/v1/kv/batch-gone", "x");
 
@@ -85,7 +85,7 @@ final class BatchHttpTest extends GatewayFixture {
   }
 
   @Test
-  void aKeyThatCannotBeFailsForItself() {
+  void invalidKeyFailsOnlyItsOwnOperation() {
     String tooLong = "k".repeat(1_025);
 
     JsonNode results =
@@ -104,7 +104,7 @@ final class BatchHttpTest extends GatewayFixture {
   }
 
   @Test
-  void anAnswerHasALimit() {
+  void readsBeyondResponseSizeLimitGet413() {
     byte[] large = "x".repeat(900_000).getBytes(StandardCharsets.UTF_8);
     List<String> keys = IntStream.range(0, 20).mapToObj(i -> "large-" + i).toList();
     try (Kringle alone = Kringle.builder().http("127.0.0.1:0").startAndWait()) {

@@ -55,7 +55,7 @@ final class FencingHttpTest extends GatewayFixture {
   }
 
   @Test
-  void aFailedConditionIsToldApartAndRaisesTheFence() {
+  void failedPreconditionDiffersFromFenceErrorAndStillRaisesFence() {
     HttpResponse<String> conflict =
         put("/v1/kv/raised", "", FENCE, "7", "If-Match", "\"3\", \"4\"");
 

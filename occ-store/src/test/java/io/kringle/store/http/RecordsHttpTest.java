@@ -83,7 +83,7 @@ final class RecordsHttpTest extends GatewayFixture {
   }
 
   @Test
-  void aConditionThatFailsSaysTheCurrentTag() {
+  void failedPreconditionReturnsCurrentEtag() {
     put("/v1/kv/condition", "one");
     put("/v1/kv/condition", "two");
 
@@ -111,7 +111,7 @@ final class RecordsHttpTest extends GatewayFixture {
 
   @ParameterizedTest
   @ValueSource(strings = {"\"2\"", "W/\"2\"", "\"x\", W/\"2\", \"7\"", "*"})
-  void aReaderThatHasTheValueIsToldSo(String tags) {
+  void matchingIfNoneMatchReturns304(String tags) {
     String key = "/v1/kv/" + PercentEncoding.encode("cached " + tags);
     put(key, "one");
     put(key, "two");
@@ -127,7 +127,7 @@ final class RecordsHttpTest extends GatewayFixture {
   }
 
   @Test
-  void aReaderThatHasAnotherValueGetsThisOne() {
+  void conditionalGetReturnsValueWhenPreconditionHolds() {
     put("/v1/kv/fresh", "one");
     assertThat(send(at("/v1/kv/fresh").header("If-None-Match", "\"7\", \"x\"")).body())
         .isEqualTo("one");
@@ -144,7 +144,7 @@ final class RecordsHttpTest extends GatewayFixture {
 
   @ParameterizedTest
   @ValueSource(strings = {"\"7\"", "W/\"1\"", "\"x\", \"2\""})
-  void aReaderOfOneVersionGetsNoOther(String tags) {
+  void getWithMismatchedIfMatchReturns412(String tags) {
     put("/v1/kv/one-version", "one", "If-None-Match", "*");
     HttpResponse<String> read = send(at("/v1/kv/one-version").header("If-Match", tags));
     assertProblem(read, 412);
@@ -169,7 +169,7 @@ final class RecordsHttpTest extends GatewayFixture {
   }
 
   @Test
-  void aKeyIsWhatStandsBehindThePathPercentDecoded() {
+  void keyIsPercentDecodedRestOfPath() {
     put("/v1/kv/a%2Fb%20%C3%A4", "slash");
 
     assertThat(node.store().get("a/b ä").toCompletableFuture().join().text()).contains("slash");
@@ -180,7 +180,7 @@ final class RecordsHttpTest extends GatewayFixture {
 
   @ParameterizedTest
   @ValueSource(strings = {"a/", "/", "//", ".", "..", "../a", "a/../b", "a/./b", "./", "%2F", "+"})
-  void aKeyIsNoDirection(String key) {
+  void dotSegmentsInKeyAreNotResolved(String key) {
     String encoded = PercentEncoding.encode(key);
     assertThat(put("/v1/kv/" + encoded, "value of " + key).statusCode()).isEqualTo(201);
 
@@ -211,7 +211,7 @@ final class RecordsHttpTest extends GatewayFixture {
   }
 
   @Test
-  void theTypeOfAValueIsGuessedFromItsBytes() {
+  void contentTypeIsGuessedFromValueWhenAbsent() {
     assertThat(typeOf("{\"a\": [1, 2]}")).isEqualTo("application/json");
     assertThat(typeOf("{\"a\": ")).isEqualTo("text/plain; charset=UTF-8");
     assertThat(typeOf("grüezi")).isEqualTo("text/plain; charset=UTF-8");
@@ -232,7 +232,7 @@ final class RecordsHttpTest extends GatewayFixture {
         "application/vnd.kringle.order+xml; v=\"1; 2\"",
         "application/x-www-form-urlencoded"
       })
-  void theTypeOfAValueIsTheOneThatItWasPutWith(String type) {
+  void returnsContentTypeGivenOnPut(String type) {
     put("/v1/kv/typed", "{}", "Content-Type", type);
 
     HttpResponse<String> read = get("/v1/kv/typed");
@@ -255,7 +255,7 @@ final class RecordsHttpTest extends GatewayFixture {
   }
 
   @Test
-  void aTypeThatIsTooLongIsABadRequest() {
+  void overlongContentTypeIsBadRequest() {
     String type = "text/plain; a=" + "x".repeat(300);
     assertProblem(put("/v1/kv/long-type", "v", "Content-Type", type), 400);
     assertProblem(get("/v1/kv/long-type"), 404);
@@ -263,7 +263,7 @@ final class RecordsHttpTest extends GatewayFixture {
 
   @ParameterizedTest
   @ValueSource(strings = {"garbage", "text", "text/", "text/plain; charset=\"utf-8"})
-  void aTypeThatIsNoneIsABadRequestAndNotGuessed(String type) {
+  void malformedContentTypeIsBadRequest(String type) {
     assertProblem(put("/v1/kv/no-type", "v", "Content-Type", type), 400);
     assertProblem(get("/v1/kv/no-type"), 404);
   }
@@ -279,7 +279,7 @@ final class RecordsHttpTest extends GatewayFixture {
   }
 
   @Test
-  void aStaleReadSaysSo() {
+  void staleReadIsMarkedByHeader() {
     put("/v1/kv/stale", "one");
     HttpResponse<String> read = get("/v1/kv/stale?stale-ok");
     assertThat(read.statusCode()).isEqualTo(200);
@@ -291,7 +291,7 @@ final class RecordsHttpTest extends GatewayFixture {
   }
 
   @Test
-  void aRecordWithATimeToLiveGoes() {
+  void recordWithTimeToLiveExpires() {
     assertThat(put("/v1/kv/brief?ttl=300ms", "soon gone").statusCode()).isEqualTo(201);
     assertThat(put("/v1/kv/long?ttl=2h", "there").statusCode()).isEqualTo(201);
     Await.await().untilAsserted(() -> assertProblem(get("/v1/kv/brief"), 404));

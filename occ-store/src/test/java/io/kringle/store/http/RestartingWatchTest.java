@@ -78,7 +78,7 @@ final class RestartingWatchTest {
   }
 
   @Test
-  void afterTheResetOfOneArcTheKeysOfAllArcsAreSentAgain() {
+  void resetOfOneArcRestartsWatchAndResendsAllKeys() {
     watch.open();
     assertThat(watches.get(0).deliver(put("a1"), put("a2"), put("b"))).isTrue();
 
@@ -93,7 +93,7 @@ final class RestartingWatchTest {
   }
 
   @Test
-  void aClientThatLeavesBeforeItHasTakenAResetGetsNoNewWatch() {
+  void closingDuringResetDoesNotRestartWatch() {
     watch.open();
     taken = new CompletableFuture<>();
 
@@ -105,7 +105,7 @@ final class RestartingWatchTest {
   }
 
   @Test
-  void aWatchThatCannotStartOverFails() {
+  void watchFailsIfRestartIsRefused() {
     watch.open();
     isRefusing = true;
 

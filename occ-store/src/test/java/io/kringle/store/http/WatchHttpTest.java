@@ -80,7 +80,7 @@ final class WatchHttpTest {
   }
 
   @Test
-  void aStreamTellsWhatIsThereAndWhatChanges() throws IOException {
+  void streamSendsCurrentValuesAndThenChanges() throws IOException {
     join(node.store().put("a/1", "two\nlines"));
     try (BufferedReader lines = watch("?prefix=a%2F")) {
       assertThat(next(lines))
@@ -97,7 +97,7 @@ final class WatchHttpTest {
   }
 
   @Test
-  void aKeyThatIsNotThereIsToldAsVersionZero() throws IOException {
+  void missingKeyIsReportedAsVersionZero() throws IOException {
     try (BufferedReader lines = watch("?key=b")) {
       assertThat(next(lines))
           .isEqualTo("id: 0|event: deleted|data: {\"key\":\"b\",\"version\":0}|");
@@ -105,7 +105,7 @@ final class WatchHttpTest {
   }
 
   @Test
-  void whatIsToBeWatchedMustBeSaid() throws IOException, InterruptedException {
+  void requiresExactlyOneOfKeyAndPrefix() throws IOException, InterruptedException {
     for (String query : new String[] {"", "?key=a&prefix=b", "?key="}) {
       HttpResponse<String> refused = CLIENT.send(at("/v1/watch" + query), BodyHandlers.ofString());
       assertThat(refused.statusCode()).as(query).isEqualTo(400);

@@ -82,7 +82,7 @@ final class NearCacheTest {
   }
 
   @Test
-  void whatWasReadIsReadFromMemoryTheNextTime() {
+  void secondReadIsServedFromCache() {
     confirm();
     elsewhere(3, "v");
     assertThat(get("k")).isEqualTo(entry(3, "v"));
@@ -91,7 +91,7 @@ final class NearCacheTest {
   }
 
   @Test
-  void thatThereIsNothingIsHeldToo() {
+  void cachesAbsenceOfKey() {
     confirm();
     assertThat(get("k").version()).isZero();
     assertThat(get("k").value()).isEmpty();
@@ -99,7 +99,7 @@ final class NearCacheTest {
   }
 
   @Test
-  void aChangeThatIsToldPutsAnEnd() {
+  void changeNotificationInvalidatesEntry() {
     confirm();
     elsewhere(3, "v");
     get("k");
@@ -110,7 +110,7 @@ final class NearCacheTest {
   }
 
   @Test
-  void anOldChangeDoesNotPutAnEnd() {
+  void notificationOfAlreadyCachedVersionKeepsEntry() {
     confirm();
     elsewhere(3, "v");
     get("k");
@@ -120,7 +120,7 @@ final class NearCacheTest {
   }
 
   @Test
-  void nothingIsHeldBeforeTheWatchIsConfirmed() {
+  void cachesNothingBeforeWatchIsConfirmed() {
     elsewhere(3, "v");
     get("k");
     assertThat(cache.count()).isZero();
@@ -130,7 +130,7 @@ final class NearCacheTest {
   }
 
   @Test
-  void whileTheWatchIsNotConfirmedTheStoreIsRead() {
+  void readsFromStoreWhenWatchExceedsMaxStaleness() {
     confirm();
     elsewhere(3, "v");
     get("k");
@@ -144,7 +144,7 @@ final class NearCacheTest {
   }
 
   @Test
-  void aReadThatAChangeOvertakesIsNotHeld() {
+  void doesNotCacheReadOvertakenByChange() {
     confirm();
     records.readsTake(Duration.ofMillis(10));
     elsewhere(3, "v");
@@ -159,7 +159,7 @@ final class NearCacheTest {
   }
 
   @Test
-  void noReaderGoesBackBehindAnother() {
+  void slowReadDoesNotOverwriteNewerCachedValue() {
     confirm();
     records.readsTake(Duration.ofMillis(10));
     elsewhere(3, "v");
@@ -178,7 +178,7 @@ final class NearCacheTest {
   }
 
   @Test
-  void aResetTakesWhatItConcerns() {
+  void watchResetInvalidatesOnlyKeysInItsRange() {
     confirm();
     elsewhere(3, "v");
     get("k");
@@ -192,7 +192,7 @@ final class NearCacheTest {
   }
 
   @Test
-  void aReadFromBeforeAResetIsNotHeld() {
+  void doesNotCacheReadStartedBeforeWatchReset() {
     confirm();
     cache.get("k", done -> {});
     records.watches.reset(Arc.CIRCLE);
@@ -201,7 +201,7 @@ final class NearCacheTest {
   }
 
   @Test
-  void aGuardedConflictDropsAnOlderEntry() {
+  void conflictOfFencedWriteInvalidatesStaleEntry() {
     elsewhere(1, "first");
     confirm();
     assertThat(get("k")).isEqualTo(entry(1, "first"));
@@ -214,7 +214,7 @@ final class NearCacheTest {
   }
 
   @Test
-  void aWriteThatSucceedsIsHeld() {
+  void cachesSuccessfulWrite() {
     confirm();
     assertThat(
             this.<WriteOutcome>soon(done -> cache.put("k", bytes("v"), WriteCondition.NONE, done)))
@@ -226,7 +226,7 @@ final class NearCacheTest {
   }
 
   @Test
-  void anUpdateThatSucceedsIsHeld() {
+  void cachesSuccessfulUpdate() {
     confirm();
     elsewhere(3, "v");
     this.<KeyValues.Updated>soon(
@@ -237,7 +237,7 @@ final class NearCacheTest {
   }
 
   @Test
-  void anUpdateThatFailsLeavesItAsItWas() {
+  void failedUpdateLeavesCachedEntryUnchanged() {
     confirm();
     elsewhere(3, "v");
     get("k");
@@ -267,7 +267,7 @@ final class NearCacheTest {
   }
 
   @Test
-  void noCallerCanChangeWhatIsHeld() {
+  void mutatingCallerArrayDoesNotChangeCachedValue() {
     confirm();
     Bytes mine = bytes("v");
     this.<WriteOutcome>soon(done -> cache.put("k", mine, WriteCondition.NONE, done));
@@ -278,7 +278,7 @@ final class NearCacheTest {
   }
 
   @Test
-  void itIsBoundedByEntries() {
+  void evictsBeyondMaximumEntryCount() {
     confirm();
     cache = open(NearCacheOptions.DEFAULT.withSize(10, 1 << 20));
     for (int i = 0; i < 100; i++) {
@@ -288,7 +288,7 @@ final class NearCacheTest {
   }
 
   @Test
-  void itIsBoundedByBytes() {
+  void evictsBeyondMaximumBytes() {
     confirm();
     cache = open(NearCacheOptions.DEFAULT.withSize(100, 500));
     for (int i = 0; i < 100; i++) {
@@ -299,7 +299,7 @@ final class NearCacheTest {
   }
 
   @Test
-  void itIsBoundedByTime() {
+  void entriesExpireAfterConfiguredTime() {
     confirm();
     cache = open(NearCacheOptions.DEFAULT.withExpiry(Duration.ofMinutes(1), Duration.ofSeconds(5)));
     get("k");
@@ -314,7 +314,7 @@ final class NearCacheTest {
   }
 
   @Test
-  void keysWithAnotherBeginningAreNotHeld() {
+  void doesNotCacheKeysOutsidePrefix() {
     confirm();
     cache = open(NearCacheOptions.DEFAULT.withPrefix("a"));
     get("k");
@@ -324,7 +324,7 @@ final class NearCacheTest {
   }
 
   @Test
-  void aWatchThatIsRefusedIsAskedForAgain() {
+  void retriesRefusedWatch() {
     records.watches.refuse(Failure.of(Failure.Kind.OVERLOADED, "too many watches"));
     cache.close();
     cache = open(NearCacheOptions.DEFAULT);
@@ -340,7 +340,7 @@ final class NearCacheTest {
   }
 
   @Test
-  void onceClosedItHoldsNothingAndWatchesNothing() {
+  void closedCacheStopsCachingAndWatching() {
     confirm();
     get("k");
     cache.close();
@@ -351,7 +351,7 @@ final class NearCacheTest {
   }
 
   @Test
-  void ofManyKeysOnlyThoseThatAreNotHeldAreRead() {
+  void getAllReadsOnlyUncachedKeys() {
     confirm();
     elsewhere(3, "three");
     get("k");
@@ -373,7 +373,7 @@ final class NearCacheTest {
   }
 
   @Test
-  void ofManyWritesThoseThatSucceedAreHeld() {
+  void writeAllCachesOnlySuccessfulWrites() {
     confirm();
     elsewhere(3, "three");
     List<Write> writes =
@@ -392,7 +392,7 @@ final class NearCacheTest {
   }
 
   @Test
-  void whatMakesNoSenseIsRefused() {
+  void rejectsInvalidSizeAndExpiryOptions() {
     assertThatThrownBy(() -> NearCacheOptions.DEFAULT.withSize(0, 10))
         .isInstanceOf(IllegalArgumentException.class);
     assertThatThrownBy(() -> NearCacheOptions.DEFAULT.withSize(10, 9))

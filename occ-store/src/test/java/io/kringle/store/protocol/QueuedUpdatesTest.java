@@ -92,7 +92,7 @@ final class QueuedUpdatesTest {
 
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
-  void anUpdateThatWritesNothingSeesAWriteThatEndedBeforeItArrived(boolean throwing) {
+  void noOpUpdateSeesWriteCompletedBeforeItStarted(boolean throwing) {
     start(append("a"));
     run(7);
     assertThat(records.stored("k").version()).as("written, but not yet reported").isEqualTo(1);
@@ -111,7 +111,7 @@ final class QueuedUpdatesTest {
   }
 
   @Test
-  void aWriteOfUnknownOutcomeIsNotPassedOn() {
+  void nextUpdateRereadsAfterWriteWithUnknownOutcome() {
     start(current -> Update.none());
     start(append("a"));
     start(current -> Update.none());
@@ -134,7 +134,7 @@ final class QueuedUpdatesTest {
   }
 
   @Test
-  void aResolverMayWaitForAnUpdateOfItsOwnKey() {
+  void resolverCanAwaitUpdateOfSameKey() {
     startAsync(
         (current, done) -> {
           Result<Update<Bytes>> outer = append("outer").result(current);
@@ -188,7 +188,7 @@ final class QueuedUpdatesTest {
   }
 
   @Test
-  void aKeptTimeToLiveAgesWithTheClockAndNotWithEachUpdate() {
+  void preservedTimeToLiveDecreasesOnlyByElapsedTime() {
     Optional<Duration> minute = Optional.of(Duration.ofMinutes(1));
     stored.put("k", new Versioned(1, Optional.of(Bytes.utf8("")), Optional.empty(), minute, 0));
     start(current -> Update.none());

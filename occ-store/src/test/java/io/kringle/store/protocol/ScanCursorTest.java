@@ -9,12 +9,12 @@ import net.jqwik.api.constraints.StringLength;
 /** Places in a scan as text. */
 class ScanCursorTest {
   @Property
-  void whatIsWrittenReadsBack(@ForAll @StringLength(max = 300) String key) {
+  void cursorRoundTrips(@ForAll @StringLength(max = 300) String key) {
     assertThat(ScanCursor.parse(ScanCursor.write(key))).contains(key);
   }
 
   @Property
-  void anyTextIsReadOrRefused(@ForAll String text) {
+  void parsingArbitraryTextNeverThrows(@ForAll String text) {
     ScanCursor.parse("k." + text)
         .ifPresent(place -> assertThat(ScanCursor.parse(ScanCursor.write(place))).contains(place));
   }

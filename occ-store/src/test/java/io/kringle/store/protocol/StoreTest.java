@@ -31,7 +31,7 @@ final class StoreTest {
   }
 
   @Test
-  void whatWasPutIsRead() {
+  void getReturnsValueThatWasPut() {
     assertThat(
             value(
                 fixture.<WriteOutcome>await(
@@ -48,7 +48,7 @@ final class StoreTest {
   }
 
   @Test
-  void aPutAtAVersionThatIsNotTheStoredOneConflictsAndTellsIt() {
+  void putWithWrongVersionConflictsAndReportsCurrentVersion() {
     records.store("k", 2, Optional.of(bytes("v")));
     assertThat(
             value(
@@ -95,7 +95,7 @@ final class StoreTest {
   }
 
   @Test
-  void failuresFromBelowComeThroughAsTheyAre() {
+  void propagatesReplicationFailuresUnchanged() {
     Failure unknown = Failure.of(Kind.OUTCOME_UNKNOWN, "the leader fell silent");
     records.failNextWrite(unknown, true);
     assertThat(
@@ -117,7 +117,7 @@ final class StoreTest {
   }
 
   @Test
-  void aValueUpToTheLimitIsTakenAndALargerOneRefusedWithBothSizes() {
+  void acceptsValueAtLimitAndRejectsLargerOneStatingBothSizes() {
     assertThat(
             fixture
                 .<WriteOutcome>await(
@@ -143,7 +143,7 @@ final class StoreTest {
   }
 
   @Test
-  void aStaleReadIsTheReplicas() {
+  void getStaleDelegatesToStaleReplicaRead() {
     records.store("k", 2, Optional.of(bytes("v")));
     assertThat(value(fixture.<Entry>await(done -> store.getStale("k", done))))
         .isEqualTo(new Entry("k", 2, Optional.of(bytes("v"))));
@@ -151,7 +151,7 @@ final class StoreTest {
   }
 
   @Test
-  void aScanGoesOnWithItsCursorUntilThereIsNoMore() {
+  void scanWithCursorReturnsEveryKeyOnce() {
     for (int i = 0; i < 10; i++) {
       records.store("k" + i, 1, Optional.of(bytes("v")));
     }
@@ -171,7 +171,7 @@ final class StoreTest {
   }
 
   @Test
-  void aCursorThatNoPageHasToldIsInvalid() {
+  void rejectsMalformedOrOutdatedCursor() {
     for (String cursor : List.of("", "?", "k.?", "k.____", "AAAA")) {
       Failure refused =
           failure(
@@ -189,7 +189,7 @@ final class StoreTest {
   }
 
   @Test
-  void aPageHasOneToAThousandKeys() {
+  void rejectsPageLimitOutsideOneToThousand() {
     for (int limit : List.of(-1, 0, 1_001)) {
       Failure refused =
           failure(
@@ -201,7 +201,7 @@ final class StoreTest {
   }
 
   @Test
-  void manyKeysAreReadInOneCallAndOneThatFailsDoesSoInItsPlace() {
+  void batchReadReportsFailurePerKey() {
     records.store("a", 2, Optional.of(bytes("v")));
     Failure unavailable = Failure.of(Kind.UNAVAILABLE, "no majority");
     records.failNextRead(unavailable);
@@ -217,7 +217,7 @@ final class StoreTest {
   }
 
   @Test
-  void manyWritesGoInOneCallEachUnderItsCondition() {
+  void batchWriteChecksConditionPerKey() {
     records.store("a", 2, Optional.of(bytes("v")));
     List<Write> writes =
         List.of(

@@ -49,7 +49,7 @@ final class UpdateTest {
   }
 
   @Test
-  void whatTheResolverMakesIsWritten() {
+  void writesValueReturnedByResolver() {
     records.store("k", 3, Optional.of(bytes("old")));
     assertThat(value(update(to("new"), UpdateOptions.DEFAULT)))
         .isEqualTo(new Updated(new Entry("k", 4, Optional.of(bytes("new"))), true, 1));
@@ -58,7 +58,7 @@ final class UpdateTest {
   }
 
   @Test
-  void anUpdateOfWhatWasNeverWrittenMakesVersionOne() {
+  void updateOfNewKeyCreatesVersionOne() {
     assertThat(value(update(to("new"), UpdateOptions.DEFAULT)).entry().version()).isEqualTo(1);
   }
 
@@ -70,7 +70,7 @@ final class UpdateTest {
   }
 
   @Test
-  void oneConflictAndTheResolverRunsTwiceOnWhatIsThereThen() {
+  void rerunsResolverOnCurrentValueAfterConflict() {
     records.overtakeNextWrites("k", 1);
     assertThat(value(update(to("new"), UpdateOptions.DEFAULT)))
         .isEqualTo(new Updated(new Entry("k", 2, Optional.of(bytes("new"))), true, 2));
@@ -81,7 +81,7 @@ final class UpdateTest {
 
   @ParameterizedTest
   @ValueSource(ints = {1, 2, 10})
-  void alwaysConflictingEndsAfterExactlyTheConfiguredAttempts(int attempts) {
+  void failsAfterConfiguredNumberOfConflicts(int attempts) {
     records.overtakeNextWrites("k", 100);
     Failure failure = failure(update(to("new"), UpdateOptions.DEFAULT.withAttempts(attempts)));
     assertThat(failure.kind()).isEqualTo(Kind.RETRIES_EXHAUSTED);
@@ -111,7 +111,7 @@ final class UpdateTest {
   }
 
   @Test
-  void aResolverThatThrowsRefusesWithItsMessageAndNothingIsWritten() {
+  void resolverExceptionFailsUpdateAndWritesNothing() {
     records.store("k", 3, Optional.of(bytes("old")));
     Resolver throwing =
         current -> {
@@ -149,7 +149,7 @@ final class UpdateTest {
   }
 
   @Test
-  void anUpdateUnderAWrongKeyIsInvalidAndTheResolverDoesNotRun() {
+  void rejectsInvalidKeyWithoutRunningResolver() {
     Failure failure =
         failure(
             fixture.<Updated>await(
@@ -181,7 +181,7 @@ final class UpdateTest {
   }
 
   @Test
-  void tooManyUpdatesAtOnceAreOverloadAndOnesThatEndedMakeRoom() {
+  void rejectsUpdatesBeyondConcurrencyLimitUntilOthersFinish() {
     List<Result<Updated>> results = new ArrayList<>();
     for (int i = 0; i <= Store.MAX_UPDATES; i++) {
       store.update("k" + i, to("new"), UpdateOptions.DEFAULT, results::add);
@@ -198,7 +198,7 @@ final class UpdateTest {
   }
 
   @Test
-  void fiveNodesWithFiveConcurrentUpdatesEachLoseNone() {
+  void concurrentUpdatesFromFiveNodesAreNotLost() {
     for (long seed = 1; seed <= 50; seed++) {
       Simulation simulation = new Simulation(seed, UnaryOperator.identity());
       Map<String, Versioned> map = FakeRecords.newMap();
@@ -224,7 +224,7 @@ final class UpdateTest {
   }
 
   @Test
-  void aResolverThatTakesItsTimeIsWaitedForAndMeetsWhatWasWrittenMeanwhile() {
+  void slowResolverIsRerunAfterConcurrentWrite() {
     records.store("k", 3, Optional.of(bytes("old")));
     List<Consumer<Result<Update<Bytes>>>> asked = new ArrayList<>();
     List<Result<Updated>> results = new ArrayList<>();
@@ -247,7 +247,7 @@ final class UpdateTest {
   }
 
   @Test
-  void aResolverThatNeverEndsEndsTheUpdateOnce() {
+  void updateFailsOnceIfResolverNeverCompletes() {
     List<Consumer<Result<Update<Bytes>>>> asked = new ArrayList<>();
     List<Result<Updated>> results = new ArrayList<>();
     store.update(

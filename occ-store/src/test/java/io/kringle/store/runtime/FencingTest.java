@@ -50,7 +50,7 @@ final class FencingTest {
   }
 
   @Test
-  void everyKindOfWriteIsRejected() {
+  void everyKindOfWriteWithOlderTokenIsRejected() {
     long version = newer.put("m/k", "1").await().version();
     KringleMap<Integer> map = ring.node(1).store().map("m", Integer.class).guardedBy(4);
 

@@ -116,7 +116,7 @@ final class MapsTest {
   }
 
   @Test
-  void anUndecodableValueSpoilsOnlyItself() {
+  void undecodableValueDoesNotAffectOtherEntries() {
     List<MapChange<Order>> changes = new ArrayList<>();
     get(orders.watchPrefix("", changes::add));
     ring.await(() -> changes.contains(new MapChange.Current<Order>()), MINUTE);
@@ -137,7 +137,7 @@ final class MapsTest {
   }
 
   @Test
-  void anUpdateDeletesOrAbstainsAndTellsWhetherItWrote() {
+  void updateCanDeleteOrSkipAndReportsWhetherItWrote() {
     assertThat(get(orders.update("1", old -> Update.delete())).written()).isFalse();
     assertThat(get(orders.update("1", old -> Update.set(TWO))).written()).isTrue();
     assertThat(get(store.get("orders/1")).contentType()).contains("application/json");

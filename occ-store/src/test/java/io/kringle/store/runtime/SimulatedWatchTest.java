@@ -41,7 +41,7 @@ final class SimulatedWatchTest {
   }
 
   @Test
-  void aWatchOfAllKeysTellsTheLastStateWhateverNodesDie() {
+  void prefixWatchReportsFinalStateDespiteNodeCrashes() {
     try (SimulatedRing<Kringle> ring = ring()) {
       for (int i = 0; i < 10; i++) {
         put(ring, 1, "k" + i, "before");
@@ -63,7 +63,7 @@ final class SimulatedWatchTest {
   }
 
   @Test
-  void aSlowListenerGetsTheLatest() {
+  void slowListenerGetsCoalescedLatestValue() {
     try (SimulatedRing<Kringle> ring = ring()) {
       List<CompletableFuture<Void>> takings = new ArrayList<>();
       ring.get(
@@ -94,7 +94,7 @@ final class SimulatedWatchTest {
   }
 
   @Test
-  void nothingIsToldOnceItIsClosed() {
+  void closedWatchDeliversNoEvents() {
     try (SimulatedRing<Kringle> ring = ring()) {
       StoreWatch watch = ring.get(ring.node(0).store().watch("k", this::hear), SOON);
       ring.run(SOON);

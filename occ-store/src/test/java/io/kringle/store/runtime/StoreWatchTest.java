@@ -55,7 +55,7 @@ final class StoreWatchTest {
   }
 
   @Test
-  void aWatchBeginsAnewWhenTheNodeBreaksAndRevives() {
+  void watchRestartsAfterInternalNodeRestart() {
     BlockingQueue<String> heard = new LinkedBlockingQueue<>();
     join(node.store().put("k", "one"));
     join(node.store().watch("k", change -> heard.add(text(change))));
@@ -71,7 +71,7 @@ final class StoreWatchTest {
   }
 
   @Test
-  void aListenerThatThrowsHearsTheNextChange() {
+  void listenerThatThrowsStillGetsNextChange() {
     BlockingQueue<String> heard = new LinkedBlockingQueue<>();
     join(
         node.store()

@@ -109,7 +109,7 @@ class AcknowledgedStreamTest {
   }
 
   @Test
-  void aDurableStreamGoesOnAfterWhatWasAcknowledged() throws IOException, InterruptedException {
+  void durableStreamResumesAfterLastAcknowledgedMessage() throws IOException, InterruptedException {
     String path = "/v1/topics/a%2Fb?durable=d&from=oldest&acknowledge";
     publish("a/b", "one", "two", "three");
     try (Stream stream = new Stream(at(path))) {
@@ -132,8 +132,7 @@ class AcknowledgedStreamTest {
   }
 
   @Test
-  void whatComesAfterOneThatIsNotAcknowledgedDoesNotMoveThePlace()
-      throws IOException, InterruptedException {
+  void offsetDoesNotAdvancePastUnacknowledgedMessage() throws IOException, InterruptedException {
     String path = "/v1/topics/gaps?durable=d&from=oldest&acknowledge";
     publish("gaps", "one", "two", "three");
     try (Stream stream = new Stream(at(path))) {
@@ -151,7 +150,7 @@ class AcknowledgedStreamTest {
   }
 
   @Test
-  void noMoreComesThanThereIsRoomForUnacknowledged() throws IOException, InterruptedException {
+  void limitsUnacknowledgedMessages() throws IOException, InterruptedException {
     publish("room", "1", "2", "3", "4", "5");
     try (Stream stream = new Stream(at("/v1/topics/room?durable=d&from=oldest&acknowledge"))) {
       for (int i = 1; i <= ROOM; i++) {
@@ -166,8 +165,7 @@ class AcknowledgedStreamTest {
   }
 
   @Test
-  void whatAMemberOfAGroupDoesNotAcknowledgeGoesToAnother()
-      throws IOException, InterruptedException {
+  void unacknowledgedMessageGoesToAnotherGroupMember() throws IOException, InterruptedException {
     String path = "/v1/topics/jobs?group=crew&acknowledge&ack-timeout=1s";
     try (Stream first = new Stream(at(path))) {
       publish("jobs", "one", "two");
@@ -182,7 +180,7 @@ class AcknowledgedStreamTest {
   }
 
   @Test
-  void whatTheOnlyMemberDoesNotAcknowledgeComesAgainAndIsADeadLetterInTheEnd()
+  void unacknowledgedMessageIsRedeliveredAndThenDeadLettered()
       throws IOException, InterruptedException {
     // The pause outlasts the way to the client, by which its time ends later than the group's.
     String path =
@@ -209,7 +207,7 @@ class AcknowledgedStreamTest {
     "POST, /streams/x/ack?message=1, 404",
     "POST, /streams/x/nak, 404",
   })
-  void whatIsNoAcknowledgementIsRefused(String method, String rest, int status)
+  void rejectsMalformedAcknowledgement(String method, String rest, int status)
       throws IOException, InterruptedException {
     HttpRequest.Builder request =
         at("/v1/topics/wrong" + rest).method(method, BodyPublishers.noBody());
@@ -218,7 +216,7 @@ class AcknowledgedStreamTest {
   }
 
   @Test
-  void theNumberOfAMessageIsOne() throws IOException, InterruptedException {
+  void rejectsInvalidSequenceNumberInAcknowledgement() throws IOException, InterruptedException {
     try (Stream stream = new Stream(at("/v1/topics/numbers?durable=d&acknowledge"))) {
       assertThat(stream.acknowledge("message=0")).contains("\"status\":400");
       assertThat(stream.acknowledge("upto=x")).contains("\"status\":400");

@@ -29,7 +29,7 @@ final class DeadLettersHttpTest extends GatewayFixture {
   }
 
   @Test
-  void aPoisonMessageIsTriedSoOftenAndThenListedAndPublishedAgainAsItWas() throws Exception {
+  void poisonMessageIsDeadLetteredAndCanBeRepublished() throws Exception {
     BlockingQueue<TopicMessage> handed = new LinkedBlockingQueue<>();
     Await.join(
         node.topics()

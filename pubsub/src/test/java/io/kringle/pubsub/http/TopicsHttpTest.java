@@ -133,14 +133,14 @@ final class TopicsHttpTest extends GatewayFixture {
   @ParameterizedTest
   @ValueSource(
       strings = {"order=x", "timeout=x", "timeout=0s", "timeout=2h", "acceptors=x", "acceptors=0"})
-  void anAnycastWithOptionsThatAreNoneIsRefused(String query) {
+  void anycastRejectsInvalidOptions(String query) {
     HttpResponse<String> response =
         send(at("/v1/topics/t/anycast?" + query).POST(BodyPublishers.ofString("a")));
     assertProblem(response, 400);
   }
 
   @Test
-  void aStreamIsNotDurableAndOfAGroup() {
+  void rejectsStreamWithBothDurableAndGroup() {
     assertProblem(get("/v1/topics/jobs?group=a&durable=b"), 400);
   }
 
@@ -196,7 +196,7 @@ final class TopicsHttpTest extends GatewayFixture {
   }
 
   @Test
-  void aStreamBeginsWhereItIsAskedTo() throws IOException, InterruptedException {
+  void streamStartsAtRequestedPosition() throws IOException, InterruptedException {
     for (String text : List.of("one", "two", "three")) {
       send(at("/v1/topics/kept").POST(BodyPublishers.ofString(text)));
     }
@@ -214,7 +214,7 @@ final class TopicsHttpTest extends GatewayFixture {
   }
 
   @Test
-  void whatIsPublishedAgainWithItsKeyIsOneMessage() throws IOException, InterruptedException {
+  void idempotencyKeyDeduplicatesPublish() throws IOException, InterruptedException {
     for (String text : List.of("one", "one again")) {
       HttpResponse<String> published =
           send(
@@ -241,7 +241,7 @@ final class TopicsHttpTest extends GatewayFixture {
   }
 
   @Test
-  void howMuchOfATopicIsKeptIsSaid() throws IOException, InterruptedException {
+  void retentionCanBeSetPerTopic() throws IOException, InterruptedException {
     for (String text : List.of("one", "two", "three", "four")) {
       send(at("/v1/topics/short").POST(BodyPublishers.ofString(text)));
     }
@@ -263,7 +263,7 @@ final class TopicsHttpTest extends GatewayFixture {
   }
 
   @Test
-  void aDurableStreamGoesOnWhereTheOneBeforeWas() throws IOException, InterruptedException {
+  void durableStreamResumesWherePreviousStreamEnded() throws IOException, InterruptedException {
     String path = "/v1/topics/lasting?durable=a%20b";
     try (BufferedReader lines = lines(path)) {
       assertThat(next(lines)).contains("subscribed");
@@ -297,7 +297,7 @@ final class TopicsHttpTest extends GatewayFixture {
   }
 
   @Test
-  void aStreamThatGoesTakesItsSubscriptionAlong() throws IOException, InterruptedException {
+  void closingStreamEndsItsSubscription() throws IOException, InterruptedException {
     HttpResponse<InputStream> stream =
         CLIENT.send(at("/v1/topics/gone?accept=anycast").build(), BodyHandlers.ofInputStream());
     stream.body().close();

@@ -26,7 +26,7 @@ class UnacknowledgedMessagesTest {
   }
 
   @Test
-  void oneIsAcknowledgedOnce() {
+  void messageIsAcknowledgedOnlyOnce() {
     send(1, 2, 3);
     assertThat(stream.acknowledge(2)).isEqualTo(1);
     assertThat(stream.acknowledge(2)).isZero();
@@ -35,7 +35,7 @@ class UnacknowledgedMessagesTest {
   }
 
   @Test
-  void upToMeansWhatCameBeforeWhateverItsNumber() {
+  void cumulativeAckFollowsDeliveryOrderNotSequenceNumbers() {
     send(7, 9, 5, 10);
     assertThat(stream.acknowledgeUpTo(9)).isEqualTo(2);
     assertThat(done()).containsExactly(7L, 9L);
@@ -45,7 +45,7 @@ class UnacknowledgedMessagesTest {
   }
 
   @Test
-  void whatComesAgainIsAcknowledgedWhereItCame() {
+  void redeliveredMessageMovesToEndOfAckOrder() {
     send(1, 2);
     CompletableFuture<Void> first = sent.get(1L);
     send(1);
@@ -56,7 +56,7 @@ class UnacknowledgedMessagesTest {
   }
 
   @Test
-  void whatIsAcknowledgedAfterItWasGivenBackNeedNotGoOutAgain() {
+  void lateAckAfterTimeoutCompletesNextRedelivery() {
     send(1, 2);
     sent.get(1L).completeExceptionally(new TimeoutException());
     assertThat(stream.acknowledge(1)).isEqualTo(1);
@@ -67,7 +67,7 @@ class UnacknowledgedMessagesTest {
   }
 
   @Test
-  void theOldestIsForgottenWhenThereAreTooMany() {
+  void evictsOldestMessageBeyondLimit() {
     for (long number = 1; number <= MAX_SIZE + 1; number++) {
       send(number);
     }

@@ -56,7 +56,7 @@ class TopicWireNumbersTest {
   }
 
   @Test
-  void everyMessageHasANumberOfThisLayer() {
+  void everyMessageHasWireNumberInTopicRange() {
     Schema schema = new Schema();
     TopicWireNumbers.register(schema);
     Set<Class<?>> expected =
@@ -71,7 +71,7 @@ class TopicWireNumbersTest {
   }
 
   @Test
-  void everyMessageIsSentOrRoutedOrAnAnswer() {
+  void everyMessageIsClassifiedAsDirectRoutedOrReply() {
     Cluster cluster = Cluster.fixed(1, 3);
     List<Class<?>> all = new ArrayList<>(ANSWERS);
     all.addAll(ROUTED);
@@ -80,7 +80,7 @@ class TopicWireNumbersTest {
   }
 
   @Test
-  void whatIsSentIsUnderstoodWithAndWithoutTheTopic() {
+  void handlesDirectMessagesForKnownAndUnknownTopics() {
     Cluster cluster = Cluster.fixed(1, 3);
     Node node = cluster.nodes.get(0);
     Peer from = cluster.nodes.get(1).peer;
@@ -94,7 +94,7 @@ class TopicWireNumbersTest {
   }
 
   @Test
-  void whatIsRoutedHasAHandler() {
+  void everyRoutedMessageTypeHasHandler() {
     Cluster cluster = Cluster.fixed(1, 1);
     for (Class<? extends TreeMessage> type : ROUTED) {
       assertThatThrownBy(() -> handle(cluster.nodes.get(0), type))

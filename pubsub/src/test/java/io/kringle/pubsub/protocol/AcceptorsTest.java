@@ -59,7 +59,7 @@ class AcceptorsTest {
   }
 
   @Test
-  void anAcceptorThatDiesLeavesTheOutcomeUnknownAtOnce() {
+  void outcomeIsUnknownImmediatelyWhenAcceptorDies() {
     Cluster cluster = Cluster.fixed(1, 6);
     List<Listener> listeners = twoSilent(cluster);
     Outcome<Bytes> outcome = cluster.nodes.get(5).anycast(TOPIC, "work", OPTIONS);
@@ -71,7 +71,7 @@ class AcceptorsTest {
   }
 
   @Test
-  void anAcceptorThatIsCutOffLeavesTheOutcomeUnknownInTime() {
+  void outcomeIsUnknownAfterTimeoutWhenAcceptorIsPartitioned() {
     Cluster cluster = Cluster.fixed(2, 6);
     List<Listener> listeners = twoSilent(cluster);
     Node asker = cluster.nodes.get(5);
@@ -85,7 +85,7 @@ class AcceptorsTest {
   }
 
   @Test
-  void ifItIsIdempotentItIsOfferedOnWhenAnAcceptorDies() {
+  void idempotentAnycastGoesToNextAcceptorWhenFirstDies() {
     Cluster cluster = Cluster.fixed(3, 6);
     List<Listener> listeners = twoSilent(cluster);
     Outcome<Bytes> outcome = cluster.nodes.get(5).anycast(TOPIC, "work", OPTIONS.asIdempotent());
@@ -98,7 +98,7 @@ class AcceptorsTest {
   }
 
   @Test
-  void ifItIsIdempotentItIsOfferedOnWhenAnAcceptorIsSilentAlsoOnOneNode() {
+  void idempotentAnycastSkipsSilentAcceptorEvenOnSameNode() {
     Cluster cluster = Cluster.fixed(4, 6);
     List<Listener> listeners =
         List.of(silentAt(cluster.nodes.get(1)), silentAt(cluster.nodes.get(1)));
@@ -130,7 +130,7 @@ class AcceptorsTest {
   }
 
   @Test
-  void aRepeatedOfferWaitsForTheSameAnswerAndIsToldItAgain() {
+  void duplicateOffersAreHandledOnceAndGetSameReply() {
     Cluster cluster = Cluster.fixed(5, 6);
     Node node = cluster.nodes.get(1);
     List<Listener> listeners = List.of(silentAt(node), silentAt(node));
@@ -179,7 +179,7 @@ class AcceptorsTest {
   }
 
   @Test
-  void anOfferToAnEarlierLifeHasNoEffect() {
+  void offerAddressedToNodeBeforeItsRestartIsNotHandled() {
     Cluster cluster = Cluster.fixed(7, 6);
     Node node = cluster.nodes.get(1);
     List<Listener> listeners = List.of(node.subscribe(TOPIC));
@@ -194,7 +194,7 @@ class AcceptorsTest {
   }
 
   @Test
-  void aReplyTooLargeToBeKeptIsUnknownToARepeatedOffer() {
+  void duplicateOfferGetsUnknownOutcomeIfReplyWasTooLargeToCache() {
     Cluster cluster = Cluster.fixed(8, 6);
     Node node = cluster.nodes.get(1);
     Listener listener = node.subscribe(TOPIC);
@@ -211,7 +211,7 @@ class AcceptorsTest {
   }
 
   @Test
-  void aNodeThatCannotRememberMoreRefusesAndForgetsNothing() {
+  void declinesNewOffersWhenDeduplicationTableIsFull() {
     Cluster cluster = Cluster.fixed(9, 6, BoundsTest.TIGHT);
     Node node = cluster.nodes.get(1);
     Listener listener = node.subscribe(TOPIC);
@@ -250,7 +250,7 @@ class AcceptorsTest {
   }
 
   @Test
-  void whileAcceptorsDieNoMessageIsHandledByTwo() {
+  void noMessageIsHandledTwiceWhileAcceptorsDie() {
     for (long seed = 1; seed <= 20; seed++) {
       Cluster cluster = Cluster.real(seed, 12);
       List<Listener> listeners = cluster.subscribeAll();

@@ -58,7 +58,7 @@ class AnycastTest {
   }
 
   @Test
-  void theFirstRefusesSoTheNextTakesIt() {
+  void nextSubscriberGetsMessageWhenFirstRefuses() {
     Cluster cluster = Cluster.fixed(1, 10);
     List<Listener> listeners = cluster.subscribeAll();
     firstOffered(listeners, REFUSE);
@@ -69,7 +69,7 @@ class AnycastTest {
   }
 
   @Test
-  void theFirstThrowsSoTheNextTakesIt() {
+  void nextSubscriberGetsMessageWhenFirstThrows() {
     Cluster cluster = Cluster.fixed(2, 10);
     List<Listener> listeners = cluster.subscribeAll();
     firstOffered(listeners, THROW);
@@ -92,7 +92,7 @@ class AnycastTest {
 
   @ParameterizedTest
   @EnumSource
-  void whenAllRefuseTheCallerHearsOfItOnceAndEachWasAskedOnce(AnycastOptions.Order order) {
+  void failsWithNoAcceptorAfterEachSubscriberRefusedOnce(AnycastOptions.Order order) {
     Cluster cluster = Cluster.fixed(4, 6);
     List<Listener> listeners = cluster.subscribeAll();
     listeners.forEach(listener -> listener.decision = REFUSE);
@@ -105,7 +105,7 @@ class AnycastTest {
   }
 
   @Test
-  void aRootOfLongStandingIsLookedAtOnce() {
+  void failsWithoutRetryDelayWhenRootIsLongEstablished() {
     Cluster cluster = Cluster.fixed(4, 6);
     cluster.subscribeAll().forEach(listener -> listener.decision = REFUSE);
     cluster.run(5);
@@ -116,7 +116,7 @@ class AnycastTest {
 
   @ParameterizedTest
   @EnumSource
-  void whereTheRootIsElsewhereThanItsKeyLeadsTheNodeThereIsAskedToo(AnycastOptions.Order order) {
+  void reachesSubscriberWhenRootIsNotOwnerOfTopicId(AnycastOptions.Order order) {
     Cluster cluster = Cluster.fixed(7, 6);
     Node atTheKey = cluster.rootOf(TOPIC);
     List<Node> others = cluster.nodes.stream().filter(node -> node != atTheKey).toList();
@@ -138,7 +138,7 @@ class AnycastTest {
   }
 
   @Test
-  void withoutARootNoAnycastFailsForLackOfSubscribers() {
+  void failsAsUnavailableWhenTopicHasNoRoot() {
     Cluster cluster = Cluster.fixed(4, 10);
     cluster.ledgers.unsettled(true);
     Outcome<Bytes> outcome = cluster.nodes.get(0).anycast(TOPIC, "work", IN_THREE_SECONDS);
@@ -151,7 +151,7 @@ class AnycastTest {
   }
 
   @Test
-  void anAnycastWaitsUntilThereIsARoot() {
+  void anycastWaitsUntilTopicHasRoot() {
     Cluster cluster = Cluster.fixed(4, 10);
     cluster.awaitConfirmed(List.of(cluster.nodes.get(1).subscribe(TOPIC)));
     cluster.ledgers.unsettled(true);
@@ -183,7 +183,7 @@ class AnycastTest {
   }
 
   @Test
-  void inTurnEachOfSixSubscribersGetsItsShare() {
+  void roundRobinSpreadsMessagesEvenly() {
     for (long seed = 1; seed <= 20; seed++) {
       assertThat(sixtyOffers(seed, AnycastOptions.Order.ROUND_ROBIN))
           .as("seed " + seed)
@@ -192,7 +192,7 @@ class AnycastTest {
   }
 
   @Test
-  void atRandomEachOfSixSubscribersIsAsLikely() {
+  void randomOrderSpreadsMessagesUniformly() {
     int[] sums = new int[6];
     for (long seed = 1; seed <= 20; seed++) {
       List<Integer> counts = sixtyOffers(seed, AnycastOptions.Order.RANDOM);

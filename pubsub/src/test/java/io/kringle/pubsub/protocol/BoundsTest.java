@@ -39,7 +39,7 @@ class BoundsTest {
   }
 
   @Test
-  void oneSubscriberTooManyIsRefusedAndTheOthersReceive() {
+  void refusesSubscriberBeyondLimitAndKeepsServingOthers() {
     List<Listener> listeners = new ArrayList<>();
     for (int i = 0; i < 4; i++) {
       listeners.add(node.subscribe("t"));
@@ -54,7 +54,7 @@ class BoundsTest {
   }
 
   @Test
-  void aSubscriberThatGoesMakesRoomForAnother() {
+  void unsubscribingFreesSubscriberSlot() {
     List<Listener> listeners = new ArrayList<>();
     for (int i = 0; i < 3; i++) {
       listeners.add(node.subscribe("t"));
@@ -65,7 +65,7 @@ class BoundsTest {
   }
 
   @Test
-  void oneTopicTooManyIsRefusedUntilAnotherIsForgotten() {
+  void refusesTopicBeyondLimitUntilAnotherIsDropped() {
     Listener kept = node.subscribe("kept");
     Listener gone = node.subscribe("gone");
     cluster.run(1);
@@ -91,7 +91,7 @@ class BoundsTest {
   }
 
   @Test
-  void oneAnycastTooManyIsRefusedAndAnotherTakenOnceOneHasEnded() {
+  void refusesAnycastBeyondLimitUntilAnotherCompletes() {
     Listener silent = node.subscribe("t");
     silent.decision = decide -> {};
     cluster.run(1);
@@ -111,7 +111,7 @@ class BoundsTest {
 
   /** Messages that came too early wait; of too many the latest go, which can be pulled again. */
   @Test
-  void earlyMessagesWaitAndOfTooManyTheLatestGo() {
+  void reorderBufferDropsNewestMessagesWhenFull() {
     List<Long> taken = new ArrayList<>();
     cluster.simulation.start(
         new Peer(Id.MAX, new Endpoint("other", 1), 1),

@@ -46,7 +46,7 @@ class BroadcastTest {
 
   @ParameterizedTest
   @ValueSource(ints = {1, 2, 3, 17, 200})
-  void aStableRingIsReachedByOneMessageForEachOtherNodeAndCountedExactly(int size) {
+  void broadcastCostsOneMessagePerNodeAndCountsNodesExactly(int size) {
     for (long seed = 1; seed <= (size == 200 ? 2 : 10); seed++) {
       Cluster cluster = Cluster.real(seed, size);
       cluster.run(30);
@@ -68,7 +68,7 @@ class BroadcastTest {
   }
 
   @Test
-  void onAFaultyNetworkAllHearItOnce() {
+  void everyNodeReceivesBroadcastOnceOnFaultyNetwork() {
     for (long seed = 1; seed <= 10; seed++) {
       Cluster cluster = Cluster.real(seed, 40);
       cluster.simulation.network().lose(0.03);
@@ -89,7 +89,7 @@ class BroadcastTest {
 
   /** While nodes die, those that live hear it, and none twice; the count is never too high. */
   @Test
-  void whileNodesDieTheCountIsALowerBoundAndNoNodeHearsItTwice() {
+  void nodeFailuresCauseNoDuplicatesAndNoOvercount() {
     int exact = 0;
     for (long seed = 1; seed <= 10; seed++) {
       Cluster cluster = Cluster.real(seed, 40);
@@ -120,7 +120,7 @@ class BroadcastTest {
   }
 
   @Test
-  void aBranchThatIsLostMakesTheCountALowerBoundInTime() {
+  void lostBranchYieldsLowerBoundCountWithinTimeout() {
     Cluster cluster = Cluster.real(3, 20);
     Node lost = cluster.nodes.get(5);
     cluster.simulation.network().lose(0);
@@ -143,7 +143,7 @@ class BroadcastTest {
   }
 
   @Test
-  void aFloodReachesEveryNodeOnceAlsoWhereMostLinksAreCut() {
+  void floodReachesEveryNodeOnceEvenIfMostLinksAreCut() {
     for (long seed = 1; seed <= 10; seed++) {
       Cluster cluster = Cluster.real(seed, 40);
       SplittableRandom random = new SplittableRandom(seed);
@@ -166,7 +166,7 @@ class BroadcastTest {
   }
 
   @Test
-  void aFloodEndsAfterItsHops() {
+  void floodStopsAtHopLimit() {
     Cluster cluster = Cluster.fixed(1, 60);
     Outcome<Integer> outcome = new Outcome<>();
     cluster.nodes.get(7).broadcasts.flood(Bytes.utf8("x"), 1, outcome);
@@ -179,7 +179,7 @@ class BroadcastTest {
   }
 
   @Test
-  void whatIsOutOfRangeIsRefused() {
+  void rejectsOversizedPayloadAndInvalidHopLimit() {
     Cluster cluster = Cluster.fixed(1, 1);
     Broadcasts broadcasts = cluster.nodes.get(0).broadcasts;
     Bytes tooMuch = Bytes.of(new byte[TopicsConfig.MAX_PAYLOAD_BYTES + 1]);

@@ -37,7 +37,7 @@ class CatchingUpTest {
   }
 
   @Test
-  void fromTheOldestASubscriberGetsWhatWasThereAndWhatComesMeanwhile() {
+  void subscriberFromOldestGetsStoredAndNewMessages() {
     for (long seed = 1; seed <= 30; seed++) {
       Cluster cluster = Cluster.fixed(seed, 8, TopicsConfig.DEFAULT.withFanOut(2));
       cluster.simulation.network().lose(0.03);
@@ -61,7 +61,7 @@ class CatchingUpTest {
   }
 
   @Test
-  void afterANumberASubscriberGetsWhatFollows() {
+  void subscriberGetsMessagesAfterGivenSequenceNumber() {
     Cluster cluster = Cluster.fixed(31, 5);
     publish(cluster.nodes.get(0), MANY);
     cluster.run(1);
@@ -78,7 +78,7 @@ class CatchingUpTest {
   }
 
   @Test
-  void afterANumberThatDoesNotExistYetASubscriberBeginsNow() {
+  void subscriberWithFutureSequenceNumberStartsAtLatest() {
     Cluster cluster = Cluster.fixed(32, 5);
     publish(cluster.nodes.get(0), 10);
     cluster.run(1);
@@ -91,7 +91,7 @@ class CatchingUpTest {
   }
 
   @Test
-  void whatIsNotKeptAnyMoreIsSaid() {
+  void reportsTrimmedMessagesAsMissed() {
     Cluster cluster = Cluster.fixed(33, 5);
     publish(cluster.nodes.get(0), 200);
     cluster.run(1);
@@ -109,7 +109,7 @@ class CatchingUpTest {
   }
 
   @Test
-  void thatNothingIsKeptAnyMoreIsSaidWithoutAMessageToFollow() {
+  void reportsTrimmedMessagesEvenIfNoMessageFollows() {
     Cluster cluster = Cluster.fixed(34, 5);
     publish(cluster.nodes.get(0), 200);
     cluster.run(1);
@@ -123,7 +123,7 @@ class CatchingUpTest {
   }
 
   @Test
-  void aSubscriberThatWasCutOffIsToldWhatIsKeptNoMoreWithoutAMessageToFollow() {
+  void partitionedSubscriberIsToldOfTrimmedMessagesAfterHealing() {
     Cluster cluster = Cluster.fixed(38, 10);
     Node root = cluster.rootOf(TOPIC);
     Node away = cluster.nodes.stream().filter(node -> node != root).findFirst().orElseThrow();
@@ -159,7 +159,7 @@ class CatchingUpTest {
   }
 
   @Test
-  void whatIsPublishedUponTheConfirmationIsNotMissed() {
+  void receivesMessagePublishedRightAfterConfirmation() {
     for (long seed = 1; seed <= 20; seed++) {
       Cluster cluster = Cluster.fixed(seed, 10, TopicsConfig.DEFAULT.withFanOut(2));
       publish(cluster.nodes.get(0), 60);
@@ -197,7 +197,7 @@ class CatchingUpTest {
    * again.
    */
   @Test
-  void aLedgerThatHasLostItsEndIsFollowedFromThere() {
+  void subscriberGetsReusedSequenceNumbersAfterLedgerLosesTail() {
     Cluster cluster = Cluster.fixed(37, 1);
     Node alone = cluster.nodes.get(0);
     List<Long> sequences = new ArrayList<>();

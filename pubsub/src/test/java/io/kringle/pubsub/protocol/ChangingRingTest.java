@@ -56,7 +56,7 @@ class ChangingRingTest {
   }
 
   @Test
-  void anInteriorNodeDiesAndThoseBelowMissNothing() {
+  void subscribersMissNothingWhenInteriorTreeNodeDies() {
     for (long seed = 1; seed <= 10; seed++) {
       Cluster cluster = Cluster.real(seed, 24);
       List<Listener> listeners = cluster.subscribeAll();
@@ -93,7 +93,7 @@ class ChangingRingTest {
   }
 
   @Test
-  void theRootDiesAndTheNextOneGoesOnAboveItsNumbers() {
+  void newRootContinuesSequenceNumbersAfterRootDies() {
     for (long seed = 1; seed <= 20; seed++) {
       Cluster cluster = Cluster.real(seed, 16);
       List<Listener> listeners = cluster.subscribeAll();
@@ -109,7 +109,7 @@ class ChangingRingTest {
   }
 
   @Test
-  void theRootDiesWithoutAWordInTheMiddleOfPublishing() {
+  void subscribersMissNothingWhenRootVanishesDuringPublishing() {
     for (long seed = 1; seed <= 10; seed++) {
       Cluster cluster = Cluster.real(seed, 16);
       List<Listener> listeners = cluster.subscribeAll();
@@ -147,7 +147,7 @@ class ChangingRingTest {
   }
 
   @Test
-  void aRootThatWasNeverInTheTreeGoesOnAboveTheNumbersOfItsPredecessor() {
+  void newRootFromOutsideTreeContinuesSequenceNumbers() {
     for (long seed = 1; seed <= 20; seed++) {
       Cluster cluster = Cluster.real(seed, 12);
       Node root = cluster.rootOf(TOPIC);
@@ -164,7 +164,7 @@ class ChangingRingTest {
   }
 
   @Test
-  void whatOnlySomeGotBeforeTheRootDiedReachesTheOthersThroughTheNewRoot() {
+  void newRootCompletesPartialDeliveryOfDeadRoot() {
     for (long seed = 1; seed <= 20; seed++) {
       Cluster cluster = Cluster.real(seed, 12);
       Node root = cluster.rootOf(TOPIC);
@@ -183,7 +183,7 @@ class ChangingRingTest {
   }
 
   @Test
-  void aRootThatCannotReadTheLedgerDoesNotBeginTheTopicAnew() {
+  void rootWithUnreadableLedgerDoesNotResetSequenceNumbers() {
     Cluster cluster = Cluster.real(1, 8);
     List<Listener> listeners = cluster.subscribeAll();
     List<String> texts = new ArrayList<>(publish(cluster, "before", 10, () -> {}));
@@ -197,7 +197,7 @@ class ChangingRingTest {
   }
 
   @Test
-  void nodesJoinAndOneOfThemBecomesTheRoot() {
+  void subscribersMissNothingWhenJoiningNodeBecomesRoot() {
     int changed = 0;
     for (long seed = 1; seed <= 6; seed++) {
       Cluster cluster = Cluster.real(seed, 4);
@@ -221,7 +221,7 @@ class ChangingRingTest {
   }
 
   @Test
-  void anAnycastPassesADeadNodeBy() {
+  void anycastSkipsDeadNode() {
     for (long seed = 1; seed <= 10; seed++) {
       Cluster cluster = Cluster.real(seed, 12);
       List<Listener> listeners = cluster.subscribeAll();

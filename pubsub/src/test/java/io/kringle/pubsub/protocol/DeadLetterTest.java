@@ -85,7 +85,7 @@ class DeadLetterTest {
   }
 
   @Test
-  void oneAmongThreeThousandIsADeadLetterAfterItsAttemptsAndTheOthersAreHandled() {
+  void poisonMessageIsDeadLetteredWithoutBlockingOthers() {
     Cluster cluster = Cluster.fixed(1, 6);
     LongPredicate isPoison = sequence -> sequence == 7;
     join(cluster, GroupOptions.DEFAULT.concurrency(200), isPoison, 1, 3);
@@ -101,7 +101,7 @@ class DeadLetterTest {
 
   /** It is handed over again before the report that gave it back the first time is answered. */
   @Test
-  void whatFailsAgainAtOnceDoesNotWaitUntilItIsTakenBack() {
+  void repeatedFailureIsRetriedWithoutWaitingForAckTimeout() {
     GroupOptions hasty = OPTIONS.maxAttempts(9).retryDelay(Duration.ofMillis(1));
     for (long seed = 1; seed <= 8; seed++) {
       workers.clear();
@@ -115,7 +115,7 @@ class DeadLetterTest {
   }
 
   @Test
-  void whereMoreFailThanCanBeSetAsideNoneIsLost() {
+  void losesNoMessageWhenFailuresExceedRetryListLimit() {
     Cluster cluster = Cluster.fixed(2, 6);
     LongPredicate isPoison = sequence -> sequence % 2 == 0;
     join(cluster, OPTIONS.maxAttempts(3).concurrency(1_000), isPoison, 1, 3);
@@ -128,7 +128,7 @@ class DeadLetterTest {
   }
 
   @Test
-  void whatASlowMemberOrADeadOneHadFailsAndIsHandledByAnother() {
+  void unacknowledgedMessagesGoToAnotherMemberNotToDeadLetters() {
     Cluster cluster = Cluster.fixed(3, 8);
     join(cluster, OPTIONS.ackTimeout(Duration.ofSeconds(2)), sequence -> false, 1, 3);
     workers.get(0).work = handled -> {};
@@ -140,7 +140,7 @@ class DeadLetterTest {
   }
 
   @Test
-  void whatSeveralMembersNeverAcknowledgeIsADeadLetter() {
+  void messageThatNoMemberAcknowledgesIsDeadLettered() {
     Cluster cluster = Cluster.fixed(5, 8);
     GroupOptions options = OPTIONS.maxAttempts(4).ackTimeout(Duration.ofSeconds(2));
     join(cluster, options, sequence -> false, 1, 3, 5);
@@ -151,7 +151,7 @@ class DeadLetterTest {
   }
 
   @Test
-  void aMemberThatLeavesFailsNothing() {
+  void memberLeavingDoesNotCountAsFailedAttempt() {
     Cluster cluster = Cluster.fixed(4, 8);
     join(cluster, OPTIONS.maxAttempts(1), sequence -> false, 1);
     workers.get(0).work = handled -> {};
@@ -166,7 +166,7 @@ class DeadLetterTest {
   }
 
   @Test
-  void aDispatcherThatDiesLosesNoMessageAndNoCountThatWasRecorded() {
+  void messagesAndAttemptCountsSurviveDispatcherCrash() {
     for (long seed = 1; seed <= 8; seed++) {
       workers.clear();
       Cluster cluster = Cluster.real(seed, 10);
@@ -202,7 +202,7 @@ class DeadLetterTest {
   }
 
   @Test
-  void noOtherGroupHasTheSameDeadLetters() {
+  void deadLetterTopicNamesAreUniquePerGroup() {
     List<String> names =
         List.of(
             new GroupName("a/b", "c").deadLetters(),
@@ -216,7 +216,7 @@ class DeadLetterTest {
   }
 
   @Test
-  void aPlaceKeepsWhatIsSetAside() {
+  void committedOffsetRoundTripsWithFailedMessages() {
     SortedMap<Long, Integer> aside = new TreeMap<>();
     aside.put(3L, 2);
     aside.put(9L, 1);

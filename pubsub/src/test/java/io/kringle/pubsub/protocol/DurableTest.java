@@ -39,7 +39,7 @@ class DurableTest {
   }
 
   @Test
-  void aSubscriberThatComesBackGoesOnWhereItWas() {
+  void returningSubscriberResumesAtSavedOffset() {
     Cluster cluster = Cluster.fixed(1, 5);
     Taker first = cluster.nodes.get(1).subscribe(DURABLE).confirmed();
     publish(cluster, 10);
@@ -54,7 +54,7 @@ class DurableTest {
   }
 
   @Test
-  void whatItWasNotDoneWithComesAgain() {
+  void redeliversUnfinishedMessagesAfterResubscribe() {
     Cluster cluster = Cluster.fixed(2, 5);
     Taker first = cluster.nodes.get(1).subscribe(DURABLE).confirmed().holding();
     publish(cluster, 10);
@@ -67,7 +67,7 @@ class DurableTest {
   }
 
   @Test
-  void aCrashRepeatsAtMostASecondOr256Messages() {
+  void crashRedeliversOnlyMessagesSinceLastPeriodicCommit() {
     Cluster cluster = Cluster.fixed(3, 5);
     Node dying =
         cluster.nodes.stream()
@@ -90,7 +90,7 @@ class DurableTest {
   }
 
   @Test
-  void aCrashWithinASecondRepeatsNoMoreThan256() {
+  void commitsOffsetEvery256Messages() {
     Cluster cluster = Cluster.fixed(9, 5);
     Node root = cluster.rootOf(TOPIC);
     Node dying = cluster.nodes.stream().filter(node -> node != root).findFirst().orElseThrow();
@@ -107,7 +107,7 @@ class DurableTest {
   }
 
   @Test
-  void whatIsPublishedAfterTheFirstConfirmationIsNotLostByACrashRightThen() {
+  void crashRightAfterSubscribingLosesNoMessage() {
     Cluster cluster = Cluster.fixed(4, 5);
     publish(cluster, 3);
     Node dying =
@@ -127,7 +127,7 @@ class DurableTest {
   }
 
   @Test
-  void theNextHolderEndsTheFormerOneHereOrElsewhere() {
+  void newSubscriberWithSameNameEndsPreviousSubscription() {
     Cluster cluster = Cluster.fixed(5, 5);
     List<Taker> acceptors = new ArrayList<>();
     for (int node : List.of(1, 1, 2, 2, 1)) {
@@ -145,7 +145,7 @@ class DurableTest {
   }
 
   @Test
-  void aFormerHolderThatIsNotToldFindsOutByItself() {
+  void supersededSubscriberEndsEvenWithoutNotification() {
     for (boolean isBusy : List.of(true, false)) {
       Cluster cluster = Cluster.fixed(6, 5);
       Node one = cluster.nodes.get(1);
@@ -170,7 +170,7 @@ class DurableTest {
   }
 
   @Test
-  void whatIsForgottenEndsAndBeginsAnew() {
+  void deletedSubscriptionEndsAndRestartsAtLatest() {
     Cluster cluster = Cluster.fixed(7, 5);
     Taker first = cluster.nodes.get(1).subscribe(DURABLE).confirmed();
     publish(cluster, 5);
@@ -200,7 +200,7 @@ class DurableTest {
   }
 
   @Test
-  void aSubscriberMayOverrideTheRecordedPlace() {
+  void subscriberCanOverrideSavedOffset() {
     Cluster cluster = Cluster.fixed(8, 5);
     Taker first = cluster.nodes.get(1).subscribe(DURABLE).confirmed();
     publish(cluster, 10);
@@ -217,7 +217,7 @@ class DurableTest {
 
   /** Wherever it is taken and whatever dies, nothing is skipped. */
   @Test
-  void noMessageIsLostWhenTheHolderChanges() {
+  void noMessageIsLostWhenSubscriptionMovesBetweenNodes() {
     for (long seed = 1; seed <= 15; seed++) {
       Cluster cluster = Cluster.real(seed, 10);
       SplittableRandom random = new SplittableRandom(seed);
@@ -259,7 +259,7 @@ class DurableTest {
   }
 
   @Test
-  void anItemThatIsNoMarkSaysNothing() {
+  void ignoresUndecodableLedgerEntries() {
     Peer a = new Peer(Id.MAX, new Endpoint("::1", 1), -1);
     List<Ledgers.Item> items = new ArrayList<>();
     items.add(item(4, DurableEntry.ACQUIRE, 10, a));
@@ -279,7 +279,7 @@ class DurableTest {
   }
 
   @Test
-  void marksAddUp() {
+  void derivesSubscriptionStateFromLedgerEntries() {
     Peer a = new Peer(Id.MAX, new Endpoint("::1", 1), -1);
     Peer b = new Peer(Id.ZERO, new Endpoint("host", 2), 7);
     assertThat(DurableEntry.of(new DurableEntry(3, 4, 5, a).encode()))

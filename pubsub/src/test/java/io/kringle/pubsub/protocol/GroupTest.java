@@ -126,7 +126,7 @@ class GroupTest {
   }
 
   @Test
-  void eachMessageGoesToOneMemberInTheOrderOfTheTopicAndTheWorkIsShared() {
+  void eachMessageGoesToOneMemberInOrderAndLoadIsShared() {
     for (long seed = 1; seed <= 10; seed++) {
       Cluster cluster = Cluster.fixed(seed, 8);
       List<Worker> workers = join(cluster, 0, 3, 3, 5);
@@ -142,7 +142,7 @@ class GroupTest {
   }
 
   @Test
-  void noMemberIsHandedAMessageBeforeItIsToldThatItHasJoined() {
+  void memberGetsNoMessageBeforeJoinIsConfirmed() {
     for (long seed = 1; seed <= 20; seed++) {
       Cluster cluster = Cluster.fixed(seed, 6);
       publish(cluster, 10);
@@ -158,7 +158,7 @@ class GroupTest {
   }
 
   @Test
-  void aGroupMayBeginInThePast() {
+  void groupCanStartAtEarlierMessage() {
     Cluster cluster = Cluster.fixed(1, 6);
     publish(cluster, 10);
     cluster.run(1);
@@ -176,7 +176,7 @@ class GroupTest {
   }
 
   @Test
-  void whatIsNotKeptAnyMoreIsPassedOver() {
+  void groupSkipsTrimmedMessages() {
     Cluster cluster = Cluster.fixed(2, 6);
     publish(cluster, 20);
     cluster.ledgers.trim(Id.ofKey(TOPIC), 15);
@@ -204,7 +204,7 @@ class GroupTest {
   }
 
   @Test
-  void theGroupsPlaceStaysWhenAllHaveGone() {
+  void groupOffsetSurvivesAfterAllMembersLeave() {
     Cluster cluster = Cluster.fixed(3, 6);
     Worker first = join(cluster, 1).get(0);
     publish(cluster, 5);
@@ -220,7 +220,7 @@ class GroupTest {
   }
 
   @Test
-  void whatADeadMemberHadInHandGoesToAnother() {
+  void redeliversInFlightMessagesOfDeadMember() {
     for (long seed = 1; seed <= 10; seed++) {
       Cluster cluster = Cluster.fixed(seed, 8);
       int[] nodes = others(cluster, 2);
@@ -239,7 +239,7 @@ class GroupTest {
   }
 
   @Test
-  void whatIsNotAcknowledgedInTimeGoesToAnotherAndASlowMemberHoldsUpNoOther() {
+  void redeliversToAnotherMemberAfterAckTimeout() {
     Cluster cluster = Cluster.fixed(4, 8);
     List<Worker> workers = join(cluster, 1, 2);
     workers.get(0).work = done -> {};
@@ -252,7 +252,7 @@ class GroupTest {
   }
 
   @Test
-  void whatTheOnlyMemberDoesNotAcknowledgeInTimeComesToItAgain() {
+  void redeliversToOnlyMemberAfterAckTimeout() {
     Cluster cluster = Cluster.fixed(4, 8);
     Worker worker = join(cluster, 1).get(0);
     List<Consumer<Boolean>> deliveries = new ArrayList<>();
@@ -268,7 +268,7 @@ class GroupTest {
   }
 
   @Test
-  void aMemberThatThrowsGivesBack() {
+  void redeliversToAnotherMemberWhenHandlerThrows() {
     Cluster cluster = Cluster.fixed(5, 8);
     List<Worker> workers = join(cluster, 1, 2);
     workers.get(0).work =
@@ -282,7 +282,7 @@ class GroupTest {
   }
 
   @Test
-  void aMessageInChunksComesWholeToOneMember() {
+  void chunkedMessageIsDeliveredWholeToOneMember() {
     Cluster cluster = Cluster.fixed(10, 8);
     List<Worker> workers = join(cluster, 1, 2);
     byte[] large = new byte[3 << 20];
@@ -297,7 +297,7 @@ class GroupTest {
   }
 
   @Test
-  void whatIsGivenBackGoesToAnother() {
+  void redeliversRejectedMessageToAnotherMember() {
     Cluster cluster = Cluster.fixed(8, 8);
     List<Worker> workers = join(cluster, 1, 2);
     workers.get(0).work = handled -> handled.accept(false);
@@ -308,7 +308,7 @@ class GroupTest {
 
   /** Members acknowledge a second later, so that much is in hand when the dispatcher dies. */
   @Test
-  void whenTheDispatcherDiesMembersThatLiveHandleNothingTwice() {
+  void dispatcherCrashCausesNoDuplicateHandling() {
     for (long seed = 1; seed <= 15; seed++) {
       Cluster cluster = Cluster.real(seed, 10);
       List<Worker> workers = join(cluster, others(cluster, 3));
@@ -327,7 +327,7 @@ class GroupTest {
 
   /** Much longer than a new dispatcher waits. */
   @Test
-  void whatMembersHaveInHandWhenTheDispatcherDiesStaysWithThem() {
+  void inFlightMessagesStayWithMembersWhenDispatcherDies() {
     for (long seed = 1; seed <= 10; seed++) {
       Cluster cluster = Cluster.real(seed, 10);
       List<Worker> workers = new ArrayList<>();
@@ -432,7 +432,7 @@ class GroupTest {
   }
 
   @Test
-  void namesThatAreNoneAreRefused() {
+  void rejectsEmptyGroupName() {
     Cluster cluster = Cluster.fixed(6, 1);
     Worker worker = cluster.nodes.get(0).join(TOPIC, "", OPTIONS);
     cluster.run(1);
@@ -440,7 +440,7 @@ class GroupTest {
   }
 
   @Test
-  void withoutADispatcherJoiningFailsInTime() {
+  void joinTimesOutWithoutDispatcher() {
     Cluster cluster = Cluster.fixed(7, 4);
     cluster.ledgers.unsettled(true);
     Worker worker = cluster.nodes.get(0).join(TOPIC, GROUP, OPTIONS);

@@ -62,7 +62,7 @@ class LargeMessagesTest {
   }
 
   @Test
-  void largeAndSmallOnesComeWholeAndInOrderNumberedWithoutGap() {
+  void largeAndSmallMessagesArriveWholeInOrderWithoutGaps() {
     cluster.ledgers.unreadable(0.2);
     List<Bytes> live = listen(cluster.nodes.get(3));
     cluster.run(2);
@@ -85,7 +85,7 @@ class LargeMessagesTest {
   }
 
   @Test
-  void whatIsPublishedAgainWithItsKeyIsOneMessageOfAnySize() {
+  void idempotencyKeyDeduplicatesSmallAndLargeMessages() {
     List<Bytes> heard = listen(cluster.nodes.get(3));
     cluster.run(2);
     Bytes small = message(1, 10);
@@ -106,7 +106,7 @@ class LargeMessagesTest {
   }
 
   @Test
-  void theLargestIsTakenAndWhatLooksLikeAManifestIsNone() {
+  void deliversMaximumSizeMessageAndPayloadResemblingManifest() {
     List<Bytes> heard = listen(cluster.nodes.get(3));
     cluster.run(2);
     Bytes largest = message(1, TopicOperations.MAX_MESSAGE_BYTES);
@@ -133,7 +133,7 @@ class LargeMessagesTest {
   }
 
   @Test
-  void withoutItsManifestAMessageIsNeverHeardOf() {
+  void chunksWithoutManifestAreNeverDelivered() {
     List<Bytes> heard = listen(cluster.nodes.get(3));
     cluster.run(2);
     Outcome<PublishResult> lost = new Outcome<>();
@@ -153,7 +153,7 @@ class LargeMessagesTest {
   }
 
   @Test
-  void ofWhichAChunkIsGoneItIsMissed() {
+  void messageWithTrimmedChunkIsReportedAsMissed() {
     publish(message(1, LARGE));
     publish(Bytes.utf8("small"));
     cluster.ledgers.trim(MessageChunks.ledger(TOPIC), 2);
@@ -164,7 +164,7 @@ class LargeMessagesTest {
   }
 
   @Test
-  void boundsAreThoseOfTheWholeMessage() {
+  void bufferLimitCountsSizeOfWholeMessage() {
     SubscribeOptions few = SubscribeOptions.DEFAULT.buffer(10, LARGE);
     Taker acceptor = cluster.nodes.get(2).subscribe(few).confirmed().holding();
     Taker dropping = cluster.nodes.get(3).subscribe(few.whenSlow(WhenSlow.DROP_OLDEST)).confirmed();
@@ -180,7 +180,7 @@ class LargeMessagesTest {
   }
 
   @Test
-  void aMemberOfAGroupGetsTheWholeOne() {
+  void groupMemberReceivesReassembledMessage() {
     List<Bytes> handled = new ArrayList<>();
     TopicOperations.Member member =
         (event, done) -> {
@@ -199,7 +199,7 @@ class LargeMessagesTest {
   }
 
   @Test
-  void noChunkLiesWhereATopicDoes() {
+  void chunkLedgerIdsDoNotCollideWithTopicIds() {
     assertThat(MessageChunks.ledger("a"))
         .isNotEqualTo(Id.ofKey("a"))
         .isNotEqualTo(MessageChunks.ledger("b"));
@@ -208,7 +208,7 @@ class LargeMessagesTest {
   }
 
   @Property(tries = 100)
-  void chunksMakeUpTheMessageAndManifestsComeBackAsTheyWere(
+  void chunksReassembleToMessageAndManifestRoundTrips(
       @ForAll @IntRange(max = 4 * ChunkManifest.CHUNK_BYTES) int size,
       @ForAll @LongRange(min = 1, max = 1L << 60) long number) {
     Bytes message = message(size, size);
@@ -230,7 +230,7 @@ class LargeMessagesTest {
 
   /** As a peer may send it: a message like any other. */
   @Test
-  void whatOnlyBeginsAsAManifestIsNone() {
+  void malformedPayloadWithManifestMagicIsNotManifest() {
     for (ChunkManifest other :
         List.of(
             new ChunkManifest(1, 0, List.of()),

@@ -46,7 +46,7 @@ class ManycastTest {
 
   @ParameterizedTest
   @EnumSource(AnycastOptions.Order.class)
-  void soManyTakeItAndNoMore(AnycastOptions.Order order) {
+  void exactlyRequestedNumberOfSubscribersAccept(AnycastOptions.Order order) {
     for (long seed = 1; seed <= 10; seed++) {
       Cluster cluster = Cluster.fixed(seed, 12);
       List<Listener> listeners = many(cluster);
@@ -64,7 +64,7 @@ class ManycastTest {
 
   @ParameterizedTest
   @EnumSource(AnycastOptions.Order.class)
-  void fewerAreAnAnswerThatSaysSo(AnycastOptions.Order order) {
+  void reportsExhaustionWhenTooFewSubscribersAccept(AnycastOptions.Order order) {
     Cluster cluster = Cluster.fixed(1, 12);
     List<Listener> listeners = many(cluster);
     Outcome<ManycastReplies> outcome =
@@ -78,7 +78,7 @@ class ManycastTest {
   }
 
   @Test
-  void withoutSubscribersItIsTakenByNone() {
+  void returnsNoRepliesWithoutSubscribers() {
     Cluster cluster = Cluster.fixed(2, 6);
     Outcome<ManycastReplies> outcome = cluster.nodes.get(0).manycast(TOPIC, "x", 2, OPTIONS);
     cluster.run(5);
@@ -86,7 +86,7 @@ class ManycastTest {
   }
 
   @Test
-  void withoutARootItFails() {
+  void failsWhenTopicHasNoRoot() {
     Cluster cluster = Cluster.fixed(3, 6);
     cluster.ledgers.unsettled(true);
     Outcome<ManycastReplies> outcome = cluster.nodes.get(0).manycast(TOPIC, "x", 2, OPTIONS);
@@ -95,7 +95,7 @@ class ManycastTest {
   }
 
   @Test
-  void anUndecidedSubscriberMayHaveTakenItAndHasNoSubstitute() {
+  void silentSubscriberCountsAsUnknownAndIsNotReplaced() {
     Cluster cluster = Cluster.fixed(4, 6);
     List<Listener> listeners = cluster.subscribeAll();
     listeners.forEach(listener -> listener.decision = decide -> {});
@@ -118,7 +118,7 @@ class ManycastTest {
   }
 
   @Test
-  void onAFaultyNetworkNoMoreTakeItThanWereWanted() {
+  void neverExceedsRequestedAcceptorsOnFaultyNetwork() {
     for (long seed = 1; seed <= 10; seed++) {
       Cluster cluster = Cluster.fixed(seed, 12);
       List<Listener> listeners = many(cluster);

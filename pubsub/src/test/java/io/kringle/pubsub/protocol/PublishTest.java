@@ -68,7 +68,7 @@ class PublishTest {
   }
 
   @Test
-  void everySubscriberSeesOneOrderOfWhatManyPublish() {
+  void allSubscribersSeeSameOrderFromConcurrentPublishers() {
     Cluster cluster = Cluster.fixed(4, 20);
     List<Listener> listeners = cluster.subscribeAll();
     for (int i = 0; i < 200; i++) {
@@ -83,7 +83,7 @@ class PublishTest {
   }
 
   @Test
-  void whatASubscriberPublishesFromWithinIsSeenInOneOrderByAll() {
+  void messagePublishedFromHandlerIsSeenInSameOrderByAll() {
     Cluster cluster = Cluster.fixed(5, 1);
     Node alone = cluster.nodes.get(0);
     Listener first = alone.subscribe(TOPIC);
@@ -143,7 +143,7 @@ class PublishTest {
   }
 
   @Test
-  void aPublishWithoutSubscribersIsAcknowledgedAndSaysSo() {
+  void publishWithoutSubscribersSucceedsAndReportsZero() {
     Cluster cluster = Cluster.fixed(8, 10);
     Outcome<PublishResult> first = cluster.nodes.get(0).publish(TOPIC, "one");
     cluster.run(1);
@@ -154,7 +154,7 @@ class PublishTest {
   }
 
   @Test
-  void whatIsPublishedAsSoonAsTheSubscriptionIsConfirmedIsNotMissed() {
+  void receivesMessagePublishedRightAfterSubscriptionIsConfirmed() {
     for (long seed = 1; seed <= 40; seed++) {
       Cluster cluster = Cluster.fixed(seed, 20);
       Node publisher = cluster.nodes.get((int) (seed % 20));
@@ -211,7 +211,7 @@ class PublishTest {
   }
 
   @Test
-  void aNodeFarBehindIsFilledFromTheLedger() {
+  void nodeFarBehindCatchesUpFromLedger() {
     Cluster cluster = Cluster.fixed(13, 10);
     Listener away = publishBehindTheBackOfOne(cluster);
     cluster.simulation.network().heal();
@@ -220,7 +220,7 @@ class PublishTest {
   }
 
   @Test
-  void whatIsKeptNoMoreIsCountedAsLost() {
+  void countsTrimmedMessagesAsLost() {
     Cluster cluster = Cluster.fixed(14, 10);
     Listener away = publishBehindTheBackOfOne(cluster);
     cluster.ledgers.trim(Id.ofKey(TOPIC), 101);
@@ -231,7 +231,7 @@ class PublishTest {
   }
 
   @Test
-  void limitsAreNamedAndNothingIsSilent() {
+  void rejectsOversizedMessageAndEmptyTopicName() {
     Cluster cluster = Cluster.fixed(9, 3);
     Node node = cluster.nodes.get(0);
     Outcome<PublishResult> tooLarge = new Outcome<>();
@@ -243,7 +243,7 @@ class PublishTest {
   }
 
   @Test
-  void aRefusedNameSaysWhatIsWrongWithIt() {
+  void rejectsInvalidTopicNameWithReason() {
     Cluster cluster = Cluster.fixed(9, 3);
     Node node = cluster.nodes.get(0);
 

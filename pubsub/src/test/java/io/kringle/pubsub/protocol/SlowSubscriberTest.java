@@ -43,7 +43,7 @@ class SlowSubscriberTest {
   }
 
   @Test
-  void aBlockingSubscriberIsHeldBackAndGetsEverythingWhenItIsReady() {
+  void blockingPolicyAppliesBackpressureAndLosesNothing() {
     Cluster cluster = Cluster.fixed(1, 4);
     Node node = cluster.nodes.get(2);
     Taker slow = node.subscribe(FEW).confirmed().holding();
@@ -63,7 +63,7 @@ class SlowSubscriberTest {
   }
 
   @Test
-  void theBoundInBytesHoldsToo() {
+  void enforcesBufferLimitInBytes() {
     Cluster cluster = Cluster.fixed(2, 2);
     Taker slow = cluster.nodes.get(1).subscribe(FEW).confirmed().holding();
     for (int size : List.of(400, 400, 400, 5_000, 10)) {
@@ -80,7 +80,7 @@ class SlowSubscriberTest {
   }
 
   @Test
-  void aSubscriberThatRetentionOvertakesIsTold() {
+  void reportsMessagesTrimmedBeforeSlowSubscriberReadThem() {
     Cluster cluster = Cluster.fixed(3, 4);
     Taker slow = cluster.nodes.get(2).subscribe(FEW).confirmed().holding();
     publish(cluster, MANY);
@@ -92,7 +92,7 @@ class SlowSubscriberTest {
   }
 
   @Test
-  void ofWhatWaitsTheOldestGoAndAreCounted() {
+  void dropsOldestBufferedMessagesAndReportsCount() {
     Cluster cluster = Cluster.fixed(4, 4);
     Taker slow =
         cluster.nodes.get(2).subscribe(FEW.whenSlow(WhenSlow.DROP_OLDEST)).confirmed().holding();
@@ -108,7 +108,7 @@ class SlowSubscriberTest {
   }
 
   @Test
-  void ofWhatWaitsTheOldestGoAlsoForTheirBytes() {
+  void dropsOldestBufferedMessagesAtByteLimit() {
     Cluster cluster = Cluster.fixed(5, 2);
     Taker slow =
         cluster.nodes.get(1).subscribe(FEW.whenSlow(WhenSlow.DROP_OLDEST)).confirmed().holding();
@@ -122,7 +122,7 @@ class SlowSubscriberTest {
   }
 
   @Test
-  void aSlowSubscriberIsDisconnectedAndHearsWhy() {
+  void disconnectsSlowSubscriberWithOverloadedError() {
     Cluster cluster = Cluster.fixed(6, 4);
     Node node = cluster.nodes.get(2);
     Taker slow = node.subscribe(FEW.whenSlow(WhenSlow.DISCONNECT)).confirmed().holding();
@@ -137,7 +137,7 @@ class SlowSubscriberTest {
   }
 
   @Test
-  void aSubscriberThatBeginsInThePastIsNotTooSlowBeforeItHasCaughtUp() {
+  void doesNotDisconnectSubscriberThatIsCatchingUp() {
     Cluster cluster = Cluster.fixed(7, 4);
     publish(cluster, MANY);
     List<Taker> acceptors = new ArrayList<>();
@@ -157,7 +157,7 @@ class SlowSubscriberTest {
   }
 
   @Test
-  void manySlowOnesKeepNoMorePagesThanThereIsRoomFor() {
+  void slowSubscribersGetAllMessagesDespiteSharedMemoryLimit() {
     Cluster cluster = Cluster.fixed(8, 2);
     Node node = cluster.nodes.get(1);
     Taker first = node.subscribe(FEW);
@@ -183,7 +183,7 @@ class SlowSubscriberTest {
 
   /** What a subscriber is handed and what it is told it missed are all there was, in order. */
   @Property(tries = 150)
-  void whateverHappensMessagesAndNoticesMakeUpTheWhole(
+  void deliveredPlusMissedMessagesEqualPublished(
       @ForAll @LongRange(min = 1, max = 1_000) long seed,
       @ForAll WhenSlow policy,
       @ForAll @Size(min = 1, max = 60) List<@IntRange(min = 0, max = 9) Integer> acts) {

@@ -99,7 +99,7 @@ class SubscribersThroughFaultsTest {
   }
 
   @Test
-  void aLastingSubscriberGetsEveryMessageOnceAndInOrder() {
+  void survivingSubscriberGetsEveryMessageOnceInOrder() {
     LongStream.rangeClosed(1, SEEDS).forEach(this::run);
   }
 }

@@ -30,7 +30,7 @@ class DeliveryTrackerTest {
   }
 
   @Test
-  void anotherStackBeginsBeforeTheFirstThatIsInHand() {
+  void settledPositionStopsBeforeFirstUnfinishedMessage() {
     inHand.begin(5);
     assertThat(inHand.settled()).isEqualTo(4);
     take(5);
@@ -46,7 +46,7 @@ class DeliveryTrackerTest {
   }
 
   @Test
-  void whatComesAgainIsNotHandedAgainAndIsDoneWhenItIs() {
+  void duplicateIsNotRedeliveredAndCompletesWithOriginal() {
     inHand.begin(1);
     take(1);
     take(2);
@@ -61,7 +61,7 @@ class DeliveryTrackerTest {
   }
 
   @Test
-  void oneThatFailsIsDone() {
+  void failedDeliveryCountsAsSettled() {
     inHand.begin(1);
     take(1);
     handed.get(1L).completeExceptionally(new IllegalStateException("refused"));
@@ -70,7 +70,7 @@ class DeliveryTrackerTest {
   }
 
   @Test
-  void ofWhatIsMissedOnlyThatCountsWhichWasNotHanded() {
+  void skipCountsOnlyUndeliveredMessagesAsMissed() {
     inHand.begin(1);
     take(1);
     take(2);

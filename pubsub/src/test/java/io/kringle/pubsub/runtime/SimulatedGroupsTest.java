@@ -30,7 +30,7 @@ final class SimulatedGroupsTest {
 
   /** Dispatchers are among the nodes that die; no member dies or is cut off. */
   @Test
-  void whileOthersDieEachMessageIsHandledOnce() {
+  void eachMessageIsHandledOnceWhileNonMemberNodesDie() {
     SimulatedRing.builder()
         .nodes(NODES)
         .forSeeds(
@@ -45,7 +45,7 @@ final class SimulatedGroupsTest {
 
   /** A member that is cut off or sleeps may have handled what another gets too; nothing is lost. */
   @Test
-  void whateverHappensEachMessageIsHandled() {
+  void everyMessageIsHandledAtLeastOnceUnderFaults() {
     SimulatedRing.builder()
         .nodes(NODES)
         .forSeeds(20, TestSize.of(22, 27), ring -> new SimulatedGroupsTest().run(ring, true));

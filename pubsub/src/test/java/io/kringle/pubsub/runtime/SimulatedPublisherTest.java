@@ -84,7 +84,7 @@ final class SimulatedPublisherTest {
   }
 
   @Test
-  void noMoreIsGivenThanWasAskedForAndNothingIsLeftOut() {
+  void emitsOnlyRequestedMessagesAndSkipsNone() {
     try (SimulatedRing<Kringle> ring = ring()) {
       publish(ring, 300);
       Probe probe = subscribe(ring, new Probe(), FEW);
@@ -105,7 +105,7 @@ final class SimulatedPublisherTest {
   }
 
   @Test
-  void aRequestFromWithinIsNotAnsweredFromWithin() {
+  void requestInsideOnNextDoesNotRecurse() {
     try (SimulatedRing<Kringle> ring = ring()) {
       publish(ring, 200);
       Probe probe =
@@ -135,7 +135,7 @@ final class SimulatedPublisherTest {
   }
 
   @Test
-  void aSubscriberThatCancelsOrThrowsHearsNothingMore() {
+  void subscriberThatCancelsOrThrowsGetsNoMoreSignals() {
     try (SimulatedRing<Kringle> ring = ring()) {
       publish(ring, 20);
       Probe canceller =
@@ -170,7 +170,7 @@ final class SimulatedPublisherTest {
   }
 
   @Test
-  void aRequestForNothingIsRefusedByTheRule() {
+  void nonPositiveRequestSignalsIllegalArgumentException() {
     try (SimulatedRing<Kringle> ring = ring()) {
       Probe probe = subscribe(ring, new Probe(), FEW);
       probe.subscription().request(0);
@@ -186,7 +186,7 @@ final class SimulatedPublisherTest {
   }
 
   @Test
-  void whatIsMissedIsAnEventAndAnEndIsAnError() {
+  void missedMessagesAreEventsAndDisconnectionIsOnError() {
     try (SimulatedRing<Kringle> ring = ring()) {
       Probe dropped = subscribe(ring, new Probe(), FEW.whenSlow(WhenSlow.DROP_OLDEST));
       Probe ended = subscribe(ring, new Probe(), FEW.whenSlow(WhenSlow.DISCONNECT));

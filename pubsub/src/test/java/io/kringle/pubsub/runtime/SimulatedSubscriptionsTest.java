@@ -89,7 +89,7 @@ final class SimulatedSubscriptionsTest {
   }
 
   @Test
-  void aSubscriberThatBeginsInThePastAndIsHeldBackGetsEverything() {
+  void backpressuredSubscriberFromEarlierOffsetGetsEverything() {
     try (SimulatedRing<Kringle> ring = ring()) {
       publish(ring, 300);
       SubscribeOptions options =
@@ -109,7 +109,7 @@ final class SimulatedSubscriptionsTest {
   }
 
   @Test
-  void ofTheOldestSomeAreDroppedWithNotice() {
+  void slowSubscriberIsNotifiedOfDroppedOldestMessages() {
     try (SimulatedRing<Kringle> ring = ring()) {
       SubscribeOptions options =
           SubscribeOptions.DEFAULT.whenSlow(WhenSlow.DROP_OLDEST).buffer(5, 1_000);
@@ -123,7 +123,7 @@ final class SimulatedSubscriptionsTest {
   }
 
   @Test
-  void aDurableSubscriptionGoesOnAtAnotherNodeAfterACrashOrAStop() {
+  void durableSubscriptionResumesOnAnotherNodeAfterCrashOrStop() {
     for (boolean inOrder : List.of(true, false)) {
       try (SimulatedRing<Kringle> ring = ring()) {
         List<Long> before = new ArrayList<>();
@@ -151,7 +151,7 @@ final class SimulatedSubscriptionsTest {
   }
 
   @Test
-  void aSubscriberThatIsDisconnectedHearsIt() {
+  void disconnectedSlowSubscriberGetsOverloadedError() {
     try (SimulatedRing<Kringle> ring = ring()) {
       SubscribeOptions options =
           SubscribeOptions.DEFAULT.whenSlow(WhenSlow.DISCONNECT).buffer(5, 1_000);

@@ -30,7 +30,7 @@ final class SimulatedTopicsTest {
   private final Map<Long, String> acknowledged = new TreeMap<>();
 
   @Test
-  void aLastingSubscriberGetsEachAcknowledgedMessageOnceAndInOrder() {
+  void survivingSubscriberGetsEachAcknowledgedMessageOnceInOrder() {
     SimulatedRing.builder()
         .nodes(NODES)
         .forSeeds(1, TestSize.of(4, 12), ring -> new SimulatedTopicsTest().withFaults(ring));

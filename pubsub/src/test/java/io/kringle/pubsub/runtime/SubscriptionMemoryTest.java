@@ -40,7 +40,7 @@ final class SubscriptionMemoryTest {
   }
 
   @Test
-  void aHundredThousandOverAThousandTopicsNeedLessThan100Megabytes() {
+  void hundredThousandSubscriptionsNeedLessThan100Megabytes() {
     try (SimulatedRing<Kringle> ring =
         SimulatedRing.builder().inlineHandlers().nodes(1).seed(3).start()) {
       long before = usedHeap();

@@ -47,7 +47,7 @@ final class TypedTopicTest {
   }
 
   @Test
-  void objectsArriveAndWhatDoesNotFitIsPassedOver() throws InterruptedException {
+  void deliversTypedMessagesAndSkipsUndecodableOnes() throws InterruptedException {
     KringleTopic<Photo> photos = node.topics().topic("photos", Photo.class);
     BlockingQueue<Photo> received = new LinkedBlockingQueue<>();
     BlockingQueue<Long> numbers = new LinkedBlockingQueue<>();
@@ -70,7 +70,7 @@ final class TypedTopicTest {
   }
 
   @Test
-  void inAGroupWhatDoesNotFitBecomesADeadLetter() throws InterruptedException {
+  void groupDeadLettersUndecodableMessage() throws InterruptedException {
     BlockingQueue<Photo> received = new LinkedBlockingQueue<>();
     GroupOptions options = GroupOptions.DEFAULT.maxAttempts(2).retryDelay(Duration.ofMillis(1));
     GroupMembership member =

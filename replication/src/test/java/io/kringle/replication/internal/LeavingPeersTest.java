@@ -16,7 +16,7 @@ final class LeavingPeersTest {
   private final LeavingPeers leavingPeers = new LeavingPeers();
 
   @Test
-  void aPeerThatIsStillALeafAfterItsTimeHasStayed() {
+  void noticeExpiresIfPeerIsStillInLeafSet() {
     leavingPeers.add(leaver, 10);
     leavingPeers.expire(without.with(leaver), 10);
     assertThat(leavingPeers.contains(leaver)).isTrue();
@@ -25,14 +25,14 @@ final class LeavingPeersTest {
   }
 
   @Test
-  void aPeerThatIsGoneStaysGone() {
+  void noticeDoesNotExpireOncePeerHasLeftLeafSet() {
     leavingPeers.add(leaver, 10);
     leavingPeers.expire(without, 1_000);
     assertThat(leavingPeers.contains(leaver)).isTrue();
   }
 
   @Test
-  void anotherIncarnationHasGivenNoWord() {
+  void noticeDoesNotApplyToAnotherIncarnation() {
     leavingPeers.add(leaver, 10);
     assertThat(leavingPeers.contains(new Peer(leaver.id(), leaver.endpoint(), 2))).isFalse();
   }

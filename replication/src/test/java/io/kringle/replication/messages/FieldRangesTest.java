@@ -9,7 +9,7 @@ import net.jqwik.api.Property;
 /** What a message may hold is counted right. */
 final class FieldRangesTest {
   @Property
-  void aTextHasTheBytesOfItsUtf8(@ForAll String any) {
+  void byteCountEqualsUtf8Length(@ForAll String any) {
     String text =
         any.codePoints()
             .filter(each -> !isSurrogate(each))

@@ -24,18 +24,18 @@ class PastMergeTest {
   }
 
   @Test
-  void theMergeOfBothIsIt() {
+  void matchesMergeOfSameTwoArcs() {
     assertThat(of(LEFT, RIGHT).canBeOf(LEFT, RIGHT, BORDER)).isTrue();
   }
 
   @Test
-  void theLeftOneWasMergedWithAnother() {
+  void doesNotMatchMergeOfLeftArcWithThirdArc() {
     assertThat(of(3, LEFT).canBeOf(LEFT, RIGHT, BORDER)).isFalse();
     assertThat(of(LEFT, 3).canBeOf(LEFT, RIGHT, BORDER)).isFalse();
   }
 
   @Test
-  void onlyWhatHasTheBorderCanHaveComeOfBoth() {
+  void matchesOnlyIfMergedRangeContainsBorder() {
     assertThat(PastMerge.into(LEFT, 9, 1, upTo(Id.MAX)).canBeOf(LEFT, RIGHT, BORDER)).isTrue();
     assertThat(PastMerge.into(LEFT, 9, 1, upTo(BORDER)).canBeOf(LEFT, RIGHT, BORDER)).isFalse();
   }

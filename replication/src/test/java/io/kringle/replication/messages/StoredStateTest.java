@@ -32,7 +32,7 @@ final class StoredStateTest {
   }
 
   @Test
-  void theLatestSixteenOperationsAreKnownByTheirOutcome() {
+  void remembersOutcomesOfLastSixteenOperations() {
     StoredState state = afterPuts(20);
     assertThat(state.version()).isEqualTo(20);
     assertThat(state.outcomeOf(new OpId(7, 20))).contains(new WriteOutcome.Written(20, false));
@@ -41,7 +41,7 @@ final class StoredStateTest {
   }
 
   @Test
-  void itKnowsWhatItMayHaveForgotten() {
+  void reportsWhetherOutcomesAfterIndexMayBeEvicted() {
     assertThat(afterPuts(16).mayForget(0)).isFalse();
     assertThat(afterPuts(20).mayForget(39)).isTrue();
     assertThat(afterPuts(20).mayForget(40)).isFalse();
@@ -55,7 +55,7 @@ final class StoredStateTest {
   }
 
   @Test
-  void whatHasEndedMakesRoomForOtherSessions() {
+  void completedOperationsFreeDedupSlotsForOtherSessions() {
     StoredState state = StoredState.absent(TombstoneWatermark.NONE);
     for (int i = 1; i <= 100; i++) {
       state = then(state, new OpId(i % StoredState.DEDUP_WINDOW, i), i);
@@ -65,7 +65,7 @@ final class StoredStateTest {
   }
 
   @Test
-  void aLateCopyOfWhatHasEndedIsKnownAsSuch() {
+  void recognizesLateDuplicateOfCompletedOperation() {
     OpId first = new OpId(7, 1);
     OpId waiting = new OpId(7, 2);
     StoredState state = then(afterPuts(1), waiting, 0);
@@ -84,7 +84,7 @@ final class StoredStateTest {
   }
 
   @Test
-  void aConflictChangesNothingButIsRemembered() {
+  void conflictLeavesValueUnchangedButRecordsOutcome() {
     StoredState before = afterPuts(2);
     WriteOutcome conflict = before.evaluate(WriteCondition.version(1), TombstoneWatermark.NONE);
     StoredState after = before.after(30, put(3), conflict);

@@ -51,7 +51,7 @@ final class AbsenceTest {
   }
 
   @Test
-  void theLogIsKeptForAMemberThatIsExpected() {
+  void absentMemberCatchesUpFromLogWithoutSnapshot() {
     Cluster cluster = cluster(1, 3, config(16, 1 << 20));
     Cluster.Node away = leaderOfMost(cluster);
     Cluster.Node other = cluster.node((away.number + 1) % 3);
@@ -77,7 +77,7 @@ final class AbsenceTest {
 
   /** The next leader knows nothing of its log, and must not take it for empty. */
   @Test
-  void norIsItFilledAnewByAnotherLeader() {
+  void absentMemberNeedsNoSnapshotAfterLeaderChange() {
     Cluster cluster = cluster(1, 3, config(16, 1 << 20));
     Cluster.Node away = leaderOfMost(cluster);
     goAway(cluster, away);
@@ -99,7 +99,7 @@ final class AbsenceTest {
   /** A node that starts speaks to its groups first, and on a busy machine joins much later. */
   @ParameterizedTest
   @CsvSource({"2, 1", "20, 1", "20, 15"})
-  void itsPlaceIsKeptFromItsFirstMessageUntilItHasJoined(int awayFor, int joinsAfter) {
+  void returningMemberIsNotReplacedWhileStillJoiningRing(int awayFor, int joinsAfter) {
     Cluster cluster = cluster(6, 4, config(16, 1 << 20));
     for (Cluster.Node away : cluster.all()) {
       Cluster.Node other = cluster.node((away.number + 1) % 4);
@@ -118,7 +118,7 @@ final class AbsenceTest {
   }
 
   @Test
-  void aMemberThatSpeaksAndNeverJoinsIsReplacedWhenItsTimeIsOver() {
+  void returningMemberThatNeverJoinsIsReplacedAfterTimeout() {
     Cluster cluster = cluster(7, 4, config(1_000, 1 << 20));
     Cluster.Node away = leaderOfMost(cluster);
     goAway(cluster, away);
@@ -137,7 +137,7 @@ final class AbsenceTest {
 
   /** The members of the other arcs have heard its word eight seconds before it goes. */
   @Test
-  void aStopThatOneArcHoldsUpUntilItsLimitIsNoFarewellToTheOthers() {
+  void stopDelayedByOneArcKeepsMembershipInOtherArcs() {
     Cluster cluster = cluster(8, 5, config(1_000, 1 << 20));
     for (Cluster.Node away : cluster.all()) {
       long before = snapshots(cluster) - away.replication.stats().snapshots();
@@ -179,7 +179,7 @@ final class AbsenceTest {
   }
 
   @Test
-  void beyondSoManyBytesOfLogAnExpectedMemberIsFilledAnew() {
+  void absentMemberGetsSnapshotOnceRetainedLogExceedsLimit() {
     Cluster cluster = cluster(2, 3, config(16, 256));
     Cluster.Node away = leaderOfMost(cluster);
     Cluster.Node other = cluster.node((away.number + 1) % 3);
@@ -194,7 +194,7 @@ final class AbsenceTest {
   }
 
   @Test
-  void noNodeTakesAPlaceBeforeItsTimeIsOverAlsoWhenTheLeaderChanges() {
+  void absentMemberIsReplacedOnlyAfterTimeoutDespiteLeaderChange() {
     Cluster cluster = cluster(3, 5, config(1_000, 1 << 20));
     Cluster.Node away = leaderOfMost(cluster);
     goAway(cluster, away);
@@ -216,7 +216,7 @@ final class AbsenceTest {
   }
 
   @Test
-  void aMemberWithoutWhichThereIsNoMajorityGoesAllTheSameAndSaysSo() {
+  void memberStopsEvenIfGroupLosesMajority() {
     Cluster cluster = cluster(4, 3, config(1_000, 1 << 20));
     goAway(cluster, cluster.node(0));
     goAway(cluster, cluster.node(1));
@@ -227,7 +227,7 @@ final class AbsenceTest {
   }
 
   @Test
-  void whereTwoMembersAreAllThereAreTheOneThatStopsGivesItsPlaceUp() {
+  void stoppingMemberOfTwoLeavesGroupSoSurvivorCanWrite() {
     Cluster cluster = cluster(5, 2, config(1_000, 1 << 20));
     goAway(cluster, cluster.node(0));
     write(cluster, cluster.node(1), 20, "b");

@@ -116,7 +116,7 @@ final class BatchTest {
   }
 
   @Test
-  void eachLeaderIsAskedOnceForAHundredKeys() {
+  void sendsOneRequestPerLeaderForHundredKeys() {
     Cluster cluster = settled(3);
     Cluster.Node node = cluster.node(0);
     List<String> keys = keys(100);
@@ -136,7 +136,7 @@ final class BatchTest {
   }
 
   @Test
-  void theLeaderOfAnUnknownArcIsAskedForOnceForTheArc() {
+  void locatesLeaderOncePerUnknownArc() {
     Cluster cluster = settled(12);
     Cluster.Node node = cluster.node(0);
     List<String> keys = keys(300);
@@ -161,7 +161,7 @@ final class BatchTest {
   }
 
   @Test
-  void whereArcsWereSplitMeanwhileTheOtherHalvesAreFound() {
+  void batchReadFindsKeysAfterArcsSplit() {
     Cluster cluster = settled(4);
     Cluster.Node node = cluster.node(0);
     List<String> keys = keys(100);
@@ -174,7 +174,7 @@ final class BatchTest {
   }
 
   @Test
-  void eachKeyIsAnsweredForItselfAndInItsPlace() {
+  void returnsIndependentResultPerKeyInRequestOrder() {
     Cluster cluster = settled(3);
     Cluster.Node node = cluster.node(1);
     node.put("a", "old");
@@ -203,7 +203,7 @@ final class BatchTest {
   }
 
   @Test
-  void whatIsOverIsGone() {
+  void batchReadReturnsExpiredRecordAsDeleted() {
     Cluster cluster = settled(3);
     Write brief =
         new Write(
@@ -242,7 +242,7 @@ final class BatchTest {
   }
 
   @Test
-  void aCallHasItsLimits() {
+  void enforcesKeyCountAndByteLimits() {
     Cluster cluster = settled(1);
     Cluster.Node node = cluster.node(0);
     List<String> tooMany = keys(Records.MAX_BATCH + 1);
@@ -267,7 +267,7 @@ final class BatchTest {
   }
 
   @Test
-  void asManyKeysAsThereMayBeAreWrittenAndRead() {
+  void writesAndReadsBatchOfMaximumSize() {
     Cluster cluster = settled(5);
     List<String> keys = keys(Records.MAX_BATCH);
     assertThat(value(writeAll(cluster.node(0), writes(keys)))).allMatch(Result::isOk);
@@ -275,7 +275,7 @@ final class BatchTest {
   }
 
   @Test
-  void withoutAMajorityEachKeyFailsByTheTimeAndByName() {
+  void everyKeyFailsWithinTimeoutWithoutMajority() {
     Cluster cluster = settled(3);
     List<String> keys = keys(10);
     value(writeAll(cluster.node(0), writes(keys)));
@@ -294,7 +294,7 @@ final class BatchTest {
   }
 
   @Test
-  void whenALeaderDiesItsKeysAreWrittenOnceByTheNext() {
+  void batchIsWrittenExactlyOnceWhenLeaderDies() {
     Cluster cluster = settled(5);
     Cluster.Node node = cluster.node(0);
     List<String> keys = keys(100);

@@ -37,7 +37,7 @@ final class CheckerTest {
   private static final List<Long> REGRESSIONS = List.of(80L);
 
   @Test
-  void acknowledgedWritesSurviveWhateverHappens() {
+  void acknowledgedWritesSurviveRandomFaults() {
     for (long seed : seeds()) {
       Run run = new Run(seed);
       try {

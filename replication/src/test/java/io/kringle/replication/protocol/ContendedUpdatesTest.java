@@ -58,7 +58,7 @@ final class ContendedUpdatesTest {
   }
 
   @Test
-  void aConflictBringsTheRecordAndAPlainWriteIgnoresTheTurn() {
+  void conflictReturnsCurrentRecordAndPlainWriteSkipsRetryQueue() {
     grow(3);
     cluster.node(0).put(KEY, "first");
     assertThat(attempt(1, 19, 0)).isEqualTo(conflict(1, "first"));
@@ -69,7 +69,7 @@ final class ContendedUpdatesTest {
   }
 
   @Test
-  void aTurnThatIsNotUsedEnds() {
+  void unusedRetryReservationExpires() {
     grow(3);
     cluster.node(0).put(KEY, "first");
     assertThat(attempt(1, Integer.MAX_VALUE, 0)).isEqualTo(conflict(1, "first"));

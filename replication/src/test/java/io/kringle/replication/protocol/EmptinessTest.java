@@ -16,7 +16,7 @@ class EmptinessTest {
   private final Cluster cluster = new Cluster(1);
 
   @Test
-  void electionsAndChangesOfTheConfigurationAreNotData() {
+  void electionsAndMembershipChangesLeaveNodeEmpty() {
     cluster.grow(4);
 
     boolean hasHeldData =
@@ -28,7 +28,7 @@ class EmptinessTest {
   }
 
   @Test
-  void aWriteIsDataAsSoonAsItIsInTheLog() {
+  void nodeIsNotEmptyOnceWriteIsLogged() {
     cluster.grow(3);
     assertThat(cluster.settles(LIMIT)).isTrue();
     Cluster.Node node = cluster.node(0);

@@ -60,7 +60,7 @@ final class FullDiskTest {
   }
 
   @Test
-  void withEveryDiskFullValuesAreRefusedAndAllElseGoesOn() {
+  void fullDisksRejectPutsButServeReadsAndDeletes() {
     level(SpaceLevel.LOW, cluster.node(0), cluster.node(1), cluster.node(2));
     assertRefused(cluster.node(1).put("k", "more"));
     assertThat(cluster.node(1).get("k").isOk()).isTrue();
@@ -80,7 +80,7 @@ final class FullDiskTest {
 
   /** Seed 2715 of the topics gave two messages one number. */
   @Test
-  void nothingIsAppliedOverWhatADiskHasNotTaken() {
+  void failedDiskWriteStopsLeaderFromApplyingLaterEntries() {
     Cluster.Node leader = leader();
     Cluster.Answer<WriteOutcome> first = leader.write(value("first"), Cluster.TIMEOUT);
     cluster.run(Duration.ofMillis(2));
@@ -100,7 +100,7 @@ final class FullDiskTest {
   }
 
   @Test
-  void aLeaderWithAFullDiskGivesWayToOneWithRoom() {
+  void leaderWithFullDiskTransfersLeadershipUntilSpaceIsFreed() {
     Cluster.Node before = leader();
     level(SpaceLevel.FULL, before);
     assertThat(leader()).isNotEqualTo(before);
@@ -130,7 +130,7 @@ final class FullDiskTest {
 
   /** Its new leader does not know yet how far it is, and the log begins after its first entry. */
   @Test
-  void aFollowerWithAFullDiskThatFallsSilentIsAskedAgain() {
+  void newLeaderKeepsProbingSilentFollowerWithFullDisk() {
     Cluster shortLog = new Cluster(2, ReplicationConfig.DEFAULT.withLog(16, 1_000_000));
     shortLog.grow(3);
     assertThat(shortLog.settles(Duration.ofSeconds(60))).isTrue();

@@ -155,7 +155,7 @@ final class FullStackTest {
 
   @ParameterizedTest
   @ValueSource(ints = {5, 3, 2})
-  void aNodeThatLeavesInOrderKeepsNothingAndTakesNothingAway(int size) {
+  void gracefulLeaveHandsOverAllReplicasWithoutDataLoss(int size) {
     add();
     while (nodes.size() < size) {
       add();
@@ -210,7 +210,7 @@ final class FullStackTest {
 
   /** Its id is a member still, but under another incarnation: first out, then in again. */
   @Test
-  void aNodeThatComesBackWithoutItsDiskIsTakenInAnew() {
+  void nodeThatReturnsWithEmptyDiskRejoinsItsGroups() {
     for (int seed = 0; seed < Integer.getInteger("comebacks", 10); seed++) {
       simulation = new Simulation(seed, message -> wire.decode(wire.encode(message)));
       SplittableRandom random = new SplittableRandom(seed);

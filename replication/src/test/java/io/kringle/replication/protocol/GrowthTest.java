@@ -16,7 +16,7 @@ final class GrowthTest {
 
   @Tag("long")
   @Test
-  void arcsReachTheirOwnersThoughTheyAreOutOfSightOfTheFormerKeepers() {
+  void arcsReachNewOwnersOutsideLeafSetsOfOldReplicas() {
     Cluster cluster = new Cluster(1);
     Cluster.Node first = cluster.add();
     for (int i = 0; i < KEYS; i++) {

@@ -61,7 +61,7 @@ final class HealingTest {
   }
 
   @Test
-  void rotAtAFollowerIsFoundByAnAudit() {
+  void auditRepairsCorruptRecordOnFollower() {
     grow(3);
     followerOf("key 7").disk.rot("key 7");
     assertThat(cluster.replicasAgree()).isFalse();
@@ -70,7 +70,7 @@ final class HealingTest {
   }
 
   @Test
-  void aRecordThatAFollowerHasLostIsFoundByAnAudit() {
+  void auditRestoresRecordMissingOnFollower() {
     grow(3);
     followerOf("key 7").disk.forget("key 7");
     cluster.run(AUDITS.multipliedBy(2));
@@ -78,7 +78,7 @@ final class HealingTest {
   }
 
   @Test
-  void aLeaderThatIsWrongIsOutvoted() {
+  void auditRestoresRecordMissingOnLeader() {
     grow(3);
     nodeOf(leaderOf("key 7")).disk.forget("key 7");
     cluster.run(AUDITS.multipliedBy(2));
@@ -86,7 +86,7 @@ final class HealingTest {
   }
 
   @Test
-  void aReaderNeverSeesRot() {
+  void readReturnsIntactValueWhenLeaderCopyIsCorrupt() {
     grow(3);
     RaftGroup leader = leaderOf("key 7");
     nodeOf(leader).disk.rot("key 7");
@@ -97,7 +97,7 @@ final class HealingTest {
   }
 
   @Test
-  void aWriteOverRotMeetsTheRecordThatWasThere() {
+  void conditionalWriteSucceedsWhenLeaderCopyIsCorrupt() {
     grow(3);
     nodeOf(leaderOf("key 7")).disk.rot("key 7");
     assertThat(cluster.node(1).put("key 7", WriteCondition.version(1), "value 7"))
@@ -107,7 +107,7 @@ final class HealingTest {
   }
 
   @Test
-  void aFollowerMeetsRotWhenItAppliesAWrite() {
+  void followerRepairsCorruptRecordFoundWhileApplyingWrite() {
     grow(3);
     followerOf("key 7").disk.rot("key 7");
     assertThat(cluster.node(1).put("key 7", "new")).isInstanceOf(Result.Ok.class);
@@ -120,7 +120,7 @@ final class HealingTest {
 
   /** The others have passed the split when it is found, so that nobody has the arc as it was. */
   @Test
-  void rotInWhatASplitHasTakenAwayIsMendedAfterTheSplit() {
+  void repairsCorruptRecordThatSplitMovedToAnotherArc() {
     grow(3);
     Cluster.Node away = followerOf("key 7");
     List<Id> splits = splitsOf(cluster.leaders());
@@ -151,7 +151,7 @@ final class HealingTest {
 
   /** Nobody but those who have passed the split can say what differs beyond it. */
   @Test
-  void aDamagedPartThatASplitCutsInTwoIsMendedOnBothSides() {
+  void repairsDamagedRangeOnBothSidesOfSplit() {
     grow(3);
     RaftGroup replica = replicaAt(followerOf("key 7"), "key 7");
     Cluster.Node away = nodeOf(replica);
@@ -184,7 +184,7 @@ final class HealingTest {
   }
 
   @Test
-  void twoOfThreeMendEachOther() {
+  void twoReplicasWithDifferentCorruptRecordsAreBothRepaired() {
     grow(3);
     nodeOf(leaderOf("key 7")).disk.rot("key 7");
     String other = keyBeside("key 7");
@@ -205,14 +205,14 @@ final class HealingTest {
   }
 
   @Test
-  void rotThatNoReplicaCanMendIsNeverTold() {
+  void readFailsWhenOnlyCopyIsCorrupt() {
     grow(1);
     cluster.node(0).disk.rot("key 7");
     assertThat(cluster.node(0).get("key 7").isOk()).isFalse();
   }
 
   @Test
-  void whereNothingDiffersAnAuditIsAFewMessages() {
+  void auditOfIdenticalReplicasCostsFewMessages() {
     grow(3);
     cluster.run(Duration.ofSeconds(5));
     long before = cluster.simulation.messages();

@@ -77,7 +77,7 @@ final class ItemCollectionsTest {
   }
 
   @Test
-  void whatIsChangedTogetherIsThereInOrderAndLeavesNothingBehind() {
+  void itemsAreListedInKeyOrderAndRemovedWithoutResidue() {
     grow(4);
     Cluster.Node leader = leader();
     long before = leader.groups().get(0).replica.node.storage.count(Arc.CIRCLE);
@@ -94,7 +94,7 @@ final class ItemCollectionsTest {
   }
 
   @Test
-  void onlyItsLeaderChangesIt() {
+  void rejectsChangeOnNonLeaderAndOversizedChange() {
     grow(4);
     Cluster.Node other =
         cluster.live().stream()
@@ -113,7 +113,7 @@ final class ItemCollectionsTest {
 
   /** Its arc is split, handed over, led by others and merged again meanwhile. */
   @Test
-  void itemsStayWhoeverKeepsThem() {
+  void itemsSurviveSplitsMergesAndLeaderChanges() {
     grow(1);
     List<Item> items =
         IntStream.range(100, 400).mapToObj(i -> item("item " + i, "v".repeat(i))).toList();
@@ -143,7 +143,7 @@ final class ItemCollectionsTest {
 
   /** Each question is numbered once, although leaders die while many are under way. */
   @Test
-  void theHandlerAtTheLeaderDecidesEachQuestionOnce() {
+  void handlerAppliesEachRequestOnceDespiteLeaderCrashes() {
     cluster.assembled =
         node ->
             node.collections()
@@ -177,7 +177,7 @@ final class ItemCollectionsTest {
 
   /** Seed 754 of the services: a task was run again that had its outcome elsewhere. */
   @Test
-  void aHandlerDoesNotAnswerWhileAnotherLeads() {
+  void handlerOnDeposedLeaderAnswersNoRequest() {
     cluster.assembled =
         node ->
             node.collections()
@@ -208,7 +208,7 @@ final class ItemCollectionsTest {
 
   /** Its first entry takes longer than it takes to look for item collections. */
   @Test
-  void aLeaderThatMayDecideNothingYetIsToldSoon() {
+  void handlerDiscoversCollectionSoonAfterSlowLeaderBecomesReady() {
     Latencies slow = (from, to) -> Duration.ofMillis(30).toNanos();
     Cluster distant = new Cluster(5, ReplicationConfig.DEFAULT, slow);
     List<CountingHandler> handlers = new ArrayList<>();
@@ -238,7 +238,7 @@ final class ItemCollectionsTest {
   }
 
   @Test
-  void theLeaderIsToldOfACollectionThatItNeverHeardOf() {
+  void handlerOnNewLeaderDiscoversExistingCollection() {
     grow(3);
     assertThat(change(leader(), List.of(item("a", "1")))).isEmpty();
     leader().kill();
@@ -251,7 +251,7 @@ final class ItemCollectionsTest {
 
   @ParameterizedTest(name = "at the leader: {0}")
   @ValueSource(booleans = {true, false})
-  void anAuditMendsItemsThatHaveRottedOrAreLost(boolean isAtLeader) {
+  void auditRepairsCorruptAndMissingItems(boolean isAtLeader) {
     grow(3);
     List<Item> items = List.of(item("a", "1"), item("b", "2"));
     change(leader(), items);
@@ -270,7 +270,7 @@ final class ItemCollectionsTest {
   }
 
   @Test
-  void theLastOfThreeHasTheItemsOnceItsArcsAreRecovered() {
+  void lastSurvivorKeepsItemsAfterForcedRecovery() {
     grow(3);
     change(leader(), List.of(item("a", "1"), item("b", "2")));
     change(leader(), List.of(), "a");

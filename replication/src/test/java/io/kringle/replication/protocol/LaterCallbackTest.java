@@ -64,7 +64,7 @@ class LaterCallbackTest {
   }
 
   @Test
-  void comeAfterTheCallHasReturned() {
+  void callbacksRunOnlyAfterCallHasReturned() {
     Cluster cluster = new Cluster(1);
     cluster.grow(1);
     Cluster.Node node = cluster.node(0);

@@ -103,7 +103,7 @@ final class LedgerBatchTest {
   }
 
   @Test
-  void theyAreNumberedInTheirOrderAndStoredTogether() {
+  void batchedItemsAreNumberedInOrderAndStoredAsOneRecord() {
     assertThat(appendAll(follower(), "a", "b", "c")).containsExactly(2L, 3L, 4L);
     settle();
     assertThat(leader().disk.records()).as("the ledger, the first, and the others").isEqualTo(3);
@@ -117,14 +117,14 @@ final class LedgerBatchTest {
   }
 
   @Test
-  void whatIsKnownIsNotAppendedAgain() {
+  void duplicateItemsAreNotAppendedAgain() {
     assertThat(appendAll(follower(), "a", "first", "b", "a")).containsExactly(2L, 1L, 3L, 2L);
     assertThat(appendAll(leader(), "b", "c")).containsExactly(3L, 4L);
     assertThat(read(leader(), 1).items()).containsExactly(item(2, "a"), item(3, "b"), item(4, "c"));
   }
 
   @Test
-  void theyGoTogetherAndAreNotToldWhenTheyAreTooMany() {
+  void retentionHidesExcessItemsAndDeletesWholeBatches() {
     Retention three = new Retention(3, 1_000, Duration.ofDays(1));
     leader()
         .<Retention>call(
@@ -161,7 +161,7 @@ final class LedgerBatchTest {
   }
 
   @Test
-  void eachIsAppendedOnceAlsoIfTheLeaderDiesBeforeItAnswers() {
+  void itemsAreAppendedOnceIfLeaderDiesBeforeReplying() {
     Cluster.Node client = follower();
     Cluster.Node leader = leader();
     cluster.simulation.network().cut(leader.peer.id(), client.peer.id());
@@ -176,7 +176,7 @@ final class LedgerBatchTest {
   }
 
   @Test
-  void turnsKeepTheirOrderHoweverMuchIsInFlight() {
+  void keepsAppendOrderWithThousandsOfItemsInFlight() {
     Cluster.Node client = follower();
     List<Cluster.Answer<Appended>> answers = new ArrayList<>();
     for (int turn = 0; turn < 12; turn++) {
@@ -188,7 +188,7 @@ final class LedgerBatchTest {
   }
 
   @Test
-  void aNodeThatHasToLookForTheLeaderKeepsTheirOrder() {
+  void keepsAppendOrderWhileLocatingLeader() {
     cluster.grow(6);
     settle();
     Cluster.Node stranger = cluster.node(5);
@@ -198,7 +198,7 @@ final class LedgerBatchTest {
   }
 
   @Test
-  void aRequestThatIsLostIsNotOvertaken() {
+  void laterAppendDoesNotOvertakeLostRequest() {
     Cluster.Node client = follower();
     appendAll(client, "the leader is known");
     cluster.simulation.network().cut(client.peer.id(), leader().peer.id());
@@ -268,7 +268,7 @@ final class LedgerBatchTest {
   }
 
   @Test
-  void withoutAMajorityEachIsGivenUpInTime() {
+  void eachAppendFailsAtItsOwnTimeoutWithoutMajority() {
     Cluster.Node client = follower();
     cluster.live().stream().filter(node -> node != client).forEach(Cluster.Node::kill);
     List<Cluster.Answer<Appended>> early = begin(client, texts("early ", 1_000));

@@ -122,7 +122,7 @@ final class LedgerTest {
   }
 
   @Test
-  void theNumbersGoOnWhenTheLeaderDies() {
+  void sequenceNumbersContinueAfterLeaderDies() {
     grow(6);
     for (int i = 1; i <= 4; i++) {
       assertThat(append(anyNode(), "item " + i)).isEqualTo(i);
@@ -150,7 +150,7 @@ final class LedgerTest {
   }
 
   @Test
-  void anItemWithAKeyIsAppendedOnceFromWhereverItIsTried() {
+  void idempotencyKeyDeduplicatesAppendsAcrossNodes() {
     grow(6);
     assertThat(appendOnce(cluster.node(1), LEDGER, "a", "one")).isEqualTo(1);
     assertThat(append(anyNode(), "two")).isEqualTo(2);
@@ -174,7 +174,7 @@ final class LedgerTest {
   }
 
   @Test
-  void anItemThatIsToHaveANumberHasItOrIsNotThere() {
+  void conditionalAppendSucceedsOnlyAtExpectedSequenceNumber() {
     grow(3);
     retain(new Retention(2, 1_000, Duration.ofHours(1)));
     assertThat(appendAt(1, "one")).isEqualTo(Result.ok(new Appended(1, 0)));
@@ -216,7 +216,7 @@ final class LedgerTest {
   }
 
   @Test
-  void whatIsTriedAgainIsAppendedOnce() {
+  void retriedAppendIsAppliedOnce() {
     grow(3);
     append(anyNode(), "before");
     Cluster.Node leader = leader();
@@ -226,7 +226,7 @@ final class LedgerTest {
   }
 
   @Test
-  void itIsAppendedOnceAlsoIfAnotherLeaderIsAskedAgain() {
+  void appendRetriedAtNewLeaderIsAppliedOnce() {
     grow(3);
     append(anyNode(), "before");
     Cluster.Node leader = leader();
@@ -236,7 +236,7 @@ final class LedgerTest {
   }
 
   @Test
-  void theOldestGoByNumber() {
+  void retentionByCountDropsOldestItems() {
     grow(3);
     retain(new Retention(3, 1_000, Duration.ofDays(1)));
     for (int i = 1; i <= 10; i++) {
@@ -250,7 +250,7 @@ final class LedgerTest {
   }
 
   @Test
-  void theOldestGoByBytesButNeverTheLast() {
+  void retentionByBytesDropsOldestItemsButKeepsNewest() {
     grow(3);
     retain(new Retention(1_000, 10, Duration.ofDays(1)));
     append(anyNode(), "1234");
@@ -263,7 +263,7 @@ final class LedgerTest {
   }
 
   @Test
-  void theOldestGoByAgeAndAreNotToldBefore() {
+  void retentionByAgeHidesExpiredItemsAndLaterDeletesThem() {
     grow(3);
     retain(new Retention(1_000, 1_000, Duration.ofSeconds(10)));
     append(anyNode(), "old");
@@ -293,7 +293,7 @@ final class LedgerTest {
   }
 
   @Test
-  void manyAtATimeCostNoMoreThanOneByOne() {
+  void batchedAppendsNeedNoMoreDiskReadsThanSingleAppends() {
     grow(3);
     retain(new Retention(200, 100_000, Duration.ofHours(1)));
     readsFor400Items(1);
@@ -315,7 +315,7 @@ final class LedgerTest {
   }
 
   @Test
-  void theDeskOfTheLeaderHearsOfEachItemOnceAndInOrder() {
+  void listenerOnLeaderReceivesEachItemOnceInOrder() {
     grow(3);
     List<Item> heard = new ArrayList<>();
     Cluster.Node leader = leader();
@@ -352,7 +352,7 @@ final class LedgerTest {
 
   /** Otherwise a desk would miss the items of a member that leads the other half for a moment. */
   @Test
-  void theDeskIsToldWhenASplitTakesItsLedgerAway() {
+  void listenerIsNotifiedWhenSplitMovesLedgerToAnotherArc() {
     grow(3);
     Cluster.Node leader = leader();
     Ledgers ledgers = leader.replication.ledgers();
@@ -390,7 +390,7 @@ final class LedgerTest {
   }
 
   @Test
-  void itGoesWithItsArcWhereverThatGoes() {
+  void ledgerSurvivesRingGrowthAndNodeLeaving() {
     grow(1);
     for (int i = 1; i <= 30; i++) {
       append(anyNode(), "item " + i);
@@ -404,7 +404,7 @@ final class LedgerTest {
 
   /** The leader has logged it when it is cut off; who wins the next election decides. */
   @Test
-  void whatMayYetBeAppendedIsNotCalledUnavailable() {
+  void appendOnIsolatedLeaderFailsWithUnknownOutcome() {
     grow(3);
     append(anyNode(), "before");
     Cluster.Node leader = leader();
@@ -421,7 +421,7 @@ final class LedgerTest {
   }
 
   @Test
-  void aRecordOfTheSameNameIsAnother() {
+  void recordAndLedgerWithSameNameAreIndependent() {
     grow(3);
     assertThat(anyNode().put(NAME, "a record")).isInstanceOf(Result.Ok.class);
     append(anyNode(), "an item");
@@ -435,7 +435,7 @@ final class LedgerTest {
   }
 
   @Test
-  void noRecordHasAKeyOfALedger() {
+  void rejectsPutToReservedLedgerKey() {
     grow(1);
     String outcome =
         anyNode()
@@ -445,7 +445,7 @@ final class LedgerTest {
   }
 
   @Test
-  void aDamagedItemIsMendedHoweverLargeItsLedgerIs() {
+  void repairsCorruptItemInLargeLedger() {
     grow(3);
     for (int i = 1; i <= 20; i++) {
       append(anyNode(), "x".repeat(100_000) + i);

@@ -50,7 +50,7 @@ final class LongAbsenceTest {
 
   @ParameterizedTest
   @ValueSource(longs = {1, 2, 3, 4, 5, 6})
-  void itLearnsWhatItKeepsNowWhenItIsBack(long seed) {
+  void returningNodeCatchesUpAfterAllItsPeersWereReplaced(long seed) {
     Cluster.Node away = awayWhileOthersReplaceItsFellows(seed, seed % 2 == 0);
 
     away.restart();
@@ -63,7 +63,7 @@ final class LongAbsenceTest {
 
   @ParameterizedTest
   @ValueSource(longs = {1, 2, 3})
-  void itLearnsThatItIsLetGoWhereTheRingIsTooLargeForIt(long seed) {
+  void returningNodeDropsReplicasOfGroupsThatRemovedIt(long seed) {
     Cluster.Node away = awayWhileOthersReplaceItsFellows(new Cluster(seed, UNMERGED), true);
     List<Long> kept =
         cluster.leaders().stream()

@@ -121,7 +121,7 @@ class ManyArcsTest {
   }
 
   @Test
-  void aWriteDoesNotLookAtEachArc() {
+  void writeCostDoesNotGrowWithNumberOfArcs() {
     Alone few = new Alone(FEW);
     Alone many = new Alone(MANY);
     long[] ofFew = new long[ROUNDS];

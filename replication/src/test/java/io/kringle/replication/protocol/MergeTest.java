@@ -75,7 +75,7 @@ final class MergeTest {
   }
 
   @Test
-  void whenNodesLeaveTheOthersEndWithOneArcEach() {
+  void remainingNodesEndWithOneArcEachAfterLeaves() {
     Cluster cluster = aRingThatANodeHasLeft(1);
     cluster.run(() -> !cluster.node(2).up, SETTLING);
     awaitOneArcEach(cluster);
@@ -136,7 +136,7 @@ final class MergeTest {
 
   /** {@code -Dkringle.test.comings=1000}: so many nodes come, and as many go, in order or not. */
   @Test
-  void howeverManyComeAndGoEachNodeEndsWithOneArc() {
+  void eachNodeEndsWithOneArcAfterChurn() {
     Cluster cluster = new Cluster(3, SOON.withReplaceAfter(Duration.ofSeconds(1)));
     cluster.grow(5);
     assertThat(cluster.settles(SETTLING)).isTrue();
@@ -160,7 +160,7 @@ final class MergeTest {
 
   /** On a fast network a majority has decided the merge before a third member would hear of it. */
   @Test
-  void allMembersKeepTheirRecords() {
+  void mergeRequiresNoSnapshotForExistingMembers() {
     for (long seed = 1; seed <= 4; seed++) {
       Cluster cluster = new Cluster(seed, SOON, (from, to) -> 200_000);
       cluster.grow(5);
@@ -182,7 +182,7 @@ final class MergeTest {
 
   /** The leader is the only one that knows, and its old arcs are idle. */
   @Test
-  void membersThatAreNotToldOfTheDecisionFindOut() {
+  void mergeCompletesWhenFollowersMissDecision() {
     Cluster cluster = aRingThatANodeHasLeft(1);
     cluster.run(() -> !cluster.node(2).up, SETTLING);
     Set<Long> decided = new HashSet<>();
@@ -207,7 +207,7 @@ final class MergeTest {
    * The leader keeps the left arc, and the next leader of the right one never sees the rollback.
    */
   @Test
-  void anArcGoesOnWhenTheRollbackOfItsMergeIsLost() {
+  void newLeaderRollsBackMergeWhenRollbackEntryIsLost() {
     Cluster cluster = aRingThatANodeHasLeft(1);
     for (int i = 0; i < 600_000 && !isMerging(cluster); i++) {
       cluster.run(Duration.ofNanos(100_000));
@@ -247,7 +247,7 @@ final class MergeTest {
   }
 
   @Test
-  void theLastNodeHasTheCircle() {
+  void lastNodeEndsWithOneArcCoveringWholeRing() {
     Cluster cluster = new Cluster(2, SOON);
     cluster.grow(3);
     assertThat(cluster.settles(SETTLING)).isTrue();
@@ -294,7 +294,7 @@ final class MergeTest {
   @Tag("long")
   @ParameterizedTest
   @EnumSource(Trouble.class)
-  void nothingIsLostWhateverHappensMeanwhile(Trouble trouble) {
+  void faultsDuringMergeLoseNoWrites(Trouble trouble) {
     int stride = TestSize.of(2, 1);
     for (int steps = stride - 1; steps < 16; steps += stride) {
       Cluster cluster = aRingThatANodeHasLeft(100 + steps);

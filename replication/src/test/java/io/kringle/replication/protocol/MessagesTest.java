@@ -112,7 +112,7 @@ final class MessagesTest {
   }
 
   @Test
-  void noMessageIsOverlookedByAGroup() {
+  void groupAcceptsEveryMessageTypeAndIgnoresOutdatedOnes() {
     Cluster cluster = new Cluster(1);
     cluster.grow(1);
     cluster.run(Duration.ofSeconds(1));
@@ -129,7 +129,7 @@ final class MessagesTest {
   }
 
   @Test
-  void entriesThatCannotBeReadAreNotTakenOverAndDoNoHarm() {
+  void ignoresAppendWithUndecodableEntries() {
     Cluster cluster = new Cluster(2);
     cluster.grow(1);
     cluster.run(Duration.ofSeconds(1));

@@ -69,7 +69,7 @@ final class RecordConsistencyTest {
   }
 
   @Test
-  void aStaleReaderNeverMeetsWhatNeverWas() {
+  void staleReadDuringSnapshotInstallSeesNoInconsistentState() {
     cluster.grow(3);
     assertThat(cluster.settles(Duration.ofMinutes(3))).as(cluster::describe).isTrue();
     put(MARKS, "one");

@@ -78,7 +78,7 @@ class RecoveryTest {
   }
 
   @Test
-  void theLastOfThreeGoesOnAndTheGroupGrowsAgain() {
+  void lastSurvivorServesAfterRecoveryAndGroupRegrows() {
     grow(3);
     killForGood(cluster.node(1), cluster.node(2));
     Cluster.Node last = cluster.node(0);
@@ -99,7 +99,7 @@ class RecoveryTest {
   }
 
   @Test
-  void strangersThatCameBackWithEmptyDisksAreTakenIn() {
+  void nodesWithEmptyDisksRejoinAfterRecovery() {
     grow(3);
     killForGood(cluster.node(1), cluster.node(2));
     cluster.node(1).restartWithEmptyDisk();
@@ -114,7 +114,7 @@ class RecoveryTest {
   }
 
   @Test
-  void nothingIsDoneWithoutConsent() {
+  void dryRunReportsStateAndChangesNothing() {
     grow(3);
     killForGood(cluster.node(1), cluster.node(2));
     Cluster.Node last = cluster.node(0);
@@ -133,7 +133,7 @@ class RecoveryTest {
   }
 
   @Test
-  void itIsRefusedWhileAMajorityIsThere() {
+  void refusesRecoveryWhileMajorityIsAlive() {
     grow(3);
     killForGood(cluster.node(2));
     Cluster.Node node = cluster.node(0);
@@ -146,7 +146,7 @@ class RecoveryTest {
   }
 
   @Test
-  void itIsRefusedWhereAnotherSurvivorKnowsMore() {
+  void refusesRecoveryIfAnotherSurvivorHasNewerLog() {
     Cluster five =
         new Cluster(2, ReplicationConfig.DEFAULT.with(5, ReplicationConfig.Stop.DEFAULT));
     five.grow(5);
@@ -187,7 +187,7 @@ class RecoveryTest {
   }
 
   @Test
-  void oneThatTheGroupHasLeftBehindIsRefused() {
+  void refusesRecoveryFromReplicaRemovedFromGroup() {
     grow(4);
     Cluster.Node behind = cluster.node(1);
     long arc = behind.groups().get(0).replica.arc;
@@ -207,7 +207,7 @@ class RecoveryTest {
   }
 
   @Test
-  void aNewerConfigurationAnywhereIsInTheWay() {
+  void newerConfigurationOnAnyNodeBlocksRecovery() {
     grow(1);
     RaftGroup group = cluster.node(0).groups().get(0);
     Peer other = new Peer(Id.ofKey("other"), new Endpoint("10.0.0.9", 9), 9);
@@ -224,7 +224,7 @@ class RecoveryTest {
   }
 
   @Test
-  void aHalfFilledReplicaNeedsAConsentOfItsOwn() {
+  void recoveryFromIncompleteReplicaNeedsConsentToLoseRecords() {
     Cluster small = new Cluster(3, ReplicationConfig.DEFAULT.withLog(20, 100_000));
     small.grow(3);
     assertThat(small.settles(SETTLING)).isTrue();
@@ -261,7 +261,7 @@ class RecoveryTest {
   }
 
   @Test
-  void theOldMajorityYieldsWhenItComesBack() {
+  void returningOldMajorityAdoptsRecoveredState() {
     grow(3);
     killForGood(cluster.node(1), cluster.node(2));
     recoverAll(cluster.node(0));
@@ -281,7 +281,7 @@ class RecoveryTest {
   }
 
   @Test
-  void theOldMajorityYieldsAlsoToAnArcThatWasSplitSince() {
+  void returningOldMajorityAdoptsRecoveredArcThatHasSinceSplit() {
     grow(3);
     killForGood(cluster.node(1), cluster.node(2));
     recoverAll(cluster.node(0));
@@ -305,7 +305,7 @@ class RecoveryTest {
   }
 
   @Test
-  void theOldMajorityYieldsAlsoIfItHadGoneOnBehindAPartition() {
+  void partitionedOldMajorityDiscardsItsWritesAfterRecovery() {
     grow(3);
     List<Cluster.Node> alone = List.of(cluster.node(0));
     cluster.partition(alone);
@@ -327,7 +327,7 @@ class RecoveryTest {
   }
 
   @Test
-  void twoGroupsRecoveredWithoutKnowingOfEachOtherBecomeOneAgain() {
+  void independentlyRecoveredGroupsConvergeAfterPartitionHeals() {
     grow(3);
     List<Cluster.Node> alone = List.of(cluster.node(0));
     cluster.partition(alone);
@@ -345,7 +345,7 @@ class RecoveryTest {
   }
 
   @Test
-  void aRecoveredArcStaysSoAfterARestart() {
+  void recoverySurvivesRestart() {
     grow(3);
     killForGood(cluster.node(1), cluster.node(2));
     recoverAll(cluster.node(0));

@@ -113,12 +113,12 @@ class RemovedReplicasTest {
   }
 
   @Test
-  void itIsNotFilledAnewByALeaderFromBefore() {
+  void removedReplicaRejectsSnapshotFromFormerLeader() {
     expectNotTaken();
   }
 
   @Test
-  void itRemembersThatWhenItIsStartedAgain() {
+  void removedReplicaStillRejectsFormerLeaderAfterRestart() {
     released.kill();
     released.restart();
     assertThat(cluster.settles(Duration.ofSeconds(60))).as(cluster::describe).isTrue();
@@ -126,7 +126,7 @@ class RemovedReplicasTest {
   }
 
   @Test
-  void aLeaderFromBeforeHearsThatThereHasBeenAnother() {
+  void removedReplicaRepliesToFormerLeaderWithNewerTerm() {
     List<LogMessage.AppendReply> replies = new ArrayList<>();
     cluster.tap =
         message -> {
@@ -149,7 +149,7 @@ class RemovedReplicasTest {
   }
 
   @Test
-  void itIsTakenInAgainByTheMembersThatLetItGo() {
+  void removedReplicaCanBeAddedToGroupAgain() {
     for (int i = FIRST; i < NODES; i++) {
       cluster.node(i).leave();
       cluster.run(Duration.ofSeconds(1));
@@ -160,7 +160,7 @@ class RemovedReplicasTest {
 
   /** It may have a change of its own that was never committed. */
   @Test
-  void aMemberOfAnotherConfigurationOfTheSameGenerationHearsThatItIsOut() {
+  void nonMemberWithSameGenerationIsToldOfItsRemoval() {
     List<MemberMessage.Removed> replies = new ArrayList<>();
     cluster.tap =
         message -> {

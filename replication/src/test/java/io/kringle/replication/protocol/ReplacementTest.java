@@ -77,7 +77,7 @@ class ReplacementTest {
   }
 
   @Test
-  void aReplacementIsCompleteBeforeItCounts() {
+  void replacementVotesOnlyAfterReceivingAllData() {
     Cluster cluster = new Cluster(21, ReplicationConfig.DEFAULT.withLog(20, 100_000));
     cluster.grow(4);
     settle(cluster);
@@ -93,7 +93,7 @@ class ReplacementTest {
 
   /** Of those two and a newcomer, the newcomer could be lost as well, and two be no majority. */
   @Test
-  void aLostMemberGoesBeforeItsReplacementVotes() {
+  void lostMemberIsRemovedBeforeReplacementBecomesVoter() {
     Cluster cluster = new Cluster(24);
     cluster.grow(4);
     settle(cluster);
@@ -135,7 +135,7 @@ class ReplacementTest {
   }
 
   @Test
-  void aLeaderTellsOfMembersThatAreBeingFilledAndOfDeadOnes() {
+  void arcHealthReportsDeadMembersAndLostMajority() {
     Cluster cluster = new Cluster(23);
     cluster.grow(3);
     settle(cluster);

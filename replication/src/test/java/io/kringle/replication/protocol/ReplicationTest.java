@@ -93,7 +93,7 @@ final class ReplicationTest {
   }
 
   @Test
-  void anotherTakesOverWhenALeaderDies() {
+  void newLeaderTakesOverWhenLeaderDies() {
     Cluster cluster = new Cluster(3);
     cluster.grow(5);
     settle(cluster);
@@ -108,7 +108,7 @@ final class ReplicationTest {
   }
 
   @Test
-  void aNodeComesBackWithItsDisk() {
+  void restartedNodeCatchesUpOnMissedWrites() {
     Cluster cluster = new Cluster(4);
     cluster.grow(4);
     settle(cluster);
@@ -123,7 +123,7 @@ final class ReplicationTest {
   }
 
   @Test
-  void aRingThatWentDownAtOnceComesBackWithEverythingAcknowledged() {
+  void acknowledgedWritesSurviveCrashOfAllNodes() {
     Cluster cluster = new Cluster(5);
     cluster.grow(5);
     settle(cluster);
@@ -137,7 +137,7 @@ final class ReplicationTest {
   }
 
   @Test
-  void aReplacedMemberThatReturnsGivesUpWhatIsNotItsOwn() {
+  void groupsSettleWithoutDataLossWhenReplacedMemberReturns() {
     Cluster cluster = new Cluster(6);
     cluster.grow(6);
     settle(cluster);
@@ -152,7 +152,7 @@ final class ReplicationTest {
   }
 
   @Test
-  void aNodeThatLostItsDiskIsFilledAnew() {
+  void nodeThatLostItsDiskGetsItsReplicasBack() {
     Cluster cluster = new Cluster(7);
     cluster.grow(3);
     settle(cluster);
@@ -246,7 +246,7 @@ final class ReplicationTest {
   }
 
   @Test
-  void aTombstoneContinuesTheVersions() {
+  void versionsContinueAfterDelete() {
     Cluster cluster = new Cluster(10);
     cluster.grow(3);
     settle(cluster);
@@ -286,7 +286,7 @@ final class ReplicationTest {
   }
 
   @Test
-  void aRingOfTwoWithoutOneIsUnavailableUntilItIsBack() {
+  void ringOfTwoIsUnavailableWhileOneNodeIsDown() {
     Cluster cluster = new Cluster(12);
     cluster.grow(2);
     settle(cluster);
@@ -303,7 +303,7 @@ final class ReplicationTest {
   }
 
   @Test
-  void aFailingDiskSilencesItsReplicasAndTheOthersGoOn() {
+  void writesContinueWhenOneDiskFails() {
     Cluster cluster = new Cluster(13);
     cluster.grow(3);
     settle(cluster);
@@ -321,7 +321,7 @@ final class ReplicationTest {
   }
 
   @Test
-  void aMemberThatTheLogNoLongerReachesGetsASnapshot() {
+  void memberBehindCompactedLogGetsSnapshot() {
     Cluster cluster = new Cluster(14, ReplicationConfig.DEFAULT.withLog(20, 1_000_000));
     cluster.grow(3);
     settle(cluster);
@@ -350,7 +350,7 @@ final class ReplicationTest {
   }
 
   @Test
-  void aLeaderTellsWhichNodesKeepAnArc() {
+  void arcStatusListsLeaderMembersAndLag() {
     Cluster cluster = new Cluster(17);
     cluster.grow(4);
     settle(cluster);
@@ -367,7 +367,7 @@ final class ReplicationTest {
 
   /** It would make a voter of it, but for the ring. */
   @Test
-  void aLeaderStopsAskingAPeerThatAnswersWhileTheRingTakesItForDead() {
+  void leaderDoesNotFloodResponsivePeerThatRingConsidersDead() {
     Cluster cluster = new Cluster(1);
     cluster.grow(2);
     assertThat(cluster.settles(Duration.ofSeconds(60))).isTrue();

@@ -22,7 +22,7 @@ class RollCallTest {
 
   /** Of 2 000 nodes at places as of PlanetLab, two would not come to lead their arcs otherwise. */
   @Test
-  void aPeerThatIsFarAwayIsWaitedFor() {
+  void ringSettlesDespiteHighLatencyPeers() {
     long oneWay = Duration.ofMillis(350).toNanos();
     Cluster far = new Cluster(43, ReplicationConfig.DEFAULT, (from, to) -> oneWay);
     for (int size = 1; size <= 5; size++) {
@@ -47,7 +47,7 @@ class RollCallTest {
   }
 
   @Test
-  void aPeerThatHasAnsweredOnlyBeforeIsNotCountedOn() {
+  void membershipChangeIgnoresResponsesFromBeforeRollCall() {
     cluster.grow(4);
     assertThat(cluster.settles(LONG)).isTrue();
     Cluster.Node gone = cluster.node(1);

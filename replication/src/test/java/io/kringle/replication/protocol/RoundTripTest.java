@@ -79,13 +79,13 @@ final class RoundTripTest {
   }
 
   @Test
-  void aWriteAtTheLeaderIsOneRoundTrip() {
+  void writeAtLeaderTakesOneRoundTrip() {
     expectWritten(leader.put(KEY, "third"), 3);
     expectOneRoundTrip(0);
   }
 
   @Test
-  void aWriteFromElsewhereIsARequestAndItsAnswerMore() {
+  void writeFromNonLeaderAddsOneRequestAndOneReply() {
     cluster.tap =
         message -> {
           if (count(FakeRouting.Reply.class) == 0) {
@@ -99,26 +99,26 @@ final class RoundTripTest {
   }
 
   @Test
-  void aConditionalWriteIsOneRoundTrip() {
+  void conditionalWriteTakesOneRoundTrip() {
     expectWritten(leader.put(KEY, WriteCondition.version(2), "third"), 3);
     expectOneRoundTrip(0);
   }
 
   @Test
-  void aConflictIsOneRoundTrip() {
+  void conflictingWriteTakesOneRoundTrip() {
     assertThat(leader.put(KEY, WriteCondition.version(1), "third"))
         .isEqualTo(Result.ok(new WriteOutcome.Conflict(2, true)));
     expectOneRoundTrip(0);
   }
 
   @Test
-  void aDeletionIsOneRoundTrip() {
+  void deleteTakesOneRoundTrip() {
     expectWritten(leader.delete(KEY), 3);
     expectOneRoundTrip(0);
   }
 
   @Test
-  void anUpdateIsOneRoundTripToReadAndOneToWrite() {
+  void updateTakesOneRoundTripToReadAndOneToWrite() {
     Versioned read = leader.get(KEY).fold(found -> found, failure -> Versioned.NEVER);
     assertThat(read).isEqualTo(new Versioned(2, Optional.of(Bytes.utf8("second"))));
     expectOneRoundTrip(0);
@@ -130,7 +130,7 @@ final class RoundTripTest {
 
   /** The first one brings the lease. */
   @Test
-  void readsThatFollowEachOtherAreAnsweredWithoutTheMembers() {
+  void consecutiveReadsUseLeaseAndSendNoMessages() {
     assertThat(leader.get(KEY)).isInstanceOf(Result.Ok.class);
     sent.clear();
     for (int i = 0; i < 10; i++) {
@@ -140,7 +140,7 @@ final class RoundTripTest {
   }
 
   @Test
-  void writesThatComeTogetherShareTheirRoundTrip() {
+  void concurrentWritesShareOneRoundTrip() {
     List<Cluster.Answer<WriteOutcome>> answers = new ArrayList<>();
     for (int i = 0; i < 10; i++) {
       Write write = new Write(KEY, WriteCondition.NONE, Optional.of(Bytes.utf8("value " + i)));
@@ -152,7 +152,7 @@ final class RoundTripTest {
   }
 
   @Test
-  void theOthersHearOfTheCommitmentSoonAfter() {
+  void followersLearnCommitIndexWithOneMoreAppend() {
     expectWritten(leader.put(KEY, "third"), 3);
     cluster.run(QUIET);
     assertThat(count(LogMessage.Append.class)).isEqualTo(4);

@@ -270,14 +270,14 @@ final class SenderVerificationTest {
 
   @ParameterizedTest
   @EnumSource
-  void aStrangerChangesNothing(Forgery forgery) {
+  void ignoresForgedMessagesFromUnknownNode(Forgery forgery) {
     cluster.grow(3);
     expectNothingBy(STRANGER, forgery);
   }
 
   @ParameterizedTest
   @EnumSource
-  void aNodeOfTheRingThatKeepsOtherArcsChangesNothing(Forgery forgery) {
+  void ignoresForgedMessagesFromNodeOutsideGroup(Forgery forgery) {
     cluster.grow(5);
     assertThat(cluster.settles(Duration.ofSeconds(60))).as(cluster::describe).isTrue();
     Peer outside =
@@ -330,7 +330,7 @@ final class SenderVerificationTest {
   }
 
   @Test
-  void aMemberWhoseTermLeapsIsNotFollowed() {
+  void ignoresVoteRequestWithImplausiblyHighTerm() {
     cluster.grow(3);
     assertThat(cluster.settles(Duration.ofSeconds(60))).as(cluster::describe).isTrue();
     RaftGroup leader = leader();
@@ -350,7 +350,7 @@ final class SenderVerificationTest {
         "RECOVERED",
         "ENTRIES_OF_THE_LAST_TERM"
       })
-  void aMemberWhoseNumbersLeapIsAskedAbout(Forgery forgery) {
+  void ignoresMemberMessagesWithImplausiblyHighNumbers(Forgery forgery) {
     cluster.grow(3);
     assertThat(cluster.settles(Duration.ofSeconds(60))).as(cluster::describe).isTrue();
     expectNothingBy(follower(), forgery);
@@ -365,7 +365,7 @@ final class SenderVerificationTest {
   }
 
   @Test
-  void anEntryThatSplitsAnArcElsewhereIsNotTaken() {
+  void rejectsSplitEntryOutsideArcRange() {
     cluster.grow(3);
     cluster.run(Duration.ofSeconds(60));
     RaftGroup leader = leader();
@@ -397,7 +397,7 @@ final class SenderVerificationTest {
   }
 
   @Test
-  void aSplitOfLaterNumbersThanItsMessageIsNoMessage() {
+  void rejectsSplitWithInvalidOrFutureTerm() {
     Configuration half = Configuration.first(new Arc(Id.ZERO, Id.MAX), STRANGER);
     assertThatThrownBy(() -> new PastSplit(1, 1L << 32, half))
         .isInstanceOf(IllegalArgumentException.class);
@@ -413,7 +413,7 @@ final class SenderVerificationTest {
   }
 
   @Test
-  void anArcWhoseTermsAreUsedUpIsRecovered() {
+  void arcWithExhaustedTermsCanBeRecovered() {
     cluster.grow(3);
     assertThat(cluster.settles(Duration.ofSeconds(60))).as(cluster::describe).isTrue();
     assertThat(cluster.node(0).put("k", "v")).isInstanceOf(Result.Ok.class);
@@ -461,7 +461,7 @@ final class SenderVerificationTest {
   }
 
   @Test
-  void aNodeWithoutReplicasKeepsNothingBecauseAStrangerSaysSo() {
+  void unknownNodeCannotCreateReplicaOnEmptyNode() {
     cluster.grow(1);
     cluster.run(Duration.ofSeconds(5));
     Cluster.Node newcomer = cluster.add();

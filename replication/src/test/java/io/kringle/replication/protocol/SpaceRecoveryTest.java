@@ -73,7 +73,7 @@ final class SpaceRecoveryTest {
   }
 
   @Test
-  void theLogGivesWayToRecordsAndDeletesFreeSpace() {
+  void logIsCompactedToFitRecordsAndDeletesFreeSpace() {
     int count = fill(LIMIT, 4 << 10, Optional.empty());
     assertThat(count).isBetween(45, 51);
     assertThat(cluster.node(2).get("k0").isOk()).isTrue();

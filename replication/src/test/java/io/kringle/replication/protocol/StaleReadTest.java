@@ -20,7 +20,7 @@ class StaleReadTest {
   }
 
   @Test
-  void whereAllIsWellItTellsWhatIsThere() {
+  void staleReadReturnsLatestValueInHealthyCluster() {
     Cluster cluster = new Cluster(1);
     cluster.grow(6);
     cluster.node(0).put("a", "one");
@@ -33,7 +33,7 @@ class StaleReadTest {
   }
 
   @Test
-  void oneReplicaOfThreeIsEnough() {
+  void staleReadSucceedsWithOneOfThreeReplicas() {
     Cluster cluster = new Cluster(2);
     cluster.grow(3);
     cluster.node(0).put("a", "one");
@@ -45,7 +45,7 @@ class StaleReadTest {
   }
 
   @Test
-  void whereThereIsNoReplicaItIsUnavailable() {
+  void staleReadFailsAsUnavailableWithoutAnyReplica() {
     Cluster cluster = new Cluster(3);
     cluster.grow(6);
     cluster.node(0).put("a", "one");

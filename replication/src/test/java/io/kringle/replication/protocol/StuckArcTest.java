@@ -23,7 +23,7 @@ final class StuckArcTest {
   private final Cluster cluster = new Cluster(29);
 
   @Test
-  void anOperationThatWaitsHoldsUpNoneOnOtherArcs() {
+  void blockedOperationDoesNotDelayOtherArcs() {
     cluster.grow(7);
     assertThat(cluster.settles(Duration.ofSeconds(60))).isTrue();
     RaftGroup stuck = cluster.leaders().get(0);
@@ -57,7 +57,7 @@ final class StuckArcTest {
   }
 
   @Test
-  void aTimeoutMayBeAsLongAsADurationIs() {
+  void readAcceptsMaximumDurationAsTimeout() {
     cluster.grow(1);
     assertThat(cluster.settles(Duration.ofSeconds(60))).isTrue();
     Duration ever = Duration.ofSeconds(Long.MAX_VALUE);

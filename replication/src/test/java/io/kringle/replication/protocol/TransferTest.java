@@ -126,7 +126,7 @@ final class TransferTest {
   }
 
   @Test
-  void aTransferTakesTheTimeThatItsRateAllows() {
+  void snapshotTransferRespectsRateLimit() {
     grow(3, slowly(10_000));
     returnAfterTheLogWasCut(1);
     long begin = cluster.simulation.now();
@@ -142,7 +142,7 @@ final class TransferTest {
 
   /** Of the two that are left, only the one without records knows that the split is committed. */
   @Test
-  void anotherLeaderLearnsOfASplitFromTheMemberThatItFills() {
+  void newLeaderLearnsOfCommittedSplitFromSnapshotReceiver() {
     grow(3, CONFIG);
     Cluster.Node receiver = returnAfterTheLogWasCut(1);
     cluster.lost = SnapshotMessage.Chunk.class::isInstance;
@@ -172,7 +172,7 @@ final class TransferTest {
   }
 
   @Test
-  void anotherLeaderGoesOnWhereTheFirstWasKilled() {
+  void newLeaderResumesSnapshotTransferOfKilledLeader() {
     long undisturbed = undisturbed(CONFIG);
     grow(3, CONFIG);
     Cluster.Node receiver = returnAfterTheLogWasCut(1);
@@ -192,7 +192,7 @@ final class TransferTest {
   }
 
   @Test
-  void aReceiverGoesOnAfterItsRestart() {
+  void snapshotTransferResumesAfterReceiverRestarts() {
     long undisturbed = undisturbed(CONFIG);
     grow(3, CONFIG);
     Cluster.Node receiver = returnAfterTheLogWasCut(1);
@@ -210,7 +210,7 @@ final class TransferTest {
 
   /** Its answers to reads are none to the piece that its disk had no room for. */
   @Test
-  void aReceiverWhoseDiskWasFullGoesOnWhileItsLeaderIsRead() {
+  void snapshotTransferResumesAfterFullDiskDespiteConcurrentReads() {
     grow(3, CONFIG);
     Cluster.Node receiver = returnAfterTheLogWasCut(1);
     runUntilSent(RECORDS / 4);
@@ -227,7 +227,7 @@ final class TransferTest {
   }
 
   @Test
-  void aNewcomerGoesOnAfterItsRestart() {
+  void snapshotTransferToNewNodeResumesAfterItsRestart() {
     grow(3, CONFIG);
     cluster.add();
     cluster.run(Duration.ofSeconds(1));
@@ -256,7 +256,7 @@ final class TransferTest {
   }
 
   @Test
-  void theLogThatAnotherLeaderNeedsIsKeptWhileWritesGoOn() {
+  void followerRetainsLogNeededToResumeSnapshotTransfer() {
     grow(4, slowly(5_000));
     Cluster.Node receiver = returnAfterTheLogWasCut(1);
     runUntilSent(20);
@@ -295,7 +295,7 @@ final class TransferTest {
   }
 
   @Test
-  void aTransferThatWouldKeepTooMuchLogIsBegunAnewAndEndsYet() {
+  void transferRestartsAndCompletesWhenRetainedLogExceedsLimit() {
     ReplicationConfig config = slowly(10_000).withLog(40, 2_000);
     grow(3, config);
     Cluster.Node receiver = returnAfterTheLogWasCut(1);

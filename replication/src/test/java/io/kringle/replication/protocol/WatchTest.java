@@ -59,7 +59,7 @@ final class WatchTest {
   }
 
   @Test
-  void aWatchOfAKeyTellsWhatIsThereAndThenWhatChanges() {
+  void keyWatchDeliversCurrentValueAndThenChanges() {
     grow(3);
     cluster.node(0).put("k", "one");
     WatchObserver observer = new WatchObserver(cluster.node(1), WatchTarget.key("k"));
@@ -79,7 +79,7 @@ final class WatchTest {
   }
 
   @Test
-  void aKeyThatWasNeverWrittenIsToldToBeAbsent() {
+  void watchReportsNeverWrittenKeyAsAbsent() {
     grow(3);
     WatchObserver observer = new WatchObserver(cluster.node(1), WatchTarget.key("k"));
     cluster.run(SOON);
@@ -108,7 +108,7 @@ final class WatchTest {
   }
 
   @Test
-  void whatIsThereIsLeftOutOnDemandAndSoAreValues() {
+  void watchCanOmitInitialStateAndValues() {
     grow(3);
     cluster.node(0).put("a1", "v");
     WatchObserver observer =
@@ -123,7 +123,7 @@ final class WatchTest {
   }
 
   @Test
-  void aChangeIsToldWithinAMessageAndNotAtTheNextRound() {
+  void changeIsDeliveredWithoutWaitingForNextPoll() {
     grow(3);
     WatchObserver observer = new WatchObserver(cluster.node(1), WatchTarget.key("k"));
     cluster.run(SOON);
@@ -133,7 +133,7 @@ final class WatchTest {
   }
 
   @Test
-  void manyRecordsComeInChunksEachOnce() {
+  void largeInitialStateDeliversEachRecordOnce() {
     grow(3);
     String value = "v".repeat(20_000);
     for (int i = 0; i < 150; i++) {
@@ -146,7 +146,7 @@ final class WatchTest {
   }
 
   @Test
-  void itSurvivesItsLeader() {
+  void watchSurvivesLeaderCrash() {
     grow(4);
     WatchObserver ofKey = new WatchObserver(cluster.node(0), WatchTarget.key("k"));
     WatchObserver ofAll = new WatchObserver(cluster.node(0), WatchTarget.prefix(""));
@@ -165,7 +165,7 @@ final class WatchTest {
 
   /** The leader can talk to the watcher, but to none of its members, for good. */
   @Test
-  void aDeposedLeaderDoesNotKeepItsWatchers() {
+  void watchMovesFromDeposedLeaderToNewLeader() {
     grow(5);
     RaftGroup group = leaderOf("k");
     Cluster.Node leader = nodeOf(group.replica.node.self());
@@ -188,7 +188,7 @@ final class WatchTest {
   }
 
   @Test
-  void freshnessStandsStillWhileNoLeaderConfirmsIt() {
+  void watchFreshnessDoesNotAdvanceWithoutLeader() {
     grow(3);
     Cluster.Node node = cluster.node(0);
     WatchObserver observer = new WatchObserver(node, WatchTarget.prefix(""));
@@ -206,7 +206,7 @@ final class WatchTest {
   }
 
   @Test
-  void aWatchThatMissedCollectedTombstonesIsToldSo() {
+  void watchThatMissedCollectedTombstonesIsReset() {
     grow(4);
     cluster.node(0).put("k", "v");
     cluster.node(0).put("stays", "v");
@@ -235,7 +235,7 @@ final class WatchTest {
   }
 
   @Test
-  void aSlowListenerGetsTheLatestAndNotAll() {
+  void slowListenerGetsCoalescedLatestValues() {
     grow(3);
     Cluster.Node node = cluster.node(0);
     WatchObserver observer = new WatchObserver(node, WatchTarget.prefix(""));
@@ -254,7 +254,7 @@ final class WatchTest {
   }
 
   @Test
-  void nothingIsToldOnceItIsClosed() {
+  void closedWatchDeliversNoEvents() {
     grow(3);
     WatchObserver observer = new WatchObserver(cluster.node(0), WatchTarget.key("k"));
     cluster.run(SOON);
@@ -338,7 +338,7 @@ final class WatchTest {
   }
 
   @Test
-  void whatIsNoKeyIsNotWatched() {
+  void rejectsWatchOfInvalidKeyOrPrefix() {
     grow(1);
     Records records = cluster.node(0).replication.records();
     WatchListener deaf = (events, taken) -> taken.run();

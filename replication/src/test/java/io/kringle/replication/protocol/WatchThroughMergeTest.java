@@ -33,7 +33,7 @@ class WatchThroughMergeTest {
   }
 
   @Test
-  void aWatchThatWasCutOffHearsOfAllDeletions() {
+  void partitionedWatchReceivesAllDeletionsAfterArcMerge() {
     cluster.grow(8);
     assertThat(cluster.settles(SETTLING)).as(cluster::describe).isTrue();
     for (int i = 0; i < KEYS; i++) {

@@ -36,7 +36,7 @@ final class WatchUnderFaultsTest {
   private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
   @Test
-  void inTheEndEachWatchHasToldWhatIsThere() {
+  void everyWatchConvergesToStoredState() {
     for (long seed = 1; seed <= SEEDS; seed++) {
       Run run = new Run(seed);
       try {

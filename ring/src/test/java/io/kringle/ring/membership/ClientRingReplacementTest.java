@@ -57,7 +57,7 @@ final class ClientRingReplacementTest extends OneNode {
   }
 
   @Test
-  void anotherRingAtAMembersAddressEndsTheClientOnceTheOthersFailAgain() {
+  void clientStopsWhenMemberAddressHasOtherRingAndRestStaySilent() {
     silent(NEAR, FAR);
     foreign(FAR.endpoint());
     assertThat(replaced).isEmpty();
@@ -78,7 +78,7 @@ final class ClientRingReplacementTest extends OneNode {
   }
 
   @Test
-  void aSeedThatWasInAnotherRingAllAlongEndsOnlyALongOutage() {
+  void seedAlwaysInOtherRingStopsClientOnlyAfterLongOutage() {
     foreign(SEED);
     silent(NEAR, FAR);
     foreign(SEED);
@@ -92,7 +92,7 @@ final class ClientRingReplacementTest extends OneNode {
   }
 
   @Test
-  void aRingThatAppearsAtASilentSeedEndsTheClient() {
+  void clientStopsWhenOtherRingAppearsAtSilentSeed() {
     client.contactFailed(SEED, "connection refused");
     foreign(SEED);
     silent(NEAR, FAR);

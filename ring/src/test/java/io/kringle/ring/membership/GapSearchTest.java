@@ -61,7 +61,7 @@ class GapSearchTest {
   }
 
   @Test
-  void withoutPeersInTheGapItLooksEverMoreRarely() {
+  void searchBacksOffWhenGapHasNoPeers() {
     int looks = 0;
     int lately = 0;
     activeWithLeaves(1, 8);
@@ -82,7 +82,7 @@ class GapSearchTest {
   }
 
   @Test
-  void evenlySpacedLeavesLeaveNothingToLookFor() {
+  void evenlySpacedLeavesTriggerNoSearch() {
     remembered.reached(IN_THE_GAP);
     activeWithLeaves(-8, 8);
     for (int second = 0; second < 10; second++) {

@@ -39,7 +39,7 @@ class PeerZonesTest extends OneNode {
   }
 
   @Test
-  void aMissingOrMalformedZoneMeansTheHost() {
+  void missingOrMalformedZoneDefaultsToHost() {
     activeWith();
     for (String zone : List.of("", "\033[2J", "a\nb", "x".repeat(65))) {
       ring.received(NEAR, new Probe(false, List.of(), "b"));
@@ -59,7 +59,7 @@ class PeerZonesTest extends OneNode {
   }
 
   @Test
-  void manyStrangersDoNotEvictTheZoneOfALeaf() {
+  void manyNonLeafPeersDoNotEvictZoneOfLeaf() {
     PeerZones zones = new PeerZones();
     LeafSet leaves = LeafSet.alone(SELF, 2).with(NEAR);
     zones.heard(NEAR, "b", leaves);

@@ -43,7 +43,7 @@ class RememberedPeersTest {
   }
 
   @Property(tries = 200)
-  void itIsBoundedAndHoldsEachPeerOnce(
+  void staysWithinCapacityWithoutDuplicates(
       @ForAll @Size(max = 600) List<@IntRange(min = -400, max = 400) Integer> history) {
     List<Peer> order = order(after(history));
     assertThat(order).doesNotHaveDuplicates().hasSizeLessThanOrEqualTo(RememberedPeers.CAPACITY);
@@ -52,7 +52,7 @@ class RememberedPeersTest {
   }
 
   @Test
-  void onlyTheIncarnationThatHasLeftForGoodIsForgotten() {
+  void forgetRemovesOnlyMatchingIncarnation() {
     RememberedPeers memory = after(List.of(1, 2));
     Peer left = peer(1);
     memory.forget(new Peer(left.id(), left.endpoint(), left.incarnation() + 1));
@@ -63,14 +63,14 @@ class RememberedPeersTest {
   }
 
   @Property(tries = 200)
-  void whatIsWrittenDownReadsBackInTheSameOrder(
+  void snapshotRoundTripsInSameOrder(
       @ForAll @Size(max = 300) List<@IntRange(min = -30, max = 30) Integer> history) {
     RememberedPeers memory = after(history);
     assertThat(new RememberedPeers(memory.snapshot()).snapshot()).isEqualTo(memory.snapshot());
   }
 
   @Property(tries = 200)
-  void heatFallsFromFirstToLastAndTheLatestIsWarm(
+  void snapshotIsSortedByDescendingScore(
       @ForAll @Size(max = 300) List<@IntRange(min = -30, max = 30) Integer> history) {
     RememberedPeers memory = after(history);
     List<Double> heats = memory.snapshot().stream().map(Remembered::heat).toList();
@@ -86,12 +86,12 @@ class RememberedPeersTest {
   }
 
   @Test
-  void moreOftenComesBeforeMoreRarelyAndTheLatestBeforeEarlier() {
+  void ranksPeersByContactFrequencyThenRecency() {
     assertThat(order(after(List.of(1, 1, 1, 2, 3)))).containsExactly(peer(1), peer(3), peer(2));
   }
 
   @Test
-  void longAgoCountsLessThanLately() {
+  void recentContactOutranksOldContacts() {
     RememberedPeers memory = after(List.of(1, 1, 1));
     for (int i = 0; i < 300; i++) {
       memory.reached(peer(100));
@@ -101,7 +101,7 @@ class RememberedPeersTest {
   }
 
   @Test
-  void failuresSendAPeerBackAndAContactForgivesThem() {
+  void failuresLowerRankAndContactResetsFailures() {
     RememberedPeers memory = after(List.of(1, 1, 2, -1, -1));
     assertThat(order(memory)).containsExactly(peer(2), peer(1));
     assertThat(memory.snapshot().get(1).failures()).isEqualTo(2);
@@ -115,7 +115,7 @@ class RememberedPeersTest {
   }
 
   @Test
-  void failuresAloneDoNotMakeItForget() {
+  void failuresAloneNeverEvictPeer() {
     RememberedPeers memory = after(List.of(1));
     for (int i = 0; i < 5_000; i++) {
       memory.failed(peer(1).endpoint());
@@ -124,7 +124,7 @@ class RememberedPeersTest {
   }
 
   @Test
-  void whenFullTheColdestIsForgotten() {
+  void evictsLowestRankedPeerWhenFull() {
     RememberedPeers memory = new RememberedPeers();
     for (int i = 0; i < RememberedPeers.CAPACITY; i++) {
       memory.reached(peer(i));
@@ -142,7 +142,7 @@ class RememberedPeersTest {
   }
 
   @Test
-  void aNewLifeUnderAnIdOrAtAnEndpointTakesTheOldOnesPlace() {
+  void newIncarnationReplacesPeerWithSameIdOrEndpoint() {
     Peer old = peer(1);
     Peer moved = new Peer(old.id(), new Endpoint("elsewhere", 1), 2);
     Peer other = new Peer(Id.ofKey("other"), moved.endpoint(), 3);
@@ -166,7 +166,7 @@ class RememberedPeersTest {
   }
 
   @Test
-  void aSavedHeatThatIsNoHeatIsRefused() {
+  void rejectsNegativeOrNanScore() {
     assertThatThrownBy(() -> new Remembered(peer(1), Double.NaN, 0, 0))
         .isInstanceOf(IllegalArgumentException.class);
     assertThatThrownBy(() -> new Remembered(peer(1), -1, 0, 0))
@@ -183,7 +183,7 @@ class RememberedPeersTest {
 
   /** The model counts, for each peer, the hours in which any peer was reached since it was. */
   @Property(tries = 300)
-  void aPeerIsForgottenOnceOthersWereReachedInMoreHoursThanItMayBeSilent(
+  void forgetsPeerSilentForTooManyHoursWhileOthersWereReachable(
       @ForAll @Size(max = 60) List<Event> events,
       @ForAll @Size(60) List<@IntRange(min = 0, max = 5) Integer> whichPeer) {
     RememberedPeers memory = new RememberedPeers();

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 /** When a node takes another for dead, how it makes sure, and which peers it tells. */
 class RingFailureTest extends OneNode {
   @Test
-  void aSuspectIsAskedSixTimesAndThenDroppedAndTheOthersAreTold() {
+  void dropsSuspectAfterSixProbesAndNotifiesLeaves() {
     activeWith(NEAR, FAR);
     ring.suspect(NEAR);
     for (int i = 0; i < 6; i++) {
@@ -37,7 +37,7 @@ class RingFailureTest extends OneNode {
   }
 
   @Test
-  void aPeerThatIsSaidToBeDeadIsAskedTwice() {
+  void dropsPeerReportedDeadAfterTwoProbes() {
     activeWith(NEAR, FAR);
     ring.received(FAR, new Failed(List.of(NEAR)));
     world.pass(RingConfig.DEFAULT.probeTimeout().multipliedBy(2).minusMillis(1));
@@ -48,7 +48,7 @@ class RingFailureTest extends OneNode {
   }
 
   @Test
-  void aNodeThatWaitsForALeafHasTheLeavesBesideItLookAtTheSameTime() {
+  void suspectingLeafAsksItsNeighboursToProbeItToo() {
     activeWith(NEAR, FAR);
     ring.suspect(NEAR);
     assertThat(world.take(FAR, Suspected.class)).containsExactly(new Suspected(NEAR));
@@ -60,7 +60,7 @@ class RingFailureTest extends OneNode {
   }
 
   @Test
-  void aSuspectThatSaysSomethingElseMeanwhileStays() {
+  void keepsSuspectThatSendsAnyMessage() {
     activeWith(NEAR);
     ring.suspect(NEAR);
     world.pass(Duration.ofSeconds(1));
@@ -70,7 +70,7 @@ class RingFailureTest extends OneNode {
   }
 
   @Test
-  void aLostConnectionIsTriedOnceMoreAndTheSecondTimeThePeerIsDead() {
+  void declaresPeerDeadAfterSecondConnectionFailure() {
     activeWith(NEAR);
     ring.unreachable(NEAR, "connection reset");
     assertThat(world.take(NEAR, Probe.class)).hasSize(1);
@@ -80,7 +80,7 @@ class RingFailureTest extends OneNode {
   }
 
   @Test
-  void hearsayAloneKillsNoPeerButThenOneRefusalIsEnough() {
+  void dropsPeerReportedDeadOnlyAfterOwnConnectionFails() {
     activeWith(NEAR, FAR);
     ring.received(FAR, new Failed(List.of(NEAR)));
     assertThat(ring.leafSet().contains(NEAR.id())).isTrue();
@@ -90,7 +90,7 @@ class RingFailureTest extends OneNode {
   }
 
   @Test
-  void aNodeDoesNotFindItselfDeadBecauseOthersDo() {
+  void nodeIgnoresReportsOfItsOwnDeath() {
     activeWith(NEAR, FAR);
     List<Peer> lost = new ArrayList<>();
     ring.listen(
@@ -110,7 +110,7 @@ class RingFailureTest extends OneNode {
   }
 
   @Test
-  void theDeadAreNotProbedBecauseOfGossipUntilTheyAreForgottenOrHeardFrom() {
+  void gossipDoesNotReviveDeadPeerButDirectMessageDoes() {
     activeWith(NEAR, FAR);
     ring.unreachable(NEAR, "connection reset");
     ring.unreachable(NEAR, "connection refused");
@@ -123,7 +123,7 @@ class RingFailureTest extends OneNode {
   }
 
   @Test
-  void theDeadAreForgottenAfterAWhile() {
+  void deadPeersAreForgottenAfterTimeout() {
     activeWith(NEAR);
     ring.unreachable(NEAR, "connection reset");
     ring.unreachable(NEAR, "connection refused");
@@ -133,7 +133,7 @@ class RingFailureTest extends OneNode {
   }
 
   @Test
-  void aLeafThatAnotherOneDoesNotNameAndThatWasSilentForLongIsProbed() {
+  void probesLongSilentLeafMissingFromNeighbourLeafSet() {
     activeWith(NEAR, FAR);
     ring.received(FAR, new Heartbeat(0));
     world.pass(Duration.ofSeconds(14));
@@ -156,7 +156,7 @@ class RingFailureTest extends OneNode {
   }
 
   @Test
-  void aLeafThatIsNearerTheOtherWayRoundIsMissedTooWhenAnotherOneDoesNotNameIt() {
+  void probesLeafMissingFromNeighbourLeafSetInUnevenRing() {
     Peer self = at(0x9a);
     Ring uneven = new Ring(world, RingConfig.DEFAULT, self, new RememberedPeers());
     uneven.create(RING_ID);

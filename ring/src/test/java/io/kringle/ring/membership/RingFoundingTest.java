@@ -25,7 +25,7 @@ class RingFoundingTest extends OneNode {
   }
 
   @Test
-  void theNodeWithTheLowestIdStartsTheRingOnceEnoughWait() {
+  void lowestIdFoundsRingOnceQuorumIsWaiting() {
     found(3, SELF.endpoint(), NEAR.endpoint(), FAR.endpoint(), SILENT);
     ring.received(NEAR, new AwaitingQuorum(3));
     assertThat(ring.isActive()).isFalse();
@@ -35,7 +35,7 @@ class RingFoundingTest extends OneNode {
   }
 
   @Test
-  void anyOtherNodeWaitsForThatOne() {
+  void nodeWithHigherIdDoesNotFoundRing() {
     found(2, SELF.endpoint(), LOWER.endpoint(), FAR.endpoint());
     ring.received(LOWER, new AwaitingQuorum(2));
     ring.received(FAR, new AwaitingQuorum(2));
@@ -43,7 +43,7 @@ class RingFoundingTest extends OneNode {
   }
 
   @Test
-  void aNodeThatIsNoSeedItselfStartsNoRing() {
+  void nonSeedNodeDoesNotFoundRing() {
     found(2, NEAR.endpoint(), FAR.endpoint());
     ring.received(NEAR, new AwaitingQuorum(2));
     ring.received(FAR, new AwaitingQuorum(2));
@@ -51,14 +51,14 @@ class RingFoundingTest extends OneNode {
   }
 
   @Test
-  void aPeerThatIsNoSeedDoesNotCount() {
+  void nonSeedPeerDoesNotCountTowardsQuorum() {
     found(2, SELF.endpoint(), SILENT);
     ring.received(FAR, new AwaitingQuorum(2));
     assertThat(ring.isActive()).isFalse();
   }
 
   @Test
-  void anAnswerOfLongAgoDoesNotCount() {
+  void expiredResponseDoesNotCountTowardsQuorum() {
     found(3, SELF.endpoint(), NEAR.endpoint(), FAR.endpoint());
     ring.received(NEAR, new AwaitingQuorum(3));
     world.pass(FoundingQuorum.MAX_AGE.plusMillis(1));
@@ -67,13 +67,13 @@ class RingFoundingTest extends OneNode {
   }
 
   @Test
-  void oneThatExpectsOnlyItselfNeedsNoResponse() {
+  void foundsRingImmediatelyWithQuorumOfOne() {
     found(1, SELF.endpoint());
     assertThat(ring.isActive()).isTrue();
   }
 
   @Test
-  void aFounderThatAMemberProbesAsksForTheWayInAndStartsNoRing() {
+  void founderProbedByExistingMemberTriesToJoinInsteadOfFounding() {
     ring.found(RING_ID, List.of(SELF.endpoint()), 1, outcomes::add);
     world.pass(Duration.ofSeconds(1));
     ring.received(FAR, new RingMessage.Probe(true, List.of(), ""));
@@ -84,14 +84,14 @@ class RingFoundingTest extends OneNode {
   }
 
   @Test
-  void whileItWaitsItSaysSoToOthersThatAsk() {
+  void waitingFounderAnswersJoinRequestWithAwaitingQuorum() {
     found(2, SELF.endpoint(), FAR.endpoint());
     ring.received(FAR, request(FAR));
     assertThat(world.take(FAR, AwaitingQuorum.class)).containsExactly(new AwaitingQuorum(2));
   }
 
   @Test
-  void anOperatorReadsWhatItWaitsForUntilItHasIt() {
+  void logsPendingJoinUntilQuorumIsReached() {
     found(3, SELF.endpoint(), NEAR.endpoint(), FAR.endpoint());
     ring.received(NEAR, new AwaitingQuorum(3));
     world.pass(JoinProgressLog.INTERVAL);
@@ -112,7 +112,7 @@ class RingFoundingTest extends OneNode {
   }
 
   @Test
-  void anOperatorReadsWhichNodesTheSeedsCallOtherwise() {
+  void logsNodesWhoseAddressesDifferFromSeedList() {
     found(3, SILENT, NEAR.endpoint(), new Endpoint("far-by-name", 7400));
     ring.received(FAR, new AwaitingQuorum(3));
     world.pass(JoinProgressLog.INTERVAL);
@@ -134,7 +134,7 @@ class RingFoundingTest extends OneNode {
   }
 
   @Test
-  void inTheEndItNamesTheSeedsThatAreMissing() {
+  void timeoutErrorNamesUnresponsiveSeeds() {
     found(3, SELF.endpoint(), NEAR.endpoint(), SILENT);
     world.pass(RingConfig.DEFAULT.joinTimeout().minus(Duration.ofSeconds(1)));
     ring.received(NEAR, new AwaitingQuorum(3));

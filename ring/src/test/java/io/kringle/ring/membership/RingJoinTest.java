@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Test;
 /** How a node joins a ring, and how a member handles join requests. */
 class RingJoinTest extends OneNode {
   @Test
-  void aJoinerIsPassedOnTowardsItsIdAndThePathIsWrittenDown() {
+  void forwardsJoinRequestTowardsJoinerIdAndRecordsPath() {
     activeWith(NEAR, FAR);
     Peer joiner = Ids.peer(Ids.id(5001));
     ring.received(joiner, request(joiner));
@@ -31,7 +31,7 @@ class RingJoinTest extends OneNode {
   }
 
   @Test
-  void theOwnerOfTheIdAnswersWithItsLeaves() {
+  void ownerOfJoinerIdRepliesWithItsLeafSet() {
     activeWith(NEAR, FAR);
     Peer joiner = Ids.peer(Ids.id(1001));
     ring.received(FAR, new JoinRequest(joiner, 3, List.of(FAR)));
@@ -42,7 +42,7 @@ class RingJoinTest extends OneNode {
   }
 
   @Test
-  void aBetterPathfinderIsAsked() {
+  void forwardsJoinRequestThroughConfiguredNextHopFinder() {
     activeWith(NEAR, FAR);
     ring.nextHopFinder((target, usable) -> Optional.of(NEAR).filter(usable));
     Peer joiner = Ids.peer(Ids.id(5001));
@@ -51,7 +51,7 @@ class RingJoinTest extends OneNode {
   }
 
   @Test
-  void aRequestThatWasPassedOnTooOftenIsRefused() {
+  void refusesJoinRequestThatExceedsHopLimit() {
     activeWith(FAR);
     Peer joiner = Ids.peer(Ids.id(5001));
     ring.received(joiner, new JoinRequest(joiner, 0, List.of()));
@@ -61,7 +61,7 @@ class RingJoinTest extends OneNode {
   }
 
   @Test
-  void aJoinerWithTheIdOfThisNodeIsRefusedForGoodAndToldTheId() {
+  void permanentlyRefusesJoinerWithSameIdAsLocalNode() {
     activeWith(NEAR);
     Peer double1 = new Peer(SELF.id(), new Endpoint("elsewhere", 1), 9);
     ring.received(double1, request(double1));
@@ -85,7 +85,7 @@ class RingJoinTest extends OneNode {
   }
 
   @Test
-  void aJoinerWithTheIdOfADeadLeafComesInOnceTheLeafIsFoundDead() {
+  void admitsJoinerWithIdOfLeafOnceThatLeafIsFoundDead() {
     activeWith(NEAR);
     Peer claimant = new Peer(NEAR.id(), new Endpoint("elsewhere", 1), 9);
     ring.received(claimant, request(claimant));
@@ -95,7 +95,7 @@ class RingJoinTest extends OneNode {
   }
 
   @Test
-  void aNewcomerAnnouncesItselfToEachPeerItIsToldOfBeforeItIsActive() {
+  void joinerProbesEveryReportedPeerBeforeBecomingActive() {
     ring.join(List.of(FAR.endpoint()), outcomes::add);
     assertThat(world.take(FAR, JoinRequest.class)).hasSize(1);
     ring.received(FAR, new JoinReply(RING_ID, List.of(NEAR), List.of()));
@@ -110,7 +110,7 @@ class RingJoinTest extends OneNode {
   }
 
   @Test
-  void theProbeOfAPeerThatDoesNotKnowTheNewcomerYetIsNoAnswerToItsOwn() {
+  void incomingProbeConfirmsJoinerOnlyIfItListsJoiner() {
     ring.join(List.of(FAR.endpoint()), outcomes::add);
     ring.received(FAR, new JoinReply(RING_ID, List.of(NEAR), List.of()));
     ring.received(NEAR, new ProbeReply(true, List.of(SELF, FAR), ""));
@@ -121,7 +121,7 @@ class RingJoinTest extends OneNode {
   }
 
   @Test
-  void aRefusalForGoodEndsTheJoiningOnceWithItsReason() {
+  void permanentRefusalFailsJoinOnceWithReason() {
     ring.join(List.of(FAR.endpoint()), outcomes::add);
     ring.received(NEAR, new JoinRefused(true, "the id is taken"));
     assertThat(outcomes).containsExactly(Result.failed(Failure.Kind.REFUSED, "the id is taken"));
@@ -131,7 +131,7 @@ class RingJoinTest extends OneNode {
   }
 
   @Test
-  void anotherSeedIsAskedAtOnceWhenOneIsClosed() {
+  void triesNextSeedImmediatelyWhenConnectionIsRefused() {
     ring.join(List.of(FAR.endpoint(), NEAR.endpoint()), outcomes::add);
     boolean farFirst = !world.take(FAR, JoinRequest.class).isEmpty();
     Peer first = farFirst ? FAR : NEAR;
@@ -142,7 +142,7 @@ class RingJoinTest extends OneNode {
   }
 
   @Test
-  void aNewcomerRefusesOthersForNow() {
+  void joiningNodeTemporarilyRefusesJoinRequests() {
     ring.join(List.of(FAR.endpoint()), outcomes::add);
     ring.received(NEAR, request(NEAR));
     assertThat(world.take(NEAR, JoinRefused.class))
@@ -151,7 +151,7 @@ class RingJoinTest extends OneNode {
   }
 
   @Test
-  void aNodeEntersARingOnce() {
+  void createOrJoinThrowsIfAlreadyInRing() {
     ring.create(RING_ID);
     assertThatThrownBy(() -> ring.create(RING_ID)).isInstanceOf(IllegalStateException.class);
     assertThatThrownBy(() -> ring.join(List.of(), outcomes::add))
@@ -167,13 +167,13 @@ class RingJoinTest extends OneNode {
   }
 
   @Test
-  void aNodeWithNoSeedButItselfSaysSoAtOnce() {
+  void joinFailsImmediatelyIfOnlySeedIsSelf() {
     ring.join(List.of(SELF.endpoint()), outcomes::add);
     assertThat(outcomes).singleElement().asString().contains("itself", SELF.endpoint().toString());
   }
 
   @Test
-  void aNodeThatFindsItselfBehindAllItsSeedsSaysSoAtOnceAndGoesOnIfThereAreOthers() {
+  void joinFailsOnceAllSeedsResolveToSelf() {
     Endpoint alias = new Endpoint("alias", 1);
     ring.join(List.of(alias, FAR.endpoint()), outcomes::add);
     ring.contactIsSelf(alias);
@@ -204,7 +204,7 @@ class RingJoinTest extends OneNode {
   }
 
   @Test
-  void aThirdNodeOfANetworkIsRefusedAndTheNetworkNamed() {
+  void refusesJoinerBeyondSubnetLimitAndNamesSubnet() {
     Ring limited = new Ring(world, RingConfig.DEFAULT, SELF, new RememberedPeers(), 2);
     limited.create(RING_ID);
     for (int id : new int[] {1_050, 1_202}) {
@@ -221,7 +221,7 @@ class RingJoinTest extends OneNode {
   }
 
   @Test
-  void inAPublicRingNoSingleNodeCanEndJoining() {
+  void singleRefusalDoesNotAbortJoinInPublicRing() {
     Ring limited = new Ring(world, RingConfig.DEFAULT, SELF, new RememberedPeers(), 2);
     limited.join(List.of(NEAR.endpoint(), FAR.endpoint()), outcomes::add);
     limited.received(NEAR, new JoinRefused(true, "a lie"));
@@ -232,7 +232,7 @@ class RingJoinTest extends OneNode {
   }
 
   @Test
-  void aNodeThatPressesInIsNoLeafUnlessItIsTheNextOne() {
+  void peerBeyondSubnetLimitBecomesLeafOnlyAsDirectNeighbour() {
     Ring limited = new Ring(world, RingConfig.DEFAULT, SELF, new RememberedPeers(), 2);
     limited.create(RING_ID);
     for (int id : new int[] {1_101, 901, 1_202, 1_303}) {

@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Test;
 /** A node that had a ring before: how it finds the others again, or serves alone. */
 class RingReturnTest extends OneNode {
   @Test
-  void aSeedOfAnotherRingEndsTheWayBack() {
+  void rejoinFailsIfOnlySeedBelongsToAnotherRing() {
     ring.resume(RING_ID, List.of(FAR.endpoint()), outcomes::add);
 
     ring.contactRefused(FAR.endpoint(), "ring id mismatch");
@@ -38,7 +38,7 @@ class RingReturnTest extends OneNode {
   }
 
   @Test
-  void aSeedOfAnotherRingEndsNothingWhileThereIsAnotherSeed() {
+  void rejoinContinuesIfOneOfTwoSeedsBelongsToAnotherRing() {
     ring.resume(RING_ID, List.of(FAR.endpoint(), NEAR.endpoint()), outcomes::add);
 
     ring.contactRefused(FAR.endpoint(), "ring id mismatch");
@@ -53,7 +53,7 @@ class RingReturnTest extends OneNode {
   }
 
   @Test
-  void seedsThatAreAllOfAnotherRingEndTheWayBack() {
+  void rejoinFailsIfAllSeedsBelongToAnotherRing() {
     ring.resume(RING_ID, List.of(FAR.endpoint(), NEAR.endpoint()), outcomes::add);
     ring.contactRefused(FAR.endpoint(), "ring id mismatch");
     ring.contactRefused(NEAR.endpoint(), "ring id mismatch");
@@ -61,7 +61,7 @@ class RingReturnTest extends OneNode {
   }
 
   @Test
-  void aSeedOfAnotherRingEndsNothingWhileARememberedPeerMayLive() {
+  void rejoinContinuesDespiteForeignSeedIfPeersAreRemembered() {
     RememberedPeers memory = new RememberedPeers();
     memory.reached(NEAR);
     Ring returning = new Ring(world, RingConfig.DEFAULT, SELF, memory);
@@ -87,7 +87,7 @@ class RingReturnTest extends OneNode {
   }
 
   @Test
-  void aStrangerWhereARememberedPeerWasEndsNothing() {
+  void rejoinContinuesWhenNonSeedAddressBelongsToAnotherRing() {
     ring.resume(RING_ID, List.of(FAR.endpoint()), outcomes::add);
 
     ring.contactRefused(NEAR.endpoint(), "ring id mismatch");
@@ -96,7 +96,7 @@ class RingReturnTest extends OneNode {
   }
 
   @Test
-  void aPeerThatProbesANodeThatLooksForItsRingIsAskedTheWay() {
+  void rejoiningNodeSendsJoinRequestToPeerThatProbesIt() {
     ring.resume(RING_ID, List.of(), outcomes::add);
     ring.received(NEAR, new Probe(true, List.of(), ""));
     assertThat(world.take(NEAR, Message.class)).singleElement().isInstanceOf(JoinRequest.class);
@@ -116,14 +116,14 @@ class RingReturnTest extends OneNode {
   }
 
   @Test
-  void aReplyFromAnotherRingIsNoWayIn() {
+  void ignoresJoinReplyFromAnotherRing() {
     ring.resume(RING_ID, List.of(FAR.endpoint()), outcomes::add);
     ring.received(FAR, new JoinReply(Id.ofKey("another ring"), List.of(NEAR), List.of()));
     assertThat(ring.probing()).isZero();
   }
 
   @Test
-  void aSeedOfAnotherRingIsReportedToANodeThatIsAloneForWantOfIt() {
+  void loneNodeReportsSeedThatBelongsToAnotherRing() {
     List<Endpoint> reported = new ArrayList<>();
     ring.listen(
         new RingListener() {
@@ -143,7 +143,7 @@ class RingReturnTest extends OneNode {
   }
 
   @Test
-  void aSeedOfAnotherRingIsNamedUntilItIsMetInThisOne() {
+  void listsSeedAsForeignUntilSeedAppearsInOwnRing() {
     ring.create(RING_ID, List.of(FAR.endpoint()));
     ring.otherRing(FAR.endpoint(), new OtherRing(Id.ofKey("other"), false), "ring id mismatch");
     assertThat(ring.otherRings())
@@ -169,7 +169,7 @@ class RingReturnTest extends OneNode {
   }
 
   @Test
-  void soDoesOneThatHasOnlySomeLeaves() {
+  void nodeWithIncompleteLeafSetKeepsSearchingAtShortIntervals() {
     assertThat(asksInTenMinutes(NEAR)).isGreaterThanOrEqualTo(60);
   }
 
@@ -194,7 +194,7 @@ class RingReturnTest extends OneNode {
   }
 
   @Test
-  void aPeerThatIsNotReachedForTwoWeeksAmongOthersIsForgotten() {
+  void forgetsPeerUnreachableForTwoWeeksWhileOthersRespond() {
     RememberedPeers memory = new RememberedPeers();
     Ring aging = new Ring(world, RingConfig.DEFAULT, SELF, memory);
     aging.create(RING_ID);

@@ -27,7 +27,7 @@ import org.junit.jupiter.api.Test;
  */
 class RingTest extends OneNode {
   @Test
-  void aPeerThatIsMerelyMentionedIsProbedAndBecomesALeafOnlyByAnswering() {
+  void gossipedPeerBecomesLeafOnlyAfterAnsweringProbe() {
     activeWith(NEAR);
     ring.received(NEAR, new ProbeReply(true, List.of(FAR), ""));
     assertThat(ring.leafSet().contains(FAR.id())).isFalse();
@@ -48,14 +48,14 @@ class RingTest extends OneNode {
   }
 
   @Test
-  void aHeartbeatFromAStrangerThatWouldBeALeafHasItProbed() {
+  void probesUnknownHeartbeatSenderThatBelongsInLeafSet() {
     activeWith(NEAR);
     ring.received(FAR, new Heartbeat(0));
     assertThat(world.take(FAR, Probe.class)).hasSize(1);
   }
 
   @Test
-  void anotherIncarnationReplacesTheOldAndTheListenersHearOfBoth() {
+  void newIncarnationReplacesOldOneAndNotifiesListeners() {
     activeWith(NEAR);
     List<String> heard = new ArrayList<>();
     ring.listen(
@@ -77,7 +77,7 @@ class RingTest extends OneNode {
   }
 
   @Test
-  void aProbeToAnOldIncarnationThatItsSuccessorAnswersIsOver() {
+  void replyFromNewIncarnationEndsProbeOfOldIncarnation() {
     activeWith(NEAR);
     ring.suspect(NEAR);
     Peer reborn = new Peer(NEAR.id(), NEAR.endpoint(), 2);
@@ -89,7 +89,7 @@ class RingTest extends OneNode {
   }
 
   @Test
-  void theProbeOfAnyPeerEndsTheOneThatAnActiveNodeHasForIt() {
+  void incomingProbeFromSuspectEndsOutgoingProbe() {
     activeWith(NEAR);
     ring.suspect(NEAR);
     ring.received(NEAR, new Probe(true, List.of(), ""));
@@ -100,7 +100,7 @@ class RingTest extends OneNode {
   }
 
   @Test
-  void thePredecessorHearsAHeartbeatEveryFifteenSecondsAndASilentSuccessorIsProbed() {
+  void sendsPeriodicHeartbeatsToPredecessorAndProbesSilentSuccessor() {
     activeWith(NEAR);
     int heartbeats = 0;
     for (int second = 0; second < 60; second++) {
@@ -128,7 +128,7 @@ class RingTest extends OneNode {
   }
 
   @Test
-  void aLeaverIsDroppedWithoutBeingProbedAndItsLeavesAreConsidered() {
+  void dropsLeavingPeerImmediatelyAndProbesItsLeaves() {
     activeWith(NEAR);
     ring.received(NEAR, new Leaving(List.of(SELF, FAR), false));
     assertThat(ring.leafSet().peers()).isEmpty();
@@ -138,7 +138,7 @@ class RingTest extends OneNode {
   }
 
   @Test
-  void aLeaverTellsItsLeavesAndIsSilentFromThenOn() {
+  void leavingNodeNotifiesLeafSetAndThenSendsNothing() {
     activeWith(NEAR, FAR);
     List<String> done = new ArrayList<>();
     ring.leave(() -> done.add("left"));
@@ -154,7 +154,7 @@ class RingTest extends OneNode {
   }
 
   @Test
-  void whatALeaverWasAboutToTellIsNotTold() {
+  void leavingCancelsPendingNotifications() {
     activeWith(NEAR, FAR);
     Peer between = Ids.peer(Ids.id(1050));
     ring.suspect(between);
@@ -167,7 +167,7 @@ class RingTest extends OneNode {
   }
 
   @Test
-  void everyMessageHasANumberInTheRange() {
+  void everyMessageHasWireNumberInRingRange() {
     Schema schema = new Schema();
     RingWireNumbers.register(schema);
     assertThat(schema.types().keySet()).allMatch(number -> number >= 1 && number <= 49);
@@ -177,7 +177,7 @@ class RingTest extends OneNode {
   }
 
   @Test
-  void everyMessageIsUnderstoodInsideAndOutsideOfARing() {
+  void handlesEveryMessageTypeBeforeAndAfterJoining() {
     List<RingMessage> oneOfEach =
         List.of(
             request(FAR),

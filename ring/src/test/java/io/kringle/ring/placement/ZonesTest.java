@@ -37,7 +37,7 @@ class ZonesTest {
   }
 
   @Property(tries = 300)
-  void aZoneHasTwoReplicasMoreThanAnotherOnlyIfThatHasNoNodeLeft(
+  void replicaCountsPerZoneDifferByAtMostOneWhereNodesSuffice(
       @ForAll @Size(min = 1, max = 17) List<@IntRange(max = 4) Integer> zones,
       @ForAll @IntRange(min = 1, max = 9) int count) {
     List<Integer> chosen = Zones.spread(zones, count, String::valueOf);

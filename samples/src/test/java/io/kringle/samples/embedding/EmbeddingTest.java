@@ -39,7 +39,7 @@ final class EmbeddingTest {
   }
 
   @Test
-  void theOneArtifactBringsANodeAndNothingElseOfKringle() throws IOException {
+  void singleArtifactProvidesNodeAndNoOtherKringleModules() throws IOException {
     Set<String> packages = new TreeSet<>();
     Set<String> files = new TreeSet<>();
     for (Path library : libraries()) {
@@ -83,7 +83,7 @@ final class EmbeddingTest {
   }
 
   @Test
-  void aHostLogsAsItLikes() throws IOException, InterruptedException {
+  void hostApplicationChoosesLoggingBackend() throws IOException, InterruptedException {
     Path services = Files.createDirectories(folder.resolve("META-INF/services"));
     Files.writeString(
         services.resolve(SLF4JServiceProvider.class.getName()), PrintingLogs.class.getName());
@@ -98,7 +98,7 @@ final class EmbeddingTest {
   }
 
   @Test
-  void aHostThatLogsNothingWorksAsWell() throws IOException, InterruptedException {
+  void worksWithoutLoggingBackend() throws IOException, InterruptedException {
     assertThat(runHost()).contains("read hello");
   }
 

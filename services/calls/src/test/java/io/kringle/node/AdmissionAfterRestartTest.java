@@ -17,7 +17,7 @@ class AdmissionAfterRestartTest {
   private static final CallOptions CALL = CallOptions.timeout("60s");
 
   @Test
-  void whatNeverBeganGivesItsRoomBack() throws InterruptedException {
+  void requestThatNeverStartedReleasesItsCapacity() throws InterruptedException {
     try (Kringle node = Kringle.builder().set("capacity.cpu", "1").startAndWait()) {
       LinkedBlockingQueue<CompletableFuture<String>> handled = new LinkedBlockingQueue<>();
       KringleService<String, String> service =

@@ -24,7 +24,7 @@ final class SimulatedIdentityTest {
 
   @ParameterizedTest
   @ValueSource(longs = {1, 2})
-  void aFounderThatIsCutOffWhileItMovesFoundsNoRing(long seed) {
+  void founderPartitionedWhileChangingIdDoesNotFoundNewRing(long seed) {
     try (var ring = start(3, seed)) {
       ring.run(Duration.ofSeconds(30));
       Kringle founder = ring.node(0);

@@ -29,7 +29,7 @@ final class SeededRandomTest {
 
   /** There is no logarithm of it: every draw was zero, and a fault that was to last did not. */
   @Test
-  void noDurationIsDrawnFromZeroOn() {
+  void rejectsZeroAsLowerBoundOfDuration() {
     assertThatThrownBy(() -> random.between(Duration.ZERO, MAX_SIZE))
         .isInstanceOf(IllegalArgumentException.class)
         .hasMessageContaining("PT0S");

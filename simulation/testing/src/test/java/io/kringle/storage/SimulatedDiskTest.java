@@ -51,7 +51,7 @@ final class SimulatedDiskTest extends StorageContract {
   }
 
   @Test
-  void whatWasToldDurableIsThereAfterACrash() {
+  void confirmedWritesSurviveCrash() {
     ArcStorage storage = create();
     commit(storage, "1");
     steps.run();
@@ -64,7 +64,7 @@ final class SimulatedDiskTest extends StorageContract {
   }
 
   @Test
-  void aCrashTakesWhatIsUnderWayFromSomeBatchOn() {
+  void crashLosesSuffixOfPendingBatches() {
     List<List<String>> outcomes = new ArrayList<>();
     for (long seed = 0; seed < 32; seed++) {
       disk.lose();
@@ -94,7 +94,7 @@ final class SimulatedDiskTest extends StorageContract {
   }
 
   @Test
-  void aFullDiskRefusesAndKeepsWhatItHas() {
+  void fullDiskRejectsCommitsAndKeepsExistingData() {
     ArcStorage storage = create();
     commit(storage, "1");
     disk.full(true);
@@ -129,7 +129,7 @@ final class SimulatedDiskTest extends StorageContract {
   }
 
   @Test
-  void itIsRottenUntilTheRecordIsWrittenAgain() {
+  void recordStaysCorruptUntilOverwritten() {
     ArcStorage storage = create();
     commit(storage, "1");
     steps.run();
@@ -144,7 +144,7 @@ final class SimulatedDiskTest extends StorageContract {
   }
 
   @Test
-  void whatIsUnderWayIsKeptWhenTheNodeEndsInOrder() {
+  void gracefulCloseKeepsPendingBatches() {
     ArcStorage storage = create();
     commit(storage, "1");
     commit(storage, "2");
@@ -166,7 +166,7 @@ final class SimulatedDiskTest extends StorageContract {
   }
 
   @Test
-  void aCopyThatIsPutBackHasForgottenWhatCameLater() {
+  void restoringCopyDiscardsLaterWrites() {
     ArcStorage storage = create();
     commit(storage, "1");
     steps.run();
@@ -196,7 +196,7 @@ final class SimulatedDiskTest extends StorageContract {
   }
 
   @Test
-  void aDamagedLogKeepsWhatCameBeforeTheDamage() {
+  void damagedLogKeepsBatchesBeforeDamage() {
     ArcStorage storage = create();
     commit(storage, "1");
     steps.run();
@@ -216,7 +216,7 @@ final class SimulatedDiskTest extends StorageContract {
   }
 
   @Test
-  void aFlushLeavesNothingOfDamageToTheLog() {
+  void flushClearsLogDamage() {
     ArcStorage storage = create();
     List.of("1", "2", "3").forEach(key -> commit(storage, key));
     steps.run();

@@ -51,18 +51,18 @@ class SimulatedArcsTest {
   }
 
   @Test
-  void arcsTileASmallRingThroughAllFaults() {
+  void arcsCoverSmallRingWithoutOverlapUnderFaults() {
     builder(7).forSeeds(1, 4, SimulatedArcsTest::runFaults);
   }
 
   @Test
-  void arcsTileARingThatIsLargerThanALeafSet() {
+  void arcsCoverRingLargerThanLeafSetWithoutOverlap() {
     builder(20).forSeeds(1, 1, SimulatedArcsTest::runFaults);
   }
 
   @Test
   @Tag("long")
-  void arcsTileTheRingForManySeeds() {
+  void arcsCoverRingWithoutOverlapForManySeeds() {
     builder(7).forSeeds(5, TestSize.of(9, 24), SimulatedArcsTest::runFaults);
     builder(20).forSeeds(2, TestSize.of(2, 4), SimulatedArcsTest::runFaults);
   }

@@ -55,7 +55,7 @@ final class SimulatedHealthTest {
   }
 
   @Test
-  void theLastOfThreeNamesTheDead() {
+  void lastOfThreeNodesReportsUnavailableArcs() {
     try (SimulatedRing<Kringle> ring = SimulatedRing.builder().nodes(3).seed(4).start()) {
       ring.run(SOON);
       ring.crash(0);
@@ -69,7 +69,7 @@ final class SimulatedHealthTest {
   }
 
   @Test
-  void oneOfThreeMayCrash() {
+  void survivorsStayHealthyButDegradedWhenOneOfThreeCrashes() {
     try (SimulatedRing<Kringle> ring = SimulatedRing.builder().nodes(3).seed(5).start()) {
       ring.run(SOON);
       ring.crash(0);
@@ -82,7 +82,7 @@ final class SimulatedHealthTest {
   }
 
   @Test
-  void aNodeWhosePeersHaveLeftForGoodIsWellAlone() {
+  void nodeIsHealthyAloneAfterPeersLeavePermanently() {
     try (SimulatedRing<Kringle> ring = SimulatedRing.builder().nodes(2).seed(6).start()) {
       ring.run(SOON);
       ring.get(ring.node(1).leave(true, Duration.ofMinutes(1)), LONG);
@@ -95,7 +95,7 @@ final class SimulatedHealthTest {
   }
 
   @Test
-  void nodesThatComeBackAndFindNoOtherSaySo() {
+  void restartedNodeThatReachesNoPeerReportsNotReady() {
     try (SimulatedRing<Kringle> ring = SimulatedRing.builder().nodes(3).seed(6).start()) {
       ring.run(SOON);
       for (int node = 0; node < 3; node++) {

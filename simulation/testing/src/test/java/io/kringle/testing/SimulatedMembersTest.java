@@ -134,7 +134,7 @@ class SimulatedMembersTest {
   }
 
   @Test
-  void nodesThatKeepTheirPlaceAreListedAsStoppedOrUnreachable() {
+  void retainedMembersAreListedAsStoppedOrUnreachable() {
     try (SimulatedRing<Kringle> ring =
         SimulatedRing.builder().nodes(5).set("replicas", 5).set("name", "shop").start()) {
       ring.run(Duration.ofSeconds(20));

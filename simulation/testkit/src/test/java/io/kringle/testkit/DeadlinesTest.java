@@ -40,7 +40,7 @@ class DeadlinesTest {
   }
 
   @Property(tries = 300)
-  void eachIsCalledAtItsTimeInTheOrderOfSettingUnlessCalledOff(@ForAll long seed) {
+  void firesDeadlinesByTimeThenInsertionOrderUnlessCancelled(@ForAll long seed) {
     SplittableRandom random = new SplittableRandom(seed);
     Simulation simulation = new Simulation(seed, message -> message);
     List<World> worlds = new ArrayList<>();

@@ -26,7 +26,7 @@ class EventCalendarTest {
   private static void nothing() {}
 
   @Property(tries = 30)
-  void eventsComeByTimeThenByOrderAndCancelledOnesNever(@ForAll long seed) {
+  void ordersEventsByTimeThenInsertionAndSkipsCancelled(@ForAll long seed) {
     SplittableRandom random = new SplittableRandom(seed);
     EventCalendar queue = new EventCalendar();
     List<EventCalendar.Event> model = new ArrayList<>();

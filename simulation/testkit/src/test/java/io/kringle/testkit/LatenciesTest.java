@@ -21,7 +21,7 @@ class LatenciesTest {
   }
 
   @Test
-  void halfOfARoundTripIsOneWayAndPlacesTakeTurns() throws IOException {
+  void oneWayLatencyIsHalfOfMatrixRoundTrip() throws IOException {
     Latencies latencies = Latencies.matrix(file("0 10\t 4.5/20 0 1e2/  6 0.5 0/"));
     assertThat(latencies.oneWay(0, 1)).isEqualTo(5_000_000);
     assertThat(latencies.oneWay(1, 0)).isEqualTo(10_000_000);
@@ -41,7 +41,7 @@ class LatenciesTest {
         "0 NaN/2 0 | line 1, number 2 has a round-trip time that is not between 0",
         "0 60001/2 0 | line 1, number 2 has a round-trip time that is not between 0",
       })
-  void whatIsNoMatrixIsRefusedAndTheLineNamed(String text, String culprit) throws IOException {
+  void rejectsMalformedMatrixWithLineNumber(String text, String culprit) throws IOException {
     Path file = file(text);
     assertThatThrownBy(() -> Latencies.matrix(file))
         .isInstanceOf(IOException.class)

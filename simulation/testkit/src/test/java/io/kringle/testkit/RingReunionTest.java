@@ -17,7 +17,7 @@ class RingReunionTest {
 
   @ParameterizedTest
   @CsvSource({"2,10,2", "8,3,10", "50,1,3"})
-  void halvesThatWereCutForLongAreOneRingWithinAMinute(int half, int seeds, int minutes) {
+  void halvesMergeWithinMinuteAfterLongPartition(int half, int seeds, int minutes) {
     for (long seed = 1; seed <= seeds; seed++) {
       RingFixture ring = RingFixture.byReference(seed, 2 * half);
       List<Peer> one = ring.live().subList(0, half);
@@ -32,7 +32,7 @@ class RingReunionTest {
   }
 
   @Test
-  void aShortCutIsMendedWithinAMinute() {
+  void ringHealsWithinMinuteAfterShortPartition() {
     for (long seed = 1; seed <= 5; seed++) {
       RingFixture ring = RingFixture.of(seed, 16);
       ring.simulation
@@ -62,7 +62,7 @@ class RingReunionTest {
 
   @Tag("long")
   @Test
-  void twoThatWereCutForDaysFindEachOther() {
+  void twoNodesReuniteAfterDaysOfPartition() {
     RingFixture ring = RingFixture.of(1, 2);
     ring.simulation
         .network()

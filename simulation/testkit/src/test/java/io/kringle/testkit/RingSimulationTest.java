@@ -55,7 +55,7 @@ class RingSimulationTest {
       Duration.ofSeconds(20).plus(RingConfig.DEFAULT.heartbeat());
 
   @Test
-  void theSurvivorThatOwnsTheIdOfADeadNodeIsToldSoAndNoOther() {
+  void onlyNewOwnerIsNotifiedOfInheritingDeadNodeId() {
     for (long seed = 1; seed <= 20; seed++) {
       RingFixture ring = RingFixture.of(seed, 15);
       Peer victim = ring.peers.get((int) seed % 15);
@@ -68,7 +68,7 @@ class RingSimulationTest {
 
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
-  void severalNeighboursThatDieTogetherAreInheritedOnceEach(boolean connectionsBreak) {
+  void rangesOfNeighboursDyingTogetherAreEachInheritedOnce(boolean connectionsBreak) {
     for (long seed = 1; seed <= TestSize.of(6, 20); seed++) {
       RingFixture ring = RingFixture.of(seed, 30);
       List<Peer> sorted = new ArrayList<>(ring.live());
@@ -101,7 +101,7 @@ class RingSimulationTest {
   }
 
   @Test
-  void aNodeThatVanishesWithoutAWordIsNoticedWithinTwentySeconds() {
+  void silentNodeFailureIsDetectedWithinTwentySeconds() {
     for (long seed = 1; seed <= TestSize.of(4, 10); seed++) {
       RingFixture ring = RingFixture.of(seed, 40);
       ring.simulation.vanish(ring.peers.get(7).id());
@@ -110,7 +110,7 @@ class RingSimulationTest {
   }
 
   @Test
-  void aNodeThatLeavesIsDroppedAtOnceAndNotRaisedByGossip() {
+  void leavingNodeIsDroppedAtOnceAndNotRevivedByGossip() {
     for (long seed = 1; seed <= TestSize.of(4, 10); seed++) {
       RingFixture ring = RingFixture.of(seed, 30);
       Peer leaver = ring.peers.get(3);
@@ -145,7 +145,7 @@ class RingSimulationTest {
 
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
-  void aNodeThatComesBackAsAnotherIncarnationReplacesItsOldSelf(boolean elsewhere) {
+  void newIncarnationOfNodeReplacesOldOne(boolean elsewhere) {
     for (long seed = 1; seed <= TestSize.of(4, 10); seed++) {
       RingFixture ring = RingFixture.of(seed, 25);
       Peer old = ring.peers.get(4);
@@ -213,7 +213,7 @@ class RingSimulationTest {
   }
 
   @Test
-  void sameSeedSameRunAndAnotherSeedAnother() {
+  void traceDependsOnlyOnSeed() {
     assertThat(traceOf(1)).isEqualTo(traceOf(1)).isNotEqualTo(traceOf(2));
   }
 
@@ -225,7 +225,7 @@ class RingSimulationTest {
   }
 
   @Test
-  void aQuietRingOfAThousandSendsAMessagePerNodeInSixSecondsOrRarer() {
+  void idleThousandNodeRingSendsAtMostOneMessagePerNodeInSixSeconds() {
     RingFixture ring = RingFixture.of(1, 1000, CONFIG, Duration.ofSeconds(100));
     long before = sent(ring);
     ring.simulation.run(MINUTE);

@@ -64,7 +64,7 @@ final class SimulationTest {
   }
 
   @Test
-  void aLinkWithLittleBandwidthLetsOneMessageThroughAfterTheOther() {
+  void bandwidthLimitDeliversMessagesSequentially() {
     simulation.network().limit(10_000, message -> 1_000);
     for (int i = 0; i < 3; i++) {
       one.greet(other);
@@ -83,7 +83,7 @@ final class SimulationTest {
   }
 
   @Test
-  void aLinkThatStaysCutFallsSilent() {
+  void senderDetectsLinkThatStaysCut() {
     cut();
     one.greet(other);
     simulation.run(SimulatedNetwork.SILENCE_NOTICED_AFTER);
@@ -92,7 +92,7 @@ final class SimulationTest {
   }
 
   @Test
-  void aLinkThatWasJoinedInTimeDoesNotFallSilentLater() {
+  void linkHealedInTimeReportsNoFailure() {
     cut();
     one.greet(other);
     simulation.run(SOON);
@@ -104,7 +104,7 @@ final class SimulationTest {
   }
 
   @Test
-  void aNodeThatDiedBehindACutLinkIsMissedEvenIfTheLinkIsJoined() {
+  void deathDuringPartitionIsDetectedAfterHealing() {
     cut();
     one.greet(other);
     simulation.run(SOON);

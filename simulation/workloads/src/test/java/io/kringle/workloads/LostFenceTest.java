@@ -23,7 +23,7 @@ class LostFenceTest {
 
   @ParameterizedTest
   @CsvSource({"FENCES, 1", "FENCES_IN_A_SPLIT, 4"})
-  void isFound(Forgotten what, long first) {
+  void simulationDetectsLostFence(Forgotten what, long first) {
     WorldFilter bug = new ForgetfulMerge(new KryoCodec(Schemas.all()), what);
     long seed = first - 1;
     Optional<String> found = Optional.empty();

@@ -55,7 +55,7 @@ class CostBenchmarkTest {
   }
 
   @Test
-  void operationsCostWhatTheyDid() throws IOException, InterruptedException {
+  void operationCostsStayWithinTenPercentOfBaseline() throws IOException, InterruptedException {
     List<String> lines = measure();
     if ("write".equals(System.getProperty("kringle.golden"))) {
       Files.write(FILE, lines);

@@ -52,7 +52,7 @@ class LostWriteProbeTest {
   }
 
   @Test
-  void whatWasWrittenIsThere() {
+  void reportsNoLossWhenWrittenValueIsRead() {
     assertThat(missingAfterOneWrite(written -> written)).isZero();
   }
 

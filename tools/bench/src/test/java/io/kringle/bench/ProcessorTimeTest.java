@@ -25,7 +25,7 @@ class ProcessorTimeTest {
   }
 
   @Test
-  void whatAnotherProcessDoesCounts() throws IOException {
+  void includesCpuTimeOfOtherProcesses() throws IOException {
     long before = ProcessorTime.nanos();
     try (OtherProcess busy = OtherProcess.start(Busy.class.getName())) {
       assertThat(busy.firstLine()).isEqualTo("done");

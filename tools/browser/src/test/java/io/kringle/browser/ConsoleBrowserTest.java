@@ -139,7 +139,7 @@ final class ConsoleBrowserTest {
   }
 
   @Test
-  void thePictureFollowsAJoiningAndAKilledNode() {
+  void ringDiagramShowsJoiningAndKilledNodes() {
     try (Kringle first = Kringle.builder().name("first").http("127.0.0.1:0").startAndWait();
         Kringle second = Kringle.builder().name("second").seeds(first.endpoint()).startAndWait()) {
       page.navigate("http://" + first.httpEndpoint().orElseThrow());
@@ -163,7 +163,7 @@ final class ConsoleBrowserTest {
   }
 
   @Test
-  void aClientDoesNotTakeAMemberForItself() {
+  void clientConsoleDoesNotShowMemberAsItself() {
     try (Kringle member = Kringle.builder().http("127.0.0.1:0").startAndWait();
         Kringle client =
             Kringle.builder()

@@ -233,7 +233,7 @@ final class ArchitectureTest {
 
   /** The gateway is an optional dependency of a feature, and routes use only the Java API. */
   @Test
-  void onlyTheRoutesOfAFeatureKnowTheGateway() {
+  void onlyHttpPackagesOfFeaturesDependOnGateway() {
     noClasses()
         .that()
         .resideInAnyPackage(featurePackages())
@@ -246,7 +246,7 @@ final class ArchitectureTest {
   }
 
   @Test
-  void onlyTheRuntimeOfTheMeshKnowsGrpc() {
+  void onlyMeshRuntimeDependsOnGrpc() {
     noClasses()
         .that()
         .resideOutsideOfPackage("io.kringle.grpc.runtime")
@@ -257,17 +257,17 @@ final class ArchitectureTest {
   }
 
   @Test
-  void protocolsKnowNoSocketEngineOrActor() {
+  void protocolsDoNotDependOnSocketsStorageEnginesOrActors() {
     PROTOCOLS_ARE_PORTABLE.check(KRINGLE);
   }
 
   @Test
-  void onlyTheCommandLineKnowsWhatOnlyTheCommandLineBrings() {
+  void onlyCliDependsOnCliLibraries() {
     THE_COMMAND_LINE_IS_OPTIONAL.check(KRINGLE);
   }
 
   @Test
-  void consensusKnowsNoDutyOfTheLeader() {
+  void consensusDoesNotDependOnLeaderBackgroundTasks() {
     DUTIES_ARE_HANDED_TO_CONSENSUS.check(KRINGLE);
   }
 
@@ -303,7 +303,7 @@ final class ArchitectureTest {
   }
 
   @Test
-  void theCommandLineKnowsOnlyTheHttpPackageOfAFeature() {
+  void cliDependsOnlyOnHttpPackagesOfFeatures() {
     noClasses()
         .that()
         .resideInAPackage("io.kringle.cli..")
@@ -321,7 +321,7 @@ final class ArchitectureTest {
    * The time of day can jump, so only schedules, backups and the application's clock may read it.
    */
   @Test
-  void onlyTasksAndSchedulesKnowTheTimeOfDay() {
+  void onlySchedulingAndBackupCodeReadsWallClock() {
     noClasses()
         .that()
         .areNotAssignableTo(World.class)
@@ -343,13 +343,13 @@ final class ArchitectureTest {
   }
 
   @Test
-  void noClassesFormAKnot() {
+  void classDependencyCyclesStayWithinSizeLimit() {
     assertThat(Cycles.ofClasses(KRINGLE))
         .allSatisfy(cycle -> assertThat(cycle).hasSizeLessThanOrEqualTo(MAX_IN_A_CYCLE));
   }
 
   @Test
-  void aKnotOfClassesAndOneOfPackagesIsCaught() {
+  void detectsClassAndPackageCycles() {
     JavaClasses knots = new ClassFileImporter().importPackages("io.kringle.checks.knot");
 
     assertThat(Cycles.ofPackages(knots))
@@ -367,14 +367,14 @@ final class ArchitectureTest {
   }
 
   @Test
-  void everyLayerIsLookedAt() {
+  void everyDeclaredLayerIsAnalyzed() {
     for (String layer : LAYERS.keySet()) {
       assertThat(KRINGLE.containPackage(packages(layer)[0].replace("..", ""))).as(layer).isTrue();
     }
   }
 
   @Test
-  void aLayerThatReachesSidewaysIsCaught() {
+  void detectsDependencyBetweenSiblingLayers() {
     JavaClasses broken =
         new ClassFileImporter().importClasses(TopicThatKnowsTheStore.class, StoredThing.class);
 
@@ -383,7 +383,7 @@ final class ArchitectureTest {
   }
 
   @Test
-  void aLayerThatReachesUpIsCaught() {
+  void detectsDependencyOnHigherLayer() {
     JavaClasses broken =
         new ClassFileImporter().importClasses(RingThatKnowsItsUsers.class, StoredThing.class);
 
@@ -392,21 +392,21 @@ final class ArchitectureTest {
   }
 
   @Test
-  void aProtocolThatKnowsItsActorIsCaught() {
+  void detectsProtocolThatDependsOnActor() {
     JavaClasses broken = new ClassFileImporter().importClasses(RingThatKnowsItsUsers.class);
 
     assertThat(PROTOCOLS_ARE_PORTABLE.evaluate(broken).hasViolation()).isTrue();
   }
 
   @Test
-  void aNodeThatChoosesItsLoggingIsCaught() {
+  void detectsNodeThatDependsOnLoggingBackend() {
     JavaClasses broken = new ClassFileImporter().importClasses(NodeThatKnowsLogback.class);
 
     assertThat(THE_COMMAND_LINE_IS_OPTIONAL.evaluate(broken).hasViolation()).isTrue();
   }
 
   @Test
-  void consensusThatKnowsADutyIsCaught() {
+  void detectsConsensusThatDependsOnLeaderBackgroundTask() {
     JavaClasses broken = new ClassFileImporter().importClasses(ConsensusThatKnowsADuty.class);
 
     assertThat(DUTIES_ARE_HANDED_TO_CONSENSUS.evaluate(broken).hasViolation()).isTrue();
@@ -414,7 +414,7 @@ final class ArchitectureTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"replication", "pubsub"})
-  void aNodeThatKnowsTheInternalsOfALayerIsCaught(String layer) {
+  void detectsNodeThatUsesLayerInternals(String layer) {
     JavaClasses broken = new ClassFileImporter().importClasses(NodeThatKnowsInternals.class);
 
     assertThat(internalsStayIn(layer).evaluate(broken).hasViolation()).isTrue();

@@ -60,7 +60,7 @@ final class DependenciesDocTest {
   }
 
   @Test
-  void nothingElseIsDocumented() {
+  void documentListsNoUnusedDependency() {
     assertThat(used).containsAll(documented);
   }
 

@@ -39,27 +39,27 @@ final class ForbiddenCallsTest {
         "Set#of",
         "ReentrantLock",
       })
-  void aProtocolMayNotCall(String call) {
+  void detectsCallsForbiddenInProtocolCode(String call) {
     assertThat(violations("protocols.txt", ImpureProtocol.class))
         .anyMatch(violation -> violation.contains(call));
   }
 
   @ParameterizedTest
   @ValueSource(strings = {"Thread#sleep", "Collections#shuffle"})
-  void noCodeMayCall(String call) {
+  void detectsCallsForbiddenEverywhere(String call) {
     assertThat(violations("everywhere.txt", ImpureProtocol.class))
         .anyMatch(violation -> violation.contains(call));
   }
 
   @Test
-  void noTestIsSkipped() {
+  void detectsDisabledTests() {
     assertThat(violations("tests.txt", SkippedTests.class))
         .anyMatch(violation -> violation.contains("Disabled"));
   }
 
   @ParameterizedTest
   @ValueSource(strings = {"Awaitility#await()", "ConditionFactory#atMost"})
-  void noTestHasALimitOfItsOwn(String call) {
+  void detectsCustomTimeoutsInTests(String call) {
     assertThat(violations("tests.txt", HurriedWait.class))
         .anyMatch(violation -> violation.contains(call));
   }

@@ -22,7 +22,7 @@ final class GlossaryTest {
   private static final Pattern NO_LETTERS = Pattern.compile("[^a-z]+");
 
   @Test
-  void everyWordIsUsed() throws IOException {
+  void everyGlossaryTermIsUsed() throws IOException {
     String text = text();
     List<String> words = rows().stream().flatMap(GlossaryTest::words).toList();
 
@@ -30,7 +30,7 @@ final class GlossaryTest {
   }
 
   @Test
-  void aWordIsFoundInNamesAndNotWithinOthers() {
+  void termMatchesInIdentifiersButNotInsideOtherWords() {
     String text = normal(" The LeafSets of a node ");
 
     assertThat(List.of("leaf set", "node")).allMatch(word -> isIn(text, word));

@@ -73,7 +73,7 @@ class MemoryLimitsTest {
   }
 
   @Test
-  void aBodyTakesRoomUntilItIsDoneWith() {
+  void requestBodyHoldsMemoryUntilHandlerCompletes() {
     CompletableFuture<String> work = new CompletableFuture<>();
     CompletableFuture<Integer> begun = new CompletableFuture<>();
     CompletionStage<String> first =
@@ -98,7 +98,7 @@ class MemoryLimitsTest {
   }
 
   @Test
-  void whatIsAloneMayBeLargerThanTheRoom() {
+  void admitsOversizedRequestWhenBudgetIsUnused() {
     SharedLimit budget = new SharedLimit(10, "bytes", "full");
     assertThat(budget.take(Grant.OPEN, 20)).isEmpty();
     assertThat(budget.take(Grant.OPEN, 1)).contains("full");
@@ -121,7 +121,7 @@ class MemoryLimitsTest {
   }
 
   @Test
-  void eachTokenLeavesRoomForTheNext() {
+  void eachAuthTokenGetsOnlyShareOfRemainingCapacity() {
     SharedLimit uploads = new SharedLimit(16, "uploads", "full");
     assertThat(takeAll(uploads, token("a"))).isEqualTo(12);
     assertThat(takeAll(uploads, token("b"))).isEqualTo(3);
@@ -149,7 +149,7 @@ class MemoryLimitsTest {
   }
 
   @Test
-  void allStreamsTogetherMayKeepSoMuchWaiting() {
+  void totalStreamBuffersStayWithinMemoryLimit() {
     long all = 64 * MEBIBYTE;
     StreamSlots slots = new StreamSlots(1_000, all);
     for (int round = 0; round < 2; round++) {

@@ -47,7 +47,7 @@ class ConnectionTableTest {
   }
 
   @Test
-  void aFloodThroughAProxyEvictsItsOwnKind() {
+  void floodThroughProxyEvictsOnlyConnectionsInSamePhase() {
     open(300, "proxy", Phase.IDLE);
     open(300, "proxy", Phase.BUSY);
     open(5_000, "proxy", Phase.TRANSFER);

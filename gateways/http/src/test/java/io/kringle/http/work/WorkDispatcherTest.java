@@ -36,7 +36,7 @@ final class WorkDispatcherTest {
   }
 
   @Test
-  void aClientIsToldThatItsRequestIsOverAndGetsTheNextOne() {
+  void workerIsToldOfCancelledRequestAndGetsNextRequest() {
     CompletableFuture<byte[]> first = ask();
     CompletableFuture<byte[]> second = ask();
     assertThat(read()).containsExactly("request 1");
@@ -52,7 +52,7 @@ final class WorkDispatcherTest {
 
   /** However many requests end while a client reads nothing, no more events wait for it. */
   @Test
-  void aRequestThatAClientHasNotReadIsTakenBack() {
+  void cancelledUnreadRequestsAreDroppedFromStream() {
     CompletableFuture<byte[]> begun = ask();
     assertThat(read()).containsExactly("request 1");
     begun.cancel(false);
@@ -65,7 +65,7 @@ final class WorkDispatcherTest {
   }
 
   @Test
-  void aClientThatRetiresFinishesWhatItHasAndTheRestHasNotBegun() {
+  void retiringWorkerFinishesCurrentRequestAndGetsNoMore() {
     CompletableFuture<byte[]> begun = ask();
     CompletableFuture<byte[]> waiting = ask();
     assertThat(work.retire(client)).isTrue();

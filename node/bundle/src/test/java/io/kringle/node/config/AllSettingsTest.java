@@ -23,7 +23,7 @@ final class AllSettingsTest {
 
   /** A setting that no code reads would be a promise without an effect. */
   @Test
-  void everyAmountThatIsSetChangesTheConfiguration() {
+  void everyNumericSettingAffectsConfiguration() {
     NodeConfig defaults = NodeConfig.defaults();
     for (String name : amounts()) {
       // How many of the seeds are expected has its own test: here there is none.
@@ -39,7 +39,7 @@ final class AllSettingsTest {
   }
 
   @Test
-  void anAmountBelowZeroIsRefusedByTheNameOfItsSetting() {
+  void rejectsNegativeValuesAndNamesSetting() {
     for (String name : amounts()) {
       assertThatThrownBy(() -> NodeConfig.load(Optional.empty(), Map.of(name, "-1")))
           .as(name)
@@ -50,7 +50,7 @@ final class AllSettingsTest {
 
   /** The comment of a setting says the range in the words of the refusal, so that it stays true. */
   @Test
-  void theReferenceSaysTheRangeThatIsChecked() {
+  void referenceConfCommentsStateValidatedRanges() {
     KnownSettings known = KnownSettings.read();
     for (String name : amounts()) {
       // Its range depends on the seeds.

@@ -43,7 +43,7 @@ class ClientFuzzTest {
 
   @ParameterizedTest(name = "seed {0}")
   @MethodSource("seeds")
-  void noSequenceOfMessagesEndsANodeOrSuspendsACollection(long seed) {
+  void fuzzedMessagesNeitherCrashNodeNorSuspendCollection(long seed) {
     FuzzedRing ring = new FuzzedRing(new SplittableRandom(seed));
     ring.startVictim();
     for (int round = 1; round <= ROUNDS; round++) {
@@ -61,7 +61,7 @@ class ClientFuzzTest {
 
   @ParameterizedTest(name = "seed {0}")
   @MethodSource("seeds")
-  void noForgedBackupEndsANode(long seed) {
+  void forgedBackupCrashesNoNode(long seed) {
     FuzzedRing ring = restoreForgery(new SplittableRandom(seed));
     ring.startVictim();
     ring.attack(BURSTS / 3);
@@ -89,7 +89,7 @@ class ClientFuzzTest {
   }
 
   @Test
-  void aRestoreCannotFinishUntilEveryLedgerHasAllItsItems() {
+  void restoreCannotFinishUntilEveryLedgerIsComplete() {
     FuzzedRing ring = new FuzzedRing(new SplittableRandom(0));
     assertThat(backup.withoutNewestItems().restore(ring)).isFalse();
     assertThat(backup.restore(ring)).isTrue();

@@ -27,7 +27,7 @@ class NodeConfigTest {
   }
 
   @Test
-  void theReferenceIsACompleteConfiguration() {
+  void referenceConfProvidesAllDefaults() {
     NodeConfig config = NodeConfig.defaults();
 
     assertThat(config.listen()).isEqualTo(new Endpoint("127.0.0.1", 7400));
@@ -67,7 +67,7 @@ class NodeConfigTest {
   }
 
   @Test
-  void aWildcardNeedsAnAddressThatOthersCanDial() {
+  void wildcardListenAddressRequiresAdvertisedAddress() {
     for (String listen : List.of("0.0.0.0:7400", "[::]:7400", "0:7400")) {
       assertThatThrownBy(() -> NodeConfig.load(Optional.empty(), Map.of("listen", listen)))
           .isInstanceOf(IllegalArgumentException.class)
@@ -78,7 +78,7 @@ class NodeConfigTest {
   }
 
   @Test
-  void addressesThatLeadNowhereAreRefusedByName() {
+  void rejectsUnreachableAddressesAndNamesSetting() {
     for (String endpoint : List.of("0.0.0.0:7400", "[::]:7400", "node:0", "no host:1")) {
       for (String key : List.of("advertise", "seeds")) {
         Object value = key.equals("seeds") ? List.of(endpoint) : endpoint;
@@ -90,7 +90,7 @@ class NodeConfigTest {
   }
 
   @Test
-  void anAdvertisedNameThatThisMachineDoesNotKnowIsRefusedAtTheStart() {
+  void rejectsUnresolvableAdvertisedHostAtStart() {
     assertThatThrownBy(() -> Kringle.builder().advertise("nowhere.invalid:7400").startAndWait())
         .isInstanceOf(KringleException.class)
         .hasMessageContaining("kringle.advertise, nowhere.invalid:7400");
@@ -108,7 +108,7 @@ class NodeConfigTest {
   }
 
   @Test
-  void anUnknownSettingIsNamed() throws IOException {
+  void errorNamesUnknownSetting() throws IOException {
     Optional<Path> file = file("kringle { store { max-valu = 5 } }");
 
     assertThatThrownBy(() -> NodeConfig.load(file, Map.of()))
@@ -118,7 +118,7 @@ class NodeConfigTest {
   }
 
   @Test
-  void whatIsOutOfRangeIsNamed() {
+  void outOfRangeValueErrorNamesSetting() {
     assertThatThrownBy(() -> NodeConfig.load(Optional.empty(), Map.of("replicas", 0)))
         .hasMessage("kringle.replicas must be between 1 and 9, was 0");
     assertThatThrownBy(() -> NodeConfig.load(Optional.empty(), Map.of("durability", "disk")))
@@ -131,7 +131,7 @@ class NodeConfigTest {
 
   /** Simulations and protocol tests run with the same defaults as a node. */
   @Test
-  void theReferenceSaysWhatTheLayersDoByDefault() {
+  void referenceConfMatchesDefaultsInCode() {
     NodeConfig config = NodeConfig.defaults();
 
     assertThat(config.layers()).isEqualTo(StackConfig.DEFAULT);
@@ -143,7 +143,7 @@ class NodeConfigTest {
   }
 
   @Test
-  void mistakesAreOneLine() throws IOException {
+  void configurationErrorsAreSingleLine() throws IOException {
     for (String wrong :
         List.of(
             "kringle { replicas = many }", "kringle {", "kringle.store = 3", "kringle.ring = 3")) {

@@ -54,7 +54,7 @@ class NodeSettingsTest {
   }
 
   @Test
-  void eachSourceYieldsToTheStronger() throws IOException {
+  void sourcesOverrideEachOtherInPrecedenceOrder() throws IOException {
     Path file =
         write(
             "node.conf",
@@ -78,7 +78,7 @@ class NodeSettingsTest {
   }
 
   @Test
-  void whatIsPrintedSaysTheSameAsAFile() throws IOException {
+  void printedSettingsReadBackAsSameConfiguration() throws IOException {
     NodeSettings settings =
         read(
             Map.of("seeds", List.of("a:1", "b:2"), "data", "d # \"x\" ü"),
@@ -93,7 +93,7 @@ class NodeSettingsTest {
   }
 
   @Test
-  void theEnvironmentHasNumbersTimesSizesAndLists() {
+  void parsesNumbersDurationsSizesAndListsFromEnvironment() {
     NodeConfig config =
         read(Map.of(
                 "KRINGLE_SEEDS", "a:1, b:2,",
@@ -171,7 +171,7 @@ class NodeSettingsTest {
         "KRINGLE_HTTP_PORT_7070_TCP_ADDR",
         "KRINGLES"
       })
-  void variablesThatOthersReadAreLeftAlone(String variable) {
+  void ignoresEnvironmentVariablesOfOtherTools(String variable) {
     assertThat(read(Map.of(variable, "tcp://10.0.0.1:7070")).config())
         .isEqualTo(NodeConfig.defaults());
   }
@@ -191,7 +191,7 @@ class NodeSettingsTest {
         "kringle = 3            | kringle               | NUMBER",
         "kringle { data = null }| data                  | null",
       })
-  void aMistakeInAFileIsNamedWithItsPlace(String hocon, String what, String hint)
+  void errorInConfigFileNamesItsLocation(String hocon, String what, String hint)
       throws IOException {
     Path file = write("node.conf", hocon.equals("\"\"") ? "" : hocon);
 
@@ -203,7 +203,7 @@ class NodeSettingsTest {
   }
 
   @Test
-  void aMistakeInAnIncludedFileIsNamedWithItsPlace() throws IOException {
+  void errorInIncludedFileNamesItsLocation() throws IOException {
     write("common.conf", "kringle {\n\n  durabilty = fsync\n}\n");
     Path file = write("node.conf", "include \"common.conf\"\nkringle.replicas = 1\n");
 
@@ -226,14 +226,14 @@ class NodeSettingsTest {
     "KRINGLE_START_TIMEOUT, soon, KRINGLE_START_TIMEOUT",
     "KRINGLE_STORE_RESERVE, big, KRINGLE_STORE_RESERVE",
   })
-  void aValueThatIsNoneIsNamedByItsSettingOrItsPlace(String variable, String value, String name) {
+  void invalidEnvironmentValueErrorNamesSetting(String variable, String value, String name) {
     assertThatThrownBy(() -> read(Map.of(variable, value)))
         .isInstanceOf(IllegalArgumentException.class)
         .hasMessageContaining(name);
   }
 
   @Test
-  void anIncludedFileThatIsNotThereIsNamed() throws IOException {
+  void errorNamesMissingIncludedFile() throws IOException {
     Path file = write("node.conf", "include \"comon.conf\"\nkringle.replicas = 1\n");
 
     assertThatThrownBy(() -> read(file))
@@ -244,7 +244,7 @@ class NodeSettingsTest {
   }
 
   @Test
-  void aFileThatIsNamedWithoutItsFolderIncludesOthersAsWell() throws IOException {
+  void includesWorkInFileGivenWithoutDirectory() throws IOException {
     Path here = Files.createTempFile(Path.of(""), "node", ".conf");
     Path included = Files.createTempFile(Path.of(""), "common", ".conf");
     try {
@@ -259,7 +259,7 @@ class NodeSettingsTest {
   }
 
   @Test
-  void aFileMayHoldVariablesAndTheSettingsOfOthers() throws IOException {
+  void fileMayContainSubstitutionsAndUnrelatedSettings() throws IOException {
     Path file = write("node.conf", "base = /var\nakka.loglevel = INFO\nkringle.data = ${base}/k\n");
 
     assertThat(read(file).config().data()).contains(Path.of("/var/k"));
@@ -298,7 +298,7 @@ class NodeSettingsTest {
     "kringle.data, KRINGLE_DATA",
     "kringle.store.reserve, KRINGLE_STORE_RESERVE",
   })
-  void aSystemPropertySetsNothingAndIsNamed(String name, String hint) {
+  void rejectsSettingGivenAsSystemPropertyWithHint(String name, String hint) {
     Properties properties = new Properties();
     properties.setProperty(name, "x");
 
@@ -309,7 +309,7 @@ class NodeSettingsTest {
   }
 
   @Test
-  void theBuilderIsStrongerThanTheEnvironmentAndItsDefaultsAreWeakerThanAFile() throws IOException {
+  void builderOverridesEnvironmentAndFileOverridesBuilderDefaults() throws IOException {
     Path file = write("node.conf", "kringle { listen = \"127.0.0.1:7\", replicas = 5 }");
 
     NodeConfig config =

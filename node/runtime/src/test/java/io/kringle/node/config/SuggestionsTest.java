@@ -18,7 +18,7 @@ class SuggestionsTest {
     "teg, get, 2",
     "ca, abc, 3"
   })
-  void aSlipOfTheFingerCountsOnce(String typed, String meant, int slips) {
+  void singleTypoHasEditDistanceOne(String typed, String meant, int slips) {
     assertThat(Suggestions.distance(typed, meant)).isEqualTo(slips);
     assertThat(Suggestions.distance(meant, typed)).isEqualTo(slips);
     assertThat(Suggestions.to(typed, List.of(meant)).isPresent()).isEqualTo(slips <= 1);

@@ -62,7 +62,7 @@ class DataDirectoryTest {
   }
 
   @Test
-  void aFreshDirectoryTakesTheIdThatIsWanted() {
+  void freshDirectoryUsesConfiguredId() {
     try (DataDirectory directory = open("data", Optional.of(Id.MAX))) {
       assertThat(directory.identity().id()).isEqualTo(Id.MAX);
       assertThat(directory.identity().ringId()).isEmpty();
@@ -70,7 +70,7 @@ class DataDirectoryTest {
   }
 
   @Test
-  void anotherIdThanTheStoredOneIsRefusedNamingBoth() {
+  void rejectsConfiguredIdThatDiffersFromStoredId() {
     open("data", Optional.of(Id.MAX)).close();
 
     assertThatThrownBy(() -> open("data", Optional.of(Id.ZERO)))
@@ -108,7 +108,7 @@ class DataDirectoryTest {
   }
 
   @Test
-  void anotherProcessHoldsTheLock() throws IOException, InterruptedException {
+  void refusesDirectoryLockedByAnotherProcess() throws IOException, InterruptedException {
     Path path = temporary.resolve("data");
     Process holder =
         new ProcessBuilder(
@@ -149,7 +149,7 @@ class DataDirectoryTest {
   }
 
   @Test
-  void aFormatOfTheFutureIsNotTouched() throws IOException {
+  void refusesNewerFormatWithoutModifyingIt() throws IOException {
     open("data").close();
     Path file = temporary.resolve("data/identity.json");
     Files.writeString(file, "{\"format\":2}");
@@ -159,14 +159,14 @@ class DataDirectoryTest {
   }
 
   @Test
-  void recordsWithoutAnIdentityAreNotTakenOver() throws IOException {
+  void refusesRecordsWithoutIdentityFile() throws IOException {
     Files.createDirectories(temporary.resolve("data/records"));
 
     assertThatThrownBy(() -> open("data")).hasMessageContaining("records, but identity");
   }
 
   @Test
-  void aPlaceThatCannotBeWrittenIsNamed() throws IOException {
+  void errorNamesUnwritablePath() throws IOException {
     Files.writeString(temporary.resolve("file"), "not a directory");
 
     assertThatThrownBy(() -> open("file/data"))
@@ -175,7 +175,7 @@ class DataDirectoryTest {
   }
 
   @Test
-  void rememberedPeersComeBack() {
+  void rememberedPeersAreSavedAndLoaded() {
     RememberedPeers peers = new RememberedPeers();
     Peer peer = new Peer(Id.MAX, new Endpoint("::1", 7400), -5);
     peers.reached(peer);
@@ -188,7 +188,7 @@ class DataDirectoryTest {
   }
 
   @Test
-  void unreadablePeersAreAsGoodAsNone() throws IOException {
+  void corruptPeersFileLoadsAsEmpty() throws IOException {
     Path path = temporary.resolve("peers.json");
     Files.writeString(path, "[{\"id\":\"zz\"}");
 
@@ -201,8 +201,7 @@ class DataDirectoryTest {
     "ü, ANSI_X3.4-1968, UTF-8 locale",
     "ü, ISO-8859-1, LC_ALL"
   })
-  void aNameThatTheStorageEngineWouldTakeForAnotherIsRefused(
-      String name, String encoding, String reason) {
+  void rejectsPathThatStorageEngineWouldMisencode(String name, String encoding, String reason) {
     assertThatThrownBy(() -> DataDirectory.requireNameable("data/" + name, encoding))
         .isInstanceOf(KringleException.class)
         .hasMessageContaining(name)
@@ -210,7 +209,7 @@ class DataDirectoryTest {
   }
 
   @Test
-  void otherNamesAreTaken() {
+  void acceptsPathsRepresentableInPlatformEncoding() {
     assertThatCode(() -> DataDirectory.requireNameable("dätä", "UTF-8")).doesNotThrowAnyException();
     assertThatCode(() -> DataDirectory.requireNameable("data", "US-ASCII"))
         .doesNotThrowAnyException();

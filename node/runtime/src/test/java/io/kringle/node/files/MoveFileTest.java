@@ -45,7 +45,7 @@ class MoveFileTest {
   }
 
   @Test
-  void aFileWhoseDeletionWasLostLeavesTheNewMemberAlone() throws IOException {
+  void staleMoveFileDoesNotAffectNodeThatAlreadyMoved() throws IOException {
     Identity moved;
     try (DataDirectory directory = open()) {
       directory.move(TARGET, Optional.empty(), random);

@@ -67,12 +67,12 @@ class NodeSecurityTest {
   }
 
   @Test
-  void aNodeOnLoopbackIsOpen() {
+  void loopbackNodeDefaultsToOpenMode() {
     assertThat(security().identification().mode()).isEqualTo(Mode.OPEN);
   }
 
   @Test
-  void aNodeThatOthersReachSaysWhatItNeeds() {
+  void externallyReachableNodeRequiresSecuritySettings() {
     assertThatThrownBy(() -> security("listen", "0.0.0.0:7400", "advertise", "10.0.0.1:7400"))
         .hasMessageContaining(
             "kringle ring-key admit --node " + NodeKeyFile.readOrCreate(data()).publicText())
@@ -97,7 +97,7 @@ class NodeSecurityTest {
   }
 
   @Test
-  void anAdmittedNodeRequiresTheSameOfOthers() throws IOException {
+  void nodeWithCertificateRequiresCertificatesFromPeers() throws IOException {
     Admitted admitted = admit(Optional.empty(), QUARTER);
 
     assertThat(security().identification().mode()).isEqualTo(Mode.REQUIRE);
@@ -105,7 +105,7 @@ class NodeSecurityTest {
   }
 
   @Test
-  void aNewNodeTakesThePlaceThatItIsAdmittedTo() throws IOException {
+  void newNodeTakesIdFromItsCertificate() throws IOException {
     Admitted admitted = admit(Optional.empty(), QUARTER);
     try (DataDirectory directory = open()) {
       security().settleId(directory);
@@ -115,7 +115,7 @@ class NodeSecurityTest {
   }
 
   @Test
-  void aNodeWithAPlaceKeepsItOrRefusesToStart() throws IOException {
+  void refusesToStartIfCertificateIdDiffersFromStoredId() throws IOException {
     try (DataDirectory directory = open()) {
       directory.joinedRing(Id.MAX);
       Id before = directory.identity().id();
@@ -130,7 +130,7 @@ class NodeSecurityTest {
   }
 
   @Test
-  void withoutAnAdmissionAChosenIdProvesNothing() {
+  void requireModeRejectsChosenIdWithoutCertificate() {
     try (DataDirectory chosen =
         DataDirectory.open(data(), Optional.of(Id.MAX), new SplittableRandom(1))) {
       assertThatThrownBy(() -> security("security.mode", "require").settleId(chosen))
@@ -139,7 +139,7 @@ class NodeSecurityTest {
   }
 
   @Test
-  void withoutAnAdmissionTheIdOfANewNodeIsThatOfItsKey() {
+  void newNodeWithoutCertificateDerivesIdFromItsKey() {
     try (DataDirectory directory = open()) {
       security("security.mode", "require").settleId(directory);
 
@@ -155,7 +155,7 @@ class NodeSecurityTest {
   }
 
   @Test
-  void inPublicANodeWorksForItsIdOnceAndNeedsNoAdmission() throws IOException {
+  void publicNodeComputesProofOfWorkOnceAndReusesIt() throws IOException {
     Id worked;
     try (DataDirectory directory = open()) {
       inPublic(6, "listen", "0.0.0.0:7400", "advertise", "203.0.113.7:7400").settleId(directory);
@@ -188,7 +188,7 @@ class NodeSecurityTest {
   }
 
   @Test
-  void inPublicANodeOfAnotherRingDoesNotStart() throws IOException {
+  void publicModeRejectsDataOrCertificateOfAnotherRing() throws IOException {
     try (DataDirectory directory = open()) {
       directory.joinedRing(Id.MAX);
       assertThatThrownBy(() -> inPublic(0).settleId(directory))
@@ -199,13 +199,13 @@ class NodeSecurityTest {
   }
 
   @Test
-  void inPublicANodeAdvertisesAnAddress() {
+  void publicNodeMustAdvertiseIpAddress() {
     assertThatThrownBy(() -> inPublic(0, "advertise", "node.example:7400"))
         .hasMessageContaining("address, not a name");
   }
 
   @Test
-  void aFileThatHoldsNoNonceIsNamed() throws IOException {
+  void malformedNonceFileErrorNamesFile() throws IOException {
     PrivateFiles.createDirectory(data());
     Files.writeString(data().resolve("node.nonce"), "many");
 
@@ -220,7 +220,7 @@ class NodeSecurityTest {
   }
 
   @Test
-  void aRenewedCertificateIsShownWithoutARestart() throws IOException {
+  void renewedCertificateIsUsedWithoutRestart() throws IOException {
     Admitted first = admit(Optional.empty(), QUARTER);
     NodeSecurity security = security();
     assertThat(security.identification().credentials().until()).isBefore(first.until());
@@ -235,7 +235,7 @@ class NodeSecurityTest {
   }
 
   @Test
-  void theCertificateOfAnotherPlaceIsIgnored() throws IOException {
+  void ignoresRenewedCertificateWithDifferentId() throws IOException {
     Admitted first = admit(Optional.empty(), QUARTER);
     NodeSecurity security = security();
     assertThat(security.identification().credentials().id()).isEqualTo(first.id());
@@ -249,7 +249,7 @@ class NodeSecurityTest {
 
   /** The files could be of any authority; this one signs with the key of a ring. */
   @Test
-  void certificatesOfAnAuthorityAreTakenFromFiles() throws IOException {
+  void loadsCertificatesOfExternalAuthorityFromFiles() throws IOException {
     Admitted admitted = admit(Optional.empty(), QUARTER);
     Path key = temporary.resolve("key.pem");
     Path certificate = temporary.resolve("certificate.pem");
@@ -273,7 +273,7 @@ class NodeSecurityTest {
   }
 
   @Test
-  void anExpiryIsWarnedOfAMonthBefore() throws IOException {
+  void warnsOneMonthBeforeCertificateExpires() throws IOException {
     Instant now = Instant.now();
     Instant before = now.minus(QUARTER.minusDays(29));
     admit(Optional.empty(), QUARTER, before.minusSeconds(1));
@@ -286,7 +286,7 @@ class NodeSecurityTest {
   }
 
   @Test
-  void aShortCertificateIsWarnedOfInItsLastThird() throws IOException {
+  void warnsInLastThirdOfShortCertificateLifetime() throws IOException {
     Duration day = Duration.ofDays(1);
     admit(Optional.empty(), day);
     assertThat(security().warnings()).isEmpty();
@@ -312,7 +312,7 @@ class NodeSecurityTest {
   }
 
   @Test
-  void whatIsNoRevocationIsLeftAloneAndHidesNoOther() throws IOException {
+  void malformedRevocationLineIsKeptAndDoesNotHideValidOnes() throws IOException {
     admit(Optional.empty(), QUARTER);
     NodeSecurity security = security();
     Path file = data().resolve("revoked.txt");
@@ -353,7 +353,7 @@ class NodeSecurityTest {
   }
 
   @Test
-  void aModeThatAdmitsStrangersIsAWarning() throws IOException {
+  void warnsIfModeAdmitsUnauthenticatedNodes() throws IOException {
     assertThat(security().warnings()).isEmpty();
     assertThat(security("security.mode", "open", "advertise", "10.0.0.1:7400").warnings())
         .hasSize(1);

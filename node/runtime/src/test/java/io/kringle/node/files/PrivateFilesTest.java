@@ -57,7 +57,7 @@ class PrivateFilesTest {
   }
 
   @Test
-  void aNewDirectoryAndItsFilesAreTheirOwnersAlone() throws IOException {
+  void newDirectoryAndFilesAreOwnerOnly() throws IOException {
     try (DataDirectory directory = open()) {
       new PeersFile(directory.peers()).save(new RememberedPeers().snapshot());
       assertThat(data().resolve("lock")).exists();
@@ -68,7 +68,7 @@ class PrivateFilesTest {
   }
 
   @Test
-  void whatIsFoundOpenIsClosedAndTold() throws IOException {
+  void tightensLoosePermissionsAndLogsWarning() throws IOException {
     open().close();
     Path log = Files.createDirectories(data().resolve("records")).resolve("000004.log");
     Files.write(log, new byte[] {1});
@@ -86,7 +86,7 @@ class PrivateFilesTest {
   }
 
   @Test
-  void aSingleOpenFileIsNamedWithItsMode() throws IOException {
+  void warningNamesExposedFileAndItsMode() throws IOException {
     open().close();
     setMode(data().resolve("identity.json"), "rw-r--r--");
 
@@ -97,7 +97,7 @@ class PrivateFilesTest {
   }
 
   @Test
-  void nothingIsToldOfADirectoryThatIsPrivate() {
+  void logsNothingForPrivateDirectory() {
     open().close();
 
     assertThat(logged(() -> open().close())).isEmpty();
@@ -116,7 +116,7 @@ class PrivateFilesTest {
   }
 
   @Test
-  void filesOfARunningNodeAreClosedAsTheyCome() throws IOException {
+  void tightensPermissionsOfFilesCreatedAtRuntime() throws IOException {
     try (DataDirectory directory = open()) {
       Path table = Files.createDirectories(directory.records()).resolve("000007.sst");
       Files.write(table, new byte[] {1});
@@ -129,7 +129,7 @@ class PrivateFilesTest {
   }
 
   @Test
-  void soAreTheFilesOfTheStorageEngine() {
+  void storageEngineFilesBecomeOwnerOnly() {
     try (Kringle node = Kringle.builder().data(data()).startAndWait()) {
       Await.join(node.locate("key"));
       assertThat(data().resolve("records").resolve("CURRENT")).exists();

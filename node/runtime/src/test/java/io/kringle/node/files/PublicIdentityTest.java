@@ -24,7 +24,7 @@ class PublicIdentityTest {
 
   /** A try takes a millisecond here. */
   @Test
-  void workThatTakesLongerThanASecondIsToldOf() {
+  void logsProgressOfProofOfWorkAfterOneSecond() {
     Logger log = (Logger) LoggerFactory.getLogger(PublicIdentity.class);
     log.setLevel(Level.INFO);
     ListAppender<ILoggingEvent> notified = new ListAppender<>();
@@ -52,7 +52,7 @@ class PublicIdentityTest {
 
   /** As after a start at which the clock was ahead. */
   @Test
-  void aSignedAddressIsLaterThanTheLastOne(@TempDir Path data) throws IOException {
+  void signedAddressTimestampIncreasesEvenIfClockWentBack(@TempDir Path data) throws IOException {
     SigningKey key = SigningKey.create();
     long ahead = System.currentTimeMillis() + Duration.ofDays(1).toMillis();
     Files.writeString(data.resolve("node.nonce"), "1 " + ahead);
@@ -65,7 +65,7 @@ class PublicIdentityTest {
   }
 
   @Test
-  void aStartThatIsInterruptedEnds() {
+  void interruptAbortsProofOfWork() {
     PublicIdentity endless =
         new PublicIdentity(SigningKey.create(), Optional.empty(), new ProofOfWork(64));
     Thread.currentThread().interrupt();

@@ -23,7 +23,7 @@ class BootTimeClockTest {
   }
 
   @Test
-  void timeInWhichTheMachineWasSuspendedHasPassed() {
+  void countsTimeWhileMachineWasSuspended() {
     long before = clock.now();
     pass(Duration.ofMillis(2), Duration.ofSeconds(10));
     assertThat(since(before)).isBetween(Duration.ofSeconds(9), Duration.ofSeconds(11));
@@ -32,7 +32,7 @@ class BootTimeClockTest {
   }
 
   @Test
-  void aWallClockThatIsSetBackTakesNothingAway() {
+  void ignoresWallClockBeingSetBack() {
     long before = clock.now();
     pass(Duration.ofMillis(20), Duration.ofHours(-1));
     assertThat(since(before)).isEqualTo(Duration.ofMillis(20));

@@ -44,7 +44,7 @@ final class EventLogTest {
   }
 
   @Test
-  void eachKindHasALineASecondAndWhatWaitsSaysSo() {
+  void limitsEachEventKindToOneLinePerSecondAndMarksDelay() {
     log.add(Event.of("leader-elected").with("arc", 1));
     log.add(Event.of("leader-elected").with("arc", 2));
     log.add(Event.of("leader-elected").with("arc", 3));
@@ -63,7 +63,7 @@ final class EventLogTest {
   }
 
   @Test
-  void whatIsSaidOfOneArcIsReadInTheOrderInWhichItHappened() {
+  void keepsOrderOfEventsForSameArc() {
     log.add(Event.of("arc-unavailable").with("arc", 1));
     log.add(Event.of("arc-unavailable").with("arc", 2));
     log.add(Event.of("arc-available").with("arc", 2));
@@ -76,7 +76,7 @@ final class EventLogTest {
   }
 
   @Test
-  void aFloodIsCounted() {
+  void suppressesAndCountsExcessEvents() {
     for (int i = 0; i < 1_000; i++) {
       log.add(Event.of("connection-refused").with("remote", i));
     }
@@ -88,7 +88,7 @@ final class EventLogTest {
   }
 
   @Test
-  void theLastWordsDoNotWait() {
+  void flushWritesDelayedEventsImmediately() {
     log.add(Event.of("leader-stepped-down").with("arc", 1));
     log.add(Event.of("leader-stepped-down").with("arc", 2));
     log.flush();
@@ -97,7 +97,7 @@ final class EventLogTest {
   }
 
   @Test
-  void whatStrangersSayEndsNeitherTheLineNorTheValue() {
+  void escapesQuotesAndControlCharactersInValues() {
     log.add(
         Event.of("connection-refused").with("reason", "a \"b\"\nINFO node-dead\u2028\\\u001b[0m"));
 

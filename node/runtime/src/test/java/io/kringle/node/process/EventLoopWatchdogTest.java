@@ -52,7 +52,7 @@ final class EventLoopWatchdogTest {
   }
 
   @Test
-  void aStepThatIsShortIsNotNamed() {
+  void shortStepsCauseNoWarning() {
     for (int i = 0; i < 100; i++) {
       watch.begin(step("short"), now);
       pass(Duration.ofMillis(49));
@@ -64,7 +64,7 @@ final class EventLoopWatchdogTest {
   }
 
   @Test
-  void theTaskThatHoldsTheLoopIsNamedWhileItDoes() {
+  void warningNamesTaskWhileItBlocksLoop() {
     watch.begin(step("a message Append"), now);
     pass(Duration.ofMillis(600));
     assertThat(watch.warning())
@@ -75,7 +75,7 @@ final class EventLoopWatchdogTest {
   }
 
   @Test
-  void theHandlerWithinAStepIsNamed() {
+  void warningNamesHandlerThatBlockedStep() {
     watch.begin(step("a message Hop"), now);
     watch.handler("service 'slow'", () -> pass(Duration.ofMillis(75)));
     watch.end();
@@ -83,7 +83,7 @@ final class EventLoopWatchdogTest {
   }
 
   @Test
-  void theWorstOfTheLastMinuteIsTold() {
+  void warningReportsLongestBlockOfLastMinute() {
     watch.begin(step("worst"), now);
     pass(Duration.ofSeconds(1));
     watch.end();
@@ -101,7 +101,7 @@ final class EventLoopWatchdogTest {
   }
 
   @Test
-  void aPauseOfTheWholeProcessIsNobodysDoing() {
+  void processPauseIsNotBlamedOnRunningTask() {
     watch.begin(step("unlucky"), now);
     pass(Duration.ofMillis(25));
     now += Duration.ofSeconds(5).toNanos();
@@ -111,7 +111,7 @@ final class EventLoopWatchdogTest {
   }
 
   @Test
-  void aLoopThatGetsNoProcessorIsHeldByNoTask() {
+  void cpuStarvationIsNotBlamedOnRunningTask() {
     isStarved = true;
     watch.begin(step("unlucky"), now);
     pass(Duration.ofMillis(600));
@@ -122,7 +122,7 @@ final class EventLoopWatchdogTest {
   }
 
   @Test
-  void thereIsALineASecondAtTheMostWhateverHoldsTheLoop() {
+  void logsAtMostOneLinePerSecond() {
     for (int i = 0; i < 30; i++) {
       watch.begin(step("a message of kind " + i), now);
       pass(Duration.ofMillis(100));
@@ -135,7 +135,7 @@ final class EventLoopWatchdogTest {
   }
 
   @Test
-  void elsewhereThanOnTheLoopNothingIsNamed() throws InterruptedException {
+  void ignoresHandlersRunningOnOtherThreads() throws InterruptedException {
     watch.begin(step("the loop's own"), now);
     Thread other = new Thread(() -> watch.handler("elsewhere", () -> pass(Duration.ofMillis(600))));
     other.start();

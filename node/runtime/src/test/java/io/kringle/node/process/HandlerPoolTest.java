@@ -46,7 +46,7 @@ final class HandlerPoolTest {
   }
 
   @Test
-  void soManyRunAtATimeAndTheRestWaitsItsTurn() {
+  void limitsConcurrencyAndQueuesRemainingCalls() {
     HandlerPool pool = pool(3);
     CountDownLatch begun = new CountDownLatch(3);
     CountDownLatch end = new CountDownLatch(1);
@@ -104,7 +104,7 @@ final class HandlerPoolTest {
   }
 
   @Test
-  void aHandlerThatBlocksKeepsOnlyItsOwnCalls() {
+  void blockedHandlerDelaysOnlyItsOwnCalls() {
     HandlerPool pool = pool(2);
     CountDownLatch end = new CountDownLatch(1);
     Executor blocked = pool.inOrder("blocked");
@@ -122,7 +122,7 @@ final class HandlerPoolTest {
   }
 
   @Test
-  void whatACallThrowsHurtsNoOther() {
+  void exceptionInCallDoesNotAffectLaterCalls() {
     HandlerPool pool = pool(1);
     CountDownLatch after = new CountDownLatch(2);
     Executor lane = pool.inOrder("lane");
@@ -142,7 +142,7 @@ final class HandlerPoolTest {
   }
 
   @Test
-  void aPoolThatIsToBeQuietWaitsForWhatRuns() {
+  void quiesceWaitsForRunningCalls() {
     HandlerPool pool = pool(2);
     CountDownLatch begun = new CountDownLatch(1);
     CountDownLatch end = new CountDownLatch(1);
@@ -163,7 +163,7 @@ final class HandlerPoolTest {
   }
 
   @Test
-  void whatRunsForTooLongIsInterrupted() {
+  void quiesceInterruptsCallsAfterTimeout() {
     HandlerPool pool = pool(2);
     CountDownLatch begun = new CountDownLatch(1);
     CompletableFuture<Boolean> interrupted = new CompletableFuture<>();
@@ -206,7 +206,7 @@ final class HandlerPoolTest {
   }
 
   @Test
-  void whatHasNotBegunWhenItsTimeIsOverNeverDoes() {
+  void queuedCallsNeverStartAfterQuiesceTimeout() {
     HandlerPool pool = pool(1);
     CountDownLatch begun = new CountDownLatch(1);
     AtomicInteger later = new AtomicInteger();
@@ -257,7 +257,7 @@ final class HandlerPoolTest {
   }
 
   @Test
-  void aPoolThatDoesNothingIsQuietAtOnce() {
+  void idlePoolQuiescesImmediately() {
     join(pool(2).quiesce(LONG));
   }
 }

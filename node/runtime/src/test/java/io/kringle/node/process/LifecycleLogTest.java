@@ -51,7 +51,7 @@ final class LifecycleLogTest {
     "arc-unavailable, WARN",
     "node-returned, INFO"
   })
-  void faultsAreWarnings(String event, String level) {
+  void faultEventsAreLoggedAsWarnings(String event, String level) {
     EventLog.TO_SLF4J.accept(event + " a=b");
 
     assertThat(lines).contains(level + " " + event + " a=b");

@@ -117,7 +117,7 @@ final class RestartingSupervisorTest {
 
   /** Three nodes that start together: the second gives its ring up while the third enters it. */
   @Test
-  void aNodeWhoseNextRingIsGivenUpLooksForAnother() {
+  void restartsAgainWhenRingBeingJoinedIsAbandoned() {
     CompletionStage<Id> entered = CompletableFuture.completedFuture(RING);
     Deque<CompletionStage<Id>> rings =
         new ArrayDeque<>(
@@ -140,7 +140,7 @@ final class RestartingSupervisorTest {
   }
 
   @Test
-  void aNodeThatCannotStartAgainEndsAndFailsItsCalls() {
+  void nodeThatCannotRestartStopsAndFailsItsCalls() {
     RestartingSupervisor supervisor =
         supervisor(
             () ->
@@ -162,7 +162,7 @@ final class RestartingSupervisorTest {
   }
 
   @Test
-  void aNodeThatHasLeftEndsThoughItCannotCloseItsFiles() {
+  void nodeThatLeftStopsEvenIfClosingFilesFails() {
     RestartingSupervisor supervisor =
         supervisor(() -> new Instance(CompletableFuture.completedFuture(RING), () -> {}), () -> {});
     Await.join(supervisor.start());

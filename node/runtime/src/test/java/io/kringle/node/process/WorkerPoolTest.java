@@ -46,7 +46,7 @@ final class WorkerPoolTest {
   }
 
   @Test
-  void oneWorkerComesForManyShortTasks() {
+  void startsOneWorkerForManyShortTasks() {
     for (int i = 0; i < 100; i++) {
       workers.add(done::incrementAndGet);
     }
@@ -60,7 +60,7 @@ final class WorkerPoolTest {
   }
 
   @Test
-  void theTasksOfATurnShareOneWorkerThatStartsAfterIt() {
+  void tasksOfOneEventLoopTurnShareOneDeferredWorker() {
     Deque<Runnable> afterTurn = new ArrayDeque<>();
     WorkerPool.Alarm loop =
         new WorkerPool.Alarm() {
@@ -84,7 +84,7 @@ final class WorkerPoolTest {
   }
 
   @Test
-  void tasksThatBlockGetTwiceAsManyWorkersEachMillisecond() {
+  void workerCountDoublesEachMillisecondWhileTasksBlock() {
     for (int i = 0; i < 20; i++) {
       workers.add(this::block);
     }

@@ -83,7 +83,7 @@ class NodeFutureOwnershipTest {
 
   @ParameterizedTest
   @MethodSource("departuresFromStages")
-  void withdrawsAndReleasesWhenTheCallerLeaves(
+  void cancelsOperationAndReleasesResultWhenCallerGivesUp(
       Consumer<NodeFuture<String>> leave, UnaryOperator<NodeFuture<String>> derive) {
     leave.accept(derive.apply(owning(() -> {})));
     source.complete("lease");
@@ -93,7 +93,7 @@ class NodeFutureOwnershipTest {
 
   @ParameterizedTest
   @MethodSource("departures")
-  void releasesAResultThatIsOnItsWayThroughTheStages(Consumer<NodeFuture<String>> leave) {
+  void releasesResultStillPassingThroughDependentStages(Consumer<NodeFuture<String>> leave) {
     List<Runnable> queued = new ArrayList<>();
     NodeFuture<String> last =
         owning(() -> {}).thenApplyAsync(Optional::of, queued::add).thenApply(Optional::get);
@@ -107,7 +107,7 @@ class NodeFutureOwnershipTest {
 
   @ParameterizedTest
   @MethodSource("departures")
-  void leavesAResourceToTheFunctionThatUsesIt(Consumer<NodeFuture<String>> leave) {
+  void doesNotReleaseResourceAlreadyPassedToComposedFunction(Consumer<NodeFuture<String>> leave) {
     CompletableFuture<String> work = new CompletableFuture<>();
     NodeFuture<String> last = owning(() -> {}).thenCompose(lease -> work);
     source.complete("lease");
@@ -119,7 +119,7 @@ class NodeFutureOwnershipTest {
   }
 
   @Test
-  void withdrawsAnOperationThatStartsAfterTheCallerLeft() {
+  void cancelsOperationThatStartsAfterCallerGaveUp() {
     NodeFuture<String> first = new NodeFuture<>(() -> {});
     expiredAwait(first.thenCompose(none -> owning(() -> {})));
 
@@ -150,7 +150,7 @@ class NodeFutureOwnershipTest {
   }
 
   @Test
-  void keepsAResultWithoutAResourceForAnotherWait() {
+  void resultWithoutResourceStaysAvailableAfterAwaitTimesOut() {
     NodeFuture<String> future = completed().thenCompose(none -> source);
     expiredAwait(future);
 

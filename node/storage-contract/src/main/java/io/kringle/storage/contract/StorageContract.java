@@ -123,7 +123,7 @@ public abstract class StorageContract {
   }
 
   @Test
-  void whatTheLogCouldMakeAgainIsReadableLikeEverythingElse() throws Exception {
+  void replayableBatchIsReadableLikeNormalBatch() throws Exception {
     commitFourRecords();
     Batch batch = storage.batch();
     batch.putRecord(LOW, "low", bytes("new"));
@@ -156,7 +156,7 @@ public abstract class StorageContract {
   }
 
   @Test
-  void theSequenceNumberGrowsWithWhatIsDurable() throws InterruptedException {
+  void sequenceNumberGrowsWithDurableCommits() throws InterruptedException {
     long before = storage.sequence();
     commitFourRecords();
     steps.runOne();
@@ -211,7 +211,7 @@ public abstract class StorageContract {
   }
 
   @Test
-  void metadataIsKeptByArcNumberWhateverThatIs() {
+  void storesMetadataUnderAnyArcNumber() {
     commit(
         batch -> {
           batch.putMeta(-1, bytes("minus"));
@@ -229,7 +229,7 @@ public abstract class StorageContract {
   }
 
   @Test
-  void logsOfDifferentArcsAreApart() {
+  void logsOfDifferentArcsAreIndependent() {
     commit(
         batch -> {
           batch.putLog(1, 255, bytes("a"));
@@ -243,7 +243,7 @@ public abstract class StorageContract {
   }
 
   @Test
-  void aLogIsReadUpToSoManyBytesButOneEntryAtLeast() {
+  void logReadRespectsByteLimitButReturnsAtLeastOneEntry() {
     commit(
         batch -> {
           for (int index = 1; index <= 5; index++) {
@@ -289,7 +289,7 @@ public abstract class StorageContract {
   }
 
   @Test
-  void aScanGoesOnAfterItsCursorAlsoOneThatIsNotThereAnyMore() {
+  void scanResumesAfterCursorEvenIfCursorKeyWasDeleted() {
     commitFourRecords();
     Arc wrapping = new Arc(UPPER, MIDDLE);
     assertThat(keys(wrapping, Optional.of(new RecordKey(UPPER, "upper")), PLENTY))
@@ -305,7 +305,7 @@ public abstract class StorageContract {
   }
 
   @Test
-  void aScanGathersNoMoreThanItMayButOneRecordAtLeast() {
+  void scanRespectsByteLimitButReturnsAtLeastOneRecord() {
     commitFourRecords();
     Arc wrapping = new Arc(HIGH, UPPER);
     int bothFit = 2 * Id.BYTES + "high".length() + "low".length() + 2;
@@ -330,7 +330,7 @@ public abstract class StorageContract {
   }
 
   @Test
-  void aViewShowsTheRecordsOfItsMoment() {
+  void viewIsSnapshotUnaffectedByLaterWrites() {
     commitFourRecords();
     List<StoredRecord> before = storage.scan(Arc.CIRCLE, Optional.empty(), PLENTY);
     try (ArcStorage.View view = storage.view()) {
@@ -345,7 +345,7 @@ public abstract class StorageContract {
   }
 
   @Test
-  void removingAnArcTakesItsRecordsOnlyAlsoAcrossTheHighestId() {
+  void removingArcDeletesOnlyItsRecordsEvenAcrossWraparound() {
     commitFourRecords();
     commit(batch -> batch.removeRecords(new Arc(HIGH, MIDDLE)));
     assertThat(keys(Arc.CIRCLE, Optional.empty(), PLENTY)).containsExactly("middle", "upper");
@@ -403,7 +403,7 @@ public abstract class StorageContract {
   }
 
   @Test
-  void fewRecordsAreCountedAndManyEstimated() {
+  void countIsExactForFewRecordsAndEstimatedForMany() {
     SplittableRandom random = new SplittableRandom(7);
     commitFourRecords();
     assertThat(storage.count(Arc.CIRCLE)).isEqualTo(4);
@@ -421,7 +421,7 @@ public abstract class StorageContract {
   }
 
   @Test
-  void doesWhatSortedMapsDoWhateverTheBatches() {
+  void matchesSortedMapModelForRandomBatches() {
     for (long seed = 1; seed <= 20; seed++) {
       new StorageModel(seed).compareWith(storage, 60);
       commit(batch -> batch.removeRecords(Arc.CIRCLE));

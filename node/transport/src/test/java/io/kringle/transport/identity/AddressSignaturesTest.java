@@ -35,7 +35,7 @@ class AddressSignaturesTest {
   }
 
   @Property(tries = 50)
-  void whatANodeSignsIsBelievedByOthers(
+  void addressSignedByNodeVerifiesOnOtherNodes(
       @ForAll @IntRange(min = 1, max = 65_535) int port,
       @ForAll long incarnation,
       @ForAll long since) {
@@ -91,13 +91,13 @@ class AddressSignaturesTest {
   }
 
   @Example
-  void theGeneratorOfAWorldDoesNotTellWhatIsSecret() {
+  void secretIsNotPredictableFromSeededRandom() {
     assertThat(NODE.secret(new SplittableRandom(1)))
         .isNotEqualTo(new SplittableRandom(1).nextLong());
   }
 
   @Property(tries = 20)
-  void anIdWithTooLittleWorkIsRefused(@ForAll @IntRange(min = 1, max = 1000) int nonce) {
+  void rejectsIdWithInsufficientProofOfWork(@ForAll @IntRange(min = 1, max = 1000) int nonce) {
     SigningKey key = SigningKey.create();
     Peer peer = new Peer(ProofOfWork.id(key, nonce), SIGNED.peer().endpoint(), 1);
     SignedPeer cheap = new AddressSignatures(key, nonce, ASKED, peer, 1).own();

@@ -48,7 +48,7 @@ class CredentialsTest {
   }
 
   @Test
-  void anAdmissionGivesARandomPlaceOrConfirmsOne() {
+  void admissionAssignsRandomIdOrKeepsRequestedId() {
     assertThat(admit(Optional.empty()).id()).isNotEqualTo(admit(Optional.empty()).id());
     assertThat(admit(Optional.of(Id.MAX)).id()).isEqualTo(Id.MAX);
   }
@@ -121,7 +121,7 @@ class CredentialsTest {
   }
 
   @Test
-  void aKeyAndItsTextAreTheSame() {
+  void keysRoundTripThroughPemAndText() {
     SigningKey read = SigningKey.ofPem(node.toPem());
 
     assertThat(read.id()).isEqualTo(node.id());
@@ -132,13 +132,13 @@ class CredentialsTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"", "short", "not base64!", "AAAA"})
-  void whatIsNoPublicKeyIsRefused(String text) {
+  void rejectsMalformedPublicKey(String text) {
     assertThatThrownBy(() -> SigningKey.publicKey(text))
         .isInstanceOf(IllegalArgumentException.class);
   }
 
   @Test
-  void aKeyWithAnotherPublicHalfIsRefused() {
+  void rejectsPemWithMismatchedPublicKey() {
     String mixed =
         node.toPem().substring(0, node.toPem().indexOf("-----BEGIN PUBLIC"))
             + SigningKey.create().toPem();
@@ -154,7 +154,7 @@ class CredentialsTest {
   }
 
   @Test
-  void anAdmissionWithoutTheRingIsRefused() {
+  void rejectsCredentialsWithoutRingCertificate() {
     String pem = admit(Optional.empty()).pem();
     String first = pem.substring(0, pem.indexOf("-----BEGIN", 1));
 
@@ -164,7 +164,7 @@ class CredentialsTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"", "two words", "a\nb", "ü"})
-  void namesAreWords(String name) {
+  void rejectsInvalidRingName(String name) {
     assertThatThrownBy(() -> RingKey.create(name, NOW))
         .hasMessageContaining("the name must have 1 to 64");
   }
@@ -177,7 +177,7 @@ class CredentialsTest {
 
   /** They were made by OpenSSL, with keys on an elliptic curve and of RSA. */
   @Test
-  void certificatesOfAnotherAuthorityNameANodeByItsHost() throws IOException {
+  void externalCertificateDerivesNodeIdFromHostName() throws IOException {
     String authority = resource("authority.pem");
     Credentials first =
         Credentials.issued(resource("node-1.pem"), resource("node-1.pem"), authority);
@@ -197,7 +197,7 @@ class CredentialsTest {
   }
 
   @Test
-  void aRevocationIsALineThatOnlyTheRingCanWrite() {
+  void revocationRoundTripsAndRequiresRingKeySignature() {
     Admitted admitted = admit(Optional.empty());
     Issuers issuers = Credentials.admitted(node, admitted.pem()).issuers();
     Revocation revocation = ring.revoke(node.publicHalf(), NOW);
@@ -232,7 +232,7 @@ class CredentialsTest {
   }
 
   @Test
-  void anotherAuthorityMarksAClientByAUri() {
+  void externalCertificateMarksClientByUri() {
     X509Certificate byHost = withUris("kringle:node:client");
     assertThat(Certificates.isClient(byHost)).isTrue();
     assertThat(Certificates.admittedId(byHost))

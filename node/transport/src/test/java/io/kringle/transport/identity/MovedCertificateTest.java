@@ -29,14 +29,14 @@ class MovedCertificateTest {
   }
 
   @Test
-  void onlyTheIdChangesAndOnlyItsIssuerCopiesIt() {
+  void reissuingChangesOnlyIdAndRequiresOriginalIssuer() {
     assertThat(ring.moved(current, TARGET, DAY, now)).isEqualTo(moved);
     assertThatIllegalArgumentException()
         .isThrownBy(() -> otherRing.moved(current, TARGET, DAY, now));
   }
 
   @Test
-  void aNodeTakesOnlyAMemberCertificateOfItsRingForItsKey() {
+  void acceptsOnlyReissuedMemberCertificateForOwnKeyAndRing() {
     Credentials own = Credentials.admitted(key, current);
     Admission stranger = Admission.of(SigningKey.create().publicHalf(), Optional.empty(), "b", DAY);
 

@@ -91,7 +91,7 @@ class PeerAuthenticatorTest {
   }
 
   @Test
-  void aSecondConnectionResumesTheSessionAndProvesTheSame() throws SSLException {
+  void resumedTlsSessionProvesSameIdentity() throws SSLException {
     PeerAuthenticator a = member("a");
     PeerAuthenticator b = member("b");
     Handshake first = new Handshake(a, b, 1);
@@ -107,7 +107,7 @@ class PeerAuthenticatorTest {
 
   /** Each node of the ring has a certificate by the ring's key, and may read that of the ring. */
   @Test
-  void anInvitationIsFromTheHolderOfTheRingsKeyAndNotFromItsNodes() throws SSLException {
+  void onlyRingKeyHolderAuthenticatesAsInviter() throws SSLException {
     Invitation invitation = Invitation.to(ring, new Endpoint("localhost", 1));
     PeerAuthenticator invited = showing(Credentials.of(SigningKey.create()));
     Handshake holder = new Handshake(invited, showing(ring.credentials()), 1);
@@ -124,7 +124,7 @@ class PeerAuthenticatorTest {
   }
 
   @Test
-  void aFullHandshakeTakesFewMillisecondsOfProcessorTime() throws SSLException {
+  void fullHandshakeTakesUnder200MillisecondsOfCpuTime() throws SSLException {
     PeerAuthenticator a = member("a");
     PeerAuthenticator b = member("b");
     for (int i = 1; i <= WARM_UPS; i++) {
@@ -142,7 +142,7 @@ class PeerAuthenticatorTest {
   }
 
   @Test
-  void aKeyProvesAnotherPositionOnlyInAnOpenRing() {
+  void bareKeyProvesRelocatedIdOnlyInOpenRing() {
     Credentials bare = Credentials.of(SigningKey.create());
     Id moved = EvenIds.at(bare.id().fraction() + 0.5, bare.id());
     for (Mode mode : Mode.values()) {

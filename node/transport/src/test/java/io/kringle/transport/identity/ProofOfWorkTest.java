@@ -38,7 +38,7 @@ class ProofOfWorkTest {
   }
 
   @Test
-  void aCertificateProvesTheIdThatHasCostTheWork() throws InterruptedException {
+  void certificateProvesIdDerivedFromProofOfWork() throws InterruptedException {
     Credentials worked = Credentials.withProofOfWork(key, search(key, 10), ASKED);
 
     assertThat(check(worked))
@@ -47,7 +47,7 @@ class ProofOfWorkTest {
   }
 
   @Test
-  void tooLittleWorkIsNamedBesideWhatIsAskedFor() throws InterruptedException {
+  void errorStatesActualAndRequiredWork() throws InterruptedException {
     long nonce = search(key, 3);
     while (ASKED.isValid(key, nonce)) {
       nonce++;
@@ -70,7 +70,7 @@ class ProofOfWorkTest {
   }
 
   @Test
-  void aKeyHasOneIdForEachNonceAndTheFirstWithEnoughWorkIsFound() throws InterruptedException {
+  void noncesGiveDistinctIdsAndSearchFindsFirstValidNonce() throws InterruptedException {
     Set<Id> ids = new HashSet<>();
     for (long nonce = 1; nonce <= 1000; nonce++) {
       ids.add(ProofOfWork.id(key, nonce));
@@ -91,7 +91,7 @@ class ProofOfWorkTest {
   }
 
   @Test
-  void anAdmissionOfAnotherRingIsNoWork() {
+  void rejectsRingCertificateInPlaceOfProofOfWork() {
     RingKey ring = RingKey.create("test", Instant.now());
     Admission admission =
         Admission.of(key.publicHalf(), Optional.empty(), "oven-1", Duration.ofDays(1));
@@ -116,7 +116,7 @@ class ProofOfWorkTest {
         "c7176a703d4dd84fba3c0b760d10670f2a2053fa2c39ccc64ec7fd7792ac03fa",
         "ecffffffffffffffffffffffffffffffffffffffffffffffffffffffffffff7f"
       })
-  void aKeyThatAnyProgramCanSignWithIsRefused(String shared) {
+  void rejectsWeakKeyWithForgeableSignatures(String shared) {
     PublicKey anybodys = SigningKey.publicKey(shared);
     byte[] signature = HexFormat.of().parseHex("01" + "00".repeat(63));
 

@@ -26,7 +26,7 @@ class NatTraversalTest {
   private final TestNode node = new TestNode(TestNode.unreachableMember("self"));
 
   @Test
-  void onlyAMemberOfTheSameRingCanPassOnACall() {
+  void onlyMemberOfSameRingCanForwardConnectionRequest() {
     Peer stranger = node.connectedAsStranger(member("stranger"));
     node.nat.received(stranger, CALL);
     node.nat.received(stranger, new Incoming(client("caller"), Optional.of(Id.MAX), List.of()));
@@ -37,14 +37,14 @@ class NatTraversalTest {
   }
 
   @Test
-  void aJoiningNodeTakesCallsBeforeItKnowsItsRing() {
+  void joiningNodeAcceptsConnectionRequestBeforeKnowingItsRing() {
     node.active = false;
     node.nat.received(node.connectedAsStranger(member("seed")), CALL);
     assertThat(node.dialled).isEqualTo(INTRANET);
   }
 
   @Test
-  void aPeerWithADirectPathCannotStartAPunch() {
+  void peerWithDirectPathCannotStartHolePunching() {
     Peer peer = node.connected(client("peer"));
     node.nat.received(peer, new PunchOffer(1, INTRANET));
     node.nat.received(peer, new PunchSync(1));

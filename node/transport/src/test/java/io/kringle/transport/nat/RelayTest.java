@@ -68,7 +68,7 @@ class RelayTest {
   }
 
   @Test
-  void aCallerThatNeverComesKeepsItsTargetWaitingOnFewCircuits() {
+  void limitsUnusedRelayTicketsPerCallerAndTarget() {
     for (int i = 0; i < Circuits.MAX_WAITING; i++) {
       assertThat(call(caller, target)).isInstanceOf(Accepted.class);
     }
@@ -116,7 +116,7 @@ class RelayTest {
   }
 
   @Test
-  void aStrangerWithAnAddressGetsNoReservation() {
+  void nonMemberGetsNoRelayReservation() {
     Peer stranger = relay.connectedAsStranger(member("stranger"));
     assertRefused(ask(stranger, RESERVE), "its own ring");
     assertThat(find(stranger)).isEmpty();

@@ -75,7 +75,7 @@ class ClientQuotaTest {
   }
 
   @Test
-  void aClientCannotTakeThePlaceholderOfAnother() {
+  void clientCannotUsePlaceholderAddressOfAnotherClient() {
     TestNode member = start("member", TestNode.config(), Optional.empty());
     TestNode liar = start("liar", TestNode.config(), Optional.of(Endpoint.ofClient(Id.MAX)));
 

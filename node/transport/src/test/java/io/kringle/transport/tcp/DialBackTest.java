@@ -59,7 +59,7 @@ class DialBackTest {
   }
 
   @Test
-  void aNewcomerIsReachedOnceAndLetInWithoutAnyNoiseAtItsSide() {
+  void admitsJoinerAfterOneDialBackWithoutErrors() {
     TestNode newcomer = add(TestNode.start(loops.next(), Id.ofKey("b"), Optional.empty(), 1));
     newcomer.contact(member.endpoint(), new Numbered(1));
     eventually(() -> member.numbers().equals(List.of(1)));
@@ -70,7 +70,7 @@ class DialBackTest {
   }
 
   @Test
-  void withoutAListenerThereTheNewcomerHearsSoByName() {
+  void tellsJoinerThatItsAdvertisedAddressRefusesConnections() {
 
     CutOff verdict = verdict(newcomer("lost", TestNode.NOWHERE));
     assertThat(verdict.certain()).isTrue();
@@ -80,7 +80,7 @@ class DialBackTest {
   }
 
   @Test
-  void anotherNodesAddressIsNotItsOwn() {
+  void rejectsAdvertisedAddressOfAnotherNode() {
     TestNode other = add(TestNode.start(loops.next(), "other"));
     assertThat(verdict(newcomer("confused", other.endpoint())).certain()).isTrue();
     TestNode second = newcomer("more confused", member.endpoint());
@@ -90,7 +90,7 @@ class DialBackTest {
   }
 
   @Test
-  void anAddressThatDoesNotAnswerMayDoSoLater() throws IOException {
+  void dialBackTimeoutIsReportedAsInconclusive() throws IOException {
     try (ServerSocket silent = new ServerSocket(0, 50, InetAddress.getLoopbackAddress())) {
       CutOff verdict = verdict(newcomer("slow", new Endpoint("127.0.0.1", silent.getLocalPort())));
       assertThat(verdict.certain()).isFalse();
@@ -99,7 +99,7 @@ class DialBackTest {
   }
 
   @Test
-  void anAddressIsTriedOnceHoweverOftenItIsClaimed() {
+  void reusesDialBackResultForRepeatedJoinAttempts() {
 
     TestNode newcomer = newcomer("lost", TestNode.NOWHERE);
     for (int i = 1; i < 20; i++) {
@@ -112,7 +112,7 @@ class DialBackTest {
   }
 
   @Test
-  void howManyAddressesAreTriedIsBounded() throws IOException {
+  void numberOfDialBacksIsBounded() throws IOException {
     List<Socket> sockets = new ArrayList<>();
     try (ServerSocket silent = new ServerSocket(0, 200, InetAddress.getLoopbackAddress())) {
       for (int i = 1; i <= 100; i++) {

@@ -166,7 +166,7 @@ class EncryptionTest {
   }
 
   @Test
-  void aNodeThatIsRefusedDoesNotKnockAllTheTime() {
+  void refusedNodeBacksOffBeforeReconnecting() {
     TestNode member = node(member("a"));
     SigningKey key = SigningKey.create();
     TestNode stranger = stranger(key.id(), Credentials.of(key));
@@ -242,7 +242,7 @@ class EncryptionTest {
   }
 
   @Test
-  void aRevokedNodeIsPartedFromAndRefusedEverywhere() {
+  void revokedNodeIsDisconnectedAndRefusedEverywhere() {
     Member revoked = member("revoked");
     TestNode a = node(member("a"));
     TestNode b = node(member("b"));
@@ -270,7 +270,7 @@ class EncryptionTest {
   }
 
   @Test
-  void aNodeThatReturnsLearnsWhatWasRevokedMeanwhile() {
+  void returningNodeLearnsMissedRevocations() {
     Member revoked = member("revoked");
     PeerAuthenticator informed = member("a").identification();
     informed.revoke(List.of(ring.revoke(revoked.publicKey(), CLOCK.instant())));
@@ -340,7 +340,7 @@ class EncryptionTest {
   }
 
   @Test
-  void withoutAnAdmissionTheIdIsThatOfTheKey() {
+  void nodeWithoutCertificateMustUseIdOfItsKey() {
     SigningKey a = SigningKey.create();
     SigningKey b = SigningKey.create();
     TestNode first = node(a.id(), requiring(Credentials.of(a)));
@@ -356,7 +356,7 @@ class EncryptionTest {
   }
 
   @Test
-  void whatIsNotEncryptedIsRefusedWhereThatIsRequired() {
+  void requireModeRefusesPlaintextConnection() {
     TestNode member = node(member("a"));
     TestNode plain = node(Id.ofKey("plain"), TestNode.open());
 
@@ -370,7 +370,7 @@ class EncryptionTest {
 
   /** So a ring gets encryption node by node: first all prefer it, then all require it. */
   @Test
-  void eachModeReachesTheNextOne() {
+  void adjacentSecurityModesInteroperate() {
     TestNode open = node(Id.ofKey("open"), TestNode.open());
     SigningKey own = SigningKey.create();
     TestNode preferring = stranger(own.id(), Credentials.of(own));
@@ -405,7 +405,7 @@ class EncryptionTest {
   }
 
   @Test
-  void aRecordedConnectionIsWorthNothing() throws IOException {
+  void replayedConnectionDeliversNoMessages() throws IOException {
     TestNode a = node(member("a"));
     TestNode b = node(member("b"));
     ByteArrayOutputStream recorded = new ByteArrayOutputStream();

@@ -174,7 +174,7 @@ class FloodTest {
   }
 
   @Test
-  void newcomersAndFriendsAreServedDuringAFlood() throws IOException {
+  void newAndKnownPeersAreServedDuringHandshakeFlood() throws IOException {
     byte[] hello = clientHello();
     slowest();
     Duration elsewhere = floodElsewhere(hello);

@@ -79,7 +79,7 @@ class HandshakeFuzzTest {
 
   @ParameterizedTest
   @EnumSource
-  void noFrameOnAnAcceptedConnectionCounts(State state) throws IOException {
+  void fuzzedFramesOnInboundConnectionHaveNoEffect(State state) throws IOException {
     TestNode open = node(state, Mode.OPEN);
     TestNode secured = node(state, Mode.REQUIRE);
     Optional<PeerAuthenticator> member = Optional.of(admitted(Mode.REQUIRE));
@@ -100,7 +100,7 @@ class HandshakeFuzzTest {
 
   @ParameterizedTest
   @EnumSource
-  void noFrameOfAnUnauthenticatedPeerCountsOnADialledConnection(State state) throws IOException {
+  void unauthenticatedFramesOnOutboundConnectionHaveNoEffect(State state) throws IOException {
     TestNode node = node(state, Mode.REQUIRE);
 
     for (byte[] frame : frames(node)) {
@@ -115,7 +115,7 @@ class HandshakeFuzzTest {
   }
 
   @Test
-  void modePreferBelievesNoRefusalOfAnUnauthenticatedPeer() throws IOException {
+  void preferModeIgnoresRefusalFromUnauthenticatedPeer() throws IOException {
     TestNode node = node(State.JOINING, Mode.PREFER);
 
     for (byte[] frame : frames(node)) {
@@ -126,7 +126,7 @@ class HandshakeFuzzTest {
   }
 
   @Test
-  void theRefusalOfADialledMemberCounts() throws IOException {
+  void honoursRefusalFromAuthenticatedMember() throws IOException {
     TestNode node = node(State.JOINING, Mode.REQUIRE);
 
     respond(node, Optional.of(admitted(Mode.REQUIRE)), encode(new Greeting.InUse("a copy")));
@@ -135,7 +135,7 @@ class HandshakeFuzzTest {
   }
 
   @Test
-  void inAPublicRingOnlyTheOriginalStopsItsCopy() throws IOException {
+  void publicRingAcceptsDuplicateIdRefusalOnlyFromOriginalNode() throws IOException {
     PeerAuthenticator own = worked();
     TestNode node = start(own, Optional.empty());
 

@@ -36,7 +36,7 @@ class HandshakeTest {
       new Refusal(true, Optional.of(new OtherRing(Id.MAX, true)), "no");
 
   @Test
-  void theLayoutIsTheOneOnRecord() {
+  void encodingMatchesGoldenBytes() {
     assertThat(hex(HELLO))
         .isEqualTo(
             "4b524e47"
@@ -69,7 +69,7 @@ class HandshakeTest {
   }
 
   @Test
-  void aRefusalThatTellsOfTheRingIsRead() throws HandshakeException {
+  void decodesRefusalWithRingId() throws HandshakeException {
     byte[] all = ByteBufUtil.decodeHexDump(hex(OTHER_RING));
     assertThat(Handshake.read(Unpooled.wrappedBuffer(all))).contains(OTHER_RING);
   }
@@ -81,7 +81,7 @@ class HandshakeTest {
   }
 
   @Test
-  void aGreetingIsReadOnceItIsThere() throws HandshakeException {
+  void decodesGreetingOnlyWhenComplete() throws HandshakeException {
     byte[] all = ByteBufUtil.decodeHexDump(hex(HELLO));
     for (int length = 0; length < all.length; length++) {
       assertThat(Handshake.read(Unpooled.wrappedBuffer(all, 0, length))).isEmpty();
@@ -90,7 +90,7 @@ class HandshakeTest {
   }
 
   @Test
-  void whatALaterVersionAppendsIsSkipped() throws HandshakeException {
+  void skipsTrailingFieldsOfNewerVersion() throws HandshakeException {
     String longer = hex(HELLO).replaceFirst("010063", "010065") + "abcd";
     assertThat(Handshake.read(Unpooled.wrappedBuffer(ByteBufUtil.decodeHexDump(longer))))
         .contains(HELLO);
@@ -105,7 +105,7 @@ class HandshakeTest {
   }
 
   @Test
-  void theRefusalOfOneThatCannotBeReachedIsReadAsItWasWritten() throws HandshakeException {
+  void unreachableRefusalRoundTrips() throws HandshakeException {
     for (boolean certain : new boolean[] {true, false}) {
       Greeting.Unreachable told = new Greeting.Unreachable(certain, "connection refused");
       ByteBuf bytes = Unpooled.buffer();
@@ -115,7 +115,7 @@ class HandshakeTest {
   }
 
   @Test
-  void theLongestHostFits() throws HandshakeException {
+  void helloWithLongestHostNameFitsSizeLimit() throws HandshakeException {
     Hello hello =
         new Hello(
             false,
@@ -136,7 +136,7 @@ class HandshakeTest {
   }
 
   @Test
-  void otherVersionsAreRefusedByName() {
+  void rejectsIncompatibleVersionWithReason() {
     String other = hex(HELLO).replaceFirst("0100630101", "0100630205");
     assertThatThrownBy(
             () -> Handshake.read(Unpooled.wrappedBuffer(ByteBufUtil.decodeHexDump(other))))

@@ -64,7 +64,7 @@ class HostilePeersTest {
   }
 
   @Test
-  void randomBytes() throws IOException {
+  void closesConnectionOnRandomBytes() throws IOException {
     Random random = new Random(7);
     for (int i = 0; i < 20; i++) {
       byte[] bytes = new byte[1 + random.nextInt(3000)];
@@ -78,7 +78,7 @@ class HostilePeersTest {
   }
 
   @Test
-  void wrongMagicIsNotAKringleNode() throws IOException {
+  void refusesConnectionWithWrongMagicNumber() throws IOException {
     try (Socket socket = connect()) {
       socket
           .getOutputStream()
@@ -90,7 +90,7 @@ class HostilePeersTest {
   }
 
   @Test
-  void anotherProtocolVersionIsNamedOnBothSides() throws IOException {
+  void reportsProtocolVersionMismatchOnBothSides() throws IOException {
     try (Socket socket = connect()) {
       ByteBuf bytes = Unpooled.buffer();
       Handshake.write(
@@ -105,7 +105,7 @@ class HostilePeersTest {
   }
 
   @Test
-  void anAdvertisedAddressThatLeadsNowhereIsRefusedByName() throws IOException {
+  void refusesUnreachableAdvertisedAddress() throws IOException {
     for (Endpoint nowhere :
         List.of(
             new Endpoint("0.0.0.0", 7400),
@@ -131,7 +131,7 @@ class HostilePeersTest {
   }
 
   @Test
-  void aGreetingLargerThanAllowed() throws IOException {
+  void closesConnectionOnOversizedGreeting() throws IOException {
     try (Socket socket = connect()) {
       send(socket, Unpooled.buffer().writeInt(0x4b524e47).writeByte(1).writeShort(60_000));
       assertClosed(socket);
@@ -139,7 +139,7 @@ class HostilePeersTest {
   }
 
   @Test
-  void slowLorisInTheHandshake() throws IOException {
+  void closesConnectionOnStalledHandshake() throws IOException {
     try (Socket socket = connect()) {
       send(socket, Unpooled.buffer().writeInt(0x4b524e47));
       assertClosed(socket);
@@ -149,7 +149,7 @@ class HostilePeersTest {
   }
 
   @Test
-  void onlySoManyMayBeShakingHands() throws IOException {
+  void limitsConcurrentHandshakes() throws IOException {
     List<Socket> sockets = new ArrayList<>();
     for (int i = 0; i < 80; i++) {
       sockets.add(connect());
@@ -164,7 +164,7 @@ class HostilePeersTest {
   }
 
   @Test
-  void aHugeLength() throws IOException {
+  void closesConnectionOnOversizedFrameLength() throws IOException {
     for (int length : new int[] {Integer.MAX_VALUE, -1, 1024 * 1024 + 1}) {
       int before = node.unreachable.size();
       try (Socket socket = introduced()) {
@@ -177,7 +177,7 @@ class HostilePeersTest {
   }
 
   @Test
-  void aFrameThatIsNoMessage() throws IOException {
+  void closesConnectionOnMalformedMessage() throws IOException {
     try (Socket socket = introduced()) {
       send(socket, Unpooled.buffer().writeInt(3).writeMedium(0xe80700));
       assertClosed(socket);
@@ -188,7 +188,7 @@ class HostilePeersTest {
   }
 
   @Test
-  void aMessageThatOnlyTravelsWithinOthers() throws IOException {
+  void closesConnectionOnNestedOnlyMessageAtTopLevel() throws IOException {
     try (Socket socket = introduced()) {
       send(socket, Unpooled.buffer().writeInt(4).writeInt(0xeb070200));
       assertClosed(socket);
@@ -199,7 +199,7 @@ class HostilePeersTest {
   }
 
   @Test
-  void slowLorisInAFrame() throws IOException {
+  void closesConnectionOnStalledFrame() throws IOException {
     try (Socket socket = introduced()) {
       send(socket, Unpooled.buffer().writeInt(100).writeZero(10));
       assertClosed(socket);
@@ -210,7 +210,7 @@ class HostilePeersTest {
   }
 
   @Test
-  void aFrameThatTricklesInByteByByte() throws IOException {
+  void timesOutFrameThatArrivesByteByByte() throws IOException {
     try (Socket socket = introduced()) {
       send(socket, Unpooled.buffer().writeInt(1_000_000));
       eventually(
@@ -232,7 +232,7 @@ class HostilePeersTest {
   }
 
   @Test
-  void aTruncatedFrame() throws IOException {
+  void reportsPeerUnreachableAfterTruncatedFrame() throws IOException {
     try (Socket socket = introduced()) {
       send(socket, Unpooled.buffer().writeInt(100).writeZero(10));
     }
@@ -240,7 +240,7 @@ class HostilePeersTest {
   }
 
   @Test
-  void aSilentPeerIsPingedThenFoundSilent() throws IOException {
+  void pingsSilentPeerAndThenTimesOut() throws IOException {
     try (Socket socket = introduced()) {
       byte[] ping = socket.getInputStream().readNBytes(4);
       assertThat(ping).containsOnly(0);
@@ -252,7 +252,7 @@ class HostilePeersTest {
   }
 
   @Test
-  void aServerOfAnotherKindIsNoContact() throws IOException {
+  void connectingToNonKringleServerFails() throws IOException {
     try (ServerSocket server = new ServerSocket(0)) {
       Endpoint there = new Endpoint("127.0.0.1", server.getLocalPort());
       node.contact(there, new Numbered(1));
@@ -267,7 +267,7 @@ class HostilePeersTest {
   }
 
   @Test
-  void aServerThatNeverAnswersIsNoContact() throws IOException {
+  void connectingToSilentServerTimesOut() throws IOException {
     try (ServerSocket server = new ServerSocket(0)) {
       Endpoint there = new Endpoint("127.0.0.1", server.getLocalPort());
       node.contact(there, new Numbered(1));

@@ -86,7 +86,7 @@ class PublicHandshakeTest {
   }
 
   @Test
-  void nodesThatHaveWorkedTalkToEachOther() {
+  void nodesWithValidProofOfWorkConnect() {
     TestNode a = node();
     TestNode b = node();
 
@@ -95,14 +95,14 @@ class PublicHandshakeTest {
   }
 
   @Test
-  void tooLittleWorkIsRefused() {
+  void refusesInsufficientProofOfWork() {
     Credentials cheap = credentials(false);
     assertRefused(
         node(cheap.id(), cheap, Optional.empty()), "bits of proof of work, but this ring requires");
   }
 
   @Test
-  void theIdOfAnotherIsRefused() {
+  void refusesPeerClaimingIdOfAnotherNode() {
     assertRefused(
         node(node().self().id(), credentials(true), Optional.empty()),
         "the peer claims to be node");
@@ -116,7 +116,7 @@ class PublicHandshakeTest {
   }
 
   @Test
-  void theAddressOfAnotherMachineIsRefused() {
+  void refusesAdvertisedAddressThatDiffersFromActualIp() {
     Credentials credentials = credentials(true);
     Endpoint elsewhere = new Endpoint("203.0.113.7", 7400);
     assertRefused(
@@ -125,7 +125,7 @@ class PublicHandshakeTest {
   }
 
   @Test
-  void aNameIsRefused() {
+  void refusesAdvertisedHostName() {
     Credentials credentials = credentials(true);
     assertRefused(
         node(credentials.id(), credentials, Optional.of(new Endpoint("localhost", 7400))),
@@ -142,7 +142,7 @@ class PublicHandshakeTest {
     "2001:db8::1, 2001:db8::9:9:9:9, true",
     "2001:db8::1, 2001:db8:0:1::1, false",
   })
-  void oneMachineMayHaveSeveralAddresses(String one, String other, boolean isSame)
+  void recognizesDifferentAddressesOfSameMachine(String one, String other, boolean isSame)
       throws UnknownHostException {
     assertThat(AddressCheck.isSame(InetAddress.getByName(one), InetAddress.getByName(other)))
         .isEqualTo(isSame);

@@ -182,7 +182,7 @@ class SideConnectionsTest {
   }
 
   @Test
-  void strangersAreRefused() {
+  void refusesPeersWithoutRingCertificate() {
     Feature member = member("member");
     RingKey otherKey = RingKey.create("other", Instant.now());
 

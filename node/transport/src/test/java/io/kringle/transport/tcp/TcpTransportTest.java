@@ -150,7 +150,7 @@ class TcpTransportTest {
   }
 
   @Test
-  void aContactReachesWhicheverNodeListens() {
+  void sendingToAddressReachesAnyNodeListeningThere() {
     TestNode a = node("a");
     TestNode b = node("b");
     a.contact(b.endpoint(), new Numbered(1));
@@ -163,7 +163,7 @@ class TcpTransportTest {
   }
 
   @Test
-  void aContactByANameIsResolved() {
+  void sendingToHostNameResolvesIt() {
     TestNode a = node("a");
     TestNode b = node("b");
     a.contact(new Endpoint("localhost", b.endpoint().port()), new Numbered(1));
@@ -171,7 +171,7 @@ class TcpTransportTest {
   }
 
   @Test
-  void aContactToADeadPortFails() {
+  void connectingToClosedPortFails() {
     TestNode a = node("a");
     Endpoint dead = TestNode.NOWHERE;
     a.on(
@@ -188,7 +188,7 @@ class TcpTransportTest {
   }
 
   @Test
-  void aContactToAnUnknownHostFails() {
+  void connectingToUnknownHostFails() {
     TestNode a = node("a");
     a.contact(new Endpoint("no-such-host.invalid", 1), new Numbered(1));
     eventually(() -> a.contactFailed.size() == 1);
@@ -213,7 +213,7 @@ class TcpTransportTest {
   }
 
   @Test
-  void anotherNodeThanAskedForIsUnreachable() {
+  void peerIsUnreachableIfAnotherNodeAnswersAtItsAddress() {
     TestNode a = node("a");
     TestNode b = node("b");
     a.send(new Peer(Id.ofKey("c"), b.endpoint(), 1), new Numbered(1));
@@ -223,14 +223,14 @@ class TcpTransportTest {
   }
 
   @Test
-  void aMessageToItselfComesBack() {
+  void messageToSelfIsDelivered() {
     TestNode a = node("a");
     a.send(a.self(), new Numbered(1));
     eventually(() -> a.numbers().equals(List.of(1)));
   }
 
   @Test
-  void aContactToItselfFails() {
+  void connectingToOwnAddressFails() {
     TestNode a = node("a");
     a.contact(a.endpoint(), new Numbered(1));
     eventually(() -> a.contactFailed.size() == 1);
@@ -255,7 +255,7 @@ class TcpTransportTest {
   }
 
   @Test
-  void twoThatHaveSpokenOutsideAnyRingShakeHandsAgainOnceTheyAreOfTwo() {
+  void connectedNodesRefuseEachOtherAfterJoiningDifferentRings() {
     TestNode a = nodeOutside("a");
     TestNode b = nodeOutside("b");
     a.contact(b.endpoint(), new Numbered(1));
@@ -271,7 +271,7 @@ class TcpTransportTest {
   }
 
   @Test
-  void twoThatHaveSpokenOutsideAnyRingGoOnOnceTheyAreOfOne() {
+  void connectedNodesStayConnectedAfterJoiningSameRing() {
     TestNode a = nodeOutside("a");
     TestNode b = nodeOutside("b");
     a.contact(b.endpoint(), new Numbered(1));
@@ -287,7 +287,7 @@ class TcpTransportTest {
   }
 
   @Test
-  void aNodeWithoutARingIsLetIn() {
+  void acceptsNodeThatHasNoRingYet() {
     TestNode a = node("a");
     TestNode b = add(TestNode.start(loops.next(), Id.ofKey("b"), Optional.empty(), 1));
     b.contact(a.endpoint(), new Numbered(1));
@@ -306,7 +306,7 @@ class TcpTransportTest {
   }
 
   @Test
-  void aMessageLargerThanAFrameIsRefusedHere() {
+  void senderRejectsMessageLargerThanFrame() {
     TestNode a = node("a");
     TestNode b = node("b");
     int limit = TcpConfig.Limits.DEFAULT.maxFrameBytes();
@@ -319,7 +319,7 @@ class TcpTransportTest {
   }
 
   @Test
-  void aFullQueueSaysSoAndRecovers() {
+  void sendFailsWhileQueueIsFullAndThenRecovers() {
     TestNode a = node("a");
     TestNode b = node("b");
     Blob blob = new Blob(Bytes.of(new byte[1_000_000]));
@@ -388,7 +388,7 @@ class TcpTransportTest {
   }
 
   @Test
-  void theConnectionUnusedForLongestMakesRoomInOrder() {
+  void closesLeastRecentlyUsedConnectionGracefullyAtLimit() {
     TcpConfig narrow =
         new TcpConfig(
             TestNode.ANY,
@@ -414,7 +414,7 @@ class TcpTransportTest {
   }
 
   @Test
-  void anUnusedConnectionIsClosedInOrderAndMadeAgainWhenItIsWanted() {
+  void idleConnectionClosesGracefullyAndReopensOnDemand() {
     TestNode a = node("a", TestNode.taciturn(Duration.ofMillis(200)));
     TestNode b = node("b", TestNode.impatientOnceConnected());
     for (int round = 0; round < 3; round++) {
@@ -433,7 +433,7 @@ class TcpTransportTest {
   }
 
   @Test
-  void bothMayTireOfAConnectionAtTheSameTimeAndNothingIsLost() {
+  void simultaneousIdleCloseLosesNoMessages() {
     TestNode a = node("a", TestNode.taciturn(Duration.ofMillis(100)));
     TestNode b = node("b", TestNode.taciturn(Duration.ofMillis(100)));
     for (int round = 0; round < 20; round++) {
@@ -448,7 +448,7 @@ class TcpTransportTest {
   }
 
   @Test
-  void whatIsQueuedIsFlushedBeforeClosing() {
+  void flushesQueuedMessagesBeforeClosing() {
     TestNode a = TestNode.start(loops.next(), "a");
     TestNode b = node("b");
     a.send(b.self(), new Numbered(-1));
@@ -474,7 +474,7 @@ class TcpTransportTest {
   }
 
   @Test
-  void aSchemaWithoutTheMessagesOfTheWireIsRefused() {
+  void bindRejectsSchemaWithoutTransportMessages() {
     KryoCodec codec = new KryoCodec(new Schema());
     TcpIdentity identity = new TcpIdentity(Id.ZERO, 1, Optional.empty(), TestNode.open());
     assertThatThrownBy(

@@ -41,7 +41,7 @@ class NearFirstWalkTest {
   }
 
   @Test
-  void idleSubscribersHereComeFirstAndNoOtherNodeIsLookedAt() {
+  void prefersLocalIdleSubscriberWithoutQueryingOtherNodes() {
     looked(0, 2, 1, 5);
     assertThat(walk.needsRoot()).isFalse();
     assertThat(toLook()).isEmpty();
@@ -49,7 +49,7 @@ class NearFirstWalkTest {
   }
 
   @Test
-  void theNearestFourAreComparedThenTheNextFourIfNoneIsIdle() {
+  void queriesNearestNodesInGroupsOfFourUntilOneIsIdle() {
     looked(9, 1, 0, 8, 7, 6, 5, 4, 3);
     assertThat(toLook()).containsExactly(3, 4, 5, 6);
     looked(3, 1, 2);
@@ -63,7 +63,7 @@ class NearFirstWalkTest {
   }
 
   @Test
-  void ofTheIdleTheNearestAndEachSubscriberOnce() {
+  void offersToEachSubscriberOnceNearestIdleFirst() {
     looked(9, 2, 0);
     looked(4, 3, 1);
     looked(6, 1, 0);
@@ -72,7 +72,7 @@ class NearFirstWalkTest {
   }
 
   @Test
-  void whereAllHaveRefusedNoMoreIsOffered() {
+  void skipsNodeWhoseSubscribersAllRefused() {
     looked(4, 3, 0);
     looked(6, 1, 0);
     walk.poll();

@@ -25,7 +25,7 @@ class BroadcastRangesTest {
   }
 
   @Test
-  void aBorderIsWhereTheDigitsBeginThatTellTwoApart() {
+  void borderLiesAtFirstDifferingDigit() {
     assertThat(BroadcastRanges.border(id("1abc"), id("2fff"))).isEqualTo(id("2"));
     assertThat(BroadcastRanges.border(id("1abc"), id("1fff"))).isEqualTo(id("1f"));
     assertThat(BroadcastRanges.border(id("1abc"), id("1abd"))).isEqualTo(id("1abd"));
@@ -37,7 +37,7 @@ class BroadcastRangesTest {
   }
 
   @Property(tries = 2_000)
-  void sharesAreDisjointAndHoldTheirNodesAndLeaveOutNone(
+  void rangesAreDisjointAndEachKnownNodeHasItsOwn(
       @ForAll long seed, @ForAll @IntRange(max = 30) int count) {
     SplittableRandom random = new SplittableRandom(seed);
     List<Peer> known = new ArrayList<>();
@@ -67,7 +67,7 @@ class BroadcastRangesTest {
 
   /** If there is only one other node in the circle, it has all of it but this node's digits. */
   @Property(tries = 500)
-  void whatIsInNoShareIsNextToThisNode(@ForAll long seed) {
+  void unassignedRangeSurroundsLocalNode(@ForAll long seed) {
     SplittableRandom random = new SplittableRandom(seed);
     Peer self = peer(Id.random(random));
     Peer other = peer(Id.random(random));

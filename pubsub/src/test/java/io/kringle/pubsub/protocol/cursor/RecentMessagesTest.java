@@ -26,7 +26,7 @@ class RecentMessagesTest {
   }
 
   @Property(tries = 200)
-  void itHoldsTheLatestWithinBothBoundsAndKnowsWhatItForgot(
+  void keepsNewestMessagesWithinCountAndByteLimits(
       @ForAll @Size(max = 40) List<@IntRange(min = 0, max = 150) Integer> sizes) {
     RecentMessages history = new RecentMessages(MAX_SIZE, MAX_BYTES, change -> {});
     List<NumberedMessage> model = new ArrayList<>();
@@ -44,7 +44,7 @@ class RecentMessagesTest {
   }
 
   @Test
-  void ofOldMessagesOnlyTheLastOnesStay() {
+  void agingKeepsOnlyLast256Messages() {
     RecentMessages history = new RecentMessages(1_000, 1_000, change -> {});
     for (int i = 1; i <= 400; i++) {
       history.add(message(i, 1));
@@ -66,7 +66,7 @@ class RecentMessagesTest {
   }
 
   @Test
-  void aChunkHasAtLeastOneMessageAndElseNoMoreThanTheLimit() {
+  void readRespectsByteLimitButReturnsAtLeastOneMessage() {
     RecentMessages history = new RecentMessages(MAX_SIZE, MAX_BYTES, change -> {});
     for (int i = 1; i <= 5; i++) {
       history.add(message(i, 10));

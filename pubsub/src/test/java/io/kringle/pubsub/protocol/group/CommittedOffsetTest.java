@@ -17,14 +17,14 @@ import org.junit.jupiter.api.Test;
 class CommittedOffsetTest {
 
   @Property(tries = 200)
-  void whatIsWrittenIsRead(
+  void roundTripsThroughBytes(
       @ForAll long low, @ForAll @Size(max = 50) List<Long> done, @ForAll boolean isQuiet) {
     CommittedOffset place = new CommittedOffset(low, done, new TreeMap<>(), isQuiet, 0);
     assertThat(CommittedOffset.of(place.toBytes())).contains(place);
   }
 
   @Test
-  void whatIsShortOrOfAnotherFormIsNone() {
+  void rejectsTruncatedBytesAndUnknownFormat() {
     byte[] bytes = new CommittedOffset(2, List.of(3L), new TreeMap<>(), false, 0).toBytes().array();
     for (int length = 0; length < bytes.length; length++) {
       assertThat(CommittedOffset.of(Bytes.of(Arrays.copyOf(bytes, length)))).isEmpty();
@@ -34,7 +34,7 @@ class CommittedOffsetTest {
   }
 
   @Test
-  void noTopicAndNoOtherGroupHasTheSameLedger() {
+  void ledgerIdsAreUniqueAcrossGroupsAndTopics() {
     List<Id> ids =
         List.of(
             new GroupName("a", "bc").ledger(),

@@ -73,7 +73,7 @@ class GroupLedgerTest {
   }
 
   @Test
-  void whatIsWrittenIsWhereTheNextOneGoesOn() {
+  void nextDispatcherResumesAtWrittenOffset() {
     GroupLedger first = ledger();
     assertThat(first.read()).isEqualTo(Result.ok(Optional.empty()));
     first.begin(10);
@@ -96,7 +96,7 @@ class GroupLedgerTest {
   }
 
   @Test
-  void aFormerDispatcherLearnsItAtItsNextPlaceWhichIsNotWritten() {
+  void deposedDispatcherFailsItsNextOffsetWrite() {
     GroupLedger deposed = ledger();
     deposed.read();
     deposed.begin(10);
@@ -120,7 +120,7 @@ class GroupLedgerTest {
 
   /** Only the last few places are kept. */
   @Test
-  void aFormerDispatcherWritesNoPlaceOverAnother() {
+  void deposedDispatcherCannotOverwriteOffsetAfterTrimming() {
     GroupLedger deposed = ledger();
     deposed.create(created -> {});
     cluster.run(1);
@@ -144,14 +144,14 @@ class GroupLedgerTest {
   }
 
   @Test
-  void aPlaceOfAFormThatIsNotKnownIsNotTakenForNone() {
+  void readFailsOnOffsetInUnknownFormat() {
     cluster.ledgers.put(NAME.ledger(), Bytes.utf8("from the future"));
     assertThat(ledger().read().isOk()).isFalse();
   }
 
   /** Members were told that it is recorded. */
   @Test
-  void whatADeposedOneWritesWhenTheNextOneHasReadButNotWrittenCounts() {
+  void oldDispatcherWriteWinsIfSuccessorHasOnlyRead() {
     GroupLedger deposed = ledger();
     deposed.read();
     deposed.begin(10);

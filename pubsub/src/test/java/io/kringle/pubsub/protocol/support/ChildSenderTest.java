@@ -76,7 +76,7 @@ class ChildSenderTest {
   }
 
   @Test
-  void batchesOfOneTurnShareAMessage() {
+  void bundlesBatchesOfOneEventLoopTurn() {
     turn(FIRST, SECOND);
     turn(FIRST);
 

@@ -28,7 +28,7 @@ class SeenMessagesTest {
   }
 
   @Test
-  void itIsFoundUntilItsTimeIsOverWhateverTheClockShows() {
+  void findsMessageIdUntilItExpires() {
     add(1, KEEP, 0);
     assertThat(remembered.find(id(1), LONG_AGO + KEEP.toNanos())).contains("value 1");
     assertThat(remembered.find(id(2), LONG_AGO)).isEmpty();
@@ -37,7 +37,7 @@ class SeenMessagesTest {
   }
 
   @Test
-  void whenItIsFullNothingIsForgottenBeforeItsTime() {
+  void fullTableEvictsNothingBeforeExpiry() {
     add(1, KEEP, 0);
     add(2, KEEP.dividedBy(2), 0);
     add(3, KEEP, 0);
@@ -49,7 +49,7 @@ class SeenMessagesTest {
   }
 
   @Test
-  void anIdOutlastsItsTimeUntilAsManyHaveFollowedAsThereIsRoomFor() {
+  void expiredIdIsRecognizedUntilNewerIdsDisplaceIt() {
     long day = Duration.ofDays(1).toNanos();
     add(1, KEEP, 0);
     assertThat(remembered.isPast(id(1), LONG_AGO)).isFalse();
@@ -63,7 +63,7 @@ class SeenMessagesTest {
   }
 
   @Test
-  void nothingIsRememberedTwice() {
+  void addingSameIdTwiceThrows() {
     add(1, KEEP, 0);
     assertThatThrownBy(() -> add(1, KEEP, 1)).isInstanceOf(IllegalStateException.class);
   }

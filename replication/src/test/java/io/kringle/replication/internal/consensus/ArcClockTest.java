@@ -34,7 +34,7 @@ final class ArcClockTest {
   }
 
   @Test
-  void itCountsOnFromWhatItWasTold() {
+  void keepsRunningFromHighestTimeReceived() {
     simulation.run(Duration.ofSeconds(2));
     assertThat(clock().now()).isEqualTo(7_000);
     clock().advanceTo(6_000);
@@ -45,7 +45,7 @@ final class ArcClockTest {
   }
 
   @Test
-  void itFollowsALeaderBackButNoMessageThatIsLate() {
+  void movesBackForNewLeaderButNotForDelayedMessage() {
     simulation.run(Duration.ofSeconds(60));
     clock().follow(1, 8_000);
     assertThat(clock().now()).isEqualTo(8_000);
@@ -56,7 +56,7 @@ final class ArcClockTest {
   }
 
   @Test
-  void whatIsNotedIsNeitherLaterThanTheTimeNorBeforeWhatIsCommitted() {
+  void checkpointStaysBetweenCommittedTimeAndCurrentTime() {
     simulation.run(Duration.ofSeconds(60));
     assertThat(clock().checkpoint()).isLessThan(clock().now());
     assertThat(clock().follow(1, 64_900)).as("by a delay").isFalse();
@@ -68,7 +68,7 @@ final class ArcClockTest {
   }
 
   @Test
-  void aNoteFromBeforeARestartYieldsToALeaderThatIsBehind() {
+  void restoredCheckpointMovesBackToTimeOfSlowerLeader() {
     assertThat(clock().follow(1, 3_000)).isTrue();
     assertThat(clock().checkpoint()).isLessThanOrEqualTo(3_000);
   }

@@ -66,14 +66,14 @@ final class ElectionTest {
   }
 
   @Test
-  void aVoteIsGivenOnceItIsOnDisk() {
+  void repliesWithVoteOnlyAfterPersistingVote() {
     ask(A, false, 1, 0, 0);
     assertThat(here.world.take(ElectionMessage.VoteReply.class, A)).isEmpty();
     assertThat(votesFor(A)).containsExactly(true);
   }
 
   @Test
-  void noVoteForALogThatLacksSomething() {
+  void deniesVoteToCandidateWithOutdatedLog() {
     here.haveLog(1, 2, 2);
     ask(A, false, 3, 2, 2);
     ask(B, false, 3, 9, 1);
@@ -98,7 +98,7 @@ final class ElectionTest {
 
   /** It has started anew and may have lost the end of its log, so that it needs a leader itself. */
   @Test
-  void aLeaderThatAsksForVotesLeadsNoMore() {
+  void followerForgetsLeaderThatRequestsVotesForNewTerm() {
     here.follow(1, Optional.of(A));
     ask(A, true, 1, 0, 0);
     ask(B, true, 2, 0, 0);
@@ -108,7 +108,7 @@ final class ElectionTest {
   }
 
   @Test
-  void aCandidateThatLacksSomethingMakesTheOneStandThatHasIt() {
+  void voterWithLongerLogCampaignsAfterRejectingCandidate() {
     here.haveLog(1, 1);
     here.follow(1, Optional.of(B));
     ask(A, true, 2, 1, 1);
@@ -125,7 +125,7 @@ final class ElectionTest {
   }
 
   @Test
-  void aVoterThatHasRefusedACandidateTooSoonStandsAtOnce() {
+  void voterThatRejectedPreVoteCampaignsAsSoonAsLeaderIsLost() {
     here.follow(1, Optional.of(B));
     ask(A, true, 2, 0, 0);
     assertThat(votesFor(A)).containsExactly(false);
@@ -135,7 +135,7 @@ final class ElectionTest {
   }
 
   @Test
-  void aLeaderThatAnswersNoPingIsGivenUp() {
+  void followerSuspectsLeaderAfterThreeUnansweredPings() {
     here.follow(1, Optional.of(A));
     election.pingLeader();
     here.world.run(Duration.ofMillis(899));
@@ -147,7 +147,7 @@ final class ElectionTest {
   }
 
   @Test
-  void aDoubtedLeaderThatShowsItselfIsKept() {
+  void followerKeepsLeaderThatRespondsWhileBeingPinged() {
     here.follow(1, Optional.of(A));
     election.pingLeader();
     here.world.run(Duration.ofMillis(500));
@@ -158,7 +158,7 @@ final class ElectionTest {
   }
 
   @Test
-  void aCandidateNeedsAMajorityTwice() {
+  void candidateNeedsMajorityInPreVoteAndInVote() {
     election.leaderLost();
     here.save();
     assertThat(requestsTo(B)).extracting(each -> each.pre()).containsExactly(true);
@@ -175,7 +175,7 @@ final class ElectionTest {
   }
 
   @Test
-  void aMemberThatReachesNoMajorityLeavesTheTermAsItIs() {
+  void failedPreVoteDoesNotIncreaseTerm() {
     election.leaderLost();
     here.world.run(Duration.ofSeconds(30));
     assertThat(requestsTo(A)).hasSizeGreaterThan(5).allMatch(each -> each.term() == 1);
@@ -195,7 +195,7 @@ final class ElectionTest {
   }
 
   @Test
-  void aNodeThatIsAboutToStopIsNoCandidate() {
+  void stoppingNodeDoesNotCampaign() {
     here.node.absences.add(SELF, Duration.ofMinutes(5), here.world.now());
     election.leaderLost();
     here.world.run(Duration.ofSeconds(5));
@@ -211,7 +211,7 @@ final class ElectionTest {
   }
 
   @Test
-  void aVoterAnswersACandidateOnceTheLeaseHasEnded() {
+  void voterDefersVoteUntilLeaderLeaseExpires() {
     lease(A);
     here.ring.see(List.of(SELF, B), List.of());
     ask(B, true, 2, 0, 0);
@@ -226,7 +226,7 @@ final class ElectionTest {
   }
 
   @Test
-  void aCandidateIsNotAnsweredIfTheLeaderHasItsNextLease() {
+  void voterDropsDeferredVoteRequestWhenLeaderRenewsLease() {
     lease(A);
     ask(B, false, 2, 0, 0);
     here.world.run(Duration.ofMillis(50));
@@ -237,7 +237,7 @@ final class ElectionTest {
   }
 
   @Test
-  void aMemberDoesNotStandBeforeTheLeaseHasEnded() {
+  void followerDoesNotCampaignBeforeLeaderLeaseExpires() {
     lease(A);
     election.leaderLost();
     election.campaignNow();
@@ -248,7 +248,7 @@ final class ElectionTest {
   }
 
   @Test
-  void aLeaderThatHandsOverGivesItsLeaseUp() {
+  void leadershipTransferLetsVotersIgnoreLeaderLease() {
     lease(A);
     inbox.received(A, new ElectionMessage.TimeoutNow(ARC, 1, 1));
     here.save();
@@ -259,7 +259,7 @@ final class ElectionTest {
   }
 
   @Test
-  void aVoterThatHasStartedAnewMayHaveForgottenALease() {
+  void restartedVoterWaitsMaximumLeaseTimeBeforeVoting() {
     here.replica.recover();
     ask(B, false, 1, 0, 0);
     here.world.run(ReplicationConfig.MAX_LEASE.minusMillis(1));
@@ -289,13 +289,13 @@ final class ElectionTest {
 
   /** Two of the three former voters are enough, where the change needs three of four. */
   @Test
-  void theFormerVotersElectTheProposerOfAChangeToTakeItBack() {
+  void proposerOfUncommittedMembershipChangeIsElectedByOldMajority() {
     proposeAFourthVoter(SELF);
     assertThat(here.elected).containsExactly(true);
   }
 
   @Test
-  void anotherCandidateNeedsAMajorityOfTheNewVoters() {
+  void candidateThatDidNotProposeChangeNeedsMajorityOfNewVoters() {
     proposeAFourthVoter(A);
     assertThat(here.elected).isEmpty();
     answer(C, false, 1);

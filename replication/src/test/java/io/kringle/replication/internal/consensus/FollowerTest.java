@@ -70,7 +70,7 @@ final class FollowerTest {
   }
 
   @Test
-  void aGapIsAnsweredWithTheEndOfTheLog() {
+  void rejectsAppendAfterGapAndReportsLastIndex() {
     here.haveLog(1, 1);
     append(LEADER, 2, 5, 2, 0, new Entry.Noop(2));
     LogMessage.AppendReply answer = answerTo(LEADER);
@@ -81,7 +81,7 @@ final class FollowerTest {
 
   /** Raft, section 5.3: one answer for each term that differs, not for each entry. */
   @Test
-  void aPredecessorOfAnotherTermSendsTheLeaderBackBeforeThatTerm() {
+  void rejectionSkipsAllEntriesOfConflictingTerm() {
     here.haveLog(1, 2, 2, 2);
     append(LEADER, 4, 4, 3, 0, new Entry.Noop(4));
     LogMessage.AppendReply answer = answerTo(LEADER);
@@ -100,7 +100,7 @@ final class FollowerTest {
 
   /** Seed 14 of the store: the arc was not split twice, but by another leader. */
   @Test
-  void entriesAreNotHeldAgainstALogThatTheyAreToReplace() {
+  void acceptsSplitEntryThatReplacesUncommittedSplit() {
     here.haveLog(1);
     here.replica.append(new Entry.Split(2, MIDDLE));
     append(LEADER, 3, 2, 3, 0, new Entry.Split(3, MIDDLE));
@@ -113,7 +113,7 @@ final class FollowerTest {
 
   /** The entries behind those that the leader has sent may be another leader's. */
   @Test
-  void nothingIsCommittedBeyondWhatIsKnownToBeTheLeaders() {
+  void commitsOnlyEntriesKnownToMatchLeaderLog() {
     here.haveLog(1, 1, 1);
     append(LEADER, 2, 0, 0, 3, new Entry.Noop(1));
     assertThat(here.replica.commit()).isEqualTo(1);
@@ -121,7 +121,7 @@ final class FollowerTest {
   }
 
   @Test
-  void aLeaderOfAnEarlierTermHearsOfTheLaterOne() {
+  void rejectsAppendFromOlderTermAndReportsCurrentTerm() {
     here.follow(2, Optional.of(LEADER));
     append(OTHER, 1, 0, 0, 0, new Entry.Noop(1));
     LogMessage.AppendReply answer = answerTo(OTHER);
@@ -133,7 +133,7 @@ final class FollowerTest {
 
   /** One message is taken over as a whole or not at all. */
   @Test
-  void aMessageWithAnEntryThatNoLeaderCanHaveIsIgnored() {
+  void ignoresWholeAppendContainingEntryFromFutureTerm() {
     append(LEADER, 1, 0, 0, 0, new Entry.Noop(1), new Entry.Noop(2));
     here.save();
     assertThat(here.world.take(LogMessage.AppendReply.class, LEADER)).isEmpty();
@@ -142,7 +142,7 @@ final class FollowerTest {
   }
 
   @Test
-  void aFullDiskTakesEverythingUpToTheFirstValue() {
+  void followerWithFullDiskAcceptsEntriesOnlyUpToFirstPut() {
     here.node.setSpace(StorageSpace.Disk.of(SpaceLevel.FULL));
     Write write = new Write("key", WriteCondition.NONE, Optional.of(Bytes.utf8("value")));
     Entry value = new Entry.Put(1, new OpId(1, 1), write, 0, 0);

@@ -19,7 +19,7 @@ final class KnownIndexTest {
 
   /** The whole begins behind that index, and gives what follows it to other changes. */
   @Test
-  void noneBehindThatOfAMergeThatIsInFlight() {
+  void knownIndexStopsAtPreparedMergeUntilRollback() {
     apply(new Entry.Noop(1));
     assertThat(here.replica.known()).isEqualTo(1);
     apply(new Entry.PrepareMerge(1, 9, 1));

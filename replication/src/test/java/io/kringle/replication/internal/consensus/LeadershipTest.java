@@ -81,7 +81,7 @@ final class LeadershipTest {
 
   /** Raft, section 5.4.2 and figure 8: a later leader might still replace them. */
   @Test
-  void entriesOfAnEarlierTermAreCommittedByOneOfThisTerm() {
+  void commitsEntriesOfEarlierTermOnlyWithEntryOfCurrentTerm() {
     here.save();
     accept(A, 2, 0);
     accept(B, 2, 0);
@@ -93,7 +93,7 @@ final class LeadershipTest {
   }
 
   @Test
-  void theLeadersOwnDiskIsOneOfTheMajority() {
+  void leaderCountsTowardsMajorityOnlyAfterPersistingEntry() {
     accept(A, 3, 0);
     assertThat(here.replica.commit()).as("not on its own disk yet").isZero();
     here.save();
@@ -101,7 +101,7 @@ final class LeadershipTest {
   }
 
   @Test
-  void aReadWaitsUntilAMajorityHasConfirmedTheLeaderSinceItCame() {
+  void readWaitsForMajorityConfirmationSentAfterReadArrived() {
     here.save();
     accept(A, 3, 0);
     List<ClientMessage.Reply> answers = new ArrayList<>();
@@ -115,7 +115,7 @@ final class LeadershipTest {
 
   /** Its successor never answers. */
   @Test
-  void aWriteThatWaitedForAHandOverInVainIsBegunHere() {
+  void writeHeldDuringLeadershipTransferRunsWhenTransferFails() {
     here.save();
     accept(A, 3, 0);
     leadership.transfer().begin(B);
@@ -135,7 +135,7 @@ final class LeadershipTest {
   }
 
   @Test
-  void aLeaseEndsBeforeTheVotersTakeItForOver() {
+  void leaseExpiresOnLeaderEarlierThanOnVoters() {
     accept(A, 3, 0);
     assertThat(leadership.lease().isHeld()).isFalse();
     lease();
@@ -147,7 +147,7 @@ final class LeadershipTest {
   }
 
   @Test
-  void aLeaseNeedsTheWordOfAMajority() {
+  void leaseRequiresGrantsFromMajorityInSameRound() {
     long round = leadership.startRound();
     here.save();
     answer(A, 3, round, false);
@@ -157,14 +157,14 @@ final class LeadershipTest {
 
   /** It is suspended after the read, and another member leads when it goes on. */
   @Test
-  void aLeaseIsOverForALeaderThatWasHeldUpInTheMiddleOfAStep() {
+  void leaseExpiresWhileLeaderIsStalled() {
     lease();
     here.world.stall(Duration.ofMillis(89));
     assertThat(leadership.lease().isHeld()).isFalse();
   }
 
   @Test
-  void aLeaseIsUsedAndAskedForAnewInGoodTime() {
+  void usingLeaseRenewsItOnlyAfterHalfItsDuration() {
     lease();
     here.world.run(Duration.ofMillis(40));
     here.world.take(LogMessage.Append.class, B);
@@ -180,7 +180,7 @@ final class LeadershipTest {
   }
 
   @Test
-  void aLeaseIsOfTheVotersThatThereAre() {
+  void membershipChangeInvalidatesLease() {
     lease();
     leadership.change(
         new Entry.ChangeMembers(2, peer(1), List.of(peer(1), A, B, peer(4)), List.of()));
@@ -188,7 +188,7 @@ final class LeadershipTest {
   }
 
   @Test
-  void aLeaderThatHasAskedAnotherToStandHasNoLeaseAgain() {
+  void leaderHoldsNoLeaseAfterSendingTimeoutNow() {
     lease();
     here.world.run(Duration.ofMillis(5));
     leadership.transfer().begin(A);
@@ -218,7 +218,7 @@ final class LeadershipTest {
   }
 
   @Test
-  void newEntriesGoToTheMemberThatAnsweredFirstAndSoonAfterToTheOther() {
+  void sendsEntriesToFastestFollowerFirstAndBatchesForOther() {
     settle(A, B);
     here.replica.append(new Entry.Noop(2));
     here.replica.append(new Entry.Noop(2));
@@ -238,7 +238,7 @@ final class LeadershipTest {
   }
 
   @Test
-  void aMemberThatStopsAnsweringIsNotTheFirstAnyMore() {
+  void prefersOtherFollowerWhenFastestStopsResponding() {
     settle(A, B);
     here.replica.append(new Entry.Noop(2));
     here.world.run(Duration.ofMillis(5));
@@ -251,7 +251,7 @@ final class LeadershipTest {
   }
 
   @Test
-  void noMoreThanSoManyEntriesWait() {
+  void flushesEntriesHeldForSlowerFollowerAtLimit() {
     settle(A, B);
     for (int i = 0; i < Replicator.MAX_HELD; i++) {
       here.replica.append(new Entry.Noop(2));
@@ -264,7 +264,7 @@ final class LeadershipTest {
   }
 
   @Test
-  void aSuccessorGetsEverythingAtOnce() {
+  void sendsEntriesToTransferTargetWithoutDelay() {
     settle(A, B);
     leadership.transfer().begin(B);
     here.replica.append(new Entry.Noop(2));
@@ -273,7 +273,7 @@ final class LeadershipTest {
   }
 
   @Test
-  void aLeaderWithWorkAndWithoutAMajorityGivesUp() {
+  void leaderWithPendingEntriesStepsDownWithoutMajority() {
     here.world.run(Duration.ofMillis(1_900));
     assertThat(here.replica.isLeader()).isTrue();
     here.world.run(Duration.ofMillis(500));
@@ -281,7 +281,7 @@ final class LeadershipTest {
   }
 
   @Test
-  void aLeaderWithoutWorkNeedsNoAnswers() {
+  void idleLeaderStaysLeaderWithoutResponses() {
     here.save();
     accept(A, 3, 0);
     accept(B, 3, 0);

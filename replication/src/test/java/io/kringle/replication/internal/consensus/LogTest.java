@@ -82,7 +82,7 @@ final class LogTest {
   }
 
   @Test
-  void whatIsSavedIsReadBack() {
+  void savedEntriesAreReadBack() {
     append(1, 1, 2);
     save();
     Log again = reread(0, 0);
@@ -92,7 +92,7 @@ final class LogTest {
   }
 
   @Test
-  void anEntryTakenBackIsNotDurableByTheBatchThatWroteIt() {
+  void writeFromBeforeTruncationDoesNotAdvanceDurableIndex() {
     append(1, 1, 1);
     Log.SavePoint before = save();
     log.truncateFrom(2);
@@ -106,7 +106,7 @@ final class LogTest {
   }
 
   @Test
-  void cuttingLeavesTheTailAndItsTerms() {
+  void compactionKeepsLaterEntriesAndTheirTerms() {
     append(1, 2, 3, 4);
     log.durable(save());
     log.compactTo(2);
@@ -120,7 +120,7 @@ final class LogTest {
   }
 
   @Test
-  void aSnapshotTakesThePlaceOfEverything() {
+  void resetToSnapshotDiscardsAllEntries() {
     append(1, 1, 1);
     log.durable(save());
     log.reset(9, 4);

@@ -47,14 +47,14 @@ final class QuorumTest {
   }
 
   @Test
-  void aLearnerDoesNotCount() {
+  void learnerDoesNotCountTowardsMajority() {
     has(A, 8);
     has(LEARNER, 8);
     assertThat(agreed()).isZero();
   }
 
   @Test
-  void theNewestConfigurationCountsBeforeItIsCommitted() {
+  void usesNewestConfigurationBeforeItIsCommitted() {
     has(A, 8);
     here.replica.append(new Entry.ChangeMembers(1, SELF, List.of(SELF, A, B), List.of()));
     quorum.followConfiguration();
@@ -64,13 +64,13 @@ final class QuorumTest {
   }
 
   @Test
-  void aMemberWithAnotherDiskHasNoPartInWhatTheFormerOneSaid() {
+  void newIncarnationDoesNotInheritReplicationProgress() {
     has(A, 8);
     assertThat(quorum.progress(new Peer(A.id(), A.endpoint(), 2))).isEmpty();
   }
 
   @Test
-  void withoutAMajorityAliveThereIsNoneToReach() {
+  void majorityIsUnreachableWhenHalfOfVotersAreDead() {
     here.ring.see(List.of(SELF, A, B), List.of());
     assertThat(quorum.mayReachMajority()).isTrue();
     here.ring.see(List.of(SELF, A), List.of());
@@ -79,7 +79,7 @@ final class QuorumTest {
 
   /** Three voters that are up to date have to be left, the leader included. */
   @Test
-  void aMemberIsSparedOnlyIfTheOthersAreUpToDate() {
+  void voterIsRemovableOnlyIfRemainingVotersAreUpToDate() {
     has(A, 9);
     assertThat(quorum.canSpare(C)).isFalse();
     has(B, 9);
@@ -90,7 +90,7 @@ final class QuorumTest {
   }
 
   @Test
-  void valuesNeedRoomAtAMajority() {
+  void reportsSpaceOnlyIfMajorityHasDiskSpace() {
     quorum.progress(A).orElseThrow().hasSpace = false;
     assertThat(quorum.haveSpace()).isTrue();
     quorum.progress(B).orElseThrow().hasSpace = false;
@@ -98,7 +98,7 @@ final class QuorumTest {
   }
 
   @Test
-  void theLogIsKeptForAMemberThatIsAwayForAWhile() {
+  void retainsLogForAbsentMemberUntilAbsenceExpires() {
     for (Peer each : List.of(A, B, C, LEARNER)) {
       has(each, 4);
     }

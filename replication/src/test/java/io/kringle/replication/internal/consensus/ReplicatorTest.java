@@ -105,7 +105,7 @@ final class ReplicatorTest {
   }
 
   @Test
-  void theNextIndexFallsBackToWhereTheLogsMayAgree() {
+  void rejectionMovesNextIndexBackToFollowerHint() {
     answer(false, 3);
     replicator.sendEntries(member);
     assertThat(sent())
@@ -121,7 +121,7 @@ final class ReplicatorTest {
   }
 
   @Test
-  void untilTheLogsAgreeOneMessageIsInFlight() {
+  void sendsOneAppendAtATimeUntilLogsMatch() {
     answer(false, 3);
     replicator.sendEntries(member);
     here.haveLog(2);
@@ -135,7 +135,7 @@ final class ReplicatorTest {
   }
 
   @Test
-  void aRefusalThatWasOvertakenTakesNothingBack() {
+  void staleRejectionDoesNotLowerMatchIndex() {
     answer(true, 6);
     answer(false, 3);
     replicator.sendEntries(member);
@@ -144,7 +144,7 @@ final class ReplicatorTest {
   }
 
   @Test
-  void aMemberThatTheLogDoesNotReachGetsTheRecords() {
+  void sendsSnapshotToFollowerBehindCompactedLog() {
     here.applier.commitTo(6);
     here.replica.log.compactTo(4);
     answer(false, 2);
@@ -162,7 +162,7 @@ final class ReplicatorTest {
 
   /** Seed 275 of the services: reads without end kept a voter from being filled. */
   @Test
-  void aLostChunkIsRepeatedWhateverElseTheMemberSays() {
+  void resendsOverdueSnapshotChunkDespiteOtherReplies() {
     here.applier.commitTo(6);
     here.replica.log.compactTo(4);
     answer(false, 2);
@@ -176,7 +176,7 @@ final class ReplicatorTest {
 
   /** Or its log would be longer than those of the candidates that may need its vote. */
   @Test
-  void aVoterHearsOfItsRemovalOnceThatIsCommitted() {
+  void sendsRemovalToRemovedVoterOnlyAfterCommit() {
     answer(true, 6);
     here.replica.append(new Entry.ChangeMembers(2, SELF, List.of(SELF, OTHER), List.of()));
     here.save();
@@ -188,7 +188,7 @@ final class ReplicatorTest {
   }
 
   @Test
-  void aMemberWithAFullDiskGetsNoValues() {
+  void withholdsPutsFromFollowerWithFullDisk() {
     answer(true, 6, false);
     Write write = new Write("key", WriteCondition.NONE, Optional.of(Bytes.utf8("value")));
     here.replica.append(new Entry.Put(2, new OpId(1, 1), write, 0, 0));
@@ -202,7 +202,7 @@ final class ReplicatorTest {
 
   /** It may lack only what came while it was down, which is in the log. */
   @Test
-  void aMemberOfWhichNothingIsKnownIsAskedBeforeItIsFilled() {
+  void probesFollowerWithUnknownLogBeforeSendingSnapshot() {
     here.applier.commitTo(6);
     here.replica.log.compactTo(4);
     here.world.run(Duration.ofSeconds(1));
@@ -216,7 +216,7 @@ final class ReplicatorTest {
   }
 
   @Test
-  void aSilentMemberIsAskedEverMoreSeldomAndSuspected() {
+  void backsOffFromSilentFollowerAndSuspectsIt() {
     for (int i = 0; i < 1_000; i++) {
       here.world.run(Duration.ofMillis(10));
       replicator.retry(member);

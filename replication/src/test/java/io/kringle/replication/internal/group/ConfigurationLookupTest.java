@@ -155,14 +155,14 @@ class ConfigurationLookupTest {
 
   /** The one that was added has not heard that the removal is committed, and the third is gone. */
   @Test
-  void theNewestMembersCountAsWell() {
+  void trustsReportBackedByUncommittedConfiguration() {
     answers.put(
         ADDED.id(), vouched(ADDED, 5, of(2, SELF, GONE, REMOVED, ADDED), of(3, SELF, GONE, ADDED)));
     assertThat(lookUp()).map(ConfigurationReport::by).contains(ADDED);
   }
 
   @Test
-  void oneOfFourIsNotBelieved() {
+  void ignoresReportFromOneOfFourVoters() {
     Configuration four = of(2, SELF, GONE, peer(2), ADDED);
     answers.put(ADDED.id(), vouched(ADDED, 5, four, four));
     assertThat(lookUp()).isEmpty();
@@ -188,12 +188,12 @@ class ConfigurationLookupTest {
   }
 
   @Test
-  void aFellowThatIsAsLateDoesNotHideALaterVoter() {
+  void outdatedMemberDoesNotHideNewerVoter() {
     assertThat(lookUpLaterVoter(false)).map(ConfigurationReport::by).contains(ADDED);
   }
 
   @Test
-  void aFellowWithALeaderCountsForMoreThanAStranger() {
+  void trustsMemberThatHasLeaderOverUnknownVoter() {
     assertThat(lookUpLaterVoter(true)).isEmpty();
   }
 
@@ -219,18 +219,18 @@ class ConfigurationLookupTest {
 
   /** The nearest node to the arc has missed what became of it as well, and would speak for it. */
   @Test
-  void aFellowThatIsAsLateDoesNotHideWhatHasThePlace() {
+  void outdatedMemberDoesNotHideSuccessorArc() {
     assertThat(lookUpSuccessor(true, false)).map(ConfigurationReport::arc).contains(ARC + 1);
   }
 
   @Test
-  void anArcWithALeaderIsNotOverWhateverOthersSay() {
+  void ignoresSuccessorArcWhileArcHasLeader() {
     assertThat(lookUpSuccessor(true, true)).isEmpty();
   }
 
   /** As while a leader is being elected. */
   @Test
-  void norIsOneThatHasHadNoLeaderForAMoment() {
+  void ignoresSuccessorArcWhileArcIsBrieflyLeaderless() {
     assertThat(lookUpSuccessor(false, false)).isEmpty();
   }
 }

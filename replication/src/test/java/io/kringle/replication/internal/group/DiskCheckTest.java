@@ -56,14 +56,14 @@ final class DiskCheckTest {
 
   /** So that one that is dead does not take the time that the others have to answer. */
   @Test
-  void allVotersAreAskedAtOnce() {
+  void queriesAllVotersInParallel() {
     check.offered(group);
     assertThat(questionsTo(A)).hasSize(1);
     assertThat(questionsTo(B)).hasSize(1);
   }
 
   @Test
-  void aPromiseWaitsUntilAllHaveAnswered() {
+  void holdsVoteRepliesUntilAllVotersConfirmDisk() {
     check.offered(group);
     long bootId = questionsTo(A).get(0).bootId();
     promise();
@@ -76,7 +76,7 @@ final class DiskCheckTest {
   }
 
   @Test
-  void aPromiseWaitsNoLongerThanTheVotersHaveTime() {
+  void releasesHeldVoteRepliesAfterTimeout() {
     check.offered(group);
     promise();
     here.world.run(Duration.ofMillis(199));
@@ -87,7 +87,7 @@ final class DiskCheckTest {
 
   /** Both others were replaced while it was away, and will never answer. */
   @Test
-  void afterAStartAMajorityOfLaterVotersIsEnough() {
+  void majorityOfNewerVotersCanConfirmDiskAfterRestart() {
     check.begin();
     long bootId = questionsTo(A).get(0).bootId();
     promise();
@@ -102,7 +102,7 @@ final class DiskCheckTest {
   }
 
   @Test
-  void aNodeThatVotesNoMoreNeedsAMajorityOfOthers() {
+  void formerVoterNeedsConfirmationFromMajorityOfCurrentVoters() {
     check.begin();
     long bootId = questionsTo(A).get(0).bootId();
     promise();
@@ -133,7 +133,7 @@ final class DiskCheckTest {
   }
 
   @Test
-  void laterVotersHaveTheirTimeToAnswerToo() {
+  void waitsForNewerVotersUntilTimeout() {
     long bootId = startAmongNewVoters();
     answer(NEWCOMER, bootId, 0);
     assertThat(promisesTo(A)).isEmpty();
@@ -142,7 +142,7 @@ final class DiskCheckTest {
   }
 
   @Test
-  void aVoterThatWasAskedCastsDoubtThoughItIsNamedNoMore() {
+  void queriedPeerCanFlagDiskAsOutdatedButUnknownNodeCannot() {
     long bootId = startAmongNewVoters();
     later.clear();
     answer(peer(6), bootId, 1_000);
@@ -152,7 +152,7 @@ final class DiskCheckTest {
   }
 
   @Test
-  void anOldCopyIsGivenUpIfTheLaterVotersAreSound() {
+  void declaresDiskOutdatedWhenNewerVotersWithSoundDisksAgree() {
     List<String> outdated = new ArrayList<>();
     check.onOutdated(outdated::add);
     long bootId = startAmongNewVoters();

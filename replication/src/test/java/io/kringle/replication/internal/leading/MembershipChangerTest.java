@@ -117,7 +117,7 @@ final class MembershipChangerTest {
   }
 
   @Test
-  void aGroupThatIsAsTheRingWantsItStays() {
+  void leavesCorrectlyPlacedGroupUnchanged() {
     leadOwnArc();
     pass(Duration.ofSeconds(20), BEFORE, AFTER);
     assertThat(changes).containsExactly("4 2 6");
@@ -150,7 +150,7 @@ final class MembershipChangerTest {
   }
 
   @Test
-  void aMemberThatHasLostItsDiskGoesAtOnce() {
+  void removesMemberThatLostDiskImmediatelyAndReaddsItAsLearner() {
     leadOwnArc();
     pass(STEP, BEFORE, AFTER);
     Peer restart = new Peer(AFTER.id(), AFTER.endpoint(), 2);
@@ -161,7 +161,7 @@ final class MembershipChangerTest {
   }
 
   @Test
-  void aMemberThatLeavesVotesUntilAnotherDoes() {
+  void leavingMemberStaysVoterUntilReplacementIsPromoted() {
     leadOwnArc();
     pass(STEP, BEFORE, AFTER);
     here.node.leavingPeers.add(AFTER, here.world.now());
@@ -170,7 +170,7 @@ final class MembershipChangerTest {
   }
 
   @Test
-  void theNextChangeWaitsForTheOneBefore() {
+  void startsNextChangeOnlyAfterPreviousChangeCommits() {
     lead(OWN, List.of(SELF, BEFORE, AFTER), List.of(FAR));
     here.node.leavingPeers.add(AFTER, here.world.now());
     pass(STEP, BEFORE, AFTER);
@@ -182,7 +182,7 @@ final class MembershipChangerTest {
 
   /** It was heard a moment ago, and may be lost since. */
   @Test
-  void otherVotersAreProposedOnceTheyHaveAnsweredForThat() {
+  void promotesLearnerOnlyAfterFreshResponsesFromNewVoters() {
     leadOwnArc();
     here.node.leavingPeers.add(AFTER, here.world.now());
     answersAreOld = true;
@@ -195,7 +195,7 @@ final class MembershipChangerTest {
 
   /** Two of the three former voters live, which are no majority of the four. */
   @Test
-  void aChangeWhoseVotersAreSilentIsTakenBack() {
+  void revertsChangeWhenNewVotersDoNotRespond() {
     leadOwnArc();
     here.node.leavingPeers.add(AFTER, here.world.now());
     passUntil(() -> changes.contains("4 2 6 8"), BEFORE, AFTER, NEXT);
@@ -206,7 +206,7 @@ final class MembershipChangerTest {
   }
 
   @Test
-  void anArcIsSplitWhereAnotherNodesBegins() {
+  void splitsArcAtOwnershipBoundary() {
     lead(new Arc(OWN.from(), FAR.id()), List.of(SELF, BEFORE, AFTER), List.of());
     pass(STEP, BEFORE, AFTER);
     pass(STEP, BEFORE, AFTER);
@@ -218,7 +218,7 @@ final class MembershipChangerTest {
   }
 
   @Test
-  void theOwnerOfTheArcLeadsOnceItHasEverything() {
+  void transfersLeadershipToArcOwnerOnceOwnerHasCaughtUp() {
     Arc arc = Arc.owned(SELF.id(), AFTER.id(), NEXT.id());
     lead(arc, List.of(SELF, AFTER, NEXT), List.of());
     pass(Duration.ofMillis(500), NEXT);
@@ -229,7 +229,7 @@ final class MembershipChangerTest {
   }
 
   @Test
-  void aLeaderWithAFullDiskHandsOver() {
+  void leaderWithFullDiskTransfersLeadership() {
     leadOwnArc();
     pass(Duration.ofMillis(500), BEFORE, AFTER);
     assertThat(handedOverTo(AFTER)).isEmpty();

@@ -48,7 +48,7 @@ final class RecordMachineTest {
   }
 
   @Test
-  void theRecordOfAProposedWriteIsReadOnce() {
+  void readAheadAvoidsSecondDiskReadOnApply() {
     for (int index = 1; index <= 3; index++) {
       long before = disk.reads();
       machine.readAhead(ID, "key");
@@ -60,7 +60,7 @@ final class RecordMachineTest {
   }
 
   @Test
-  void aWriteIsAppliedToWhatTheOneBeforeHasLeft() {
+  void writeSeesPreviousWriteDespiteEarlierReadAhead() {
     machine.readAhead(ID, "key");
     machine.readAhead(ID, "key");
     apply(1);
@@ -71,7 +71,7 @@ final class RecordMachineTest {
   }
 
   @Test
-  void whatIsStoredOnAnotherWayCountsOnceTheLeaderHasSteppedDown() {
+  void rereadsRecordFromStorageAfterReadAheadIsDiscarded() {
     apply(1);
     store();
     machine.readAhead(ID, "key");

@@ -45,7 +45,7 @@ final class RecordTallyTest {
   }
 
   @Test
-  void manyAreCountedNowAndThen() {
+  void cachesLargeCountForFiveSeconds() {
     there = 1_000;
     assertThat(tally(ARC)).isEqualTo(1_000);
     there = 2_000;
@@ -56,7 +56,7 @@ final class RecordTallyTest {
   }
 
   @Test
-  void fewAreCountedAtOnce() {
+  void recountsSmallArcOnEveryCall() {
     there = 3;
     assertThat(tally(ARC)).isEqualTo(3);
     there = 4;
@@ -64,7 +64,7 @@ final class RecordTallyTest {
   }
 
   @Test
-  void anArcThatWasSplitIsAnother() {
+  void recountsWhenArcRangeChanges() {
     there = 1_000;
     assertThat(tally(ARC)).isEqualTo(1_000);
     there = 500;

@@ -17,7 +17,7 @@ final class SessionTest {
   }
 
   @Test
-  void aWriteThatWaitsIsNeverSaidToHaveEnded() {
+  void completionWatermarkNeverPassesPendingWrite() {
     RecordMessage.WriteRequest first = begin();
     RecordMessage.WriteRequest second = begin();
     session.end(second);
@@ -30,7 +30,7 @@ final class SessionTest {
   }
 
   @Test
-  void aWriteOnItsOwnSaysThatAllBeforeItHaveEnded() {
+  void onlyPendingWriteMarksAllEarlierWritesCompleted() {
     session.end(begin());
     session.end(begin());
     RecordMessage.WriteRequest third = begin();

@@ -87,7 +87,7 @@ final class TransfersTest {
   }
 
   @Test
-  void aSecondBringsWhatIsAllowedOverAllTransfers() {
+  void concurrentTransfersShareRateLimitEvenly() {
     begin("a", false, 1_000);
     begin("b", false, 1_000);
     simulation.run(Duration.ofSeconds(3));
@@ -96,7 +96,7 @@ final class TransfersTest {
   }
 
   @Test
-  void aPauseIsNotMadeUpForByABurst() {
+  void idlePeriodDoesNotAllowLaterBurst() {
     begin("a", false, 1);
     simulation.run(Duration.ofSeconds(10));
     begin("b", false, 1_000);
@@ -105,7 +105,7 @@ final class TransfersTest {
   }
 
   @Test
-  void othersWaitInLineAndVotersGoFirst() {
+  void queuesExcessTransfersAndPrioritizesVoters() {
     begin("a", false, 2);
     begin("b", false, 4);
     begin("c", false, 2);
@@ -116,7 +116,7 @@ final class TransfersTest {
   }
 
   @Test
-  void thePlaceOfOneThatHearsNothingGoesToTheNextAndItQueuesAgain() {
+  void stalledTransferYieldsItsSlotAndIsRequeued() {
     Sender silent = begin("s", false, 0);
     begin("a", false, 1_000_000);
     begin("b", false, 3);
@@ -132,7 +132,7 @@ final class TransfersTest {
   }
 
   @Test
-  void oneThatIsGivenUpMakesRoom() {
+  void cancelledTransferFreesItsSlot() {
     Sender first = begin("s", false, 0);
     Sender second = begin("t", false, 0);
     begin("b", false, 1);

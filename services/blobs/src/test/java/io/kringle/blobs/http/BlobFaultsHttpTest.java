@@ -318,7 +318,8 @@ final class BlobFaultsHttpTest {
     "pin, PUT, /pin, CORRUPT, 422",
     "pin, PUT, /pin, NO_SPACE, 507"
   })
-  void aFailedFetchHasAStatus(String call, String method, String path, Kind kind, int status) {
+  void failedFetchMapsToHttpErrorStatus(
+      String call, String method, String path, Kind kind, int status) {
     api.put(call, blob -> failure(kind));
     URI uri = URI.create("http://" + server.endpoint() + "/v1/blobs/huge" + path);
 

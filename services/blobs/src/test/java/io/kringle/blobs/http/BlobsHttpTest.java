@@ -64,7 +64,7 @@ final class BlobsHttpTest extends GatewayFixture {
   }
 
   @Test
-  void aPageIsNotServedAsAPage() {
+  void htmlBlobIsNotServedAsWebPage() {
     HttpResponse<String> stored =
         send(
             post("/v1/blobs", "<html><script>alert(1)</script>")
@@ -106,7 +106,7 @@ final class BlobsHttpTest extends GatewayFixture {
   }
 
   @Test
-  void conditionsFollowAMovingName() {
+  void conditionalRequestsFollowNameToNewBlob() {
     String old = '"' + upload("?name=moving", "old text") + '"';
     String path = "/v1/blobs/moving";
     HttpRequest.Builder resume = at(path).headers("Range", "bytes=4-", "If-Range", old);

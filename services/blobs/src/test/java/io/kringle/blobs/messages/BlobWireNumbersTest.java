@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Test;
 class BlobWireNumbersTest {
 
   @Test
-  void everyMessageAndItemHasANumberOfThisFeature() {
+  void everyMessageAndItemHasWireNumberInBlobRange() {
     Schema schema = new Schema();
     BlobWireNumbers.register(schema);
 

@@ -39,7 +39,7 @@ class BlobCatalogTest extends BlobRing {
   }
 
   @Test
-  void aFullNodeIsPassedOverAndAPutWithoutSpaceLeavesNothing() {
+  void putSkipsFullNodeAndLeavesNothingIfSpaceRunsOut() {
     start(4, 2);
     disk(1).isFull = true;
     for (String content : List.of("a", "b", "c")) {

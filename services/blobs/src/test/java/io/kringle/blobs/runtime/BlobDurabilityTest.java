@@ -119,7 +119,7 @@ class BlobDurabilityTest extends BlobRing {
   }
 
   @Test
-  void aRottenCopyIsFetchedAgain() {
+  void corruptCopyIsFetchedAgain() {
     start(3, 7);
     BlobId id = put(0, "a");
     disk(1).files.get(id).isComplete = false;

@@ -126,7 +126,7 @@ class BlobSafetyTest extends BlobRing {
   }
 
   @Test
-  void theOnlyNodeCannotForceItsWayOut() {
+  void onlyNodeCannotForceLeaveWithLastCopy() {
     start(1, 9);
     BlobId id = put(0, "a");
 

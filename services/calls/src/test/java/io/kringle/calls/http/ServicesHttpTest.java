@@ -92,7 +92,7 @@ final class ServicesHttpTest {
   }
 
   @Test
-  void whatIsNotThereFailsOrIsTooMuchIsSaidByStatus() throws InterruptedException {
+  void mapsMissingServiceFailureAndOverloadToStatusCodes() throws InterruptedException {
     HttpResponse<String> none = answer(post("/v1/services/none/k", ""));
     assertThat(none.statusCode()).isEqualTo(404);
     assertThat(none.body()).contains("has no service 'none'", "urn:kringle:no-service");
@@ -120,7 +120,7 @@ final class ServicesHttpTest {
   }
 
   @Test
-  void aClientServes() throws IOException, InterruptedException {
+  void httpWorkerHandlesServiceCalls() throws IOException, InterruptedException {
     try (StreamWorker worker = worker("/v1/services/upper")) {
       var asked = post("/v1/services/upper/some%20key", "hello");
       JsonNode request = worker.next();
@@ -139,7 +139,7 @@ final class ServicesHttpTest {
   }
 
   @Test
-  void aClientIsToldThatTheCallerHasGivenUp() throws IOException {
+  void httpWorkerIsNotifiedWhenCallerTimesOut() throws IOException {
     try (StreamWorker worker = worker("/v1/services/slow")) {
       var asked = post("/v1/services/slow/k?timeout=2s", "hello");
       JsonNode request = worker.next();
@@ -152,7 +152,7 @@ final class ServicesHttpTest {
   }
 
   @Test
-  void clientsShareAServiceAndOneThatGoesAwayLeavesTheOutcomeUnknown()
+  void workersShareServiceAndDisconnectLeavesOutcomeUnknown()
       throws IOException, InterruptedException {
     CompletableFuture<HttpResponse<String>> one;
     CompletableFuture<HttpResponse<String>> other;
@@ -171,7 +171,7 @@ final class ServicesHttpTest {
   }
 
   @Test
-  void aServiceOfTheNodeIsNotTakenOver() throws IOException, InterruptedException {
+  void httpWorkerCannotTakeOverJavaService() throws IOException, InterruptedException {
     Registration own = node.services().service("own").handle((request, context) -> request);
     HttpResponse<String> refused =
         CLIENT.send(at("/v1/services/own").build(), BodyHandlers.ofString());
@@ -213,7 +213,7 @@ final class ServicesHttpTest {
   }
 
   @Test
-  void aClientThatNeedsMoreThanTheNodeHasIsNotAsked() throws IOException {
+  void rejectsCallIfWorkerNeedsMoreResourcesThanNodeHas() throws IOException {
     StreamWorker worker = worker("/v1/services/render?needs=gpu=1&anywhere");
     HttpResponse<String> refused = answer(post("/v1/services/render/k", ""));
     worker.close();

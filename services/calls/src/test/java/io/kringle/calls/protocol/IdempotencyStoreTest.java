@@ -57,7 +57,7 @@ final class IdempotencyStoreTest {
   }
 
   @Test
-  void whoeverBringsItAgainGetsTheSameAnswer() {
+  void duplicateRequestOnAnyNodeGetsSameResponse() {
     Cluster.Answer<ServiceResponse> first = bring("a", 1);
     Cluster.Answer<ServiceResponse> meanwhile = bring("a", 2);
     Cluster.Answer<ServiceResponse> sameNode = bring("a", 1);
@@ -74,7 +74,7 @@ final class IdempotencyStoreTest {
   }
 
   @Test
-  void anAnswerOutlivesEveryProcess() {
+  void storedResponseSurvivesRestartOfAllNodes() {
     Cluster.Answer<ServiceResponse> first = bring("a", 1);
     cluster.run(Duration.ofSeconds(3));
     cluster.live().forEach(Cluster.Node::kill);
@@ -84,7 +84,7 @@ final class IdempotencyStoreTest {
   }
 
   @Test
-  void ofALostNodesRequestTheOutcomeIsUnknown() {
+  void outcomeIsUnknownIfHandlingNodeDies() {
     bring("a", 1, MINUTE, MEMORY);
     cluster.run(Duration.ofSeconds(1));
     cluster.nodes.get(1).kill();
@@ -95,7 +95,7 @@ final class IdempotencyStoreTest {
   }
 
   @Test
-  void anIdempotentRequestIsHandledAgain() {
+  void idempotentRequestIsHandledAgainIfHandlingNodeDies() {
     bring("a", 1, MINUTE, memory(true));
     cluster.run(Duration.ofSeconds(1));
     cluster.nodes.get(1).kill();
@@ -105,7 +105,7 @@ final class IdempotencyStoreTest {
   }
 
   @Test
-  void aLongRequestIsWaitedFor() {
+  void duplicateWaitsForLongRunningOriginal() {
     bring("a", 1, Duration.ofSeconds(20), MEMORY);
     Cluster.Answer<ServiceResponse> other = bring("a", 2);
     cluster.run(Duration.ofSeconds(25));
@@ -114,7 +114,7 @@ final class IdempotencyStoreTest {
 
   /** The time counts from the answer, however long that took. */
   @Test
-  void anAnswerIsRememberedForAsLongAsWasSaid() {
+  void retentionPeriodStartsWhenResponseIsStored() {
     IdempotencyStore.Memory brief =
         new IdempotencyStore.Memory(Duration.ofSeconds(10), false, Duration.ofSeconds(30));
     bring("a", 1, Duration.ofSeconds(20), brief);
@@ -125,7 +125,7 @@ final class IdempotencyStoreTest {
   }
 
   @Test
-  void anAnswerIsForgottenInTime() {
+  void storedResponseExpiresAfterRetentionPeriod() {
     bring("a", 1);
     cluster.run(Duration.ofHours(1).plusMinutes(1));
     bring("a", 2);
@@ -148,7 +148,7 @@ final class IdempotencyStoreTest {
   }
 
   @Test
-  void aRefusedRequestIsHandledByTheNodeThatWaitedForIt() {
+  void waitingDuplicateIsHandledWhenOriginalIsRefused() {
     cluster.collections.duplicates = 0.5;
     Cluster.Answer<ServiceResponse> refused = refuse("a");
     cluster.run(Duration.ofMillis(500));
@@ -157,7 +157,7 @@ final class IdempotencyStoreTest {
   }
 
   @Test
-  void anAnswerIsRememberedThoughItsCallerHasGivenUp() {
+  void responseIsStoredEvenIfCallerTimedOut() {
     bring("a", 1, Duration.ofSeconds(40), MEMORY);
     cluster.run(Duration.ofSeconds(39));
     cluster.collections.refusals = 1;
@@ -167,7 +167,7 @@ final class IdempotencyStoreTest {
   }
 
   @Test
-  void aThousandAnswersOutlastRefusalsAndTidying() {
+  void thousandStoredResponsesSurviveRefusalsAndCleanup() {
     cluster.await(bring("first", 1));
     cluster.run(Duration.ofSeconds(1));
     for (int i = 0; i < 998; i++) {

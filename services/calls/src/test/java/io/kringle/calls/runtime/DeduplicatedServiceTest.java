@@ -42,7 +42,7 @@ class DeduplicatedServiceTest {
   }
 
   @Test
-  void ofFortyCallsWithOneNameOneIsHandled() {
+  void fortyCallsWithSameIdempotencyKeyAreHandledOnce() {
     service("charge")
         .deduplicated(Duration.ofHours(1))
         .handle(
@@ -72,7 +72,7 @@ class DeduplicatedServiceTest {
   }
 
   @Test
-  void aServiceThatForgetsIsNotCalledOnce() {
+  void rejectsIdempotencyKeyForServiceWithoutDeduplication() {
     service("forgetful").handle(amount -> handled.incrementAndGet());
     assertThatThrownBy(
             () ->
@@ -83,7 +83,7 @@ class DeduplicatedServiceTest {
   }
 
   @Test
-  void onlyARequestThatIsHandledNeedsRoom() {
+  void duplicateRequestsConsumeNoCapacity() {
     CompletableFuture<Integer> answer = new CompletableFuture<>();
     service("heavy")
         .deduplicated(Duration.ofHours(1))
@@ -104,7 +104,7 @@ class DeduplicatedServiceTest {
   }
 
   @Test
-  void aRefusalLeavesTheNameUsable() {
+  void refusedCallLeavesIdempotencyKeyReusable() {
     KringleService<String, Integer> huge = service("huge").deduplicated(Duration.ofHours(1));
     Registration tooLarge = huge.needs(ResourceRequest.cpu(10_000)).handle(amount -> 1);
     assertThatThrownBy(() -> Await.join(huge.call("ann", "10", CALL.idempotencyKey("order 1"))))

@@ -51,7 +51,7 @@ class DeduplicationFailoverTest {
   }
 
   @Test
-  void noneOfFortyIsHandledTwice() {
+  void fortyDeduplicatedCallsAreEachHandledOnceDespiteCrashes() {
     try (SimulatedRing<KringleService<String, Integer>> ring =
         SimulatedRing.builder().nodes(5).seed(11).service(this::offer).start()) {
       int owner = owner(ring);

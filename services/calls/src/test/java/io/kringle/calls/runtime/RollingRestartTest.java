@@ -112,13 +112,13 @@ final class RollingRestartTest {
   }
 
   @Test
-  void aRollingRestartFailsNoCallOfAServiceWithNeeds() {
+  void rollingRestartFailsNoCallOfServiceWithResourceRequests() {
     ring(service -> service.needs(ResourceRequest.memory("1MB")))
         .forSeeds(1, SEEDS, this::restartEachNode);
   }
 
   @Test
-  void aRollingRestartFailsNoRememberedCall() {
+  void rollingRestartFailsNoDeduplicatedCall() {
     ring(service -> service.deduplicated(MINUTE)).forSeeds(1, SEEDS, this::restartEachNode);
   }
 

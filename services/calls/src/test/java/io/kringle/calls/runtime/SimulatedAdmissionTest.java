@@ -77,7 +77,7 @@ class SimulatedAdmissionTest {
   }
 
   @Test
-  void whatASlowNodeHasNoRoomForOthersHandle() {
+  void otherNodesHandleOverflowOfSlowNode() {
     try (SimulatedRing<KringleService<Integer, Integer>> ring = ring(true)) {
       load(ring, 300);
       assertThat(answered).as("%s", failures).isGreaterThan(3_000 * 95 / 100);
@@ -90,7 +90,7 @@ class SimulatedAdmissionTest {
   }
 
   @Test
-  void fiveTimesTooMuchIsRefusedAndTheRestIsHandled() {
+  void fivefoldOverloadIsShedAndThroughputIsKept() {
     try (SimulatedRing<KringleService<Integer, Integer>> ring = ring(false)) {
       load(ring, 4_000);
       // Four nodes handle 200 a second each, the slow one 20.
@@ -110,7 +110,7 @@ class SimulatedAdmissionTest {
   }
 
   @Test
-  void retriesAreATenthOfFirstTriesWhenNoNodeHasRoom() {
+  void retriesStayBelowTenPercentWhenAllNodesAreFull() {
     try (SimulatedRing<KringleService<Integer, Integer>> ring = ring(true)) {
       load(ring, 1_600);
       double arrived = answered + count(ring, "kringle.refused");
@@ -121,7 +121,7 @@ class SimulatedAdmissionTest {
   }
 
   @Test
-  void aRefusalTellsWhenToComeBackAndSparesMoreUrgentCalls() {
+  void refusalHasRetryAfterAndHigherPriorityCallSucceeds() {
     try (SimulatedRing<KringleService<Integer, Integer>> ring = ring(false)) {
       CallOptions how = CallOptions.timeout("2s");
       KringleService<Integer, Integer> service = ring.service(0);
@@ -148,7 +148,7 @@ class SimulatedAdmissionTest {
 
   /** Found by seed 1000214 of {@code sim services}. */
   @Test
-  void aCallThatALostOwnerHasHandledIsNotSaidToBeRefused() {
+  void callHandledByCrashedOwnerIsNotReportedAsRefused() {
     try (SimulatedRing<Kringle> ring =
         SimulatedRing.builder().inlineHandlers().nodes(3).seed(5).service(node -> node).start()) {
       for (int node = 0; node < ring.size(); node++) {
@@ -160,7 +160,7 @@ class SimulatedAdmissionTest {
 
   /** Found by seed 7001853 of {@code sim services}. */
   @Test
-  void aCallThatAnEarlierLifeHasHandledIsNotSaidToBeRefused() {
+  void callHandledBeforeRestartIsNotReportedAsRefused() {
     try (SimulatedRing<Registration> ring =
         SimulatedRing.builder()
             .inlineHandlers()

@@ -66,7 +66,7 @@ final class SimulatedServiceTest {
   }
 
   @Test
-  void whatATimerThrowsEndsTheTestAndNamesTheSeed() {
+  void timerExceptionFailsTestAndNamesSeed() {
     SimulatedRing<Ticker> ring = tickers().start();
 
     assertThatThrownBy(() -> ring.run(MINUTE.multipliedBy(3)))
@@ -77,7 +77,7 @@ final class SimulatedServiceTest {
   }
 
   @Test
-  void whatDoesNotComeTrueNamesTheSeed() {
+  void awaitTimeoutFailsTestAndNamesSeed() {
     try (SimulatedRing<Ticker> ring = tickers().start()) {
       Duration before = ring.now();
       assertThatThrownBy(() -> ring.await(() -> false, SECOND))
@@ -91,7 +91,7 @@ final class SimulatedServiceTest {
   }
 
   @Test
-  void aServiceThatCannotBeMadeIsTold() {
+  void serviceFactoryExceptionFailsStartAndNamesSeed() {
     SimulatedRingBuilder<Object> builder =
         SimulatedRing.builder()
             .nodes(1)
@@ -109,7 +109,7 @@ final class SimulatedServiceTest {
    * A counter in the memory of the node that owns its name: two sides of a cut have two of them.
    */
   @Test
-  void aServiceThatKeepsItsStateInMemoryIsFoundOut() {
+  void partitionExposesDuplicatesOfInMemoryCounter() {
     List<Integer> drawn = new ArrayList<>();
     try (SimulatedRing<KringleServices> ring =
         SimulatedRing.builder().nodes(10).service(SimulatedServiceTest::forgetful).start()) {

@@ -77,7 +77,7 @@ final class TypedServiceTest {
   }
 
   @Test
-  void objectsGoThereAndBack() {
+  void typedRequestsAndResponsesRoundTrip() {
     atBoth(
         node ->
             at(node, Image.class, Thumb.class)
@@ -92,7 +92,7 @@ final class TypedServiceTest {
   }
 
   @Test
-  void versionsOfATypeMayDiffer() {
+  void callerAndHandlerMayUseDifferentVersionsOfType() {
     atBoth(
         node ->
             at(node, Image.class, LargeImage.class)
@@ -112,7 +112,7 @@ final class TypedServiceTest {
   }
 
   @Test
-  void anOlderCallerKeepsUnknownFieldsOfWhatItPassesOnAndOfNothingElse() {
+  void olderCallerKeepsUnknownFieldsOnlyOfForwardedObjects() {
     atBoth(
         node ->
             at(node, LargeImage.class, LargeImage.class)
@@ -126,7 +126,7 @@ final class TypedServiceTest {
   }
 
   @Test
-  void bytesTravelAsTheyAre() {
+  void byteArraysArePassedUnencoded() {
     atBoth(node -> at(node, byte[].class, byte[].class).handle(bytes -> bytes));
     byte[] bytes = {0, -1, '"'};
     assertThat(join(at(caller, byte[].class, byte[].class).call("k", bytes, HOW))).isEqualTo(bytes);
@@ -140,7 +140,7 @@ final class TypedServiceTest {
   }
 
   @Test
-  void theHandlerKnowsWhatTheRequestIs() {
+  void handlerContextHasKeyCallerAndTimeLeft() {
     BlockingQueue<CallContext> calls = new LinkedBlockingQueue<>();
     atBoth(
         node ->
@@ -166,7 +166,7 @@ final class TypedServiceTest {
   }
 
   @Test
-  void whatDoesNotFitIsInvalid() {
+  void undecodableRequestOrResponseFailsAsInvalid() {
     atBoth(node -> at(node, Image.class, String.class).handle(image -> "no thumb"));
     CompletionStage<String> wrongRequest =
         at(caller, String.class, String.class).call("k", "no image", HOW);
@@ -180,7 +180,7 @@ final class TypedServiceTest {
   }
 
   @Test
-  void aHandlerThatAnswersNothingHasFailed() {
+  void callFailsWhenHandlerReturnsNull() {
     atBoth(node -> at(node, Image.class, Thumb.class).handle(image -> null));
     CompletionStage<Thumb> answer =
         at(caller, Image.class, Thumb.class).call("k", new Image("p", 1), HOW);
@@ -190,7 +190,7 @@ final class TypedServiceTest {
   }
 
   @Test
-  void nodeWithoutTheServiceSaysSoByName() {
+  void callToMissingServiceFailsAndNamesService() {
     CompletionStage<Thumb> answer =
         at(caller, Image.class, Thumb.class).call("k", new Image("p", 1), HOW);
     assertThat(kindOf(answer)).isEqualTo(KringleException.Kind.NO_SERVICE);

@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Test;
 class LeaseWireNumbersTest {
 
   @Test
-  void everyMessageAndItemHasANumberOfThisLayer() {
+  void everyMessageAndItemHasWireNumberInLeaseRange() {
     Schema schema = new Schema();
     LeaseWireNumbers.register(schema);
 

@@ -28,7 +28,7 @@ class LeaseCleanupTest extends LeaseRing {
 
   @ParameterizedTest
   @CsvSource({"8, false", "8, true", "60, false"})
-  void aWaitThatEndsDuringAnOutageBlocksNobody(int seconds, boolean leaderChanges) {
+  void waiterThatTimesOutDuringOutageDoesNotBlockLease(int seconds, boolean leaderChanges) {
     start(5);
     int leader = leaderOf("a");
     Lease holder = get(at(after(leader, 1)).acquire("a", LONG, LIMIT));

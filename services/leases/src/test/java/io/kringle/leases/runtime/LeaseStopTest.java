@@ -35,7 +35,7 @@ class LeaseStopTest extends LeaseRing {
   }
 
   @Test
-  void theLeasePassesOnWhenTheNoticeHasPassed() {
+  void stoppingNodeHandsLeaseOverAfterNoticePeriod() {
     holder.onExpiring(Duration.ofSeconds(10), () -> notices.add(ring.now()));
 
     get(ring.stop(0));
@@ -44,7 +44,7 @@ class LeaseStopTest extends LeaseRing {
   }
 
   @Test
-  void aNodeThatLeavesGivesNoticeToo() {
+  void leavingNodeHonoursNoticePeriod() {
     holder.onExpiring(Duration.ofSeconds(5), () -> notices.add(ring.now()));
 
     get(ring.leave(0));
@@ -69,7 +69,7 @@ class LeaseStopTest extends LeaseRing {
   }
 
   @Test
-  void aNoticeThatOutlastsTheStopLeavesTheLeaseToExpire() {
+  void leaseExpiresIfNoticePeriodOutlastsStopTimeout() {
     holder.onExpiring(Duration.ofSeconds(30), () -> notices.add(ring.now()));
 
     ring.get(ring.stop(0), Duration.ofSeconds(15));
@@ -79,7 +79,7 @@ class LeaseStopTest extends LeaseRing {
   }
 
   @Test
-  void aHangingActionDelaysTheStopOnlyBriefly() {
+  void hangingExpiryCallbackDelaysStopOnlyBriefly() {
     holder.onLost(
         () -> {
           notices.add(ring.now());

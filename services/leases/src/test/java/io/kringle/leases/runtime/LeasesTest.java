@@ -266,7 +266,7 @@ class LeasesTest extends LeaseRing {
   }
 
   @Test
-  void badArgumentsAreNamed() {
+  void errorsNameInvalidArguments() {
     assertFails(INVALID, at(0).tryAcquire("a", Duration.ZERO))
         .withMessageStartingWith("the ttl must be between 1s and 24h, was 0s");
     assertFails(INVALID, at(0).tryAcquire("a", Duration.ofDays(36_500)));

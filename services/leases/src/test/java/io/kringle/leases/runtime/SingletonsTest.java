@@ -113,7 +113,7 @@ class SingletonsTest extends LeaseRing {
   }
 
   @Test
-  void theSlotOfACrashedNodeGoesToAnIdleNodeThatCameLast() {
+  void slotOfCrashedNodeGoesToIdleNodeEvenIfItOfferedLast() {
     start(4);
     IntStream.range(0, 3).forEach(node -> offer(node, 3));
     run(10);
@@ -215,7 +215,7 @@ class SingletonsTest extends LeaseRing {
   }
 
   @Test
-  void eachNodeTakesOnlySlotsBelowItsOwnCount() {
+  void nodeTakesOnlySlotsBelowItsConfiguredInstanceCount() {
     start(3);
     offer(0, 1);
     offer(1, 1);
@@ -243,7 +243,7 @@ class SingletonsTest extends LeaseRing {
   }
 
   @Test
-  void mistakesAreRejected() {
+  void rejectsInvalidSingletonRegistrations() {
     start(1);
     KringleSingletons singletons = ring.node(0).singletons();
     SingletonOptions options = SingletonOptions.DEFAULT;

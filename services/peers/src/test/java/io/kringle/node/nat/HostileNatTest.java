@@ -78,7 +78,7 @@ class HostileNatTest {
   }
 
   @Test
-  void aStrangerGetsNoReservationLookupOrCircuit() {
+  void nonMemberGetsNoRelayReservationLookupOrCircuit() {
     ModelHost target = client(CONE);
     ModelHost stranger = net.start(Endpoint::ofClient, net.nat(CONE));
     Peer relay = target.nat().relays().get(0);

@@ -43,7 +43,7 @@ class NatSimulationTest {
   }
 
   @Test
-  void twoConesPunchWithinTwoSecondsAndFreeTheCircuit() {
+  void twoConeNatsHolePunchWithinTwoSecondsAndFreeRelayCircuit() {
     forEachSeed(
         net -> {
           ModelHost a = net.client(net.nat(CONE));

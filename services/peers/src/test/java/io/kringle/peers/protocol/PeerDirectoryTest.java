@@ -12,7 +12,7 @@ class PeerDirectoryTest {
   private Instant now = Instant.EPOCH;
 
   @Test
-  void onlyUnusedPeersThatAreNotPinnedAge() {
+  void onlyUnusedUnpinnedPeersExpire() {
     PeerDirectory directory =
         new PeerDirectory(ModelNetwork.CONFIG, () -> now, List.of(), all -> {});
     directory.use(Id.ZERO, true);

@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 /** Each message and item of sagas has a number in their range. */
 class SagaWireNumbersTest {
   @Test
-  void everyMessageHasANumberOfThisLayer() {
+  void everyMessageHasWireNumberInSagaRange() {
     Schema schema = new Schema();
     SagaWireNumbers.register(schema);
 

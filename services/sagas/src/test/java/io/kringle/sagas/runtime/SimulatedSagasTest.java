@@ -194,7 +194,7 @@ class SimulatedSagasTest {
   record Party(Set<String> names) {}
 
   @Test
-  void aRepeatedStartMayHaveItsSetsInAnotherOrder() {
+  void repeatedStartIgnoresOrderOfSetsInInput() {
     start(1);
     KringleSaga<Party> parties = ring.node(0).sagas().saga("party", Party.class);
     Function<List<String>, KringleFuture<Boolean>> start =
@@ -241,7 +241,7 @@ class SimulatedSagasTest {
   }
 
   @Test
-  void anInputOfAChangedTypeIsNamedAndTheSagaCanBeRepaired() {
+  void reportsInputOfChangedTypeAndSagaCanBeRepaired() {
     start(1);
     get(trips().start("ada", "ada"));
     Registration wrong =

@@ -32,7 +32,7 @@ final class TasksHttpTest extends GatewayFixture {
   }
 
   @Test
-  void aWorkerIsToldThatItsAttemptIsOverAndItsAnswerComesTooLate() throws IOException {
+  void workerIsNotifiedOfEndedAttemptAndLateResultIsRejected() throws IOException {
     try (StreamWorker worker = new StreamWorker(node, "/v1/queues/over/work")) {
       String late = add("over/tasks?timeout=1500ms&max-attempts=1");
       JsonNode attempt = worker.next();
@@ -55,7 +55,7 @@ final class TasksHttpTest extends GatewayFixture {
   }
 
   @Test
-  void whatIsTooLargeIsRefusedWithTheLimitOfTasks() throws IOException {
+  void oversizedTaskGets413StatingLimit() throws IOException {
     byte[] large = new byte[KringleQueue.MAX_TASK_BYTES + 1];
     assertProblem(post("/v1/queues/large/tasks", large), 413);
     assertThat(post("/v1/queues/large/tasks", large).body()).contains("maximum of 262144 bytes");
@@ -120,7 +120,7 @@ final class TasksHttpTest extends GatewayFixture {
   }
 
   @Test
-  void whatIsNotTextComesBackAsBase64() throws IOException {
+  void binaryResultIsReturnedAsBase64() throws IOException {
     String task = add("bytes/tasks");
     try (StreamWorker worker = new StreamWorker(node, "/v1/queues/bytes/work")) {
       assertThat(worker.tell(worker.next(), "", new byte[] {-1, -2}).statusCode()).isEqualTo(204);
@@ -131,7 +131,7 @@ final class TasksHttpTest extends GatewayFixture {
   }
 
   @Test
-  void aTaskThatCannotBeChangedSaysWhy() throws IOException {
+  void rejectedTaskChangeStatesReason() throws IOException {
     String task = add("settled/tasks");
     HttpResponse<String> waiting = post(task + "/retry", new byte[0]);
     assertThat(waiting.statusCode()).as("it waits already").isEqualTo(204);
@@ -148,7 +148,7 @@ final class TasksHttpTest extends GatewayFixture {
   }
 
   @Test
-  void thePlusOfAnOffsetNeedsNoEscape() {
+  void plusSignInTimeZoneOffsetNeedsNoEscaping() {
     await(add("later/tasks?at=2026-12-24T18:00:00+01:00"), "waiting");
   }
 
@@ -167,7 +167,7 @@ final class TasksHttpTest extends GatewayFixture {
   }
 
   @Test
-  void aWorkerSaysWhatItsTasksNeed() throws IOException {
+  void workerDeclaresResourceRequirements() throws IOException {
     for (String wrong : List.of("", "cpu", "cpu=0", "cpu=NaN", "memory=much", "cpu=1,")) {
       assertProblem(get("/v1/queues/heavy/work?needs=" + wrong), 400);
     }

@@ -22,7 +22,7 @@ class TaskWireNumbersTest {
           TaskItem.Starts.class);
 
   @Test
-  void everyMessageHasANumberOfThisLayer() {
+  void everyMessageHasWireNumberInTaskRange() {
     Schema schema = new Schema();
     TaskWireNumbers.register(schema);
     Set<Class<?>> expected = new LinkedHashSet<>(PARTS);

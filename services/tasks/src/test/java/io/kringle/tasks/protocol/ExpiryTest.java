@@ -25,7 +25,7 @@ final class ExpiryTest {
 
   /** More than can be decided together; and at first nothing can be decided at all. */
   @Test
-  void thousandsExpireWhenThatCanBeDecided() {
+  void thousandsOfTasksExpireOnceWritesSucceedAgain() {
     List<Cluster.Answer<EnqueuedTask>> tasks = new ArrayList<>();
     for (int i = 0; i < 6_000; i++) {
       tasks.add(fixture.node(i % 4).enqueue("late", SOON));
@@ -43,7 +43,7 @@ final class ExpiryTest {
 
   /** There was no worker to find out that it is too late. */
   @Test
-  void whatIsTooLateKeepsItsUniqueKeyFromNoOther() {
+  void expiredTaskReleasesItsUniqueKey() {
     EnqueuedTask late = fixture.enqueue("a", SOON.unique("k"));
     EnqueuedTask behind = fixture.enqueue("b", SOON.unique("k").lane("l"));
     pass(2);
@@ -59,7 +59,7 @@ final class ExpiryTest {
   }
 
   @Test
-  void aDeadTaskThatIsRetriedHasItsTimeAnew() {
+  void retryingDeadTaskRestartsItsExpiry() {
     fixture.work(1, 2, QueueFixture::fail);
     EnqueuedTask task = fixture.enqueue("a", SOON.maxAttempts(1));
     fixture.awaitRuns(1);
@@ -71,7 +71,7 @@ final class ExpiryTest {
   }
 
   @Test
-  void aDeadTaskIsNotRetriedBesideOneWithItsUniqueKey() {
+  void deadTaskCannotBeRetriedWhileItsUniqueKeyIsTaken() {
     fixture.work(
         1, 2, run -> QueueFixture.fail(run).filter(any -> run.body().toUtf8().equals("a")));
     EnqueuedTask dead = fixture.enqueue("a", TaskOptions.DEFAULT.unique("k").maxAttempts(1));
@@ -89,7 +89,7 @@ final class ExpiryTest {
   }
 
   @Test
-  void aTaskForATimeLongAgoIsTooLate() {
+  void taskScheduledFarInPastExpiresWithoutRunning() {
     fixture.work(1, 2, QueueFixture::succeed);
     EnqueuedTask task = fixture.enqueue("a", SOON.at(Simulation.BEGIN.minusSeconds(60)));
     pass(2);
@@ -98,7 +98,7 @@ final class ExpiryTest {
   }
 
   @Test
-  void clocksThatAreSetBackHaveNoTaskExpireBeforeItIsDue() {
+  void clockSetBackDoesNotExpireTaskBeforeItIsDue() {
     fixture.work(1, 2, QueueFixture::succeed);
     fixture.enqueue("a", SOON.at(Simulation.BEGIN.plusSeconds(5)));
     fixture.cluster.nodes.forEach(

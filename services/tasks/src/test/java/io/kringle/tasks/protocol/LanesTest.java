@@ -109,7 +109,7 @@ final class LanesTest {
 
   /** The order survives leaders that come and go. */
   @Test
-  void theOrderOutlivesLeaders() {
+  void laneOrderSurvivesLeaderChanges() {
     fixture.work(1, 8, QueueFixture::succeed);
     Map<String, List<String>> added = new TreeMap<>();
     for (int i = 0; i < 80; i++) {

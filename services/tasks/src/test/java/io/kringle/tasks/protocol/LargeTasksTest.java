@@ -41,7 +41,7 @@ final class LargeTasksTest {
   }
 
   @Test
-  void allAreRunAndHaveTheirResults() {
+  void allLargeTasksCompleteWithLargeResults() {
     work(1, run -> Optional.of(new Outcome.Done(Optional.of(RESULT))));
     fixture.awaitRuns(COUNT);
     fixture.cluster.run(Duration.ofSeconds(5));
@@ -50,7 +50,7 @@ final class LargeTasksTest {
   }
 
   @Test
-  void allFailTogetherAndAreDead() {
+  void largeTasksFailingTogetherExhaustTheirAttempts() {
     work(1, QueueFixture::fail);
     fixture.awaitRuns(2 * COUNT);
     fixture.cluster.run(Duration.ofSeconds(5));
@@ -59,7 +59,7 @@ final class LargeTasksTest {
   }
 
   @Test
-  void whatALostNodeRanIsRunElsewhere() {
+  void largeTasksOfCrashedNodeRunElsewhere() {
     work(1, run -> Optional.empty());
     fixture.awaitRuns(COUNT);
     fixture.node(1).kill();
@@ -68,7 +68,7 @@ final class LargeTasksTest {
   }
 
   @Test
-  void allExpireTogether() {
+  void largeTasksExpireTogether() {
     fixture.cluster.run(Duration.ofHours(2));
     work(1, QueueFixture::succeed);
     fixture.cluster.run(Duration.ofSeconds(20));

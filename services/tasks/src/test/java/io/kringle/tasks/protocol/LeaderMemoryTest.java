@@ -144,7 +144,7 @@ final class LeaderMemoryTest {
   }
 
   @Test
-  void aLeaderThatInheritsTooMuchServesItsQueuesInTurns() {
+  void leaderOverMemoryLimitServesInheritedQueuesInTurns() {
     int queues = 60;
     for (int i = 0; i < queues; i++) {
       assertThat(schedule("q" + i, "s", Schedule.every(Duration.ofMinutes(2)), "").isOk()).isTrue();

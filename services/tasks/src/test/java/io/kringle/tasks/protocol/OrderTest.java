@@ -102,7 +102,7 @@ final class OrderTest {
   }
 
   @Test
-  void returnedTasksKeepTheirPlaceAndTheirTurnAndUseNoRate() {
+  void returnedTasksKeepTheirOrderAndDoNotConsumeRateLimit() {
     fixture.limit(QueueLimits.NONE.withRate(6, Duration.ofMinutes(5)));
     for (String body : List.of("a1", "a2", "a3", "b1", "b2", "b3", "c1", "c2", "c3")) {
       fixture.node(0).enqueue(body, TaskOptions.DEFAULT.tenant(body.substring(0, 1)));
@@ -136,7 +136,7 @@ final class OrderTest {
   }
 
   @Test
-  void theTaskOfADeadWorkerKeepsItsPlace() {
+  void taskOfDeadWorkerKeepsItsQueuePosition() {
     numbers(3).forEach(body -> fixture.node(0).enqueue(body, TaskOptions.DEFAULT));
     fixture.work(1, 1, run -> Optional.empty());
     fixture.awaitRuns(1);

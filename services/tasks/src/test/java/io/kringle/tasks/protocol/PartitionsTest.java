@@ -35,7 +35,7 @@ final class PartitionsTest {
   }
 
   @Test
-  void aQueueThatIsSimplyUsedHasOnePartitionForGood() {
+  void implicitlyCreatedQueueKeepsOnePartition() {
     enqueue(1);
     assertThat(status().partitions()).isEqualTo(1);
     assertThat(fixture.create(1)).isEqualTo(Result.ok(true));

@@ -68,7 +68,7 @@ final class QueueLimitsTest {
   }
 
   @Test
-  void noMoreRunThanTheLimitSays() {
+  void enforcesConcurrencyLimit() {
     fixture.limit(QueueLimits.NONE.withMaxRunning(3));
     fixture.cluster.nodes.forEach(this::work);
     long begin = fixture.cluster.simulation.now();
@@ -87,7 +87,7 @@ final class QueueLimitsTest {
   }
 
   @Test
-  void noMoreBeginThanTheRateSays() {
+  void enforcesRateLimit() {
     fixture.limit(QueueLimits.NONE.withRate(20, Duration.ofSeconds(1)));
     fixture.cluster.nodes.forEach(this::work);
     enqueue(100);
@@ -106,7 +106,7 @@ final class QueueLimitsTest {
 
   /** Leaders come and go, nodes die, questions are lost and come twice. */
   @Test
-  void theLimitHoldsWhateverHappens() {
+  void concurrencyLimitHoldsUnderFaults() {
     fixture.limit(QueueLimits.NONE.withMaxRunning(2));
     SplittableRandom random = new SplittableRandom(1);
     fixture.cluster.nodes.forEach(this::work);

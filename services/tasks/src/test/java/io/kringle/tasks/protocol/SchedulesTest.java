@@ -110,7 +110,7 @@ final class SchedulesTest {
   }
 
   @Test
-  void aTaskIsAddedEachTimeWhoeverLeads() {
+  void everyOccurrenceAddsTaskDespiteLeaderChanges() {
     work();
     put(Schedule.every("10s"));
     for (int i = 0; i < 30; i++) {
@@ -125,7 +125,7 @@ final class SchedulesTest {
   }
 
   @Test
-  void oneTimeComesOnceThoughItIsPutAgainAndTheClocksGoBack() {
+  void oneOffScheduleFiresOnceDespiteResubmitAndClockSetBack() {
     work();
     Schedule once = Schedule.once(Simulation.BEGIN.plus(MINUTE));
     put(once);
@@ -148,7 +148,7 @@ final class SchedulesTest {
   }
 
   @Test
-  void oneTimeIsNotLeftOutForTheTaskOfAnEarlierOne() {
+  void oneOffScheduleIsNotSkippedBecauseOfEarlierPendingTask() {
     for (int minutes : List.of(1, 3)) {
       put(Schedule.once(Simulation.BEGIN.plus(Duration.ofMinutes(minutes))));
       cluster.run(MINUTE.multipliedBy(2));
@@ -158,14 +158,14 @@ final class SchedulesTest {
   }
 
   @Test
-  void oneTimeThatIsOverOrOutOfReachIsRefused() {
+  void rejectsOneOffScheduleInPastOrOutOfRange() {
     for (Instant time : List.of(Simulation.BEGIN.minus(HOUR), Instant.MIN, Instant.MAX)) {
       assertThat(tryPut(Schedule.once(time)).toString()).contains("INVALID", time.toString());
     }
   }
 
   @Test
-  void timesOfDayComeOnceAndNotBefore() {
+  void cronOccurrencesFireOnceAndNeverEarly() {
     work();
     ScheduleStatus status = put(Schedule.cron("*/15 * * * *", "Europe/Berlin"));
     assertThat(status.next()).contains(Simulation.BEGIN.plus(Duration.ofMinutes(15)));
@@ -181,7 +181,7 @@ final class SchedulesTest {
   }
 
   @Test
-  void missedTimesAreMadeUpForAsItIsSaid() {
+  void missedOccurrencesAreCaughtUpAsConfigured() {
     work();
     put(Schedule.cron("0 * * * *", "UTC"));
     setClocks(Duration.ofHours(5).plusMinutes(30));
@@ -225,7 +225,7 @@ final class SchedulesTest {
     "5, 30s, 4",
     "1, 150s, 2 4"
   })
-  void missedTimesRunInOrderBeforeTheTimeThatIsDue(int missed, String within, String expected) {
+  void missedOccurrencesRunInOrderBeforeCurrentOne(int missed, String within, String expected) {
     options = TaskOptions.DEFAULT.expireAfter(within);
     takes = Duration.ofSeconds(4);
     put(Schedule.cron("* * * * *", "UTC").missed(missed));
@@ -242,7 +242,7 @@ final class SchedulesTest {
   }
 
   @Test
-  void missedTimesWaitForATaskFromBeforeTheOutageAndSurviveLeaderChanges() {
+  void missedOccurrencesWaitForEarlierTaskAcrossLeaderChanges() {
     put(Schedule.cron("* * * * *", "UTC").missed(5));
     cluster.run(Duration.ofSeconds(70));
     setClocks(Duration.ofMinutes(3));
@@ -260,7 +260,7 @@ final class SchedulesTest {
 
   @ParameterizedTest(name = "first worker after {0} s")
   @CsvSource({"160, 2", "220, 3", "640, 10"})
-  void aTaskThatExpiresWithoutAWorkerDisplacesNoLaterTime(int seconds, long minute) {
+  void expiredTaskDoesNotSuppressLaterOccurrence(int seconds, long minute) {
     options = TaskOptions.DEFAULT.expireAfter("90s");
     put(Schedule.cron("* * * * *", "UTC"));
     cluster.run(Duration.ofSeconds(seconds));
@@ -274,7 +274,7 @@ final class SchedulesTest {
 
   /** The tasks of one outage are more than a change has room for. */
   @Test
-  void aScheduleGoesOnHoweverMuchItHasToMakeUpFor() {
+  void scheduleContinuesAfterLargeBacklogOfMissedOccurrences() {
     body = "x".repeat(20_000);
     put(Schedule.cron("* * * * *", "UTC").missed(100).overlapping());
     setClocks(Duration.ofHours(5));
@@ -286,7 +286,7 @@ final class SchedulesTest {
 
   /** Seed 315 of the services: the clock of the leader that took the task was ahead. */
   @Test
-  void aTaskForATimeThatIsOverDoesNotWaitForAClock() {
+  void dueTaskRunsEvenIfClockIsSetBack() {
     setClocks(Duration.ofHours(5));
     cluster.await(
         node().enqueue("x", TaskOptions.DEFAULT.at(Simulation.BEGIN.plus(Duration.ofSeconds(30)))));
@@ -297,13 +297,13 @@ final class SchedulesTest {
   }
 
   @Test
-  void aTimeThatNeverComesIsRefused() {
+  void rejectsCronWithoutFutureOccurrence() {
     assertThat(tryPut(Schedule.cron("0 3 31 2 *", "UTC")).fold(ok -> "", Failure::message))
         .contains("no future occurrence");
   }
 
   @Test
-  void noTimeComesTwiceWhenClocksAreSetBack() {
+  void noOccurrenceFiresTwiceWhenClocksAreSetBack() {
     work();
     put(Schedule.cron("* * * * *", "UTC"));
     cluster.run(Duration.ofMinutes(10));
@@ -315,7 +315,7 @@ final class SchedulesTest {
   }
 
   @Test
-  void aTimeIsLeftOutWhileTheTaskBeforeHasNoOutcome() {
+  void skipsOccurrenceWhilePreviousTaskIsUnfinished() {
     takes = Duration.ofSeconds(25);
     work();
     put(Schedule.every("10s"));
@@ -374,7 +374,7 @@ final class SchedulesTest {
   }
 
   @Test
-  void whatIsNoScheduleIsRefused() {
+  void rejectsInvalidCronOrTimeZone() {
     for (Schedule wrong :
         List.of(Schedule.cron("0 0 3 * * *", "UTC"), Schedule.cron("0 3 * * *", "Atlantis"))) {
       assertThat(tryPut(wrong).fold(ok -> Failure.Kind.REFUSED, Failure::kind))

@@ -87,7 +87,7 @@ final class TasksTest {
 
   /** Seed 107 of the services: each look tried again, and so did each of those. */
   @Test
-  void whileNothingCanBeDecidedItIsTriedAgainNowAndThen() {
+  void failingWritesAreRetriedAtBoundedRate() {
     for (int i = 0; i < 100; i++) {
       fixture.enqueue("task " + i, TaskOptions.DEFAULT);
     }
@@ -116,7 +116,7 @@ final class TasksTest {
   }
 
   @Test
-  void aUniqueKeyHasOneTask() {
+  void uniqueKeyDeduplicatesTasks() {
     EnqueuedTask first = fixture.enqueue("a", TaskOptions.DEFAULT.unique("welcome"));
     EnqueuedTask second = fixture.enqueue("b", TaskOptions.DEFAULT.unique("welcome"));
     assertThat(second).isEqualTo(new EnqueuedTask(first.id(), false));
@@ -166,7 +166,7 @@ final class TasksTest {
   }
 
   @Test
-  void whatADeadNodeRanDoesNotWaitBehindAllOthers() {
+  void tasksOfDeadNodeAreRerunAheadOfBacklog() {
     EnqueuedTask task = fixture.enqueue("a", TaskOptions.DEFAULT);
     fixture.work(1, 2, run -> Optional.empty());
     fixture.awaitRuns(1);
@@ -187,7 +187,7 @@ final class TasksTest {
 
   /** An attempt is counted before it begins. */
   @Test
-  void aTaskThatEndsItsProcessIsDeadAfterItsAttempts() {
+  void taskThatCrashesItsNodeIsDeadAfterMaxAttempts() {
     EnqueuedTask task = fixture.enqueue("a", TaskOptions.DEFAULT.maxAttempts(2));
     for (int i = 1; i <= 2; i++) {
       Cluster.Node victim = fixture.node(i);
@@ -214,7 +214,7 @@ final class TasksTest {
 
   /** As of a client that makes up a place in the list. */
   @Test
-  void behindWhatIsNoIdNothingIsListed() {
+  void listRejectsMalformedCursor() {
     fixture.enqueue("a", TaskOptions.DEFAULT);
     Cluster.Node node = fixture.node(0);
     for (String after : List.of("0-\uffff", "0-zz", "9-0", "0", "0-" + "0".repeat(27))) {
@@ -268,7 +268,7 @@ final class TasksTest {
   }
 
   @Test
-  void aNodeCountsWhatCameOfItsAttempts() {
+  void statsCountSucceededAndFailedAttempts() {
     fixture.work(
         1, 2, run -> run.attempt() < 3 ? QueueFixture.fail(run) : QueueFixture.succeed(run));
     fixture.enqueue("a", TaskOptions.DEFAULT);

@@ -58,7 +58,7 @@ final class WorkersTest {
   /** The timeout of the tasks counts from when they begin. */
   @ParameterizedTest
   @ValueSource(ints = {1, 4, 9})
-  void aNodeRunsNoMoreAtATimeThanItWants(int concurrency) {
+  void workerRespectsItsConcurrencyLimit(int concurrency) {
     fixture.node(1).work(concurrency, slow(fixture.node(1)));
     fixture.cluster.run(Duration.ofSeconds(2));
     List<EnqueuedTask> tasks = enqueue(20, TaskOptions.DEFAULT.timeout("4s").maxAttempts(1));
@@ -72,7 +72,7 @@ final class WorkersTest {
 
   /** What one node has no room for, another one with room gets soon. */
   @Test
-  void tasksDoNotWaitAtANodeWithoutRoom() {
+  void tasksGoToFreeWorkerInsteadOfWaitingAtBusyOne() {
     fixture.node(1).work(1, slow(fixture.node(1)));
     enqueue(9, TaskOptions.DEFAULT);
     fixture.cluster.run(Duration.ofMillis(500));
@@ -82,7 +82,7 @@ final class WorkersTest {
   }
 
   @Test
-  void aNodeThatWorksTwiceOnAQueueIsNotTakenForANewOne() {
+  void secondWorkerOnSameNodeDoesNotRevokeRunningTasks() {
     fixture.node(1).work(1, slow(fixture.node(1)));
     fixture.node(1).work(1, slow(fixture.node(1)));
     enqueue(10, TaskOptions.DEFAULT);
@@ -92,7 +92,7 @@ final class WorkersTest {
   }
 
   @Test
-  void whatANodeRanBeforeItStartedAgainIsFreeAtOnce() {
+  void tasksOfRestartedNodeAreReassignedImmediately() {
     fixture.work(1, 2, run -> Optional.empty());
     fixture.enqueue("a", TaskOptions.DEFAULT);
     fixture.awaitRuns(1);
@@ -106,7 +106,7 @@ final class WorkersTest {
   }
 
   @Test
-  void aNodeWithoutRoomIsKnownToWork() {
+  void queueWithBusyWorkerIsNotReportedAsHavingNoWorkers() {
     fixture.node(1).work(1, slow(fixture.node(1)));
     List<EnqueuedTask> tasks = enqueue(20, TaskOptions.DEFAULT);
     fixture.cluster.run(Duration.ofSeconds(20));
@@ -116,7 +116,7 @@ final class WorkersTest {
   }
 
   @Test
-  void aNodeMayHaveRoomForThousands() {
+  void workerSupportsConcurrencyOfTenThousand() {
     fixture.work(1, 10_000, QueueFixture::succeed);
     enqueue(50, TaskOptions.DEFAULT);
     fixture.cluster.run(Duration.ofSeconds(5));

@@ -39,7 +39,7 @@ final class QueueMetersTest {
   }
 
   @Test
-  void gaugesFollowTheirQueuesAndGoWithThem() {
+  void gaugesTrackQueuesAndAreRemovedWithThem() {
     assertThat(scrape(2, 5)).contains("kringle_tasks_waiting{queue=\"q1\"} 5.0");
     assertThat(scrape(1, 7))
         .contains("kringle_tasks_waiting{queue=\"q0\"} 7.0")
@@ -47,7 +47,7 @@ final class QueueMetersTest {
   }
 
   @Test
-  void furtherQueuesShareALabel() {
+  void queuesBeyondLabelLimitShareOneLabel() {
     assertThat(scrape(QueueMeters.MAX_LABELS + 2, 5))
         .contains(
             "kringle_tasks_waiting{queue=\"*\"} 10.0",

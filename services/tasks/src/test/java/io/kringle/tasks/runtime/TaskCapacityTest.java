@@ -109,13 +109,13 @@ class TaskCapacityTest {
   }
 
   @Test
-  void aNodeWithoutTheResourceSaysSo() {
+  void startingWorkerFailsOnNodeWithoutRequiredResource() {
     assertThatThrownBy(() -> work(0, "render", ResourceRequest.of("gpu", 1)))
         .hasMessageContaining("more of the resource 'gpu' than this node has");
   }
 
   @Test
-  void aQueueHoldsUpNoOtherOnceItsTaskHasRunElsewhere() {
+  void queueStopsReservingCapacityOnceItsTaskRanElsewhere() {
     work(0, "small", ResourceRequest.cpu(0.5));
     work(0, "large", ResourceRequest.cpu(1));
     add("small", 1, 100);

@@ -182,7 +182,7 @@ final class TaskRetriesTest {
   }
 
   @Test
-  void theCauseOfAnotherExceptionDecidesNothing() {
+  void wrappedNonRetryableExceptionIsStillRetried() {
     failWith(new IllegalStateException(new NonRetryableException("no such bread")));
     assertThat(awaitDeath(enqueue(TaskOptions.DEFAULT.maxAttempts(2))).attempt()).isEqualTo(2);
   }

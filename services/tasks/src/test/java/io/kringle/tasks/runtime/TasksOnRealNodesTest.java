@@ -59,7 +59,7 @@ final class TasksOnRealNodesTest {
   }
 
   @Test
-  void tasksAreRunOnceAtWhicheverNodeHasRoom() throws InterruptedException {
+  void tasksRunOnceOnNodesWithFreeCapacity() throws InterruptedException {
     BlockingQueue<Mail> sent = new LinkedBlockingQueue<>();
     work.add(mails(one, "mail").work(sent::add));
     work.add(mails(other, "mail").work(sent::add));
@@ -77,7 +77,7 @@ final class TasksOnRealNodesTest {
   }
 
   @Test
-  void resultsAreKeptAndFailuresSaid() throws InterruptedException {
+  void storesTaskResultsAndFailureReasons() throws InterruptedException {
     BlockingQueue<TaskContext> runs = new LinkedBlockingQueue<>();
     KringleQueue<Mail> queue = mails(one, "counted");
     work.add(
@@ -122,7 +122,7 @@ final class TasksOnRealNodesTest {
 
   /** A handler is interrupted when its time is up, or its task cancelled. */
   @Test
-  void whatTakesTooLongIsInterrupted() throws InterruptedException {
+  void interruptsHandlerOnTimeoutOrCancellation() throws InterruptedException {
     BlockingQueue<String> interrupted = new LinkedBlockingQueue<>();
     KringleQueue<Mail> queue = mails(other, "slow");
     CountDownLatch never = new CountDownLatch(1);

@@ -27,14 +27,14 @@ class EclipseSimulationTest {
   }
 
   @Test
-  void whereEveryNodeIsTrustedManyLookupsAreLost() throws IOException {
+  void plainRoutingLosesManyLookupsUnderAttack() throws IOException {
     EclipseOutcome outcome = run(AttackerIdStrategy.ADMITTED, AttackStrategy.MISROUTE, false);
     assertThat(outcome.honest().begun()).isEqualTo(LOOKUPS);
     assertThat(outcome.honest().share()).isLessThan(0.9);
   }
 
   @Test
-  void whereNoNodeIsTrustedLookupsReachTheirOwners() throws IOException {
+  void secureRoutingDeliversAllLookupsUnderAttack() throws IOException {
     EclipseOutcome outcome = run(AttackerIdStrategy.ADMITTED, AttackStrategy.MIXED, true);
     assertThat(outcome.honest().begun()).isEqualTo(LOOKUPS);
     assertThat(outcome.honest().reached()).isEqualTo(LOOKUPS);
@@ -44,7 +44,7 @@ class EclipseSimulationTest {
    * Ids have cost work there, the addresses are signed, and hostile nodes come from few networks.
    */
   @Test
-  void inAPublicRingNewcomersFindTheirPlaceAndCrowdsHideFewKeys() throws IOException {
+  void publicRingAdmitsNewcomersAndDeliversLookupsUnderAttack() throws IOException {
     EclipsePlan plan =
         new EclipsePlan(
             60,
@@ -66,7 +66,7 @@ class EclipseSimulationTest {
 
   /** No search helps there: the hostile nodes do own the key. Other keys are safe. */
   @Test
-  void nodesThatChooseTheirIdsGetTheKeyBesideThem() throws IOException {
+  void attackersThatChooseIdsCaptureOnlyTargetedKey() throws IOException {
     EclipseOutcome outcome = run(AttackerIdStrategy.CHOSEN, AttackStrategy.MISROUTE, true);
     assertThat(outcome.crowded().begun()).isEqualTo(LOOKUPS / 10);
     assertThat(outcome.crowded().reached()).isZero();

@@ -28,7 +28,7 @@ class ExploreTest {
 
   @Tag("long")
   @Test
-  void aRingThatAllFaultsHaveHappenedToIsOneRingAgain() {
+  void ringConvergesAfterAllKindsOfFaults() {
     int seeds = TestSize.of(10, 30);
     SeedRuns report = SeedRuns.run(new ExploreWorkload()::run, config(1), seeds, 2, result -> {});
     assertThat(report.violations()).isEmpty();
@@ -48,12 +48,12 @@ class ExploreTest {
     "6119, a dead leaf on the farther half of the circle was thought to be beyond the other's",
     "8767, as 1565"
   })
-  void aSeedThatHasFoundABugDoesSoNoMore(long seed, String bug) {
+  void regressionSeedsPass(long seed, String bug) {
     assertThat(run(seed, WorldFilter.NONE).violation()).as(bug).isEmpty();
   }
 
   @Test
-  void aSeedIsOneRunHoweverManyRunBesideIt() {
+  void traceDependsOnlyOnSeedRegardlessOfParallelism() {
     assertThat(traceHash(3, 1)).isEqualTo(traceHash(3, 2)).isNotEqualTo(traceHash(4, 2));
   }
 
@@ -63,34 +63,34 @@ class ExploreTest {
   }
 
   @Test
-  void aRingThatDoesNotRepairItsLeafSetsIsFound() {
+  void detectsMissingLeafSetRepair() {
     assertFound(Faulty.unsent((to, message) -> message instanceof RingMessage.Probe), 10, "");
   }
 
   @Test
-  void aTimerThatNeverFiresIsFound() {
+  void detectsTimerThatNeverFires() {
     Duration longer = Duration.ofSeconds(5);
     assertFound(Faulty.withoutTimers(delay -> delay.compareTo(longer) >= 0), 20, "");
   }
 
   @Test
-  void aProbeThatIsNeverGivenUpIsFound() {
+  void detectsProbeThatNeverTimesOut() {
     Duration timeout = RingConfig.DEFAULT.probeTimeout();
     assertFound(Faulty.withoutTimers(timeout::equals), 5, "still disagreed");
   }
 
   @Test
-  void aNodeThatDoesNotAnswerJoinersIsFound() {
+  void detectsNodeThatIgnoresJoinRequests() {
     assertFound(Faulty.unsent((to, message) -> message instanceof RingMessage.JoinReply), 10, "");
   }
 
   @Test
-  void aTieThatIsBrokenTheOtherWayIsFound() {
+  void detectsOffByOneInOwnershipBorder() {
     assertFound(Faulty.borderOffByOne(), 10, "must arrive exactly once");
   }
 
   @Test
-  void aNodeThatIsActiveBeforeItHasAnnouncedItselfIsFound() {
+  void detectsNodeThatServesBeforeAnnouncingItself() {
     assertFound(Faulty.activeBeforeItIsAnnounced(), 5, "serve requests too early");
   }
 

@@ -25,7 +25,7 @@ class ChurnScheduleParserTest {
   }
 
   @Test
-  void eventsComeInTheOrderOfTheirTimesAndAtOneTimeInThatOfTheirLines() throws IOException {
+  void sortsEventsByTimeAndThenByLine() throws IOException {
     assertThat(read("# who comes\n\n 2.5\tjoin  late\n1 leave 0\n1 join 0\n60 leave late\n"))
         .containsExactly(
             new Event(4, Duration.ofSeconds(1), false, "0"),
@@ -51,14 +51,14 @@ class ChurnScheduleParserTest {
         "1 leave 3      ; line 1: 3 leaves, but is not present",
       },
       quoteCharacter = '"')
-  void whatCannotBeIsNamedWithItsLine(String line, String text) {
+  void rejectsInvalidEventWithLineNumber(String line, String text) {
     assertThatThrownBy(() -> read(line + "\n"))
         .isInstanceOf(IOException.class)
         .hasMessageContaining(text);
   }
 
   @Test
-  void oneNodeIsAlwaysLeft() {
+  void rejectsScheduleThatRemovesLastNode() {
     assertThatThrownBy(() -> read("1 leave 0\n1 leave 1\n2 leave 2\n"))
         .hasMessageContaining("line 3: no node is left");
   }
@@ -74,7 +74,7 @@ class ChurnScheduleParserTest {
   }
 
   @Test
-  void bytesThatAreNoTextAreRefused() throws IOException {
+  void rejectsInvalidUtf8() throws IOException {
     Path file = Files.write(directory.resolve("bytes"), new byte[] {(byte) 0xff, (byte) 0xfe, 10});
     assertThatThrownBy(() -> ChurnScheduleParser.read(file, 3, MINUTE))
         .isInstanceOf(IOException.class)

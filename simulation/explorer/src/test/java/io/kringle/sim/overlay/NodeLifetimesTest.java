@@ -25,7 +25,7 @@ class NodeLifetimesTest {
 
   @ParameterizedTest
   @EnumSource
-  void theMeanIsWhatWasAskedFor(NodeLifetimes sessions) {
+  void sampleMeanMatchesConfiguredMean(NodeLifetimes sessions) {
     // The variance of a Pareto distribution of shape 2 is infinite, so its mean is slow to come.
     assertThat(Arrays.stream(drawn(sessions)).average().orElse(0)).isCloseTo(1, within(0.03));
   }
@@ -38,7 +38,7 @@ class NodeLifetimesTest {
     "PARETO, 0.5, 0.7071",
     "PARETO, 0.99, 5.0",
   })
-  void quantilesAreThoseOfTheDistribution(NodeLifetimes sessions, double share, double means) {
+  void sampleQuantilesMatchDistribution(NodeLifetimes sessions, double share, double means) {
     assertThat(drawn(sessions)[(int) (share * DRAWS)]).isCloseTo(means, within(0.05 * means));
   }
 }

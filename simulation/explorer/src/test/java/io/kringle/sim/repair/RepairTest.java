@@ -33,7 +33,7 @@ class RepairTest {
   }
 
   @Test
-  void aRingOfWhichHalfTheNodesVanishFindsEveryKeyAgainWithinAMinute() throws IOException {
+  void lookupsRecoverWithinMinuteAfterHalfOfNodesVanish() throws IOException {
     RepairReport report = repair(RepairFault.CRASH, WorldFilter.NONE);
     assertThat(report.violation()).isEmpty();
     assertThat(report.agreedAfter()).hasValueSatisfying(RepairTest::isWithinTheMark);
@@ -55,7 +55,7 @@ class RepairTest {
 
   @ParameterizedTest
   @MethodSource("lateSeeds")
-  void theCrashThatHealedTooLateLeavesOneRingInTime(long seed) throws IOException {
+  void regressionSeedsConvergeInTimeAfterMassCrash(long seed) throws IOException {
     RepairSimulation simulation =
         new RepairSimulation(
             new RepairPlan(RepairFault.CRASH, 1_000, 20, seed, Optional.empty()), WorldFilter.NONE);
@@ -66,7 +66,7 @@ class RepairTest {
   }
 
   @Test
-  void halvesThatWereCutApartAreTwoRingsAndThenOneAgainWithinAMinute() throws IOException {
+  void partitionedHalvesFormTwoRingsAndMergeWithinMinute() throws IOException {
     RepairReport report = repair(RepairFault.SPLIT, WorldFilter.NONE);
     assertThat(report.violation()).isEmpty();
     assertThat(report.agreedAfter()).hasValueSatisfying(RepairTest::isWithinTheMark);
@@ -75,7 +75,7 @@ class RepairTest {
   }
 
   @Test
-  void aCrowdThatComesAtOnceIsLetIn() throws IOException {
+  void admitsManyNodesJoiningAtOnce() throws IOException {
     RepairReport report = repair(RepairFault.CROWD, WorldFilter.NONE);
     assertThat(report.violation()).isEmpty();
     assertThat(report.agreedAfter()).hasValueSatisfying(RepairTest::isWithinTheMark);
@@ -89,7 +89,7 @@ class RepairTest {
   }
 
   @Test
-  void nodesThatForgetToRepairAreNoRing() throws IOException {
+  void reportsViolationWhenRepairIsDisabled() throws IOException {
     WorldFilter forgetful =
         Faulty.unsent(
             (to, message) -> message instanceof RingMessage.Probe probe && probe.active());
@@ -104,7 +104,7 @@ class RepairTest {
   }
 
   @Test
-  void oneOfACrowdThatIsNotAnsweredIsRefused() throws IOException {
+  void reportsViolationWhenJoinerGetsNoAnswer() throws IOException {
     AtomicInteger unanswered = new AtomicInteger();
     WorldFilter unfriendly =
         Faulty.unsent(
@@ -121,7 +121,7 @@ class RepairTest {
   }
 
   @Test
-  void aLookupIsWrongFromWhenItBeganAndSlowUntilItArrives() {
+  void timesWrongLookupsByStartAndSlowLookupsByArrival() {
     RepairLookups lookups = new RepairLookups();
     Peer one = peer(1);
     Peer other = peer(2);

@@ -106,7 +106,7 @@ class HistoryFileTest {
   }
 
   @Test
-  void theExampleOfTheDocumentIsWhatIsWrittenAndReadInEveryByte() throws IOException {
+  void documentedExampleMatchesWriterAndReaderExactly() throws IOException {
     assertThat(example().stream().map(HistoryLine::toJson)).containsExactlyElementsOf(documented());
     Map<Optional<Long>, List<Operation>> read = read(String.join("\n", documented()));
     assertThat(read.keySet()).containsExactly(Optional.empty(), Optional.of(17L));
@@ -121,7 +121,7 @@ class HistoryFileTest {
   }
 
   @Test
-  void theExampleHasEveryKindOfQuestionConditionAndAnswer() {
+  void exampleCoversEveryCallConditionAndOutcomeType() {
     List<Operation> all = example().stream().map(HistoryLine::operation).toList();
     assertThat(classes(all.stream().map(Operation::call))).isEqualTo(kindsOf(Call.class));
     assertThat(classes(all.stream().map(Operation::outcome))).isEqualTo(kindsOf(Outcome.class));
@@ -151,7 +151,7 @@ class HistoryFileTest {
   // ---- there and back
 
   @Property(tries = 500)
-  void whatIsWrittenIsReadTheSame(@ForAll("lines") List<HistoryLine> lines) throws IOException {
+  void historyRoundTrips(@ForAll("lines") List<HistoryLine> lines) throws IOException {
     String file = lines.stream().map(line -> line.toJson() + "\r\n").collect(Collectors.joining());
     assertThat(file).isEqualTo(new String(file.getBytes(ISO_8859_1), ISO_8859_1));
     assertThat(read(file))
@@ -239,8 +239,7 @@ class HistoryFileTest {
         "\"kind\":\"written\"|\"kind\":\"\\nok\"|unknown result '?ok'",
         "\"kind\":\"written\"|\"kind\":\"conflict\"|'version' of result is not allowed here",
       })
-  void whatIsNoOperationIsRefusedWithTheNumberOfItsLine(
-      String part, String instead, String reason) {
+  void rejectsMalformedOperationWithLineNumber(String part, String instead, String reason) {
     int at = part.equals("}") ? PUT.length() - 1 : PUT.indexOf(part);
     assertThat(at).isNotNegative();
     String broken =
@@ -255,7 +254,7 @@ class HistoryFileTest {
   }
 
   @Test
-  void whatIsNoTextIsRefused() {
+  void rejectsInvalidUtf8() {
     byte[] file = (GET + "\n\u00ff" + GET).getBytes(ISO_8859_1);
     assertThatThrownBy(() -> HistoryReader.read(new ByteArrayInputStream(file)))
         .isInstanceOf(MalformedHistoryException.class)
@@ -263,7 +262,7 @@ class HistoryFileTest {
   }
 
   @Test
-  void aLineWithoutEndIsReadNoFurtherThanTheLongestOne() {
+  void stopsReadingAtLineLengthLimit() {
     Endless endless = new Endless();
     assertThatThrownBy(() -> HistoryReader.read(endless))
         .isInstanceOf(MalformedHistoryException.class)
@@ -290,7 +289,7 @@ class HistoryFileTest {
   }
 
   @Property(tries = 2_000)
-  void aFileWithAByteChangedIsReadOrRefusedAndNothingElse(
+  void corruptByteIsEitherParsedOrRejectedAsMalformed(
       @ForAll("places") int place, @ForAll byte instead) throws IOException {
     byte[] file = (GET + "\n" + PUT).getBytes(UTF_8);
     file[place] = instead;

@@ -122,7 +122,7 @@ class KnownHistoriesTest {
   }
 
   @Test
-  void thereAreManyOfBothKinds() throws IOException {
+  void fixturesIncludeManyValidAndInvalidHistories() throws IOException {
     assertThat(known().stream().filter(Known::isBroken).count()).isGreaterThan(25);
     assertThat(known().stream().filter(history -> !history.isBroken()).count()).isGreaterThan(12);
     assertThat(known()).allMatch(history -> history.lines().size() > 1);
@@ -130,7 +130,7 @@ class KnownHistoriesTest {
 
   @ParameterizedTest
   @MethodSource("known")
-  void whatIsKnownToBeBrokenIsRejectedAndTheRestHolds(Known history) {
+  void rejectsKnownInvalidHistoriesAndAcceptsValidOnes(Known history) {
     assertThat(checker.check(history.all()))
         .isInstanceOf(history.isBroken() ? Broken.class : Holds.class);
   }
@@ -138,7 +138,7 @@ class KnownHistoriesTest {
   /** So it is rejected for its own reason, and not for another. */
   @ParameterizedTest
   @MethodSource("known")
-  void withoutWhatCannotBeItHolds(Known history) {
+  void invalidHistoryPassesOnceFaultyOperationsAreRemoved(Known history) {
     List<Operation> rest =
         history.lines().stream().filter(line -> !line.isWrong()).map(Line::operation).toList();
     assertThat(checker.check(rest)).isEqualTo(new Holds());
@@ -147,7 +147,7 @@ class KnownHistoriesTest {
   /** Operations come in any order, at any time, and everything may be said twice as slowly. */
   @ParameterizedTest
   @MethodSource("known")
-  void theVerdictDoesNotDependOnTheOrderOfTheLinesOrTheZeroOfTheClock(Known history) {
+  void verdictIgnoresLineOrderAndClockOffset(Known history) {
     SplittableRandom random = new SplittableRandom(history.name().hashCode());
     for (int i = 0; i < 20; i++) {
       long zero = random.nextLong(-1_000, 1_000);

@@ -73,7 +73,7 @@ class LinearizabilityTest {
   }
 
   @Test
-  void whatOneAfterTheOtherAskedAndWasTold() {
+  void acceptsSequentialHistory() {
     add(0, 1, GET, nothing(0));
     add(2, 3, put("a"), OK);
     add(4, 5, GET, read(1, "a"));
@@ -86,7 +86,7 @@ class LinearizabilityTest {
 
   /** Herlihy and Wing 1990, figure 1: what overlaps may be in either order. */
   @Test
-  void whatOverlapsMayBeInAnyOrder() {
+  void acceptsConcurrentOperationsInAnyOrder() {
     add(0, 10, put("a"), OK);
     add(1, 9, GET, nothing(0));
     add(2, 8, GET, read(1, "a"));
@@ -94,7 +94,7 @@ class LinearizabilityTest {
   }
 
   @Test
-  void aStaleReadIsFound() {
+  void detectsStaleRead() {
     add(0, 1, put("a"), OK);
     add(2, 3, put("b"), new Written(2));
     add(4, 5, GET, read(1, "a"));
@@ -103,7 +103,7 @@ class LinearizabilityTest {
 
   /** Attiya, Bar-Noy, Dolev 1995: without writing back, a second reader may see the older value. */
   @Test
-  void aNewValueFollowedByTheOldIsFoundAlsoWhileItIsWritten() {
+  void detectsOldValueReadAfterNewValueDuringWrite() {
     add(0, 1, put("a"), OK);
     add(2, 20, put("b"), new Written(2));
     add(3, 5, GET, read(2, "b"));
@@ -112,7 +112,7 @@ class LinearizabilityTest {
   }
 
   @Test
-  void aLostUpdateIsFound() {
+  void detectsLostUpdate() {
     add(0, 1, put("a"), OK);
     add(2, 5, put("b", new IfVersion(1)), new Written(2));
     add(3, 6, put("c", new IfVersion(1)), new Written(2));
@@ -120,28 +120,28 @@ class LinearizabilityTest {
   }
 
   @Test
-  void twoCallersThatBothFoundNothingThereAreFound() {
+  void detectsTwoSuccessfulPutIfAbsentCalls() {
     add(0, 5, put("a", new IfAbsent()), OK);
     add(1, 6, put("b", new IfAbsent()), new Written(2));
     isBroken();
   }
 
   @Test
-  void aConflictWithoutACauseIsFound() {
+  void detectsSpuriousConflict() {
     add(0, 1, put("a"), OK);
     add(2, 3, put("b", new IfVersion(1)), new Conflict());
     isBroken();
   }
 
   @Test
-  void aVersionThatGoesBackIsFound() {
+  void detectsDecreasingVersion() {
     add(0, 1, put("a"), new Written(5));
     add(2, 3, put("b"), new Written(4));
     isBroken();
   }
 
   @Test
-  void whatHasFailedIsNotSeen() {
+  void failedWriteMustNotBeVisible() {
     add(0, 1, put("a"), new Failed());
     add(2, 3, GET, nothing(0));
     holds();
@@ -150,7 +150,7 @@ class LinearizabilityTest {
   }
 
   @Test
-  void whatIsUnknownMayHappenNowLaterOrNever() {
+  void writeWithUnknownOutcomeMayApplyLaterOrNever() {
     add(0, 1, put("a"), UNKNOWN);
     holds();
     add(2, 3, GET, nothing(0));
@@ -164,7 +164,7 @@ class LinearizabilityTest {
   }
 
   @Test
-  void whatIsUnknownHappensOnce() {
+  void writeWithUnknownOutcomeAppliesAtMostOnce() {
     add(0, 1, put("a"), UNKNOWN);
     add(2, 3, GET, read(1, "a"));
     add(4, 5, put("b", new IfVersion(1)), new Written(2));
@@ -175,7 +175,7 @@ class LinearizabilityTest {
   }
 
   @Test
-  void anUnknownConditionalWriteHappensOnlyWhereItsConditionHolds() {
+  void conditionalWriteWithUnknownOutcomeNeedsItsConditionToHold() {
     add(0, 1, put("a"), OK);
     add(2, 3, put("b"), new Written(2));
     add(4, 5, put("c", new IfVersion(1)), UNKNOWN);
@@ -184,7 +184,7 @@ class LinearizabilityTest {
   }
 
   @Test
-  void keysHaveNothingToDoWithEachOther() {
+  void checksKeysIndependently() {
     add(0, 1, put("a"), OK);
     history.add(new Operation(9, "other", GET, nothing(0), 2, 3));
     holds();
@@ -200,7 +200,7 @@ class LinearizabilityTest {
   }
 
   @Test
-  void aSearchThatTakesTooLongIsGivenUpAndSaysSo() {
+  void reportsUndecidedWhenSearchExceedsLimit() {
     for (int i = 0; i < 30; i++) {
       add(0, 1, put("value " + i), UNKNOWN);
     }
@@ -209,14 +209,14 @@ class LinearizabilityTest {
   }
 
   @Test
-  void answersFitTheirQuestions() {
+  void rejectsOperationWithMismatchedOutcomeOrReversedTimes() {
     assertThatThrownBy(() -> add(0, 1, GET, OK)).isInstanceOf(IllegalArgumentException.class);
     assertThatThrownBy(() -> add(2, 1, GET, nothing(0)))
         .isInstanceOf(IllegalArgumentException.class);
   }
 
   @Test
-  void aReadThatSaysNothingOfTheVersionIsOneToo() {
+  void checksReadThatReportsNoVersion() {
     add(0, 1, put("a"), OK);
     add(2, 3, GET, new Nothing());
     isBroken();
@@ -230,7 +230,7 @@ class LinearizabilityTest {
   }
 
   @Test
-  void aValueGoesByItselfOnceItsTimeIsOverAndNotBefore() {
+  void valueMayExpireOnlyAfterItsTimeToLive() {
     add(0, 1, put("a"), OK);
     add(10, 10, new Expire("a"), UNKNOWN);
     add(4, 5, GET, read(1, "a"));
@@ -241,7 +241,7 @@ class LinearizabilityTest {
   }
 
   @Test
-  void aTimeToLiveIsThatOfItsValueOnly() {
+  void expiryDoesNotApplyToOverwritingValue() {
     add(0, 1, put("a"), OK);
     add(10, 10, new Expire("a"), UNKNOWN);
     add(4, 5, put("b"), new Written(2));
@@ -250,7 +250,7 @@ class LinearizabilityTest {
   }
 
   @Test
-  void staleReadsAreNotLookedAt() {
+  void ignoresExplicitlyStaleReads() {
     add(0, 1, put("a"), OK);
     add(2, 3, new GetStale(), nothing(0));
     holds();
@@ -269,7 +269,7 @@ class LinearizabilityTest {
   }
 
   @Test
-  void aWriteThatTakesEffectTwiceIsFoundByItsVersion() {
+  void detectsDoubleAppliedWriteByVersionGap() {
     add(0, 1, put("a"), OK);
     add(2, 3, put("b"), new Written(3));
     holds();
@@ -277,7 +277,7 @@ class LinearizabilityTest {
   }
 
   @Test
-  void anUnknownWriteIsOneVersion() {
+  void writeWithUnknownOutcomeAccountsForOneVersionAtMost() {
     add(0, 1, put("a"), OK);
     add(2, 3, put("b"), UNKNOWN);
     add(4, 5, put("c"), new Written(3));
@@ -287,7 +287,7 @@ class LinearizabilityTest {
   }
 
   @Test
-  void whatIsDeletedMayBeForgotten() {
+  void deletedKeyMayRevertToVersionZero() {
     add(0, 1, put("a"), OK);
     add(2, 3, new Write(Optional.empty(), new Always()), new Written(2));
     add(4, 5, GET, nothing(2));
@@ -301,7 +301,7 @@ class LinearizabilityTest {
   }
 
   @Test
-  void whatIsForgottenNeedNotBeReadToHaveBeenSo() {
+  void allowsVersionJumpAfterUnobservedTombstoneCollection() {
     add(0, 1, put("a"), OK);
     add(2, 3, new Write(Optional.empty(), new Always()), new Written(2));
     add(4, 5, put("b"), new Written(9));
@@ -309,7 +309,7 @@ class LinearizabilityTest {
   }
 
   @Test
-  void whatIsForgottenStaysSoAndItsVersionsDoNotComeAgain() {
+  void collectedTombstoneAndItsVersionsNeverReappear() {
     add(0, 1, put("a"), OK);
     add(2, 3, new Write(Optional.empty(), new Always()), new Written(2));
     add(4, 5, GET, nothing(0));
@@ -321,7 +321,7 @@ class LinearizabilityTest {
   }
 
   @Test
-  void aConflictWithTheVersionOfADeletedRegisterMeansThatItIsForgotten() {
+  void conflictOnTombstoneVersionImpliesTombstoneWasCollected() {
     add(0, 1, put("a"), OK);
     add(2, 3, new Write(Optional.empty(), new Always()), new Written(2));
     add(4, 5, put("b", new IfVersion(2)), new Conflict());
@@ -332,7 +332,7 @@ class LinearizabilityTest {
   }
 
   @Test
-  void whatIsThereIsNotForgotten() {
+  void liveValueCannotRevertToVersionZero() {
     add(0, 1, put("a"), OK);
     add(2, 3, put("b", new IfVersion(0)), new Written(2));
     isBrokenStepByStep();
@@ -340,7 +340,7 @@ class LinearizabilityTest {
 
   /** A register that is asked by several at once, each answered at some instant in between. */
   @Property(tries = 200)
-  void whatOneRegisterAnswersIsLinearizableAndWithOneAnswerChangedMostlyIsNot(@ForAll long seed) {
+  void acceptsRandomRegisterHistoryAndRejectsMutatedOne(@ForAll long seed) {
     SplittableRandom random = new SplittableRandom(seed);
     List<Operation> given = new ArrayList<>();
     long version = 0;

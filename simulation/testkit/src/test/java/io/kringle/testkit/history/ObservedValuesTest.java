@@ -41,7 +41,7 @@ class ObservedValuesTest {
   }
 
   @Test
-  void aStaleReadMayBeOfAnyTimeBeforeItsAnswer() {
+  void staleReadMayReturnAnyEarlierValue() {
     add(0, 1, put("a"), new Written(1));
     add(2, 3, put("b"), new Written(2));
     add(4, 5, STALE, read(1, "a"));
@@ -53,7 +53,7 @@ class ObservedValuesTest {
   }
 
   @Test
-  void aVersionIsOneValue() {
+  void detectsDifferentValuesForSameVersion() {
     add(0, 1, put("a"), new Written(1));
     add(2, 3, put("b"), new Unknown());
     add(4, 5, STALE, read(1, "b"));
@@ -62,7 +62,7 @@ class ObservedValuesTest {
   }
 
   @Test
-  void aDeletedVersionHasNoValue() {
+  void detectsValueReadAtDeletedVersion() {
     add(0, 1, put("a"), new Written(1));
     add(2, 3, new Write(Optional.empty(), new Always()), new Written(2));
     add(4, 5, new Get(), read(2, "a"));
@@ -77,14 +77,14 @@ class ObservedValuesTest {
   }
 
   @Test
-  void noCallerReadsWhatIsYetToBeWritten() {
+  void detectsReadOfValueNotYetWritten() {
     add(4, 5, put("a"), new Written(1));
     add(2, 3, STALE, read(1, "a"));
     assertThat(contradiction()).isPresent();
   }
 
   @Test
-  void noCallerReadsWhatWasRefused() {
+  void detectsReadOfRejectedWrite() {
     add(0, 1, put("a"), new Conflict());
     add(2, 3, STALE, read(1, "a"));
     assertThat(contradiction()).hasValueSatisfying(it -> assertThat(it).contains("was rejected"));

@@ -33,7 +33,7 @@ final class LifecycleWorkloadTest {
   }
 
   @Test
-  void aSeedRepeatsItsRun() {
+  void sameSeedReproducesRun() {
     RunResult first = workload.run(only(Procedure.RESTORE));
     RunResult second = workload.run(only(Procedure.RESTORE));
 
@@ -43,7 +43,7 @@ final class LifecycleWorkloadTest {
 
   @Test
   @Tag("long")
-  void noProcedureLosesData() {
+  void noOperatorProcedureLosesData() {
     int seeds = Procedure.values().length * TestSize.of(1, 10);
 
     SeedRuns runs =
@@ -54,7 +54,7 @@ final class LifecycleWorkloadTest {
   }
 
   @Test
-  void everyFeatureThatStoresDataTakesPart() {
+  void workloadCoversEveryFeatureThatStoresData() {
     List<String> activities =
         Activity.Provider.all().stream()
             .map(provider -> provider.getClass().getEnclosingClass().getSimpleName())
@@ -67,7 +67,7 @@ final class LifecycleWorkloadTest {
   }
 
   @Test
-  void dataThatOnlyOneDiskHasIsFoundMissing() {
+  void detectsLossOfUnreplicatedData() {
     Activity.Provider careless =
         new Activity.Provider(Figure.total("files", "files"), context -> new SingleCopy()) {};
 

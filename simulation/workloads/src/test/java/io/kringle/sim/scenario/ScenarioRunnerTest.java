@@ -25,7 +25,7 @@ final class ScenarioRunnerTest {
   }
 
   @Test
-  void aTraceThatIsAsWrittenPasses() {
+  void matchingTracePasses() {
     scenario(SOUND).verify();
   }
 
@@ -35,7 +35,7 @@ final class ScenarioRunnerTest {
     "6, '  get apple: green'",
     "6, '  GET apple: red'",
   })
-  void aWrongTraceIsTold(int line, String wrong) {
+  void reportsLineOfMismatchedTrace(int line, String wrong) {
     List<String> lines = new ArrayList<>(SOUND);
     lines.set(line - 1, wrong);
     assertThatThrownBy(scenario(lines)::verify)
@@ -44,14 +44,14 @@ final class ScenarioRunnerTest {
   }
 
   @Test
-  void aMissingTraceIsTold() {
+  void reportsMissingTraceLine() {
     assertThatThrownBy(scenario(SOUND.subList(0, 5))::verify)
         .isInstanceOf(AssertionError.class)
         .hasMessageContaining("test.txt:6: ");
   }
 
   @Test
-  void aTraceBehindTheEndIsTold() {
+  void reportsExtraTraceLine() {
     List<String> lines = new ArrayList<>(SOUND);
     lines.add("  get apple: red");
     assertThatThrownBy(scenario(lines)::verify)
@@ -72,7 +72,7 @@ final class ScenarioRunnerTest {
     "advance soon, cannot be parsed to a Duration",
     "ring many seed=1, many",
   })
-  void aWrongCommandIsTold(String command, String reason) {
+  void reportsInvalidCommandWithLineAndReason(String command, String reason) {
     assertThatThrownBy(scenario(List.of("# Wrong.", "ring 1 seed=1", "", command))::replay)
         .isInstanceOf(IllegalArgumentException.class)
         .hasMessageStartingWith("test.txt:4: ")
@@ -80,12 +80,12 @@ final class ScenarioRunnerTest {
   }
 
   @Test
-  void theRingComesFirst() {
+  void scenarioMustStartWithRingCommand() {
     assertThatThrownBy(scenario(List.of("crash a"))::replay).hasMessageStartingWith("test.txt:1: ");
   }
 
   @Test
-  void whatIsWrittenAnewPasses() {
+  void replayRegeneratesExpectedTrace() {
     List<String> commands = SOUND.stream().filter(line -> !line.startsWith(" ")).toList();
     assertThat(scenario(commands).replay()).isEqualTo(SOUND);
   }

@@ -41,7 +41,7 @@ final class ScenarioTest {
 
   /** The examples in the instructions are copies of a scenario that is run here. */
   @Test
-  void theExamplesAreAScenario() throws IOException {
+  void documentedExamplesMatchScenarioFile() throws IOException {
     List<String> lines = Files.readAllLines(FILES.resolve("election.txt"));
     List<String> commands = lines.stream().dropWhile(line -> line.startsWith("#")).toList();
 

@@ -44,7 +44,7 @@ final class BlobsWorkloadTest {
   }
 
   @Test
-  void aSeedRepeatsItsRun() {
+  void sameSeedReproducesRun() {
     RunConfig small = DEFAULTS.with(BlobsWorkload.NODES, 6);
     assertThat(workload.run(small).traceHash()).isEqualTo(workload.run(small).traceHash());
   }

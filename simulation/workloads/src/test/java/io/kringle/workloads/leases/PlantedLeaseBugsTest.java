@@ -27,7 +27,7 @@ class PlantedLeaseBugsTest {
     "SILENCE_IS_FORGOTTEN, 2",
     "COUNTER_IS_FORGOTTEN, 1",
   })
-  void isFound(PlantedLeaseBug bug, long first) {
+  void simulationDetectsPlantedBug(PlantedLeaseBug bug, long first) {
     Codec codec = new KryoCodec(Schemas.all());
     long seed = first - 1;
     Optional<String> found = Optional.empty();

@@ -25,12 +25,12 @@ class FuzzedTopicsTest {
   }
 
   @Test
-  void noStepThrowsForADistortedMessage() {
+  void nodesSurviveMutatedMessages() {
     DistortedMessages.distort(run());
   }
 
   @Test
-  void noStepThrowsForAHostileReply() {
+  void nodesSurviveHostileReplies() {
     HostileReplies.answerAtRandom(run());
   }
 }

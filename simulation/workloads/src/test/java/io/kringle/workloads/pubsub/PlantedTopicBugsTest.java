@@ -74,7 +74,7 @@ class PlantedTopicBugsTest {
 
   @ParameterizedTest
   @EnumSource
-  void isFound(Planted bug) {
+  void simulationDetectsPlantedBug(Planted bug) {
     long seed = bug.first;
     long harm = harmDone(seed, bug);
     while (harm == 0 && seed < MAX_SEEDS) {

@@ -44,7 +44,7 @@ class TopicsRunTest {
   }
 
   @Test
-  void aLastingSubscriberGetsEachMessageOnceAndInOrder() {
+  void survivingSubscriberGetsEachMessageOnceInOrder() {
     int seeds = TestSize.of(8, 20);
     SeedRuns report =
         SeedRuns.run(new TopicsWorkload()::run, RunConfig.of(1, ALL), seeds, 2, result -> {});
@@ -101,7 +101,7 @@ class TopicsRunTest {
     "2715, a leader went on applying over what its disk had not taken",
     "4330, a leader went on applying over what its disk had not taken",
   })
-  void aSeedThatHasFoundABugDoesSoNoMore(long seed, String bug) {
+  void regressionSeedsPass(long seed, String bug) {
     assertThat(run(seed).violation()).as(bug).isEmpty();
   }
 
@@ -119,7 +119,7 @@ class TopicsRunTest {
         + " knew",
     "12008051, a node that was paused for half a minute heard a flood again",
   })
-  void aSeedThatHasFoundABugUnderAllFaultsDoesSoNoMore(long seed, String bug) {
+  void regressionSeedsPassUnderAllFaults(long seed, String bug) {
     assertThat(run(RunConfig.of(seed, ALL).with(WorkloadOption.CLIENT_NODES, 0)).violation())
         .as(bug)
         .isEmpty();
@@ -127,14 +127,14 @@ class TopicsRunTest {
 
   /** Its broadcast was to reach a node that the others were just about to miss. */
   @Test
-  void anAbsentSubscriberIsWaitedForWhenTheFaultsEnd() {
+  void runWaitsForSuspendedSubscriberAfterFaultsEnd() {
     Set<FaultKind> faults = EnumSet.of(FaultKind.PAUSE, FaultKind.SUSPENSION);
     assertThat(run(RunConfig.of(428, faults).with(WorkloadOption.SECONDS, 5)).violation())
         .isEmpty();
   }
 
   @Test
-  void aSeedIsOneRun() {
+  void sameSeedReproducesRun() {
     RunResult one = run(5);
     RunResult same = run(5);
     assertThat(same.traceHash()).isEqualTo(one.traceHash()).isNotEqualTo(run(6).traceHash());
@@ -143,7 +143,7 @@ class TopicsRunTest {
   }
 
   @Test
-  void withoutFaultsMessagesComeSoon() {
+  void deliveryLatencyIsLowWithoutFaults() {
     SeedRuns report =
         SeedRuns.run(new TopicsWorkload()::run, RunConfig.of(1, Set.of()), 2, 2, result -> {});
     assertThat(report.violations()).isEmpty();

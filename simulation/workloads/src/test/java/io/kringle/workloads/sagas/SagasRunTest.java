@@ -57,13 +57,13 @@ class SagasRunTest {
 
   @Test
   @Tag("long")
-  void compensationInForwardOrderIsFound() {
+  void detectsCompensationInForwardOrder() {
     assertFound("an earlier step was compensated before hotel", ForwardOrder::new);
   }
 
   @Test
   @Tag("long")
-  void aStepWithUnknownOutcomeThatIsNotCompensatedIsFound() {
+  void detectsUncompensatedStepWithUnknownOutcome() {
     assertFound("an earlier step was compensated before|is in effect", UnknownOutcomeIgnored::new);
   }
 

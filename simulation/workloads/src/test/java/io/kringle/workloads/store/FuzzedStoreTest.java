@@ -27,12 +27,12 @@ class FuzzedStoreTest {
   }
 
   @Test
-  void noStepThrowsForADistortedMessage() {
+  void nodesSurviveMutatedMessages() {
     DistortedMessages.distort(run(5, Set.of(FaultKind.CRASH)));
   }
 
   @Test
-  void noStepThrowsForAHostileReply() {
+  void nodesSurviveHostileReplies() {
     HostileReplies.answerAtRandom(run(4, Set.of()));
   }
 }

@@ -153,7 +153,7 @@ class PlantedBugsTest {
     "outcomes forgotten in a merge, 313",
     "a watch forgotten in a merge, 21",
   })
-  void isFound(String bug, long first) {
+  void simulationDetectsPlantedBug(String bug, long first) {
     long seed = first;
     Optional<String> found = wrong(config(seed, bug), bug);
     while (found.isEmpty() && seed < MAX_SEEDS) {

@@ -45,7 +45,7 @@ class StoreRunTest {
   }
 
   @Test
-  void theStoreKeepsItsWord() {
+  void storeGuaranteesHoldUnderAllFaults() {
     int seeds = TestSize.of(6, 20);
     SeedRuns report =
         SeedRuns.run(new StoreWorkload()::run, RunConfig.of(1, ALL), seeds, 2, result -> {});
@@ -108,7 +108,7 @@ class StoreRunTest {
     "740708, an old copy waited for a voter that its arc had replaced since",
     "714723, a node with an old copy of its disk was in doubt no more when it started again"
   })
-  void aSeedThatHasFoundABugDoesSoNoMore(long seed, String bug) {
+  void regressionSeedsPass(long seed, String bug) {
     assertThat(runWithoutCounter(seed, ALL).violation()).as(bug).isEmpty();
   }
 
@@ -131,19 +131,19 @@ class StoreRunTest {
     "216, the arcs that had its ids by then were never all confirmed",
     "537, the clock of a merged arc was as late as all members of one had been down"
   })
-  void aSeedThatHasFoundABugInMergesDoesSoNoMore(long seed, String bug) {
+  void regressionSeedsForArcMergesPass(long seed, String bug) {
     assertThat(runWithoutCounter(seed, EARLIER_FAULTS).violation()).as(bug).isEmpty();
   }
 
   @Test
-  void aSeedIsOneRun() {
+  void sameSeedReproducesRun() {
     RunResult first = run(5, WorldFilter.NONE);
     assertThat(first).usingRecursiveComparison().isEqualTo(run(5, WorldFilter.NONE));
     assertThat(first.traceHash()).isNotEqualTo(run(6, WorldFilter.NONE).traceHash());
   }
 
   @Test
-  void withoutFaultsEveryQuestionIsAnsweredInTime() {
+  void withoutFaultsEveryOperationCompletesInTime() {
     Measurements counts =
         SeedRuns.run(new StoreWorkload()::run, RunConfig.of(1, Set.of()), 2, 2, result -> {})
             .measurements();
@@ -155,7 +155,7 @@ class StoreRunTest {
   }
 
   @Test
-  void aMemberThatVotesForEveryCandidateIsFound() {
+  void detectsMemberThatVotesForEveryCandidate() {
     WorldFilter lenient =
         (self, world, node) ->
             new ForwardingWorld(world) {
@@ -170,7 +170,7 @@ class StoreRunTest {
 
   @ParameterizedTest
   @CsvSource({"omits keys, not linearizable", "miscounts, the count of"})
-  void aLeaderThatGetsScansWrongIsFound(String bug, String violation) {
+  void detectsLeaderThatReturnsWrongScanResults(String bug, String violation) {
     Codec codec = new KryoCodec(Schemas.all());
     WorldFilter wrong =
         (self, world, node) ->

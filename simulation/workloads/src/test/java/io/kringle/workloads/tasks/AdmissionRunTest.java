@@ -24,19 +24,19 @@ class AdmissionRunTest {
   }
 
   @Test
-  void aSeedIsOneRun() {
+  void sameSeedReproducesRun() {
     long first = trace(1);
     assertThat(trace(1)).isEqualTo(first).isNotEqualTo(trace(2));
   }
 
   @Test
-  void aNodeThatAdmitsTooMuchIsFound() {
+  void detectsNodeThatExceedsItsCapacity() {
     assertThat(run(1, AdmissionRun.CAPACITY + 1).violation().orElseThrow())
         .contains("exceeds its cpu capacity");
   }
 
   @Test
-  void aRefusalWithAnEffectIsFound() {
+  void detectsRefusedCallThatWasHandled() {
     int call = log.called("a", "owner");
     log.struck("owner");
     log.ended(call, true);
@@ -50,14 +50,14 @@ class AdmissionRunTest {
   }
 
   @Test
-  void aCallWithoutAnEndIsFound() {
+  void detectsCallThatNeverCompletes() {
     log.called("a", "owner");
     assertThat(log.verdict())
         .hasValue("call 0 completed 0 times, but every call must complete exactly once");
   }
 
   @Test
-  void aFourthOtherNodeIsFound() {
+  void detectsCallRetriedOnTooManyNodes() {
     log.asked(List.of(1L, 1L, 1L, 1L, 1L));
     assertThat(log.verdict()).isPresent();
   }

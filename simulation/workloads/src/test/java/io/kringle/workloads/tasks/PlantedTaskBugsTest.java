@@ -51,7 +51,7 @@ class PlantedTaskBugsTest {
     "TIME_WITHOUT_TASK, 278",
     "TIMES_COUNTED_IN_MEMORY, 53",
   })
-  void isFound(PlantedTaskBug bug, long first) {
+  void simulationDetectsPlantedBug(PlantedTaskBug bug, long first) {
     Codec codec = new KryoCodec(Schemas.all());
     long seed = first;
     Optional<String> found = violation(seed, bug.filter(codec));

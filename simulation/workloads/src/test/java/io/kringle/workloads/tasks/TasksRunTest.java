@@ -37,7 +37,7 @@ class TasksRunTest {
   }
 
   @Test
-  void aSeedIsOneRun() {
+  void sameSeedReproducesRun() {
     RunResult one = run(5);
     RunResult same = run(5);
     assertThat(same.traceHash()).isEqualTo(one.traceHash()).isNotEqualTo(run(6).traceHash());
@@ -60,7 +60,7 @@ class TasksRunTest {
 
   /** A merge set the clock of an arc back, and tasks were due no more. */
   @Test
-  void aSeedThatHasFoundABugDoesSoNoMore() {
+  void regressionSeedPasses() {
     assertThat(run(1_000_629).violation()).isEmpty();
   }
 }

@@ -87,7 +87,7 @@ class BadRequestsTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"GET", "HEAD", "PUT", "DELETE"})
-  void aKeyThatIsNone(String method) throws IOException {
+  void rejectsEmptyOrOverlongKey(String method) throws IOException {
     assertRefused(method, "", 400);
     assertRefused(method, "k".repeat(1_025), 400);
     assertRefused(method, "%F0%9F%A5%A8".repeat(257), 400);
@@ -105,13 +105,13 @@ class BadRequestsTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"/v1/kv/%", "/v1/kv/%zz", "/v1/kv/a%4", "/v1/kv/%C3%28", "/v1/kv/%FF"})
-  void aPathThatCannotBeDecoded(String path) throws IOException {
+  void undecodablePathGets400(String path) throws IOException {
     assertProblem(raw(request("GET", path)), 400);
     assertProblem(raw(request("PUT", path, "Content-Length: 0")), 400);
   }
 
   @Test
-  void whatIsNoRequest() throws IOException {
+  void unknownHttpMethodGets501() throws IOException {
     assertProblem(raw(request("BREW", "/v1/kv/a")), 501);
   }
 
@@ -127,13 +127,13 @@ class BadRequestsTest {
         "If-Match: \"99999999999999999999\"",
         "If-Match: *\r\nIf-None-Match: *",
       })
-  void aConditionThatIsNotUnderstood(String header) throws IOException {
+  void malformedPreconditionGets400(String header) throws IOException {
     assertProblem(raw(request("PUT", "/v1/kv/condition", header, "Content-Length: 0")), 400);
     assertThat(web.get("/v1/kv/condition").statusCode()).isEqualTo(404);
   }
 
   @Test
-  void aValueOverTheLimitWithAndWithoutItsLength() throws IOException {
+  void rejectsOversizedValueWithOrWithoutContentLength() throws IOException {
     byte[] tooLarge = new byte[LIMIT + 1];
     assertProblem(raw(request("PUT", "/v1/kv/large", "Content-Length: " + tooLarge.length)), 413);
     assertProblem(
@@ -159,7 +159,7 @@ class BadRequestsTest {
         "/v1/topic",
         "/v1/locate"
       })
-  void anUnknownPath(String path) throws IOException {
+  void unknownPathGets404(String path) throws IOException {
     assertProblem(raw(request("GET", path)), 404);
   }
 
@@ -174,7 +174,7 @@ class BadRequestsTest {
         "PUT /v1/ring",
         "POST /healthz",
       })
-  void aWrongMethod(String line) throws IOException {
+  void wrongMethodGets405WithAllowHeader(String line) throws IOException {
     int blank = line.indexOf(' ');
     String answer =
         raw(request(line.substring(0, blank), line.substring(blank + 1), "Content-Length: 0"));
@@ -184,7 +184,7 @@ class BadRequestsTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"a%2Fb", "%20", "gr%C3%BC%C3%9Fe", "%F0%9F%A5%A8", "a+b", "%25", "..%2F"})
-  void anyKeyAndAnyBytesGoRound(String key) throws IOException {
+  void arbitraryKeysAndBytesRoundTrip(String key) throws IOException {
     byte[] bytes = new byte[256];
     for (int i = 0; i < bytes.length; i++) {
       bytes[i] = (byte) i;
@@ -202,7 +202,7 @@ class BadRequestsTest {
   /** As no client sends it that resolves dots before. */
   @ParameterizedTest
   @ValueSource(strings = {"..", ".", "../healthz", "a/../b"})
-  void dotsAreNoDirections(String key) throws IOException {
+  void dotSegmentsInKeyAreNotResolved(String key) throws IOException {
     assertThat(raw(request("PUT", "/v1/kv/" + key, "Content-Length: 0"))).contains(" 201 ");
     assertThat(web.get("/v1/kv/" + key.replace(".", "%2E")).statusCode()).isEqualTo(200);
     assertThat(raw(request("GET", "http://localhost/v1/kv/" + key))).contains(" 200 ");
@@ -215,14 +215,14 @@ class BadRequestsTest {
   }
 
   @Test
-  void aSlashInATopicIsSaidToBeEncoded() throws IOException {
+  void slashInTopicNameGetsPercentEncodingHint() throws IOException {
     String answer = raw(request("GET", "/v1/topics/a/b"));
     assertProblem(answer, 404);
     assertThat(answer).contains("%2F");
   }
 
   @Test
-  void keysThatLookAlikeAreTwo() {
+  void singleAndDoubleEncodedKeysAreDistinct() {
     assertThat(web.put("/v1/kv/one%2Ftwo", "slash").statusCode()).isEqualTo(201);
     assertThat(web.put("/v1/kv/one%252Ftwo", "percent").statusCode()).isEqualTo(201);
     assertThat(web.get("/v1/kv/one%2ftwo").body()).isEqualTo("slash");

@@ -49,7 +49,7 @@ class DamagedDiskOfProcessTest {
   }
 
   @Test
-  void oneOfThreeIsANewMemberAndNothingIsMissing() throws IOException {
+  void nodeWithDamagedDiskRejoinsAsNewMemberWithoutDataLoss() throws IOException {
     try (ProcessRing ring = new ProcessRing(directory)) {
       List<String> names = List.of("a", "b", "c");
       ring.found(names);
@@ -81,7 +81,7 @@ class DamagedDiskOfProcessTest {
 
   /** A table is read block by block, so that damage is met only when a client reads there. */
   @Test
-  void damageThatIsMetWhileTheNodeRunsMakesItANewMember() throws IOException {
+  void damageFoundAtRuntimeRestartsNodeAsNewMember() throws IOException {
     try (ProcessRing ring = new ProcessRing(directory)) {
       ring.found(List.of("a", "b", "c"));
       writeAll(ring.web("a"));
@@ -123,7 +123,7 @@ class DamagedDiskOfProcessTest {
   }
 
   @Test
-  void aNodeThatIsAloneRefusesUntilTheLossIsAccepted() throws IOException {
+  void singleNodeRefusesToStartUntilDataLossIsAccepted() throws IOException {
     try (Processes processes = new Processes(directory)) {
       JvmNode alone = processes.start("a");
       writeAll(new Web(alone));

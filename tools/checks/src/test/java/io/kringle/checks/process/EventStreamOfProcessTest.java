@@ -51,7 +51,7 @@ class EventStreamOfProcessTest {
   }
 
   @Test
-  void aReaderThatDoesNotReadCostsLittleAndIsToldWhatIsKeptNoMore() throws IOException {
+  void stalledReaderUsesBoundedMemoryAndIsToldOfMissedMessages() throws IOException {
     Endpoint at = Endpoint.parse(node.http());
     byte[] large = new byte[LARGE];
     Arrays.fill(large, (byte) 'x');

@@ -46,7 +46,7 @@ class FaultyProcessesTest {
   @TempDir Path directory;
 
   @Test
-  void whatClientsWereToldWhileNodesDiedAndSleptIsInOrder()
+  void historyIsLinearizableWhileNodesAreKilledAndPaused()
       throws IOException, InterruptedException {
     System.out.println("kringle.test.faults.seed=" + seed);
     try (ProcessRing ring = new ProcessRing(directory)) {

@@ -24,7 +24,7 @@ class FullDiskOfProcessTest {
   }
 
   @Test
-  void aNodeWithAFullDiskRefusesValuesAndSaysSoWhileReadingAndDeletingGoOn() throws IOException {
+  void fullDiskRejectsPutsButServesReadsAndDeletes() throws IOException {
     try (Processes processes = new Processes(directory)) {
       JvmNode roomy = processes.start("a");
       new Web(roomy).put("/v1/kv/kept", "value");

@@ -67,7 +67,7 @@ class HostileBytesTest {
   }
 
   @Test
-  void readersAndWritersDoNotNotice() throws IOException {
+  void garbageOnPeerPortDoesNotAffectReadsAndWrites() throws IOException {
     Await.await().until(() -> new Web(first).json("/v1/ring/nodes").path("nodes").size() == 2);
     AtomicBoolean over = new AtomicBoolean();
     AtomicInteger done = new AtomicInteger();

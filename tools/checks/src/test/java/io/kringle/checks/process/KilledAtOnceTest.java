@@ -47,7 +47,7 @@ class KilledAtOnceTest {
   @TempDir Path directory;
 
   @Test
-  void nothingThatWasAcknowledgedIsMissing() throws IOException {
+  void acknowledgedWritesSurviveKillOfAllNodes() throws IOException {
     System.out.println("kringle.test.killed.seed=" + seed);
     Path os = Files.writeString(directory.resolve("os.conf"), "kringle.durability = os");
     try (ProcessRing ring = new ProcessRing(directory, "--config", os.toString())) {

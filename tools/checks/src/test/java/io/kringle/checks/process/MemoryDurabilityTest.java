@@ -67,7 +67,7 @@ class MemoryDurabilityTest {
 
   /** Killed as soon as it is ready, it must not take itself for one that was alone. */
   @Test
-  void aNewcomerKnowsItsWayBackFromTheFirstMoment() {
+  void newNodePersistsItsPeersBeforeReportingReady() {
     JvmNode a = processes.start("a", "--config", config);
     JvmNode b = processes.start("b", "--config", config, "--seeds", a.listen());
     b.kill();
@@ -84,7 +84,7 @@ class MemoryDurabilityTest {
   }
 
   @Test
-  void aNodeThatWasAloneServesANewRing() {
+  void restartedSingleNodeFoundsNewEmptyRing() {
     JvmNode alone = processes.start("a", "--config", config);
     new Web(alone).put("/v1/kv/key", "value");
     String ring = new Web(alone).json("/v1/ring").path("ringId").asText();

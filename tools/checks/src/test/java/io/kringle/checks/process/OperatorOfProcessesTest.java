@@ -21,7 +21,7 @@ final class OperatorOfProcessesTest {
   @TempDir Path directory;
 
   @Test
-  void theSurvivorsLogTheDeathTheNewLeaderTheFillingAndTheEnd() {
+  void survivorsLogCrashElectionAndReplicaRepair() {
     List<String> names = List.of("a", "b", "c", "d");
     try (ProcessRing ring = new ProcessRing(directory)) {
       ring.found(names);

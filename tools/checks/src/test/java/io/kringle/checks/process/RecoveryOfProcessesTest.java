@@ -73,7 +73,7 @@ class RecoveryOfProcessesTest {
   }
 
   @Test
-  void theLastOneGoesOnByRequestAndTheOthersYieldWhenTheyAreBack()
+  void lastSurvivorServesAfterRecoveryAndReturningNodesAdoptItsState()
       throws IOException, InterruptedException {
     try (Processes processes = new Processes(directory)) {
       JvmNode a = processes.start("a");

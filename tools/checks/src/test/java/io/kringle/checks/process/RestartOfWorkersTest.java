@@ -54,7 +54,7 @@ final class RestartOfWorkersTest {
   }
 
   @Test
-  void eachTaskIsRunOnceAndNoneWaitsForANodeThatWent() throws IOException {
+  void eachTaskRunsOnceAndNoneWaitsForStoppedNode() throws IOException {
     ring.found(NAMES);
     PatientWriter writer =
         new PatientWriter(

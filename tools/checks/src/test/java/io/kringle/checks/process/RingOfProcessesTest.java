@@ -105,7 +105,7 @@ class RingOfProcessesTest {
 
   @Test
   @Order(1)
-  void theRingFindsItselfAgainWithoutAnySeed() {
+  void ringReformsAfterFullRestartWithoutSeeds() {
     ring.killAll();
     ring.startAll(NAMES);
 
@@ -115,7 +115,7 @@ class RingOfProcessesTest {
 
   @Test
   @Order(2)
-  void whenALeaderIsKilledAnotherAnswersAndItComesBackToItsRecords() {
+  void killedLeaderIsReplacedAndLeadsAgainAfterRestart() {
     String key = "/v1/kv/key-7";
     String killed = ring.leader("key-7", "a");
     String leader = ring.node(killed).id();
@@ -139,7 +139,7 @@ class RingOfProcessesTest {
 
   @Test
   @Order(3)
-  void aNodeWhoseLogWasTornRemembersTheRestAndFetchesWhatItLost() throws IOException {
+  void nodeWithTornLogRecoversMissingWritesFromPeers() throws IOException {
     ring.node("c").kill();
     tear(writeAheadLog(ring.data("c").resolve("records")));
     ring.startAll(List.of("c"));
@@ -169,7 +169,7 @@ class RingOfProcessesTest {
 
   @Test
   @Order(4)
-  void aNodeWithoutItsDataIsAStrangerThatDoesNotVoteAsBefore() throws IOException {
+  void nodeThatLostItsDataDoesNotCountTowardsOldMajority() throws IOException {
     String lost = ring.node("c").id();
     Processes.killAtOnce(List.of(ring.node("b"), ring.node("c")));
     deleteTree(ring.data("c"));
@@ -226,7 +226,7 @@ class RingOfProcessesTest {
 
   @Test
   @Order(6)
-  void whenANodeStopsInOrderTheOthersServeEverythingAtOnce() {
+  void dataStaysAvailableWhenNodeStopsGracefully() {
     ring.awaitWhole();
     assertStopsInOrder("a");
     assertEverythingIsThere();

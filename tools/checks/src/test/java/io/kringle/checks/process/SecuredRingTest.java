@@ -74,7 +74,7 @@ final class SecuredRingTest {
   }
 
   @Test
-  void fiveCommandsMakeARingThatNoOtherNodeEnters() throws Exception {
+  void documentedCommandsCreateRingThatRejectsUnknownNodes() throws Exception {
     List<String> commands = commands("### Five commands");
     assertThat(commands).hasSize(5);
     bash(commands.subList(0, 4));
@@ -153,7 +153,7 @@ final class SecuredRingTest {
   }
 
   @Test
-  void aRingThatRunsGetsIdentitiesNodeByNode() throws IOException {
+  void runningRingMigratesToCertificatesNodeByNode() throws IOException {
     ProcessRing ring = ring();
     ring.found(NAMES);
     PatientWriter writer =

@@ -70,19 +70,19 @@ class StartUpTest {
   }
 
   @Test
-  void aDataDirectoryInUse() throws IOException, InterruptedException {
+  void refusesDataDirectoryInUse() throws IOException, InterruptedException {
     String data = processes.data("running").toString();
     assertRefused(node("--data", data), FAILED, data, "in use");
   }
 
   @Test
-  void aDataDirectoryThatIsAFile() throws IOException, InterruptedException {
+  void refusesDataDirectoryThatIsAFile() throws IOException, InterruptedException {
     String file = Files.writeString(directory.resolve("file"), "x").toString();
     assertRefused(node("--data", file), FAILED, file, "not a directory");
   }
 
   @Test
-  void anIdentityThatCannotBeRead() throws IOException, InterruptedException {
+  void refusesUnreadableIdentityFile() throws IOException, InterruptedException {
     assertRefused(
         node("--data", identity("garbage", "{\"format\":\n\u0000 nonsense")),
         FAILED,
@@ -94,7 +94,7 @@ class StartUpTest {
   }
 
   @Test
-  void dataOfAnotherRingThanTheSeeds() throws IOException, InterruptedException {
+  void refusesDataFromDifferentRingThanSeeds() throws IOException, InterruptedException {
     String other;
     try (JvmNode elsewhere = processes.start("elsewhere")) {
       other = new Web(elsewhere).json("/v1/ring").path("ringId").asText();
@@ -114,7 +114,7 @@ class StartUpTest {
   }
 
   @Test
-  void aSeedThatIsNoNode() throws IOException, InterruptedException {
+  void failsIfSeedIsNotKringleNode() throws IOException, InterruptedException {
     assertRefused(
         node("--config", impatient.toString(), "--seeds", running.http()),
         FAILED,
@@ -142,7 +142,7 @@ class StartUpTest {
   }
 
   @Test
-  void aPortInUse() throws IOException, InterruptedException {
+  void failsIfPortIsInUse() throws IOException, InterruptedException {
     assertRefused(
         processes.run("node", "--listen", running.listen(), "--http", "127.0.0.1:0"),
         FAILED,
@@ -154,7 +154,7 @@ class StartUpTest {
   }
 
   @Test
-  void theIdOfALiveNode() throws IOException, InterruptedException {
+  void refusesIdOfLiveNode() throws IOException, InterruptedException {
     Ended ended = node("--id", running.id(), "--seeds", running.listen());
 
     assertThat(ended.exit()).isEqualTo(FAILED);
@@ -165,7 +165,7 @@ class StartUpTest {
   }
 
   @Test
-  void anIdThatIsNotTheStoredOne() throws IOException, InterruptedException {
+  void refusesIdThatDiffersFromStoredId() throws IOException, InterruptedException {
     String stored = "0".repeat(40);
     String wanted = "f".repeat(40);
     String data = identity("stored", "{\"format\":1,\"id\":\"" + stored + "\",\"incarnation\":7}");
@@ -173,7 +173,7 @@ class StartUpTest {
   }
 
   @Test
-  void settingsThatCannotBe() throws IOException, InterruptedException {
+  void rejectsInvalidSettings() throws IOException, InterruptedException {
     assertRefused(node("--id", "xyz"), USAGE, "xyz");
     Path unknown = Files.writeString(directory.resolve("unknown.conf"), "kringle.replica = 3");
     assertRefused(
@@ -181,7 +181,7 @@ class StartUpTest {
   }
 
   @Test
-  void aNodeOnItsOwnEndsInOrder() {
+  void singleNodeStopsCleanlyAndRestarts() {
     try (JvmNode alone = processes.start("alone")) {
       assertThat(alone.stop()).isZero();
     }

@@ -80,7 +80,7 @@ final class StopAndLeaveTest {
   }
 
   @Test
-  void aStopKeepsThePlaceAndALeaveGivesItUp() throws Exception {
+  void stopKeepsMembershipAndLeaveEndsIt() throws Exception {
     ring.found(NAMES);
     for (int i = 0; i < KEYS; i++) {
       assertThat(ring.web("a").put("/v1/kv/key" + i, "value").statusCode()).isEqualTo(201);

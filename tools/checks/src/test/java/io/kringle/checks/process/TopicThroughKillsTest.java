@@ -36,7 +36,7 @@ class TopicThroughKillsTest {
   @TempDir Path directory;
 
   @Test
-  void aLastingSubscriberGetsEachAcknowledgedMessageOnceAndInOrder() throws IOException {
+  void survivingSubscriberGetsEachAcknowledgedMessageOnceInOrder() throws IOException {
     try (ProcessRing ring = new ProcessRing(directory)) {
       ring.found(NAMES);
       keepAll(ring.web("a"));

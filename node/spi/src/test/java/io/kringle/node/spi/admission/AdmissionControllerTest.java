@@ -104,7 +104,7 @@ class AdmissionControllerTest {
   }
 
   @Test
-  void requestsBeginAsOthersEnd() {
+  void queuedRequestsStartAsRunningOnesFinish() {
     for (int i = 0; i < 4; i++) {
       assertThat(enter(i, 1, ResourceRequest.cpu(1))).isEmpty();
     }
@@ -120,7 +120,7 @@ class AdmissionControllerTest {
   }
 
   @Test
-  void whatWouldWaitForLongIsRefusedAtOnce() {
+  void refusesRequestImmediatelyIfExpectedWaitIsTooLong() {
     enter(0, 1, ResourceRequest.cpu(1));
     endOne();
     int refused = 0;
@@ -141,7 +141,7 @@ class AdmissionControllerTest {
   }
 
   @Test
-  void theLeastUrgentGivesWay() {
+  void urgentRequestEvictsLowestPriorityWaiter() {
     enter(0, 1, ResourceRequest.cpu(2));
     endOne();
     enter(1, 1, ResourceRequest.cpu(2));
@@ -156,7 +156,7 @@ class AdmissionControllerTest {
   }
 
   @Test
-  void whatTheNodeDoesNotHaveIsRefused() {
+  void refusesRequestExceedingDeclaredCapacity() {
     assertThat(enter(0, 0, ResourceRequest.of("licence", 1)).orElseThrow().reason())
         .contains("needs more of the resource 'licence' than this node has");
     assertThat(enter(0, 0, ResourceRequest.cpu(3))).isPresent();
@@ -175,7 +175,7 @@ class AdmissionControllerTest {
   }
 
   @Test
-  void urgencyCountsBetweenServices() {
+  void priorityAppliesAcrossServices() {
     enter(0, 3, ResourceRequest.cpu(2));
     enter(1, 3, ResourceRequest.cpu(2));
     enter("urgent", 2, 0, ResourceRequest.cpu(2));
@@ -184,7 +184,7 @@ class AdmissionControllerTest {
   }
 
   @Test
-  void whatNoEarlierRequestNeedsMayBeTaken() {
+  void laterRequestMayUseResourcesNoEarlierWaiterNeeds() {
     enter("train", 0, 0, ResourceRequest.of("gpu", 1));
     enter("draw", 1, 0, ResourceRequest.cpu(1), ResourceRequest.of("gpu", 1));
     enter(2, 1, ResourceRequest.cpu(1));
@@ -194,7 +194,7 @@ class AdmissionControllerTest {
 
   @ParameterizedTest
   @CsvSource({"0, 40", "30, 15"})
-  void aWaiterIsRefusedInTimeThoughNothingEnds(long within, long timeout) {
+  void waiterTimesOutEvenIfNoRequestFinishes(long within, long timeout) {
     withinMillis = within;
     enter(0, 1, ResourceRequest.cpu(1));
     endOne();
@@ -225,7 +225,7 @@ class AdmissionControllerTest {
   }
 
   @Test
-  void aWaiterWhoseTimerIsLateDoesNotBegin() {
+  void expiredWaiterDoesNotStartEvenIfTimerIsLate() {
     withinMillis = TAKES.toMillis();
     enter(0, 1, ResourceRequest.cpu(2));
     enter(1, 1, ResourceRequest.cpu(2));
@@ -234,7 +234,7 @@ class AdmissionControllerTest {
   }
 
   @Test
-  void needsOfOneResourceAreAddedUp() {
+  void sumsMultipleRequestsForSameResource() {
     enter(0, 1, ResourceRequest.cpu(1));
     enter("twice", 1, 1, ResourceRequest.cpu(1), ResourceRequest.cpu(1));
     assertThat(meters.get("kringle.capacity.used").tag("resource", "cpu").gauge().value())
@@ -244,7 +244,7 @@ class AdmissionControllerTest {
   }
 
   @Test
-  void refusalsAreCountedUnderFewLabels() {
+  void refusalMetricsHaveBoundedLabelCount() {
     for (int i = 0; i < AdmissionMeters.MAX_LABELS + 7; i++) {
       enter("service " + i, i, 1, ResourceRequest.cpu(1), ResourceRequest.of("gpu", 2));
     }
@@ -254,7 +254,7 @@ class AdmissionControllerTest {
 
   /** Of no resource more is used than there is, and whatever is begun or waits is begun once. */
   @Property(tries = 200)
-  void noMoreIsUsedThanDeclared(@ForAll long seed) {
+  void usageNeverExceedsDeclaredCapacity(@ForAll long seed) {
     Random random = new Random(seed);
     AdmissionController any =
         new AdmissionController(
@@ -298,7 +298,7 @@ class AdmissionControllerTest {
 
   @ParameterizedTest
   @CsvSource({"cpu, none", "cpu, 0", "memory, 60 apples", "other, gpu", "other, gpu=many"})
-  void aWrongSettingIsNamed(String setting, String value) {
+  void errorNamesInvalidCapacitySetting(String setting, String value) {
     Optional<String> given = Optional.of(value);
     Optional<String> none = Optional.empty();
     Capacity.Settings settings =
@@ -312,7 +312,7 @@ class AdmissionControllerTest {
   }
 
   @Test
-  void settingsSayWhatThereIs() {
+  void parsesDeclaredCapacityFromSettings() {
     Capacity capacity =
         Capacity.of(
             new Capacity.Settings(

@@ -77,7 +77,7 @@ final class ClassChangesTest {
   }
 
   @Property(tries = 500)
-  void everyVersionReadsBackWhatItSetAndKeepsWhatNoneKnows(
+  void everyClassVersionRoundTripsAndPreservesUnknownFields(
       @ForAll("histories") List<Object> history) {
     Bytes stored = json("{'note':1.50}");
     for (Object value : history) {
@@ -131,7 +131,7 @@ final class ClassChangesTest {
   record Book(Map<String, Renamed> people) {}
 
   @Test
-  void manyRenamedFieldsCostNoUnknownOnes() {
+  void renamingManyFieldsLosesNoUnknownFields() {
     Map<String, Renamed> people = new LinkedHashMap<>();
     Map<String, Map<String, String>> stored = new LinkedHashMap<>();
     for (int i = 0; i < 500; i++) {

@@ -102,7 +102,7 @@ final class JsonCodecTest {
   }
 
   @Test
-  void aNullThatBecomesAnObjectIsTheNewObject() throws Exception {
+  void mergeReplacesStoredNullWithNewObject() throws Exception {
     Bytes stored = json("{'name':'Ada','address':null}");
     assertJson(
         people.merge(stored, people.read(stored).movedTo(new Address("A", "B"))),
@@ -110,8 +110,7 @@ final class JsonCodecTest {
   }
 
   @Test
-  void aListThatWasNotChangedKeepsTheUnknownFieldsOfItsElementsAndOneThatWasIsReplacedWhole()
-      throws Exception {
+  void unchangedListKeepsUnknownFieldsAndChangedListIsReplaced() throws Exception {
     Bytes stored =
         json(
             "{'name':'Ada','former':[{'street':'A','city':'B','geo':1},{'street':'C','city':'D'}]}");
@@ -125,7 +124,7 @@ final class JsonCodecTest {
   }
 
   @Test
-  void whatWasNotChangedKeepsItsForm() {
+  void mergePreservesFormattingOfUnchangedNumbers() {
     Bytes stored =
         json(
             "{'name':'Ada','exact':0.1000,'huge':1E+400,'long':12345678901234567890123,'list':[1.0,1]}");
@@ -179,7 +178,7 @@ final class JsonCodecTest {
   }
 
   @Test
-  void aClassWithFieldsWorksToo() throws Exception {
+  void mergesMutableClassWithFields() throws Exception {
     JsonCodec<Counter> codec = new JsonCodec<>(Counter.class);
     Bytes stored = json("{'count':1,'names':['a'],'more':{'x':1}}");
     Counter counter = codec.read(stored);
@@ -191,7 +190,7 @@ final class JsonCodecTest {
   @ParameterizedTest
   @ValueSource(
       strings = {"", "{", "null", "[]", "{'name':{}}", "{'name':'Ada'} {}", "\u0000\u0001"})
-  void whatIsNoSuchJsonFailsAndSaysWhatItWasReadAs(String text) {
+  void malformedJsonErrorNamesTargetType(String text) {
     assertThatThrownBy(() -> people.read(json(text)))
         .isInstanceOf(MalformedEntityException.class)
         .hasMessageContaining("of JSON as Person: ");
@@ -200,7 +199,7 @@ final class JsonCodecTest {
   }
 
   @Test
-  void anUnknownNumberTooLongForJacksonIsMalformedRatherThanABrokenInvariant() {
+  void overlongUnknownNumberFailsAsMalformed() {
     Bytes stored =
         json("{'name':'Ada','unknown':" + "9".repeat(DefaultMapper.MAX_TOKEN_LENGTH + 1) + "}");
     assertThatThrownBy(() -> people.merge(stored, new Person("Augusta", 1, null, null)))
@@ -212,7 +211,7 @@ final class JsonCodecTest {
   }
 
   @Test
-  void whatCannotBeWrittenSaysSo() {
+  void unserializableValueErrorNamesType() {
     JsonCodec<Unwritable> codec = new JsonCodec<>(Unwritable.class);
     assertThatThrownBy(() -> codec.write(new Unwritable()))
         .isInstanceOf(IllegalArgumentException.class)

@@ -153,7 +153,7 @@ final class SwarmsTest {
   }
 
   @Test
-  void aRottenPieceIsWithdrawnAndFetchedAgain() {
+  void corruptStoredPieceIsWithdrawnAndFetchedAgain() {
     open(BLOB, ALL);
     Remote bystander = host.connect(1, BLOB, NONE);
     host.connect(2, BLOB, NONE).say(new Corrupt(7));
@@ -193,7 +193,7 @@ final class SwarmsTest {
   }
 
   @Test
-  void refusesWhatWasNotAskedFor() {
+  void closesConnectionOnUnsolicitedPieceOrInvalidRequest() {
     open(BLOB, NONE);
     Remote pusher = host.connect(1, BLOB, ALL);
     assertThat(pusher.session.pieceStarted(3)).isEmpty();
@@ -221,7 +221,7 @@ final class SwarmsTest {
   }
 
   @Test
-  void aFullNodeMakesRoomWhenABusyPeerHasHadItsTurn() {
+  void nodeAtConnectionLimitAdmitsNewPeerAfterTimeSlice() {
     open(BLOB, NONE);
     List<Remote> busy = IntStream.range(0, 4).mapToObj(i -> host.connect(i, BLOB, ALL)).toList();
     for (Remote peer : busy) {

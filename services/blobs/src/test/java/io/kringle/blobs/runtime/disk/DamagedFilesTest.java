@@ -48,7 +48,7 @@ class DamagedFilesTest extends DiskFixture {
   }
 
   @Test
-  void noFlippedBitInASideFileLosesDataOrAMark() throws IOException {
+  void bitFlipInMetadataFileLosesNeitherDataNorPin() throws IOException {
     put(content).keep(KeepReason.PINNED, true);
     for (Path side : List.of(file(".manifest"), file(".state"))) {
       byte[] intact = Files.readAllBytes(side);
@@ -96,7 +96,7 @@ class DamagedFilesTest extends DiskFixture {
 
   @ParameterizedTest
   @EnumSource
-  void dataAloneIsEnoughAndGetsTheStrongestMarks(Damage damage) {
+  void blobIsRecoveredFromDataFileAloneAndProtectedFromEviction(Damage damage) {
     put(content);
     damage.apply(file(".manifest"));
     damage.apply(file(".state"));

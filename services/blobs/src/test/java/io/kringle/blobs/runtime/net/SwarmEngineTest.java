@@ -191,7 +191,7 @@ class SwarmEngineTest {
   }
 
   @Test
-  void aPieceThatRotsIsNotServedButFetchedAgain() throws IOException {
+  void corruptStoredPieceIsNotServedButFetchedAgain() throws IOException {
     EngineNode rotten = announced(UNLIMITED);
     Manifest blob = put(rotten, 3 * PIECE);
     EngineNode healthy =

@@ -40,7 +40,7 @@ class SwarmFramesTest {
   }
 
   @Property(tries = 50)
-  void anyListOfPiecesSurvives(@ForAll List<@IntRange(max = 4095) Integer> pieces) {
+  void anyPieceListRoundTrips(@ForAll List<@IntRange(max = 4095) Integer> pieces) {
     assertThat(roundTrip(new SwarmMessage.Have(pieces))).hasSize(8 + 4 * pieces.size());
   }
 }

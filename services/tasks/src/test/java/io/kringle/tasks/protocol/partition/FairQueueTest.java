@@ -90,7 +90,7 @@ final class FairQueueTest {
   }
 
   @Test
-  void allLinesShareTheMemoryAndNoTaskIsForgotten() {
+  void tenantsShareMemoryLimitAndNoTaskIsLost() {
     fill();
 
     Set<String> begun = new HashSet<>();
@@ -105,7 +105,7 @@ final class FairQueueTest {
   }
 
   @Test
-  void aNewLeaderReadsOnlyWhatItHandsOut() {
+  void newLeaderReadsOnlyTasksItDispatches() {
     fill();
     collection.lines = new FairQueue(collection);
     collection.tasks.keySet().stream()

@@ -41,7 +41,7 @@ final class RecurrenceTest {
   }
 
   @Test
-  void aSkippedTimeIsFollowedByTheNextMoment() {
+  void timeSkippedByDaylightSavingFiresRightAfterGap() {
     assertThat(next("30 2 * * * Europe/Berlin", "2026-03-28T00:00:00Z", 3))
         .containsExactly(
             "2026-03-28T02:30+01:00", "2026-03-29T03:00+02:00", "2026-03-30T02:30+02:00");
@@ -50,13 +50,13 @@ final class RecurrenceTest {
   }
 
   @Test
-  void aTimeThatComesTwiceCountsOnce() {
+  void timeRepeatedByDaylightSavingFiresOnce() {
     assertThat(next("30 2 * * * Europe/Berlin", "2026-10-24T12:00:00Z", 2))
         .containsExactly("2026-10-25T02:30+02:00", "2026-10-26T02:30+01:00");
   }
 
   @Test
-  void atEachHourTheTimeThatPassesCounts() {
+  void hourlyCronFollowsElapsedTimeAcrossDaylightSaving() {
     assertThat(next("30 * * * * Europe/Berlin", "2026-10-24T23:40:00Z", 3))
         .containsExactly(
             "2026-10-25T02:30+02:00", "2026-10-25T02:30+01:00", "2026-10-25T03:30+01:00");
@@ -65,7 +65,7 @@ final class RecurrenceTest {
   }
 
   @Test
-  void thereMayBeNoTimeAtAll() {
+  void impossibleCronHasNoNextOccurrence() {
     assertThat(of("0 0 30 2 * UTC").next(0)).isZero();
     long now = Instant.parse("2027-01-01T00:00:00Z").toEpochMilli();
     assertThat(of("* 2 25-31 3 */7 Europe/Berlin").next(now)).as("always skipped").isZero();
@@ -92,7 +92,7 @@ final class RecurrenceTest {
         "@yearly UTC | 2028-01-01T00:00Z 2029-01-01T00:00Z",
         "@annually UTC | 2028-01-01T00:00Z 2029-01-01T00:00Z",
       })
-  void theDialectIsThatOfCrontab(String text, String times) {
+  void followsCrontabSyntax(String text, String times) {
     List<String> expected = List.of(times.split(" ", -1));
     assertThat(next(text, "2027-10-30T12:00:00Z", expected.size())).isEqualTo(expected);
   }
@@ -120,7 +120,7 @@ final class RecurrenceTest {
         "every 1ms | between 1s and 3650d, such as 90s",
         "'' | is neither an interval such as 'every 15m' nor a cron expression",
       })
-  void whatIsNoTimeIsExplained(String text, String reason) {
+  void rejectsInvalidExpressionWithReason(String text, String reason) {
     assertThat(Recurrence.parse(text))
         .isInstanceOfSatisfying(
             Result.Failed.class,
@@ -133,7 +133,7 @@ final class RecurrenceTest {
 
   /** No time comes twice, whenever one asks. */
   @Property(tries = 300)
-  void timesRise(
+  void occurrencesAreStrictlyIncreasing(
       @ForAll @IntRange(max = 59) int minute,
       @ForAll @IntRange(max = 23) int hour,
       @ForAll @LongRange(min = 0, max = 4_000_000_000L) long second) {

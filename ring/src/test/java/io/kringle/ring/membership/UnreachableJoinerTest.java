@@ -10,7 +10,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /** A joining node that the seeds cannot reach at its advertised address. */
-class RingCutOffTest extends OneNode {
+class UnreachableJoinerTest extends OneNode {
   private static final String WHY = "cannot reach you at a:1: connection refused";
 
   private void assertGivenUp(Peer witness) {
@@ -22,14 +22,14 @@ class RingCutOffTest extends OneNode {
   }
 
   @Test
-  void theOnlySeedSaysSo() {
+  void joinFailsWhenOnlySeedCannotDialBack() {
     ring.join(List.of(FAR.endpoint()), outcomes::add);
     ring.dialBackFailed(FAR.endpoint(), true, WHY);
     assertGivenUp(FAR);
   }
 
   @Test
-  void theOtherSeedsAreAskedFirst() {
+  void triesOtherSeedsBeforeFailingOnDialBack() {
     ring.join(List.of(FAR.endpoint(), NEAR.endpoint()), outcomes::add);
     boolean farFirst = !world.take(FAR, JoinRequest.class).isEmpty();
     Peer first = farFirst ? FAR : NEAR;
@@ -42,7 +42,7 @@ class RingCutOffTest extends OneNode {
   }
 
   @Test
-  void aSeedThatDoesNotAnswerKnowsNothingOfIt() {
+  void silentSeedDoesNotPreventFailureOnDialBack() {
     ring.join(List.of(FAR.endpoint(), NEAR.endpoint()), outcomes::add);
     boolean farFirst = !world.take(FAR, JoinRequest.class).isEmpty();
     Peer witness = farFirst ? FAR : NEAR;
@@ -54,7 +54,7 @@ class RingCutOffTest extends OneNode {
   }
 
   @Test
-  void oneSeedThatReachesItIsEnough() {
+  void keepsJoiningIfOneSeedCanDialBack() {
     ring.join(List.of(FAR.endpoint(), NEAR.endpoint()), outcomes::add);
     ring.received(NEAR, new JoinRefused(false, "not yet"));
     ring.dialBackFailed(FAR.endpoint(), true, WHY);
@@ -63,7 +63,7 @@ class RingCutOffTest extends OneNode {
   }
 
   @Test
-  void whatMayChangeHasToLast() {
+  void transientDialBackFailureEndsJoinOnlyIfItPersists() {
     ring.join(List.of(FAR.endpoint()), outcomes::add);
     ring.dialBackFailed(FAR.endpoint(), false, WHY);
     world.pass(Duration.ofSeconds(5));
@@ -75,7 +75,7 @@ class RingCutOffTest extends OneNode {
   }
 
   @Test
-  void aNodeThatReturnsDoesNotServeAloneThen() {
+  void returningNodeDoesNotServeAloneAfterDialBackFailure() {
     ring.resume(RING_ID, List.of(FAR.endpoint()), outcomes::add);
     ring.dialBackFailed(FAR.endpoint(), true, WHY);
     assertGivenUp(FAR);
@@ -83,7 +83,7 @@ class RingCutOffTest extends OneNode {
   }
 
   @Test
-  void noneOfAFoundingRingCanReachIt() {
+  void foundingFailsWhenNoOtherFounderCanDialBack() {
     ring.found(RING_ID, List.of(SELF.endpoint(), FAR.endpoint()), 2, outcomes::add);
     ring.dialBackFailed(FAR.endpoint(), true, WHY);
     assertGivenUp(FAR);

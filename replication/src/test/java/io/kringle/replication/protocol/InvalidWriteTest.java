@@ -28,7 +28,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Writes that nobody can carry out: refused before they are logged, harmless if one is. */
-final class PoisonTest {
+final class InvalidWriteTest {
   private static final OpId OP = new OpId(1, 1);
 
   private final Cluster cluster = new Cluster(8);
@@ -71,7 +71,7 @@ final class PoisonTest {
 
   @ParameterizedTest
   @ValueSource(longs = {Long.MAX_VALUE, 0, -1, Long.MIN_VALUE})
-  void aLifeThatCannotBeIsNotEvenAMessage(long seconds) {
+  void writeRequestRejectsInvalidTimeToLive(long seconds) {
     Write write = living(Duration.ofSeconds(seconds));
 
     assertThatThrownBy(() -> new RecordMessage.WriteRequest(OP, write, 0, 0))
@@ -80,7 +80,7 @@ final class PoisonTest {
   }
 
   @Test
-  void aWriteThatHadEndedBeforeItBeganIsNotEvenAMessage() {
+  void writeRequestRejectsCompletionWatermarkBeyondItsOwnId() {
     Write write = new Write("k", WriteCondition.NONE, Optional.empty());
 
     assertThatThrownBy(() -> new RecordMessage.WriteRequest(OP, write, 0, OP.counter() + 1))
@@ -89,7 +89,7 @@ final class PoisonTest {
   }
 
   @Test
-  void norIsOneThatComesAsBytes() {
+  void decodingRejectsReadOfReservedKey() {
     KryoCodec codec = Cluster.codec();
     byte[] bytes = codec.encode(new RecordMessage.Read("a key that will be a reserved one"));
     byte[] reserved = "\uDBFF\uDFFF".getBytes(java.nio.charset.StandardCharsets.UTF_8);
@@ -99,7 +99,7 @@ final class PoisonTest {
   }
 
   @Test
-  void whatFitsNoMessageToTheMembersIsNotLogged() {
+  void leaderDoesNotLogEntryTooLargeToReplicate() {
     RaftGroup leader = leader();
     long last = leader.replica.log.last();
     Bytes large = Bytes.of(new byte[ReplicationConfig.MAX_RECORD_BYTES + 1]);

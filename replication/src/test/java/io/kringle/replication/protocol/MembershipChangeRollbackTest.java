@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
  * A change of voters that counts on a member that has just been lost does not outlive the leader's
  * patience.
  */
-class TakenBackTest {
+class MembershipChangeRollbackTest {
   private static final Duration LONG = Duration.ofSeconds(60);
 
   private final Cluster cluster = new Cluster(41);
@@ -70,7 +70,7 @@ class TakenBackTest {
   }
 
   @Test
-  void theFormerVotersAreStillAMajorityWhenAVoterToBeIsLost() {
+  void groupHealsWhenProposedVoterIsLost() {
     Cluster.Node gone = grown();
     changeInVain(gone);
     gone.restart();
@@ -78,7 +78,7 @@ class TakenBackTest {
   }
 
   @Test
-  void soTheyAreWhenTheLeaderThatProposedItStartsAnew() {
+  void groupHealsWhenProposedVoterIsLostAndLeaderRestarts() {
     Cluster.Node gone = grown();
     RaftGroup changing = changeInVain(gone);
     Cluster.Node leader = cluster.node(changing.replica.node.self());
@@ -100,7 +100,7 @@ class TakenBackTest {
   }
 
   @Test
-  void aVoterAddedByTheChangeDoesNotTakeItBack() {
+  void newlyAddedVoterDoesNotRevertChangeAsLeader() {
     cluster.grow(2);
     assertThat(cluster.settles(LONG)).isTrue();
     assertThat(cluster.node(0).put("key", "value").isOk()).isTrue();
@@ -131,7 +131,7 @@ class TakenBackTest {
    * the four who are to vote live.
    */
   @Test
-  void aMemberThatLostItsVoteElectsMembersThatHaveNotHeardOfIt() {
+  void demotedVoterStillVotesForMembersUnawareOfDemotion() {
     cluster.grow(3);
     assertThat(cluster.settles(LONG)).isTrue();
     assertThat(cluster.node(0).put("key", "value").isOk()).isTrue();

@@ -21,7 +21,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A newcomer that its parent has no room for goes where messages are with it soonest. */
-class HandingDownTest {
+class TreeJoinRedirectTest {
   /** As many as know each other all, so that each join comes to the root. */
   private static final int NODES = 9;
 
@@ -68,7 +68,7 @@ class HandingDownTest {
 
   @ParameterizedTest
   @ValueSource(ints = {1, 2, 3, 4, 5, 6, 7, 8})
-  void itGoesToTheChildThatIsOnTheShortestWay(int seed) {
+  void fullParentRedirectsJoinerToChildOnShortestPath(int seed) {
     Cluster cluster = cluster(seed);
     for (Node node : cluster.nodes) {
       cluster.awaitConfirmed(List.of(node.subscribe(Cluster.TOPIC)));
@@ -90,7 +90,7 @@ class HandingDownTest {
 
   @ParameterizedTest
   @ValueSource(ints = {1, 2, 3, 4, 5, 6, 7, 8})
-  void itTakesOneInvitationOfEachDepth(int seed) {
+  void joinerIsRedirectedAtMostOncePerTreeLevel(int seed) {
     Cluster cluster = cluster(seed);
     for (Node node : cluster.nodes) {
       cluster.awaitConfirmed(List.of(node.subscribe(Cluster.TOPIC)));

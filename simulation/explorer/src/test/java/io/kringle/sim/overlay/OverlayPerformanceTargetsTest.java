@@ -17,7 +17,7 @@ import org.junit.jupiter.api.parallel.Isolated;
  */
 @Tag("long")
 @Isolated("its rings fill the heap")
-class OverlayMarksTest {
+class OverlayPerformanceTargetsTest {
   private static final Duration TEN_MINUTES = Duration.ofMinutes(10);
   private static final Duration HALF_AN_HOUR = Duration.ofMinutes(30);
 
@@ -42,7 +42,7 @@ class OverlayMarksTest {
   }
 
   @Test
-  void withoutChurnWaysAreShortAndNothingIsLost() throws IOException {
+  void withoutChurnRoutesAreShortAndNoLookupIsLost() throws IOException {
     OverlayReport report = run(1_000, 5_000, Duration.ofMinutes(1), 0, Optional.empty());
     assertThat(report.lookups().areFlawless()).isTrue();
     assertThat(report.lookups().hops().mean()).isLessThan(2.1);
@@ -67,7 +67,7 @@ class OverlayMarksTest {
   }
 
   @Test
-  void withSessionsOfFiveMinutesNextToNothingIsLost() throws IOException {
+  void fiveMinuteSessionsLoseAtMostOneLookup() throws IOException {
     OverlayReport report =
         run(TestSize.of(120, 300), 10_000, TEN_MINUTES, 0, Optional.of(Duration.ofMinutes(5)));
     assertThat(report.lookups().lost()).isLessThanOrEqualTo(1);
@@ -79,7 +79,7 @@ class OverlayMarksTest {
    * ring, of the routing or of the simulator changes it, and is to change it here.
    */
   @Test
-  void oneSeedIsOneTraceOnEveryMachine() throws IOException {
+  void traceHashMatchesGoldenValue() throws IOException {
     OverlayReport report =
         run(60, 500, Duration.ofMinutes(5), 0.01, Optional.of(Duration.ofMinutes(10)));
     assertThat(HexFormat.of().toHexDigits(report.traceHash())).isEqualTo("3f27912d5a680665");

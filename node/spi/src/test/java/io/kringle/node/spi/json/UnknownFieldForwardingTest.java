@@ -13,7 +13,7 @@ import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Test;
 
 /** Unknown fields are passed on, and change nothing of the known ones. */
-class JsonOriginalsTest {
+class UnknownFieldForwardingTest {
   record Tag(String text) {}
 
   record User(
@@ -38,19 +38,19 @@ class JsonOriginalsTest {
   }
 
   @Test
-  void whatTheTypeCleansHidesOrFillsInStaysSo() {
+  void sanitizedHiddenAndDefaultedFieldsAreNotRestoredFromInput() {
     assertThat(passed("{'x':{'y':1.50},'name':'<b','password':'p'}", user -> user))
         .isEqualTo("{'name':'b','visits':0,'tags':null,'x':{'y':1.50}}");
   }
 
   @Test
-  void aHiddenFieldIsNotTakenForAnUnknownOneOfTheSameName() {
+  void hiddenFieldIsNotConfusedWithUnknownFieldOfSameName() {
     assertThat(passed("{'name':'a','password':'p','tags':[{'password':'q'}]}", user -> user))
         .isEqualTo("{'name':'a','visits':0,'tags':[{'text':null,'password':'q'}]}");
   }
 
   @Test
-  void elementsThatStayInAListKeepTheirs() {
+  void retainedListElementsKeepUnknownFields() {
     assertThat(
             passed(
                 "{'name':'a','tags':[{'text':'t','x':1},{'text':'u','x':2}]}",
@@ -63,7 +63,7 @@ class JsonOriginalsTest {
   record Track(List<Point> points) {}
 
   @Test
-  void elementsKeepTheirsThoughTheyAreNotWrittenAsTheyCame() {
+  void listElementsKeepUnknownFieldsWhenValuesAreNormalized() {
     String json = "{'points':[{'at':52.52000659,'x':1},{'x':null,'at':1.5,'count':null}],'x':[3]}";
     assertThat(passed(Track.class, json, track -> track))
         .isEqualTo(
@@ -75,7 +75,7 @@ class JsonOriginalsTest {
   record Texts(Set<Words> texts) {}
 
   @Test
-  void elementsOfASetKeepTheirOwn() {
+  void setElementsKeepTheirOwnUnknownFields() {
     List<String> each =
         List.of("{'all':['c'],'x':3}", "{'all':['b'],'x':2}", "{'all':['a'],'x':1}");
     assertThat(passed(Texts.class, "{'texts':" + each + "}", texts -> texts)).contains(each);
@@ -92,7 +92,7 @@ class JsonOriginalsTest {
   }
 
   @Test
-  void aSubtypeKeepsItsOwnAndComputesAnew() {
+  void subtypeKeepsUnknownFieldsAndRecomputesDerivedOnes() {
     assertThat(
             passed(
                 Shape.class,
@@ -113,7 +113,7 @@ class JsonOriginalsTest {
   }
 
   @Test
-  void whatABuilderHasMadeKeepsThem() {
+  void objectCreatedByBuilderKeepsUnknownFields() {
     assertThat(passed(Built.class, "{'x':{'y':[1]},'size':2}", built -> built))
         .isEqualTo("{'size':2,'x':{'y':[1]}}");
   }

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /** One id and incarnation at two addresses: a copied data directory, or a node that has moved. */
-class ContestTest {
+class DuplicateNodeIdTest {
   private static final Id ID = Id.ofKey("one");
 
   private final List<TestNode> nodes = new ArrayList<>();
@@ -50,7 +50,7 @@ class ContestTest {
   }
 
   @Test
-  void aLaterNodeIsRefusedByNameWhileTheFirstLives() {
+  void refusesDuplicateNodeWhileOriginalIsAlive() {
     TestNode first = one();
     first.send(witness.self(), new Numbered(1));
     eventually(() -> witness.numbers().contains(1));
@@ -74,7 +74,7 @@ class ContestTest {
   }
 
   @Test
-  void aCopyThatLooksWhereItWasMeetsItsOriginal() {
+  void copyDetectsOriginalAtItsPreviousAddress() {
     TestNode first = one();
     TestNode copy = one();
     copy.lookBack(first.endpoint());
@@ -88,7 +88,7 @@ class ContestTest {
   }
 
   @Test
-  void oneThatIsKnownAndNotConnectedIsAskedAsWell() {
+  void refusesDuplicateOfKnownButUnconnectedPeer() {
     TestNode first = one();
     witness.keep(first.self());
     TestNode copy = one();
@@ -98,7 +98,7 @@ class ContestTest {
   }
 
   @Test
-  void noNodeIsCalledByTheNameOfOneThatLives() {
+  void refusesOutgoingConnectionToDuplicateOfLivePeer() {
     TestNode first = one();
     first.send(witness.self(), new Numbered(1));
     eventually(() -> witness.numbers().contains(1));
@@ -113,7 +113,7 @@ class ContestTest {
   }
 
   @Test
-  void oneThatHasMovedIsLetInAtOnce() {
+  void acceptsMovedNodeImmediately() {
     TestNode before = one();
     Peer old = before.self();
     before.send(witness.self(), new Numbered(1));
@@ -132,7 +132,7 @@ class ContestTest {
   }
 
   @Test
-  void oneWhoseOldAddressSaysNothingIsLetInAfterAWhile() throws IOException {
+  void acceptsMovedNodeAfterOldAddressTimesOut() throws IOException {
     try (ServerSocket silent = new ServerSocket(0, 50, InetAddress.getLoopbackAddress())) {
       witness.keep(new Peer(ID, new Endpoint("127.0.0.1", silent.getLocalPort()), 1));
       TestNode moved = one();
@@ -143,7 +143,7 @@ class ContestTest {
   }
 
   @Test
-  void anotherIncarnationIsAnotherNode() {
+  void newIncarnationIsNotTreatedAsDuplicate() {
     TestNode first = one();
     first.send(witness.self(), new Numbered(1));
     eventually(() -> witness.numbers().contains(1));

@@ -35,7 +35,7 @@ import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 
 /** Whatever a log holds, applying it has a result, and the same one at each replica. */
-final class TotalApplicationTest {
+final class DeterministicApplyTest {
   private static final List<Long> BORDERS =
       List.of(
           Long.MIN_VALUE,
@@ -118,7 +118,7 @@ final class TotalApplicationTest {
   }
 
   @Property(tries = 500)
-  void eachEntryHasOneResult(@ForAll long seed) {
+  void applyingRandomEntriesIsDeterministic(@ForAll long seed) {
     SplittableRandom random = new SplittableRandom(seed);
     Configuration configuration =
         Configuration.first(

@@ -26,7 +26,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /** Many strangers at once take neither the memory of a node nor the place of its companions. */
-class CrowdTest {
+class ConnectionOverloadTest {
   private static final Endpoint NOWHERE = new Endpoint("127.0.0.1", 1);
   private static final int MIB = 1 << 20;
   private static final int FRAME_BYTES = 1_000;
@@ -110,7 +110,7 @@ class CrowdTest {
   }
 
   @Test
-  void thoseThatDoNotReadShareHalfOfAllQueuesAndAreClosed() throws IOException {
+  void nonReadingPeersGetAtMostHalfOfQueueMemoryAndAreClosed() throws IOException {
     TcpConfig.Limits limits =
         new TcpConfig.Limits(MIB, 2 * MIB, 8 * MIB, 64, CONNECTIONS, 128, 1, true);
     TestNode node = node("node", limits);
@@ -120,7 +120,7 @@ class CrowdTest {
     int crowd = 200;
     for (int i = 0; i < crowd; i++) {
       stranger(node, i);
-      sockets.forEach(CrowdTest::talk);
+      sockets.forEach(ConnectionOverloadTest::talk);
     }
     assertThat(node.stats().connections()).isEqualTo(crowd + 1);
 
@@ -136,7 +136,7 @@ class CrowdTest {
     assertThat(friendHasRoom).isTrue();
     eventually(
         () -> {
-          sockets.forEach(CrowdTest::talk);
+          sockets.forEach(ConnectionOverloadTest::talk);
           return friend.received.stream().anyMatch(each -> each.message() instanceof Blob);
         });
 
@@ -144,7 +144,7 @@ class CrowdTest {
     // known, so the node goes on until it closes a connection.
     eventually(
         () -> {
-          sockets.forEach(CrowdTest::talk);
+          sockets.forEach(ConnectionOverloadTest::talk);
           return node.on(
               transport -> {
                 if (node.unreachable.isEmpty()) {
@@ -158,13 +158,13 @@ class CrowdTest {
         .isEqualTo("write timed out: the peer has stopped reading");
     eventually(
         () -> {
-          sockets.forEach(CrowdTest::talk);
+          sockets.forEach(ConnectionOverloadTest::talk);
           return node.stats().queuedBytes() == 0;
         });
   }
 
   @Test
-  void talkingStrangersLeaveRoomForCompanions() throws IOException {
+  void activeUnknownPeersLeaveConnectionsForPinnedPeers() throws IOException {
     TestNode node = node("node", atMost(CONNECTIONS, 1, true));
     TestNode friend = node("friend", TcpConfig.Limits.DEFAULT);
     TestNode late = node("late", TcpConfig.Limits.DEFAULT);
@@ -176,7 +176,7 @@ class CrowdTest {
     }
     eventually(
         () -> {
-          sockets.forEach(CrowdTest::talk);
+          sockets.forEach(ConnectionOverloadTest::talk);
           stranger(node, sockets.size());
           return node.stats().lastRefusal().equals(Optional.of("connection limit reached"));
         });
@@ -188,7 +188,7 @@ class CrowdTest {
   }
 
   @Test
-  void anIdleStrangerMakesRoomForTheNext() throws IOException {
+  void evictsIdleUnknownPeerForNewConnection() throws IOException {
     TestNode node = node("node", atMost(16, 1_000, true));
     for (int i = 0; i < 12; i++) {
       stranger(node, i);
@@ -199,7 +199,7 @@ class CrowdTest {
   }
 
   @Test
-  void oneAddressHasItsLimit() throws IOException {
+  void limitsConnectionsPerAddressExceptForPinnedPeers() throws IOException {
     TestNode node = node("node", atMost(100, 5, false));
     TestNode friend = node("friend", TcpConfig.Limits.DEFAULT);
     node.keep(friend.self());

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.parallel.Isolated;
  */
 @Tag("long")
 @Isolated("its rings fill the heap")
-class TreesMarksTest {
+class TopicTreePerformanceTargetsTest {
   private static final int NODES = 300;
   private static final int TREES = 8;
 
@@ -41,7 +41,7 @@ class TreesMarksTest {
   }
 
   @Test
-  void aTopicOfAllNodesIsNotMuchSlowerThanTheNetwork() throws IOException {
+  void ringWideTopicLatencyIsUnderTwiceDirectLatency() throws IOException {
     TreesReport report = run(NODES, TREES, NODES);
     assertThat(report.published()).isEqualTo(TREES);
     assertThat(report.missing()).isZero();
@@ -65,7 +65,7 @@ class TreesMarksTest {
   }
 
   @Test
-  void eachMarkCanBeMissed() {
+  void reportFailsIfAnyTargetIsMissed() {
     assertThat(report(2, 0, 170, 16, 50).meetsTargets()).isTrue();
     assertThat(report(1, 0, 170, 16, 50).meetsTargets()).as("a message is missing").isFalse();
     assertThat(report(2, 1, 170, 16, 50).meetsTargets()).as("one came twice").isFalse();

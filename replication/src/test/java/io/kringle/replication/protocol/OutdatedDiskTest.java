@@ -27,7 +27,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Members whose disks are put back to how they were some time ago. */
-class OldCopyTest {
+class OutdatedDiskTest {
   private static final Duration LONG = Duration.ofSeconds(60);
   private static final int KEYS = 12;
 
@@ -74,7 +74,7 @@ class OldCopyTest {
   }
 
   @Test
-  void oneIsRecognisedWhileOneThatKnowsMoreIsThere() {
+  void detectsNodeRestartedFromOutdatedDisk() {
     Disk copy = copyFromBeforeWhatTwoAcknowledged();
     cluster.node(1).kill();
     cluster.node(1).disk = copy;
@@ -89,7 +89,7 @@ class OldCopyTest {
 
   /** What the leader knew of the others is on its disk. */
   @Test
-  void soItIsWhenAllHaveStartedAnew() {
+  void detectsOutdatedDiskAfterAllNodesRestart() {
     Disk copy = copyFromBeforeWhatTwoAcknowledged();
     cluster.node(1).kill();
     cluster.node(0).kill();
@@ -106,7 +106,7 @@ class OldCopyTest {
   }
 
   @Test
-  void itWaitsForOneThatCouldReplaceIt() {
+  void nodeWithOutdatedDiskWaitsForMajorityBeforeDiscardingData() {
     Disk copy = copyFromBeforeWhatTwoAcknowledged();
     cluster.node(1).kill();
     cluster.node(1).disk = copy;
@@ -124,7 +124,7 @@ class OldCopyTest {
 
   @ParameterizedTest(name = "at node {0}")
   @CsvSource({"0, second", "1, first"})
-  void anArcThatDependsOnItSaysSoAndIsRecovered(int at, String surviving) {
+  void arcBlockedByOutdatedDiskIsReportedAndCanBeRecovered(int at, String surviving) {
     Disk copy = copyFromBeforeWhatTwoAcknowledged();
     cluster.node(1).kill();
     cluster.node(1).disk = copy;
@@ -158,7 +158,7 @@ class OldCopyTest {
 
   /** The copy names a voter that was replaced since, and will never answer. */
   @Test
-  void leaderTellsItThatTheArcDoesWithoutIt() {
+  void leaderConfirmsOutdatedDiskThatListsReplacedVoter() {
     grow(4);
     Disk copy = cluster.node(1).disk.copy();
     cluster.node(2).kill();
@@ -177,7 +177,7 @@ class OldCopyTest {
 
   /** Its disk has more changes by then than it had before it was put back, but not the same. */
   @Test
-  void nodeStaysInDoubtWhenItStartsAgain() {
+  void suspicionOfOutdatedDiskSurvivesRestart() {
     Disk copy = copyFromBeforeWhatTwoAcknowledged();
     Cluster.Node outdated = cluster.node(1);
     outdated.kill();
@@ -204,7 +204,7 @@ class OldCopyTest {
 
   /** The only one that could tell it comes back last. */
   @Test
-  void itBeginsItsNextLifeInDoubtUnasked() {
+  void restartedSuspectNodeBlocksElectionUntilUpToDateNodeReturns() {
     Disk copy = copyFromBeforeWhatTwoAcknowledged();
     cluster.node(1).kill();
     cluster.node(1).disk = copy;
@@ -225,7 +225,7 @@ class OldCopyTest {
   }
 
   @Test
-  void afterAPowerCutOfAllTheyGoOnWithWhatTheyHave() {
+  void clusterResumesWhenAllDisksLoseRecentWrites() {
     grow(3);
     List<Disk> copies = new ArrayList<>();
     for (int i = 0; i < 3; i++) {
@@ -249,7 +249,7 @@ class OldCopyTest {
   }
 
   @Test
-  void soDoesOneOfTwoAndNothingIsLost() {
+  void groupOfTwoLosesNothingWhenOneDiskIsRolledBack() {
     grow(2);
     cluster.add();
     cluster.run(Duration.ofMillis(1));
@@ -269,7 +269,7 @@ class OldCopyTest {
 
   /** Followers say nothing to each other; their leader tells them. */
   @Test
-  void eachVoterHasHeardHowFarTheOthersAre() {
+  void everyVoterLearnsDurableSequenceOfOtherVoters() {
     grow(6);
     Map<Peer, Long> before = new HashMap<>();
     for (Cluster.Node node : cluster.all()) {
@@ -298,7 +298,7 @@ class OldCopyTest {
 
   /** All of its records are gone, but not the file that says who it is. */
   @Test
-  void anEmptyDiskUnderTheSameIncarnationIsOne() {
+  void emptyDiskWithSameIncarnationIsDetectedAsOutdated() {
     grow(3);
     cluster.node(1).kill();
     cluster.node(1).disk = new Disk();
@@ -310,7 +310,7 @@ class OldCopyTest {
   }
 
   @Test
-  void noNodeIsInDoubtAfterAKillOfAll() {
+  void killingAllNodesMarksNoDiskAsOutdated() {
     grow(3);
     for (int round = 0; round < 5; round++) {
       write("round " + round);
@@ -324,7 +324,7 @@ class OldCopyTest {
 
   /** A node that looks for its ring is reached by its fellows before it knows what it has. */
   @Test
-  void whatIsHeardBeforeTheRecordsAreRecoveredCastsNoDoubt() {
+  void messagesReceivedBeforeStorageIsLoadedDoNotFlagDisk() {
     grow(3);
     for (Cluster.Node node : cluster.all()) {
       node.kill();
@@ -337,7 +337,7 @@ class OldCopyTest {
   }
 
   @Test
-  void aStrangersWordCastsNoDoubt() {
+  void replyFromNonMemberDoesNotFlagDisk() {
     grow(3);
     Replication replication = cluster.node(1).replication;
     Peer stranger = new Peer(Id.ofKey("stranger"), new Endpoint("10.0.0.9", 9), 9);

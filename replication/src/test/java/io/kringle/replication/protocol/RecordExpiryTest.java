@@ -25,7 +25,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Records end: by their own time, and tombstones by theirs. */
-final class RecordLifeTest {
+final class RecordExpiryTest {
   private static final Duration AGE = Duration.ofSeconds(20);
   private static final ReplicationConfig CONFIG =
       ReplicationConfig.DEFAULT.withTombstoneAge(AGE).withReplaceAfter(Duration.ofHours(1));
@@ -63,7 +63,7 @@ final class RecordLifeTest {
   }
 
   @Test
-  void aRecordIsThereUntilItsTimeIsOverAndNoLonger() {
+  void recordExpiresAtEndOfTimeToLive() {
     grow();
     assertThat(put("k", Duration.ofSeconds(10)))
         .isEqualTo(Result.ok(new WriteOutcome.Written(1, true)));
@@ -131,7 +131,7 @@ final class RecordLifeTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"", " ", "text/plain\r\nSet-Cookie: a=b", "\u0000", "\u007f"})
-  void aContentTypeIsFitForAHeader(String type) {
+  void rejectsContentTypeThatIsInvalidInHttpHeader(String type) {
     assertThatThrownBy(
             () ->
                 new Write(
@@ -146,7 +146,7 @@ final class RecordLifeTest {
   }
 
   @Test
-  void aConditionalWriteMeetsTheRecordAsItIsThen() {
+  void conditionalWriteConflictsWithJustExpiredRecord() {
     grow();
     put("k", Duration.ofSeconds(1));
     cluster.run(Duration.ofMillis(1_010));
@@ -155,7 +155,7 @@ final class RecordLifeTest {
   }
 
   @Test
-  void aNewLeaderKnowsWhatExpires() {
+  void recordExpiresOnTimeAfterLeaderChange() {
     grow();
     put("k", Duration.ofSeconds(10));
     Cluster.Node leader = leaderOf("k");
@@ -170,7 +170,7 @@ final class RecordLifeTest {
   }
 
   @Test
-  void timeGoesOnAfterAllWereDown() {
+  void recordExpiresAfterFullClusterRestart() {
     grow();
     put("k", Duration.ofSeconds(10));
     cluster.live().forEach(Cluster.Node::kill);
@@ -182,7 +182,7 @@ final class RecordLifeTest {
 
   /** It has counted while the others were down; what was written since is to live no less long. */
   @Test
-  void aNodeThatHasCountedAloneDoesNotEndOthersRecords() {
+  void clockOfIsolatedNodeDoesNotExpireRecordsEarly() {
     grow();
     put("k", Duration.ofHours(1));
     Cluster.Node alone = leaderOf("k");
@@ -215,7 +215,7 @@ final class RecordLifeTest {
   }
 
   @Test
-  void tombstonesGoWhenTheyAreOldEnough() {
+  void oldTombstonesAreCollected() {
     grow();
     cluster.node(0).put("k", "v");
     cluster.node(0).delete("k");
@@ -233,7 +233,7 @@ final class RecordLifeTest {
   }
 
   @Test
-  void noVersionComesTwiceWhenATombstoneIsGone() {
+  void versionsAreNotReusedAfterTombstoneIsCollected() {
     grow();
     cluster.node(0).put("k", "v");
     cluster.node(0).delete("k");
@@ -246,7 +246,7 @@ final class RecordLifeTest {
 
   /** Its first try may have been what the tombstone remembered. */
   @Test
-  void aWriteFromBeforeTheTombstoneWentIsTurnedAway() {
+  void retryFromBeforeTombstoneCollectionCannotBeDeduplicated() {
     grow();
     cluster.node(0).put("k", "v");
     cluster.node(0).delete("k");
@@ -263,7 +263,7 @@ final class RecordLifeTest {
   }
 
   @Test
-  void aMemberThatWasAwayBringsNothingBack() {
+  void returningMemberDoesNotResurrectDeletedRecord() {
     grow();
     cluster.node(0).put("k", "v");
     Cluster.Node away =
@@ -279,7 +279,7 @@ final class RecordLifeTest {
   }
 
   @Test
-  void aLifeIsAMillisecondToAHundredYears() {
+  void timeToLiveMustBeBetweenOneMillisecondAndHundredYears() {
     grow();
     for (Duration bootId :
         List.of(Duration.ZERO, Duration.ofSeconds(-1), Duration.ofDays(40_000))) {

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The data directory of a node is put back to how it was before its latest writes. */
 @Tag("long")
-class OldCopyOfProcessTest {
+class OutdatedDiskOfProcessTest {
   private static final int KEYS = 20;
 
   @TempDir Path directory;
@@ -34,7 +34,7 @@ class OldCopyOfProcessTest {
   }
 
   @Test
-  void itStartsAsANewMemberAndNothingIsMissing() throws IOException {
+  void nodeWithOutdatedDiskRejoinsAsNewMemberWithoutDataLoss() throws IOException {
     try (ProcessRing ring = new ProcessRing(directory)) {
       List<String> names = List.of("a", "b", "c");
       ring.found(names);

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A data directory whose records are not to be used any more. */
-class SettingAsideTest {
+class RecordsQuarantineTest {
   private static final Id RING = Id.ofKey("a ring");
   private static final SplittableRandom RANDOM = new SplittableRandom(5);
 
@@ -41,7 +41,7 @@ class SettingAsideTest {
   }
 
   @Test
-  void aNewMemberHasItsIdAndItsRingAndNoRecords() throws IOException {
+  void becomingNewMemberKeepsIdAndRingButSetsRecordsAside() throws IOException {
     try (DataDirectory directory = open()) {
       directory.joinedRing(RING);
       writeRecords(directory, "old");
@@ -62,7 +62,7 @@ class SettingAsideTest {
 
   /** The process has ended between its new identity and the move. */
   @Test
-  void whatACrashHasLeftHalfDoneIsFinished() throws IOException {
+  void openCompletesMoveInterruptedByCrash() throws IOException {
     Identity before;
     try (DataDirectory directory = open()) {
       before = directory.identity();
@@ -87,7 +87,7 @@ class SettingAsideTest {
   }
 
   @Test
-  void onlyTheLatestAreKept() throws IOException {
+  void keepsOnlyTwoNewestSetAsideDirectories() throws IOException {
     try (DataDirectory directory = open()) {
       for (int i = 1; i <= 4; i++) {
         writeRecords(directory, "" + i);
