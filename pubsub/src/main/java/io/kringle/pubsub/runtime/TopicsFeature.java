@@ -44,7 +44,7 @@ public final class TopicsFeature implements Feature {
             context.ring(),
             context.routing(),
             context.ledgers(),
-            context.collections().memory(),
+            context.services().memory(),
             config);
     return new TopicsLayer(
         topics,

@@ -68,11 +68,6 @@ public final class CollectionView {
   /** An item and its key. */
   public record Found<T>(String key, T item) {}
 
-  /** Creates a view without uncommitted changes. */
-  public CollectionView(CollectionContext node, Id collection) {
-    this(node.codec(), node.collections(), collection, Runnable::run);
-  }
-
   CollectionView(
       Codec codec, ItemCollections collections, Id collection, Consumer<Runnable> guard) {
     this.codec = codec;
@@ -213,7 +208,7 @@ public final class CollectionView {
    *
    * @throws IllegalStateException if the item is unreadable or has another known type
    */
-  public static <T extends Message> Optional<T> read(
+  static <T extends Message> Optional<T> read(
       Codec codec, Class<T> type, ItemCollections.Item item) {
     return Optional.of(decode(codec, item.key(), item.value()))
         .filter(found -> !(found instanceof UnknownMessage))
@@ -221,7 +216,7 @@ public final class CollectionView {
   }
 
   /** Decodes an item of a suspended collection; empty if it is unreadable or has another type. */
-  public static <T extends Message> Optional<T> salvage(Codec codec, Class<T> type, Bytes value) {
+  static <T extends Message> Optional<T> salvage(Codec codec, Class<T> type, Bytes value) {
     try {
       return Optional.of(codec.decode(value.array())).filter(type::isInstance).map(type::cast);
     } catch (MalformedMessageException unreadable) {

@@ -22,7 +22,7 @@ import java.util.function.Consumer;
  * lasts. It serves cleanup, which others wait for although its caller has left. Requests must be
  * small and idempotent, and may overtake each other. Call it within a step of the node.
  */
-public final class Deliveries {
+final class Deliveries {
 
   /** The maximum number of unconfirmed requests. */
   static final int MAX_PENDING = 16_384;
@@ -46,7 +46,7 @@ public final class Deliveries {
    *
    * @param <R> the type of the response
    */
-  public interface Sender<R> {
+  interface Sender<R> {
     void send(Duration timeout, Consumer<Result<R>> done);
   }
 
@@ -69,7 +69,7 @@ public final class Deliveries {
     int inFlight;
   }
 
-  public Deliveries(World world) {
+  Deliveries(World world) {
     this.world = world;
   }
 
@@ -79,8 +79,7 @@ public final class Deliveries {
    * @param done called at most once, in a later step: with the response, with a failure that a
    *     retry cannot change, or with the failure of a request that was sent only once
    */
-  public <R> void deliver(
-      Id collection, Message request, Sender<R> sender, Consumer<Result<R>> done) {
+  <R> void deliver(Id collection, Message request, Sender<R> sender, Consumer<Result<R>> done) {
     Delivery<R> delivery = new Delivery<>(collection, request, sender, done);
     if (pending.size() >= MAX_PENDING) {
       sender.send(ATTEMPT_TIMEOUT, done);
@@ -134,7 +133,7 @@ public final class Deliveries {
   }
 
   /** Runs an action once: as soon as all requests are confirmed, or after the timeout. */
-  public void whenIdle(Duration timeout, Runnable action) {
+  void whenIdle(Duration timeout, Runnable action) {
     if (pending.isEmpty()) {
       action.run();
       return;
@@ -150,7 +149,7 @@ public final class Deliveries {
   }
 
   /** Visits the unconfirmed requests, so that a restarted instance of the node can repeat them. */
-  public void forEachPending(BiConsumer<Id, Message> visitor) {
+  void forEachPending(BiConsumer<Id, Message> visitor) {
     pending.forEach(each -> visitor.accept(each.collection, each.request));
   }
 }

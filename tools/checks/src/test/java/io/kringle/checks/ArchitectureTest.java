@@ -227,6 +227,18 @@ final class ArchitectureTest {
               "io.kringle.replication.internal.group..");
 
   @Test
+  void featuresReachCollectionsOnlyThroughTheServiceLayer() {
+    noClasses()
+        .that()
+        .resideInAnyPackage(
+            FEATURES.stream().map(name -> "io.kringle." + name + "..").toArray(String[]::new))
+        .should()
+        .dependOnClassesThat()
+        .haveNameMatching("io\\.kringle\\.replication\\.ItemCollections.*")
+        .check(KRINGLE);
+  }
+
+  @Test
   void layersDependDownwardsOnly() {
     DOWNWARDS.check(KRINGLE);
   }

@@ -1,9 +1,7 @@
 package io.kringle.node.spi;
 
-import io.kringle.replication.ItemCollections;
 import io.kringle.replication.Ledgers;
 import io.kringle.replication.Records;
-import io.kringle.replication.service.CollectionContext;
 import io.kringle.replication.service.ServiceHost;
 import io.kringle.ring.Codec;
 import io.kringle.ring.RingView;
@@ -21,22 +19,4 @@ public record LayerContext(
     Ledgers ledgers,
     ServiceHost services,
     FeatureSettings settings,
-    NodeLookup nodes) {
-  public ItemCollections collections() {
-    return services.collections();
-  }
-
-  /** Returns a copy that uses the world and the collections of a collection's scope. */
-  public LayerContext in(CollectionContext scope) {
-    return new LayerContext(
-        scope.world(),
-        codec,
-        ring,
-        routing,
-        records,
-        ledgers,
-        new ServiceHost(scope.world(), codec, ring, scope.collections()),
-        settings,
-        nodes);
-  }
-}
+    NodeLookup nodes) {}
