@@ -102,7 +102,7 @@ final class LeaseServer implements ShardLeader.Observer {
             .flatMap(item -> item.salvage(TokenCounter.class))
             .orElseGet(() -> TokenCounter.INITIAL.nextEpoch(recoveries))
             .nextEpoch(recoveries);
-    return Map.of(counter.key(), counter);
+    return Collections.singletonMap(counter.key(), counter);
   }
 
   /** Leadership is confirmed only for the addressed arc, so shards of other arcs are left out. */

@@ -1,6 +1,5 @@
 package io.kringle.peers.protocol;
 
-
 import io.kringle.common.Bytes;
 import io.kringle.peers.messages.ChannelMessage.Outcome;
 import io.kringle.ring.Id;

@@ -14,7 +14,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.IntFunction;
 import java.util.function.IntPredicate;
 import java.util.function.LongSupplier;
@@ -154,12 +153,21 @@ public final class Load {
     return openLoop(perSecond, operation, () -> Pause.of(length));
   }
 
+  private static void pause(Duration length) {
+    try {
+      Pause.of(length);
+    } catch (InterruptedException interrupt) {
+      Thread.currentThread().interrupt();
+      throw new IllegalStateException("the load was interrupted", interrupt);
+    }
+  }
+
   private int pace(int perSecond, IntFunction<CompletionStage<?>> operation, AtomicBoolean isOver) {
     int sent = 0;
     while (!isOver.get()) {
       long due = begin + sent * 1_000_000_000L / perSecond;
       if (due > System.nanoTime()) {
-        LockSupport.parkNanos(TICK.toNanos());
+        pause(TICK);
       } else {
         operation
             .apply(sent++)
@@ -191,12 +199,12 @@ public final class Load {
         publish.run();
         published++;
       } else {
-        LockSupport.parkNanos(POLL_INTERVAL.toNanos());
+        pause(POLL_INTERVAL);
         allowed = delivered.getAsLong() + WINDOW;
       }
     }
     while (delivered.getAsLong() < published && System.nanoTime() < end + MAX_SILENCE.toNanos()) {
-      LockSupport.parkNanos(POLL_INTERVAL.toNanos());
+      pause(POLL_INTERVAL);
     }
     long lost = Math.max(0, published - delivered.getAsLong());
     if (lost > 0) {
