@@ -67,6 +67,7 @@ public sealed interface TreeMessage extends Message {
   /** Invites a joining node to respond with an {@link Adopt} of this depth. */
   record Invited(String topic, int depth) implements TreeMessage {
     public Invited {
+      Names.check(topic);
       Ranges.count("depth", depth);
     }
   }
@@ -81,6 +82,7 @@ public sealed interface TreeMessage extends Message {
   record ParentHeartbeat(String topic, long last, List<Id> path, LedgerEpochs epochs)
       implements TreeMessage {
     public ParentHeartbeat {
+      Names.check(topic);
       Ranges.number("last", last);
       path = Ranges.atMost("path", MAX_PATH, path);
     }
@@ -95,7 +97,11 @@ public sealed interface TreeMessage extends Message {
   }
 
   /** Rejects a {@link Refresh} from a node that is not a child. */
-  record NotParent(String topic) implements TreeMessage {}
+  record NotParent(String topic) implements TreeMessage {
+    public NotParent {
+      Names.check(topic);
+    }
+  }
 
   /** Tells a parent that the sender is not, or no longer, its child. */
   record Leave(String topic) implements TreeMessage {
@@ -107,6 +113,7 @@ public sealed interface TreeMessage extends Message {
   /** Consecutive published messages on their way down the tree, numbered from {@code first}. */
   record MessageBatch(String topic, long first, List<Bytes> payloads) implements TreeMessage {
     public MessageBatch {
+      Names.check(topic);
       payloads = List.copyOf(payloads);
       Ranges.within("the number of payloads", payloads.size(), 1, Integer.MAX_VALUE);
       Ranges.number("first", first);
@@ -138,6 +145,7 @@ public sealed interface TreeMessage extends Message {
   /** Travels up the tree to the first node that has all messages after {@code after}. */
   record FetchRequest(String topic, long after, Peer requester, int hops) implements TreeMessage {
     public FetchRequest {
+      Names.check(topic);
       Ranges.within("after", after, NumberedMessage.UNSET, Ranges.MAX_NUMBER);
       Ranges.count("hops", hops);
     }
@@ -152,6 +160,7 @@ public sealed interface TreeMessage extends Message {
   record FetchResponse(String topic, long base, List<NumberedMessage> messages, boolean more)
       implements TreeMessage {
     public FetchResponse {
+      Names.check(topic);
       Ranges.within("base", base, NumberedMessage.UNSET, Ranges.MAX_NUMBER);
       messages = List.copyOf(messages);
     }
@@ -198,6 +207,7 @@ public sealed interface TreeMessage extends Message {
       implements TreeMessage {
     public ProbeResponse {
       Names.check(topic);
+      Names.check(topic);
       checkSubscribers("subscribers", subscribers);
       Ranges.count("inFlight", inFlight);
       Ranges.millis("rootMillis", rootMillis);
@@ -206,7 +216,11 @@ public sealed interface TreeMessage extends Message {
   }
 
   /** Redirects a probe to the topic's root. */
-  record RootRedirect(String topic, Peer root) implements TreeMessage {}
+  record RootRedirect(String topic, Peer root) implements TreeMessage {
+    public RootRedirect {
+      Names.check(topic);
+    }
+  }
 
   /** A child, and the last reported number of subscribers in its subtree. */
   record Branch(Peer node, int below) {
