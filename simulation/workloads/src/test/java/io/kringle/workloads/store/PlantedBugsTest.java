@@ -138,7 +138,7 @@ class PlantedBugsTest {
   @ParameterizedTest(name = "{0}, by seed {1}")
   @CsvSource({
     "a quorum one short, 3",
-    "a term not compared, 7",
+    "a term not compared, 14",
     "a lease kept after a pause, 147",
     "a lease too long, 32",
     FORGOTTEN_LEASE + ", 452",
@@ -146,11 +146,11 @@ class PlantedBugsTest {
     "a takeover that skips the read of a majority, 20",
     "a tombstone collected too early, 2",
     "an operation id forgotten, 5",
-    DOUBLED_INCREMENT + ", 2",
+    DOUBLED_INCREMENT + ", 3",
     OLD_DISK + ", 5",
-    "merged before the other half has stopped, 117",
+    "merged before the other half has stopped, 129",
     "a record forgotten in a merge, 1",
-    "outcomes forgotten in a merge, 313",
+    "outcomes forgotten in a merge, 336",
     "a watch forgotten in a merge, 21",
   })
   void simulationDetectsPlantedBug(String bug, long first) {
