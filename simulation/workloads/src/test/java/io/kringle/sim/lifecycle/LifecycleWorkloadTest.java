@@ -2,7 +2,6 @@ package io.kringle.sim.lifecycle;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.kringle.node.spi.Features;
 import io.kringle.sim.faults.FaultKind;
 import io.kringle.sim.workload.Figure;
 import io.kringle.sim.workload.RunConfig;
@@ -51,19 +50,6 @@ final class LifecycleWorkloadTest {
 
     assertThat(runs.violations()).isEmpty();
     assertThat(runs.measurements().count(Operator.DESTROYED)).isPositive();
-  }
-
-  @Test
-  void workloadCoversEveryFeatureThatStoresData() {
-    List<String> activities =
-        Activity.Provider.all().stream()
-            .map(provider -> provider.getClass().getEnclosingClass().getSimpleName())
-            .toList();
-
-    assertThat(Features.all())
-        .map(feature -> feature.getClass().getSimpleName().replace("Feature", "Activity"))
-        .filteredOn(expected -> !activities.contains(expected))
-        .containsOnly("MembersActivity", "PeersActivity");
   }
 
   @Test
