@@ -418,13 +418,17 @@ echo "$@"
             sh -c "$show" >%1$s.expected
             $K task add %1$s x >/dev/null
             $K task work %1$s -- sh -c "$show >%1$s.actual; kill \\$PPID"
-            diff -a %1$s.expected %1$s.actual | grep -a '^[<>]' | sed 's/_TASK=.*/_TASK=id/' | sort
+            diff -a %1$s.expected %1$s.actual | grep -a '^[<>]' |
+              sed 's/_TASK=.*/_TASK=id/; s/_RUN_[0-9a-f]*=/_RUN_id=/' | sort
             """
                 .formatted(queue, locale));
 
     assertThat(run.text().lines())
         .as(run.err())
         .containsExactlyInAnyOrder(
-            "< KRINGLE_TOKEN=secret", "> KRINGLE_ATTEMPT=1", "> KRINGLE_TASK=id");
+            "< KRINGLE_TOKEN=secret",
+            "> KRINGLE_ATTEMPT=1",
+            "> KRINGLE_RUN_id=1",
+            "> KRINGLE_TASK=id");
   }
 }
