@@ -93,6 +93,8 @@ class Traffic:
         expected = [self.text(number) for number in range(self.rounds)]
         for send in self.sends:
             send.wait()
+        # The receiver has printed every message by now. Its response follows them in the same pipe, so they are read too.
+        self.receiver.call('paths')
         stream = self.receiver.host.received[f'{self.sender.id}>{self.receiver.id}']
         compare([text for _, text in stream if text.startswith(f'{self.name}/')], expected, 'peer message')
 
