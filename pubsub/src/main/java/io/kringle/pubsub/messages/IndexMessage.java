@@ -3,7 +3,7 @@ package io.kringle.pubsub.messages;
 import io.kringle.Names;
 import io.kringle.common.Ranges;
 import io.kringle.pubsub.GroupName;
-import io.kringle.replication.service.Request;
+import io.kringle.replication.service.LeaderRequest;
 import io.kringle.ring.Message;
 import java.util.List;
 
@@ -33,13 +33,13 @@ public sealed interface IndexMessage extends Message {
 
   /** Adds an entry, or removes that of a consumer. Idempotent. */
   record UpdateIndex(IndexEntry entry, boolean present)
-      implements IndexMessage, Request<IndexUpdated> {}
+      implements IndexMessage, LeaderRequest<IndexUpdated> {}
 
   /** The response to {@link UpdateIndex}. */
   record IndexUpdated() implements IndexMessage {}
 
   /** Requests the entries whose keys have a prefix; {@code after} is empty for the first page. */
-  record ReadIndex(String prefix, String after) implements IndexMessage, Request<IndexPage> {}
+  record ReadIndex(String prefix, String after) implements IndexMessage, LeaderRequest<IndexPage> {}
 
   /** The response to {@link ReadIndex}; {@code next} is empty on the last page. */
   record IndexPage(List<IndexEntry> entries, String next) implements IndexMessage {
@@ -49,7 +49,7 @@ public sealed interface IndexMessage extends Message {
   }
 
   /** Asks the leader of a group's ledger for the number of members. */
-  record CountMembers(GroupName group) implements IndexMessage, Request<MemberCount> {}
+  record CountMembers(GroupName group) implements IndexMessage, LeaderRequest<MemberCount> {}
 
   /** The response to {@link CountMembers}. */
   record MemberCount(int members) implements IndexMessage {

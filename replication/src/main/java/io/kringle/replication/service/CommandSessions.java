@@ -32,13 +32,13 @@ final class CommandSessions {
     this.world = world;
   }
 
-  CommandId acquire(Id collection, Request<?> command) {
+  CommandId acquire(Id collection, LeaderRequest<?> command) {
     Lane lane = new Lane(collection, command.getClass());
     return new CommandId(
         idle.containsKey(lane) ? take(lane) : world.random().nextLong(), ++sequence);
   }
 
-  void release(Id collection, Request<?> command, CommandId id) {
+  void release(Id collection, LeaderRequest<?> command, CommandId id) {
     Lane lane = new Lane(collection, command.getClass());
     Deque<Long> sessions = Optional.ofNullable(idle.remove(lane)).orElseGet(ArrayDeque::new);
     sessions.push(id.session());

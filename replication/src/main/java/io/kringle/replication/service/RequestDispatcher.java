@@ -44,16 +44,16 @@ final class RequestDispatcher<S extends ServiceState> implements ItemCollections
 
   @Override
   public void onRequest(Id collection, Message request, Consumer<Message> answer) {
-    serve(collection, Optional.empty(), (Request<?>) request, answer);
+    serve(collection, Optional.empty(), (LeaderRequest<?>) request, answer);
   }
 
   @Override
   public void onCommand(Id collection, CommandId id, Message request, Consumer<Message> answer) {
-    serve(collection, Optional.of(id), (Request<?>) request, answer);
+    serve(collection, Optional.of(id), (LeaderRequest<?>) request, answer);
   }
 
   private void serve(
-      Id collection, Optional<CommandId> id, Request<?> request, Consumer<Message> answer) {
+      Id collection, Optional<CommandId> id, LeaderRequest<?> request, Consumer<Message> answer) {
     if (!isOwn(collection)) {
       answer.accept(FOREIGN);
       return;

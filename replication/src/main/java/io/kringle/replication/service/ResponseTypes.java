@@ -6,7 +6,7 @@ import io.kringle.ring.Message;
 import java.lang.reflect.ParameterizedType;
 import java.lang.reflect.Type;
 
-/** Checks a response against the type that its {@link Request} declares. */
+/** Checks a response against the type that its {@link LeaderRequest} declares. */
 final class ResponseTypes extends ClassValue<Class<?>> {
   private static final ResponseTypes DECLARED = new ResponseTypes();
 
@@ -14,7 +14,7 @@ final class ResponseTypes extends ClassValue<Class<?>> {
 
   // Justification: the declared type is R.
   @SuppressWarnings("unchecked")
-  static <R extends Message> Result<R> cast(Request<R> request, Message response) {
+  static <R extends Message> Result<R> cast(LeaderRequest<R> request, Message response) {
     return of(request.getClass()).isInstance(response)
         ? Result.ok((R) response)
         : Result.failed(
@@ -31,12 +31,12 @@ final class ResponseTypes extends ClassValue<Class<?>> {
   protected Class<?> computeValue(Class<?> request) {
     for (Type parent : request.getGenericInterfaces()) {
       if (parent instanceof ParameterizedType generic
-          && generic.getRawType().equals(Request.class)
+          && generic.getRawType().equals(LeaderRequest.class)
           && generic.getActualTypeArguments()[0] instanceof Class<?> response) {
         return response;
       }
     }
     throw new IllegalArgumentException(
-        request.getName() + " must implement Request directly, and name its response type");
+        request.getName() + " must implement LeaderRequest directly, and name its response type");
   }
 }

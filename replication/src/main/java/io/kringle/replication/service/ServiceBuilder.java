@@ -59,7 +59,7 @@ public final class ServiceBuilder<S extends ServiceState> {
         S state,
         ServiceContext context,
         Optional<CommandId> id,
-        Request<?> request,
+        LeaderRequest<?> request,
         Consumer<Message> answer);
   }
 
@@ -74,7 +74,7 @@ public final class ServiceBuilder<S extends ServiceState> {
    * CollectionView#change(CollectionView.WriteBatch, Message)}, or pass its response to {@link
    * CollectionView.WriteBatch#respondWith}; any other change that it makes must be idempotent.
    */
-  public <Q extends Request<R>, R extends Message> ServiceBuilder<S> command(
+  public <Q extends LeaderRequest<R>, R extends Message> ServiceBuilder<S> command(
       Class<Q> type, BiFunction<S, Q, Result<R>> handler) {
     return sync(type, Mode.COMMAND, handler);
   }
@@ -83,19 +83,19 @@ public final class ServiceBuilder<S extends ServiceState> {
    * Adds a command whose handler recognizes a copy by itself, even a late one, or for which copies
    * do no harm. It costs no receipt.
    */
-  public <Q extends Request<R>, R extends Message> ServiceBuilder<S> idempotent(
+  public <Q extends LeaderRequest<R>, R extends Message> ServiceBuilder<S> idempotent(
       Class<Q> type, BiFunction<S, Q, Result<R>> handler) {
     return sync(type, Mode.IDEMPOTENT, handler);
   }
 
   /** Adds a request that changes nothing. */
-  public <Q extends Request<R>, R extends Message> ServiceBuilder<S> query(
+  public <Q extends LeaderRequest<R>, R extends Message> ServiceBuilder<S> query(
       Class<Q> type, BiFunction<S, Q, Result<R>> handler) {
     return sync(type, Mode.QUERY, handler);
   }
 
   /** Adds an idempotent request that usually waits for an event. */
-  public <Q extends Request<R>, R extends Message> ServiceBuilder<S> longPoll(
+  public <Q extends LeaderRequest<R>, R extends Message> ServiceBuilder<S> longPoll(
       Class<Q> type, AsyncHandler<S, Q, R> handler) {
     return open(type, Mode.LONG_POLL, handler);
   }
@@ -104,12 +104,12 @@ public final class ServiceBuilder<S extends ServiceState> {
    * Adds an idempotent request that is answered soon, but in a later step. It is resent after one
    * second of silence, and a long poll after three.
    */
-  public <Q extends Request<R>, R extends Message> ServiceBuilder<S> async(
+  public <Q extends LeaderRequest<R>, R extends Message> ServiceBuilder<S> async(
       Class<Q> type, AsyncHandler<S, Q, R> handler) {
     return open(type, Mode.IDEMPOTENT, handler);
   }
 
-  private <Q extends Request<R>, R extends Message> ServiceBuilder<S> sync(
+  private <Q extends LeaderRequest<R>, R extends Message> ServiceBuilder<S> sync(
       Class<Q> type, Mode mode, BiFunction<S, Q, Result<R>> handler) {
     return add(
         type,
@@ -130,7 +130,7 @@ public final class ServiceBuilder<S extends ServiceState> {
         });
   }
 
-  private <Q extends Request<R>, R extends Message> ServiceBuilder<S> open(
+  private <Q extends LeaderRequest<R>, R extends Message> ServiceBuilder<S> open(
       Class<Q> type, Mode mode, AsyncHandler<S, Q, R> handler) {
     return add(
         type,
@@ -221,7 +221,7 @@ public final class ServiceBuilder<S extends ServiceState> {
     return service;
   }
 
-  private Mode mode(Request<?> request) {
+  private Mode mode(LeaderRequest<?> request) {
     Route<S> route = routes.get(request.getClass());
     return route == null ? Mode.IDEMPOTENT : route.mode();
   }

@@ -49,7 +49,7 @@ public final class ServiceClient {
 
   private final ServiceHost host;
   private final CollectionKind kind;
-  private final Function<Request<?>, Mode> modes;
+  private final Function<LeaderRequest<?>, Mode> modes;
   private final CommandSessions sessions;
   private final Deliveries deliveries;
 
@@ -61,7 +61,7 @@ public final class ServiceClient {
     LONG_POLL
   }
 
-  ServiceClient(ServiceHost host, CollectionKind kind, Function<Request<?>, Mode> modes) {
+  ServiceClient(ServiceHost host, CollectionKind kind, Function<LeaderRequest<?>, Mode> modes) {
     this.host = host;
     this.kind = kind;
     this.modes = modes;
@@ -71,13 +71,13 @@ public final class ServiceClient {
 
   /** Sends a request with the default timeout. {@code done} runs exactly once. */
   public <R extends Message> void call(
-      Id collection, Request<R> request, Consumer<Result<R>> done) {
+      Id collection, LeaderRequest<R> request, Consumer<Result<R>> done) {
     call(collection, request, TIMEOUT, done);
   }
 
   /** Sends a request; a command for at most five minutes. {@code done} runs exactly once. */
   public <R extends Message> void call(
-      Id collection, Request<R> request, Duration timeout, Consumer<Result<R>> done) {
+      Id collection, LeaderRequest<R> request, Duration timeout, Consumer<Result<R>> done) {
     Call<R> call = new Call<>(collection, request);
     call.send(timeout, call.releasing(done));
   }
@@ -89,7 +89,11 @@ public final class ServiceClient {
    * @param late the message of that failure
    */
   public <R extends Message> void await(
-      Id collection, Request<R> poll, Duration timeout, String late, Consumer<Result<R>> done) {
+      Id collection,
+      LeaderRequest<R> poll,
+      Duration timeout,
+      String late,
+      Consumer<Result<R>> done) {
     new Wait<>(collection, poll, done).start(timeout, late);
   }
 
@@ -100,13 +104,13 @@ public final class ServiceClient {
    * request is only {@linkplain #call called}. A command may take effect again if an outage
    * outlasts its receipt, after ten minutes.
    */
-  public <R extends Message> void deliver(Id collection, Request<R> request) {
+  public <R extends Message> void deliver(Id collection, LeaderRequest<R> request) {
     deliver(collection, request, result -> {});
   }
 
   /** Delivers a request. {@code done} receives the final result, unless the node stops first. */
   public <R extends Message> void deliver(
-      Id collection, Request<R> request, Consumer<Result<R>> done) {
+      Id collection, LeaderRequest<R> request, Consumer<Result<R>> done) {
     Call<R> call = new Call<>(collection, request);
     deliveries.deliver(call.collection, request, call::send, call.releasing(done));
   }
@@ -116,7 +120,7 @@ public final class ServiceClient {
    * after the timeout with {@code OUTCOME_UNKNOWN}; the delivery then continues.
    */
   public <R extends Message> void deliver(
-      Id collection, Request<R> request, Duration timeout, Consumer<Result<R>> done) {
+      Id collection, LeaderRequest<R> request, Duration timeout, Consumer<Result<R>> done) {
     Deque<Consumer<Result<R>>> caller = new ArrayDeque<>(List.of(done));
     Timer timer =
         host.world().after(timeout, () -> caller.remove().accept(Result.failed(UNCONFIRMED)));
@@ -148,12 +152,12 @@ public final class ServiceClient {
     private static final Duration PAUSE = Duration.ofMillis(250);
 
     private final Id collection;
-    private final Request<R> poll;
+    private final LeaderRequest<R> poll;
     private final Consumer<Result<R>> done;
     private Timer deadline = Timer.NONE;
     private boolean isOver;
 
-    Wait(Id collection, Request<R> poll, Consumer<Result<R>> done) {
+    Wait(Id collection, LeaderRequest<R> poll, Consumer<Result<R>> done) {
       this.collection = collection;
       this.poll = poll;
       this.done = done;
@@ -195,14 +199,14 @@ public final class ServiceClient {
   /** One request, with the same id in all of its attempts. */
   private final class Call<R extends Message> {
     private final Id collection;
-    private final Request<R> request;
+    private final LeaderRequest<R> request;
     private final Mode mode;
     private final Optional<CommandId> id;
 
     /** Whether an attempt may have had an effect. */
     private boolean isInDoubt;
 
-    Call(Id anyKind, Request<R> request) {
+    Call(Id anyKind, LeaderRequest<R> request) {
       this.collection = kind.collection(anyKind);
       this.request = request;
       mode = modes.apply(request);

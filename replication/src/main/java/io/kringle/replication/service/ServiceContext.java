@@ -87,7 +87,7 @@ public final class ServiceContext {
 
   /** Calls another collection of the same service, as {@link ServiceClient#call} does. */
   public <R extends Message> void call(
-      Id collection, Request<R> request, Consumer<Result<R>> done) {
+      Id collection, LeaderRequest<R> request, Consumer<Result<R>> done) {
     client.call(collection, request, result -> guard(() -> done.accept(result)));
   }
 

@@ -10,12 +10,12 @@ import java.util.Optional;
  */
 public interface ServiceState {
   /** Returns why a request is rejected before its handler runs; empty to accept it. */
-  default Optional<Failure> check(Request<?> request) {
+  default Optional<Failure> check(LeaderRequest<?> request) {
     return Optional.empty();
   }
 
   /** Called after each request, when its response is fixed or the request is held. */
-  default void afterRequest(Request<?> request) {}
+  default void afterRequest(LeaderRequest<?> request) {}
 
   /** Removes expired items. Called after an election and every few minutes, if there are items. */
   default void sweep() {}

@@ -15,9 +15,9 @@ import io.kringle.replication.protocol.ServiceMessages.Echo;
 import io.kringle.replication.protocol.ServiceMessages.Get;
 import io.kringle.replication.protocol.ServiceMessages.Sum;
 import io.kringle.replication.service.CollectionView.WriteBatch;
+import io.kringle.replication.service.LeaderRequest;
 import io.kringle.replication.service.OpenRequest;
 import io.kringle.replication.service.ReplicatedService;
-import io.kringle.replication.service.Request;
 import io.kringle.replication.service.ServiceContext;
 import io.kringle.replication.service.ServiceState;
 import io.kringle.ring.Id;
@@ -127,7 +127,7 @@ final class ReplicatedServiceTest {
         .orElseThrow();
   }
 
-  private <R extends Message> List<Result<R>> send(Request<R> request, Duration timeout) {
+  private <R extends Message> List<Result<R>> send(LeaderRequest<R> request, Duration timeout) {
     List<Result<R>> results = new ArrayList<>();
     services.get(sender).client().call(ID, request, timeout, results::add);
     return results;
@@ -138,7 +138,7 @@ final class ReplicatedServiceTest {
     return results.get(0);
   }
 
-  private <R extends Message> Result<R> call(Request<R> request) {
+  private <R extends Message> Result<R> call(LeaderRequest<R> request) {
     return await(send(request, LONG));
   }
 

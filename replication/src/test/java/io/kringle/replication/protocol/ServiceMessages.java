@@ -1,7 +1,7 @@
 package io.kringle.replication.protocol;
 
 import io.kringle.common.Bytes;
-import io.kringle.replication.service.Request;
+import io.kringle.replication.service.LeaderRequest;
 import io.kringle.ring.Message;
 import io.kringle.ring.Schema;
 
@@ -13,16 +13,16 @@ public final class ServiceMessages {
   public record Sum(long value) implements Message {}
 
   /** A command. */
-  public record Add(long amount) implements Request<Sum> {}
+  public record Add(long amount) implements LeaderRequest<Sum> {}
 
   /** A command with a large response. */
-  public record Echo(Bytes payload) implements Request<Echo> {}
+  public record Echo(Bytes payload) implements LeaderRequest<Echo> {}
 
   /** A query. */
-  public record Get() implements Request<Sum> {}
+  public record Get() implements LeaderRequest<Sum> {}
 
   /** A long poll. */
-  public record Await(long minimum) implements Request<Sum> {}
+  public record Await(long minimum) implements LeaderRequest<Sum> {}
 
   static void register(Schema schema) {
     schema.add(1_010, Sum.class).add(1_011, Add.class).add(1_012, Echo.class);

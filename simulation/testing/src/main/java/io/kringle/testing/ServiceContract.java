@@ -15,8 +15,8 @@ import io.kringle.replication.SpaceLevel;
 import io.kringle.replication.Versioned;
 import io.kringle.replication.messages.ClientMessage;
 import io.kringle.replication.messages.Receipt;
+import io.kringle.replication.service.LeaderRequest;
 import io.kringle.replication.service.ReplicatedService;
-import io.kringle.replication.service.Request;
 import io.kringle.replication.service.ServiceClient;
 import io.kringle.ring.Id;
 import io.kringle.ring.Message;
@@ -54,10 +54,10 @@ public abstract class ServiceContract<R extends Message> {
    * Returns a request that succeeds on an empty collection, and stores new data for at least two
    * minutes. A copy of it must get the same response.
    */
-  protected abstract Request<R> command(Peer sender);
+  protected abstract LeaderRequest<R> command(Peer sender);
 
   /** Returns a request that changes or removes the data of the command. */
-  protected abstract Request<?> cleanup(Peer sender, R response);
+  protected abstract LeaderRequest<?> cleanup(Peer sender, R response);
 
   /** Adjusts the settings of the nodes. */
   protected void configure(SimulatedRingBuilder<Kringle> builder) {}
@@ -151,7 +151,7 @@ public abstract class ServiceContract<R extends Message> {
     List<Result<?>> confirmed = new ArrayList<>();
     ring.partition(List.of(sender), liveNodes().filter(node -> node != sender).boxed().toList());
 
-    Request<?> cleanup = cleanup(self(), response);
+    LeaderRequest<?> cleanup = cleanup(self(), response);
     inStep(sender, () -> client().deliver(collection(), cleanup, confirmed::add));
     ring.run(ServiceClient.TIMEOUT.multipliedBy(3));
     assertThat(confirmed).isEmpty();

@@ -14,8 +14,8 @@ import io.kringle.pubsub.messages.IndexMessage.ReadIndex;
 import io.kringle.pubsub.messages.IndexMessage.UpdateIndex;
 import io.kringle.pubsub.protocol.support.TopicsContext;
 import io.kringle.replication.CollectionKind;
+import io.kringle.replication.service.LeaderRequest;
 import io.kringle.replication.service.ReplicatedService;
-import io.kringle.replication.service.Request;
 import io.kringle.replication.service.ServiceHost;
 import io.kringle.ring.Id;
 import io.kringle.ring.Message;
@@ -138,7 +138,7 @@ public final class TopicIndex {
   }
 
   private <R extends Message> void call(
-      Id collection, Request<R> request, Consumer<Result<R>> done) {
+      Id collection, LeaderRequest<R> request, Consumer<Result<R>> done) {
     service.client().call(collection, request, context.ledgerTimeout(), done);
   }
 }

@@ -4,7 +4,7 @@ import io.kringle.pubsub.messages.IndexMessage;
 import io.kringle.pubsub.messages.IndexMessage.IndexEntry;
 import io.kringle.pubsub.messages.IndexMessage.IndexUpdated;
 import io.kringle.pubsub.messages.IndexMessage.UpdateIndex;
-import io.kringle.replication.service.Request;
+import io.kringle.replication.service.LeaderRequest;
 import io.kringle.ring.Id;
 import io.kringle.ring.Peer;
 import io.kringle.testing.ServiceContract;
@@ -18,12 +18,12 @@ final class TopicIndexContractTest extends ServiceContract<IndexUpdated> {
   }
 
   @Override
-  protected Request<IndexUpdated> command(Peer sender) {
+  protected LeaderRequest<IndexUpdated> command(Peer sender) {
     return new UpdateIndex(ENTRY, true);
   }
 
   @Override
-  protected Request<?> cleanup(Peer sender, IndexUpdated response) {
+  protected LeaderRequest<?> cleanup(Peer sender, IndexUpdated response) {
     return new UpdateIndex(ENTRY, false);
   }
 }

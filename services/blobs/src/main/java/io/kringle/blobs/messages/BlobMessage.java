@@ -5,7 +5,7 @@ import io.kringle.BlobOptions;
 import io.kringle.KringleBlobs;
 import io.kringle.common.Bytes;
 import io.kringle.common.Ranges;
-import io.kringle.replication.service.Request;
+import io.kringle.replication.service.LeaderRequest;
 import io.kringle.ring.Message;
 import io.kringle.ring.Peer;
 import java.time.Instant;
@@ -42,17 +42,17 @@ public sealed interface BlobMessage extends Message {
    * @param createdMillis the time of day at the origin, which is only displayed
    */
   record BeginPut(Put put, Bytes manifest, long createdMillis)
-      implements BlobMessage, Request<Pending> {
+      implements BlobMessage, LeaderRequest<Pending> {
     public BeginPut {
       Ranges.number("createdMillis", createdMillis);
     }
   }
 
   /** Keeps a put alive, and asks whether it has its durable copies. */
-  record AwaitCopies(Put put) implements BlobMessage, Request<Outcome> {}
+  record AwaitCopies(Put put) implements BlobMessage, LeaderRequest<Outcome> {}
 
   /** Makes the blob visible and moves its name, if the put has its durable copies. */
-  record Publish(Put put) implements BlobMessage, Request<Publication> {}
+  record Publish(Put put) implements BlobMessage, LeaderRequest<Publication> {}
 
   /** The response to {@link Publish}. */
   sealed interface Publication extends Message {}
@@ -66,7 +66,7 @@ public sealed interface BlobMessage extends Message {
    * @param includesUnpublished whether to find a blob whose first put is still running
    */
   record Lookup(String blob, boolean wantsManifest, boolean includesUnpublished)
-      implements BlobMessage, Request<Found> {}
+      implements BlobMessage, LeaderRequest<Found> {}
 
   /**
    * Describes a blob, and names some nodes that probably have all of its pieces.
@@ -93,7 +93,8 @@ public sealed interface BlobMessage extends Message {
   }
 
   /** Asks for the blobs whose ids follow {@code after}. */
-  record ListBlobs(Optional<BlobId> after, int limit) implements BlobMessage, Request<Listing> {
+  record ListBlobs(Optional<BlobId> after, int limit)
+      implements BlobMessage, LeaderRequest<Listing> {
     public ListBlobs {
       Ranges.within("the page size", limit, 1, KringleBlobs.MAX_PAGE_SIZE);
     }
@@ -108,14 +109,14 @@ public sealed interface BlobMessage extends Message {
 
   /** Moves a name by compare-and-set. An empty id stands for a name that does not exist. */
   record MoveName(String name, Optional<BlobId> expected, Optional<BlobId> target)
-      implements BlobMessage, Request<Outcome> {
+      implements BlobMessage, LeaderRequest<Outcome> {
     public MoveName {
       CatalogItem.checkName(name);
     }
   }
 
   /** Deletes the blob with an id or name. */
-  record Delete(String blob) implements BlobMessage, Request<Outcome> {}
+  record Delete(String blob) implements BlobMessage, LeaderRequest<Outcome> {}
 
   /** Responds whether a request took effect. */
   record Outcome(boolean isApplied) implements BlobMessage {}
@@ -125,7 +126,7 @@ public sealed interface BlobMessage extends Message {
 
   /** Tells the catalog about all copies and assignments of a node. */
   record Report(Peer node, Intent intent, List<Copy> copies)
-      implements BlobMessage, Request<Instructions> {
+      implements BlobMessage, LeaderRequest<Instructions> {
     public Report {
       copies = Ranges.atMost("copies", MAX_REPORTED, copies);
     }

@@ -12,7 +12,7 @@ import io.kringle.common.BoundedMap;
 import io.kringle.common.Bytes;
 import io.kringle.common.Failure;
 import io.kringle.common.Result;
-import io.kringle.replication.service.Request;
+import io.kringle.replication.service.LeaderRequest;
 import io.kringle.replication.service.ServiceClient;
 import io.kringle.ring.Message;
 import io.kringle.ring.Peer;
@@ -88,7 +88,7 @@ public final class CatalogClient {
   }
 
   private <R extends Message> void continuePut(
-      BeginPut first, Request<R> request, Consumer<Result<BlobInfo>> done, Consumer<R> next) {
+      BeginPut first, LeaderRequest<R> request, Consumer<Result<BlobInfo>> done, Consumer<R> next) {
     request(
         request,
         result -> {
@@ -163,11 +163,11 @@ public final class CatalogClient {
     change(new BlobMessage.Delete(blob), done);
   }
 
-  private void change(Request<BlobMessage.Outcome> request, Consumer<Result<Boolean>> done) {
+  private void change(LeaderRequest<BlobMessage.Outcome> request, Consumer<Result<Boolean>> done) {
     request(request, result -> done.accept(result.map(BlobMessage.Outcome::isApplied)));
   }
 
-  <R extends Message> void request(Request<R> request, Consumer<Result<R>> done) {
+  <R extends Message> void request(LeaderRequest<R> request, Consumer<Result<R>> done) {
     client.call(CatalogTable.COLLECTION, request, TIMEOUT, done);
   }
 }

@@ -13,8 +13,8 @@ import io.kringle.blobs.messages.Manifest;
 import io.kringle.common.Failure;
 import io.kringle.common.Result;
 import io.kringle.node.spi.LayerContext;
+import io.kringle.replication.service.LeaderRequest;
 import io.kringle.replication.service.OpenRequest;
-import io.kringle.replication.service.Request;
 import io.kringle.replication.service.ServiceContext;
 import io.kringle.replication.service.ServiceState;
 import java.util.ArrayList;
@@ -70,7 +70,7 @@ final class CatalogLeader implements ServiceState {
 
   /** The choice of holders is a change of its own, which a command's handler must not make. */
   @Override
-  public void afterRequest(Request<?> request) {
+  public void afterRequest(LeaderRequest<?> request) {
     if (request instanceof BlobMessage.BeginPut begin) {
       supervisor.review(begin.put().id());
       supervisor.promptHolders(begin.put().id());

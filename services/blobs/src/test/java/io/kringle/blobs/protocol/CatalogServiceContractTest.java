@@ -4,7 +4,7 @@ import io.kringle.blobs.messages.BlobMessage;
 import io.kringle.blobs.messages.BlobMessage.Pending;
 import io.kringle.blobs.messages.Manifest;
 import io.kringle.common.Bytes;
-import io.kringle.replication.service.Request;
+import io.kringle.replication.service.LeaderRequest;
 import io.kringle.ring.Id;
 import io.kringle.ring.Peer;
 import io.kringle.testing.ServiceContract;
@@ -19,17 +19,17 @@ class CatalogServiceContractTest extends ServiceContract<Pending> {
   }
 
   @Override
-  protected Request<Pending> command(Peer sender) {
+  protected LeaderRequest<Pending> command(Peer sender) {
     return begin(sender, BLOB);
   }
 
   /** The first entry expires during the outage, so only another put has a visible effect. */
   @Override
-  protected Request<?> cleanup(Peer sender, Pending response) {
+  protected LeaderRequest<?> cleanup(Peer sender, Pending response) {
     return begin(sender, Manifest.of(2, new byte[Manifest.HASH_BYTES]));
   }
 
-  private static Request<Pending> begin(Peer sender, Manifest blob) {
+  private static LeaderRequest<Pending> begin(Peer sender, Manifest blob) {
     BlobMessage.Put put =
         new BlobMessage.Put(sender, blob.id(), 1, Optional.empty(), Optional.empty());
     return new BlobMessage.BeginPut(put, Bytes.of(blob.encode()), 1);

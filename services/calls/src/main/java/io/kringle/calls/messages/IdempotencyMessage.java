@@ -2,7 +2,7 @@ package io.kringle.calls.messages;
 
 import io.kringle.common.Bytes;
 import io.kringle.common.Failure;
-import io.kringle.replication.service.Request;
+import io.kringle.replication.service.LeaderRequest;
 import io.kringle.ring.Message;
 import io.kringle.ring.UnknownFields;
 
@@ -20,10 +20,10 @@ public sealed interface IdempotencyMessage extends Message {
    * @param keepMillis the time for which the request is stored if no response follows
    */
   record Begin(String request, long token, boolean isIdempotent, long keepMillis)
-      implements IdempotencyMessage, Request<Verdict> {}
+      implements IdempotencyMessage, LeaderRequest<Verdict> {}
 
   /** Repeats a {@link Begin} while the handler runs. */
-  record Heartbeat(Begin begin) implements IdempotencyMessage, Request<Verdict> {}
+  record Heartbeat(Begin begin) implements IdempotencyMessage, LeaderRequest<Verdict> {}
 
   /** The response to all requests. */
   sealed interface Verdict extends IdempotencyMessage {}
@@ -42,7 +42,7 @@ public sealed interface IdempotencyMessage extends Message {
    */
   record Complete(
       String request, long token, Response response, long keepMillis, boolean isWithdrawn)
-      implements IdempotencyMessage, Request<Verdict> {}
+      implements IdempotencyMessage, LeaderRequest<Verdict> {}
 
   /** The stored result of a request. */
   record Completed(Response response) implements Verdict {}

@@ -7,7 +7,7 @@ import io.kringle.calls.messages.IdempotencyMessage.Verdict;
 import io.kringle.common.Bytes;
 import io.kringle.common.Failure;
 import io.kringle.replication.CollectionKind;
-import io.kringle.replication.service.Request;
+import io.kringle.replication.service.LeaderRequest;
 import io.kringle.ring.Id;
 import io.kringle.ring.Peer;
 import io.kringle.testing.ServiceContract;
@@ -22,12 +22,12 @@ final class IdempotencyContractTest extends ServiceContract<Verdict> {
   }
 
   @Override
-  protected Request<Verdict> command(Peer sender) {
+  protected LeaderRequest<Verdict> command(Peer sender) {
     return new Begin("resize", 1, false, KEEP_MILLIS);
   }
 
   @Override
-  protected Request<?> cleanup(Peer sender, Verdict granted) {
+  protected LeaderRequest<?> cleanup(Peer sender, Verdict granted) {
     Response response = new Response(true, Bytes.utf8("done"), Failure.Kind.REFUSED, "", "");
     return new Complete("resize", 1, response, KEEP_MILLIS, false);
   }

@@ -3,7 +3,7 @@ package io.kringle.leases.messages;
 import io.kringle.KringleLeases;
 import io.kringle.KringleSingletons;
 import io.kringle.common.Ranges;
-import io.kringle.replication.service.Request;
+import io.kringle.replication.service.LeaderRequest;
 import io.kringle.ring.Message;
 import io.kringle.ring.Peer;
 import java.util.List;
@@ -31,7 +31,7 @@ public sealed interface LeaseMessage extends Message {
       String holder,
       Peer node,
       Optional<Bid> bid)
-      implements LeaseMessage, Request<AcquireResponse> {
+      implements LeaseMessage, LeaderRequest<AcquireResponse> {
 
     public Acquire {
       LeaseFields.name("name", name);
@@ -83,7 +83,7 @@ public sealed interface LeaseMessage extends Message {
   record Granted(long id, long token, String resource) implements LeaseMessage {}
 
   /** Renews leases in all listed shards that share the addressed shard's arc. */
-  record Renew(List<ShardTokens> shards) implements LeaseMessage, Request<Renewed> {
+  record Renew(List<ShardTokens> shards) implements LeaseMessage, LeaderRequest<Renewed> {
 
     public Renew {
       shards = Ranges.atMost("shards", LeaseFields.SHARDS, shards);
@@ -123,7 +123,8 @@ public sealed interface LeaseMessage extends Message {
    *
    * @param isInDoubt whether one of the requests is unanswered, and so may still arrive
    */
-  record Withdraw(List<Long> ids, boolean isInDoubt) implements LeaseMessage, Request<Applied> {
+  record Withdraw(List<Long> ids, boolean isInDoubt)
+      implements LeaseMessage, LeaderRequest<Applied> {
 
     /** Bounds the size of the resulting change. */
     public static final int MAX_IDS = 128;
@@ -134,7 +135,7 @@ public sealed interface LeaseMessage extends Message {
   }
 
   /** Renews a detached lease. */
-  record RenewDetached(String name, long token) implements LeaseMessage, Request<Queued> {
+  record RenewDetached(String name, long token) implements LeaseMessage, LeaderRequest<Queued> {
 
     public RenewDetached {
       LeaseFields.name("name", name);
@@ -142,7 +143,7 @@ public sealed interface LeaseMessage extends Message {
   }
 
   /** Releases a detached lease. */
-  record ReleaseDetached(String name, long token) implements LeaseMessage, Request<Applied> {
+  record ReleaseDetached(String name, long token) implements LeaseMessage, LeaderRequest<Applied> {
 
     public ReleaseDetached {
       LeaseFields.name("name", name);
@@ -150,7 +151,7 @@ public sealed interface LeaseMessage extends Message {
   }
 
   /** Prevents further renewals of a lease. */
-  record Revoke(String name, long token) implements LeaseMessage, Request<Applied> {
+  record Revoke(String name, long token) implements LeaseMessage, LeaderRequest<Applied> {
 
     public Revoke {
       LeaseFields.name("name", name);
@@ -159,7 +160,7 @@ public sealed interface LeaseMessage extends Message {
 
   /** Adds a resource to a pool, or removes it. */
   record ChangePool(String pool, String resource, boolean isAdded)
-      implements LeaseMessage, Request<Applied> {
+      implements LeaseMessage, LeaderRequest<Applied> {
 
     public ChangePool {
       LeaseFields.name("pool", pool);
@@ -169,7 +170,7 @@ public sealed interface LeaseMessage extends Message {
 
   /** Requests a {@link Listing} of a shard's held leases, or of its pools. */
   record ListNames(boolean ofPools, String prefix, String after, int limit)
-      implements LeaseMessage, Request<Listing> {
+      implements LeaseMessage, LeaderRequest<Listing> {
 
     public ListNames {
       LeaseFields.nameOrEmpty("prefix", prefix);
@@ -180,7 +181,7 @@ public sealed interface LeaseMessage extends Message {
 
   /** Requests a {@link Listing} of the resources of one pool. */
   record ListResources(String pool, String after, int limit)
-      implements LeaseMessage, Request<Listing> {
+      implements LeaseMessage, LeaderRequest<Listing> {
 
     public ListResources {
       LeaseFields.name("pool", pool);
@@ -191,7 +192,7 @@ public sealed interface LeaseMessage extends Message {
 
   /** Requests a {@link Listing} of the names of a shard's singletons. */
   record ListSingletons(String prefix, String after, int limit)
-      implements LeaseMessage, Request<Listing> {
+      implements LeaseMessage, LeaderRequest<Listing> {
 
     public ListSingletons {
       LeaseFields.nameOrEmpty("prefix", prefix);
@@ -201,7 +202,7 @@ public sealed interface LeaseMessage extends Message {
   }
 
   /** Requests a {@link Listing} of all slots of one singleton, in the order of their indexes. */
-  record ListSlots(String singleton) implements LeaseMessage, Request<Listing> {
+  record ListSlots(String singleton) implements LeaseMessage, LeaderRequest<Listing> {
 
     public ListSlots {
       LeaseFields.name("singleton", singleton);

@@ -10,7 +10,7 @@ import io.kringle.leases.messages.LeaseMessage.Listing;
 import io.kringle.node.spi.HealthReport;
 import io.kringle.node.spi.Layer;
 import io.kringle.node.spi.MetricsSnapshot;
-import io.kringle.replication.service.Request;
+import io.kringle.replication.service.LeaderRequest;
 import io.kringle.replication.service.ServiceClient;
 import io.kringle.replication.service.ServiceHost;
 import io.kringle.ring.Message;
@@ -84,22 +84,23 @@ public final class LeasesLayer implements Layer {
   }
 
   /** Sends a query to the shard of one name. */
-  public void query(String name, Request<Listing> query, Consumer<Result<Listing>> done) {
+  public void query(String name, LeaderRequest<Listing> query, Consumer<Result<Listing>> done) {
     call(name, query, done);
   }
 
-  private <R extends Message> void call(String name, Request<R> request, Consumer<Result<R>> done) {
+  private <R extends Message> void call(
+      String name, LeaderRequest<R> request, Consumer<Result<R>> done) {
     shards.call(LeaseShards.idOf(name), request, LeaseShards.TIMEOUT, done);
   }
 
   /** Merges one page from all shards, and fails if any shard does not respond. */
-  public void list(Request<Listing> query, int limit, Consumer<Result<List<Listed>>> done) {
+  public void list(LeaderRequest<Listing> query, int limit, Consumer<Result<List<Listed>>> done) {
     list(query, limit, 0, List.of(), done);
   }
 
   /** Asks a few shards at a time, so that their pages cannot fill a send queue. */
   private void list(
-      Request<Listing> query,
+      LeaderRequest<Listing> query,
       int limit,
       int first,
       List<Listed> found,

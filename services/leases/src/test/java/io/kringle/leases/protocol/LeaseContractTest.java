@@ -2,7 +2,7 @@ package io.kringle.leases.protocol;
 
 import io.kringle.leases.messages.LeaseMessage.Applied;
 import io.kringle.leases.messages.LeaseMessage.ChangePool;
-import io.kringle.replication.service.Request;
+import io.kringle.replication.service.LeaderRequest;
 import io.kringle.ring.Id;
 import io.kringle.ring.Peer;
 import io.kringle.testing.ServiceContract;
@@ -15,12 +15,12 @@ final class LeaseContractTest extends ServiceContract<Applied> {
   }
 
   @Override
-  protected Request<Applied> command(Peer sender) {
+  protected LeaderRequest<Applied> command(Peer sender) {
     return new ChangePool("pool", "resource", true);
   }
 
   @Override
-  protected Request<?> cleanup(Peer sender, Applied response) {
+  protected LeaderRequest<?> cleanup(Peer sender, Applied response) {
     return new ChangePool("pool", "resource", false);
   }
 }

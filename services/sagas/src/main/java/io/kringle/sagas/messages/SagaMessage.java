@@ -5,7 +5,7 @@ import io.kringle.KringleSagas;
 import io.kringle.SagaState;
 import io.kringle.common.Bytes;
 import io.kringle.common.Ranges;
-import io.kringle.replication.service.Request;
+import io.kringle.replication.service.LeaderRequest;
 import io.kringle.ring.Message;
 import java.util.List;
 import java.util.Optional;
@@ -32,7 +32,7 @@ public sealed interface SagaMessage extends Message {
 
   /** Starts a saga; {@code plan} is empty if the sender does not define it. */
   record StartSaga(String name, String id, long token, Bytes input, List<PlannedStep> plan)
-      implements SagaMessage, Request<SagaAck> {
+      implements SagaMessage, LeaderRequest<SagaAck> {
     public StartSaga {
       SagaLimits.checkName("name", name);
       SagaLimits.checkName("id", id);
@@ -43,14 +43,14 @@ public sealed interface SagaMessage extends Message {
 
   /** Supplies the steps of a saga that was started without them. */
   record SupplyPlan(Ticket ticket, List<PlannedStep> plan)
-      implements SagaMessage, Request<SagaAck> {
+      implements SagaMessage, LeaderRequest<SagaAck> {
     public SupplyPlan {
       plan = SagaLimits.checkPlan(plan);
     }
   }
 
   /** Asks whether a task may run an attempt. The response has the saga only if it may. */
-  record BeginAction(Ticket ticket, String task) implements SagaMessage, Request<SagaPage> {
+  record BeginAction(Ticket ticket, String task) implements SagaMessage, LeaderRequest<SagaPage> {
     public BeginAction {
       SagaLimits.checkName("task", task);
     }
@@ -58,7 +58,7 @@ public sealed interface SagaMessage extends Message {
 
   /** Reports that a step or compensation has succeeded. */
   record ActionSucceeded(Ticket ticket, Optional<Bytes> result)
-      implements SagaMessage, Request<SagaAck> {
+      implements SagaMessage, LeaderRequest<SagaAck> {
     public ActionSucceeded {
       Ranges.atMost(
           "the size of a result", KringleSagas.MAX_RESULT_BYTES, result.map(Bytes::size).orElse(0));
@@ -66,24 +66,24 @@ public sealed interface SagaMessage extends Message {
   }
 
   /** Reports that a step or compensation has failed for good. */
-  record ActionFailed(Ticket ticket, String reason) implements SagaMessage, Request<SagaAck> {
+  record ActionFailed(Ticket ticket, String reason) implements SagaMessage, LeaderRequest<SagaAck> {
     public ActionFailed {
       reason = SagaLimits.truncate(reason);
     }
   }
 
   /** Retries or skips the compensation of a stuck saga, if the saga still has this ticket. */
-  record ResolveSaga(Ticket ticket, boolean skips) implements SagaMessage, Request<SagaAck> {}
+  record ResolveSaga(Ticket ticket, boolean skips) implements SagaMessage, LeaderRequest<SagaAck> {}
 
   /** Requests one saga. */
-  record FindSaga(String id) implements SagaMessage, Request<SagaPage> {
+  record FindSaga(String id) implements SagaMessage, LeaderRequest<SagaPage> {
     public FindSaga {
       SagaLimits.checkName("id", id);
     }
   }
 
   /** Requests one saga as soon as it is not active. */
-  record AwaitSaga(String id) implements SagaMessage, Request<SagaPage> {
+  record AwaitSaga(String id) implements SagaMessage, LeaderRequest<SagaPage> {
     public AwaitSaga {
       SagaLimits.checkName("id", id);
     }
@@ -91,7 +91,7 @@ public sealed interface SagaMessage extends Message {
 
   /** Requests a page of sagas without their payloads. */
   record ListSagas(List<SagaState> states, String after, int limit)
-      implements SagaMessage, Request<SagaPage> {
+      implements SagaMessage, LeaderRequest<SagaPage> {
     public ListSagas {
       Ranges.length("the cursor", after, KringleSagas.MAX_NAME_BYTES);
       states = Ranges.atMost("the number of states", SagaState.values().length, states);

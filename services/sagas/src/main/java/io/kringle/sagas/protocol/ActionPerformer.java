@@ -1,7 +1,7 @@
 package io.kringle.sagas.protocol;
 
 import io.kringle.common.Result;
-import io.kringle.replication.service.Request;
+import io.kringle.replication.service.LeaderRequest;
 import io.kringle.replication.service.ServiceHost;
 import io.kringle.ring.MalformedMessageException;
 import io.kringle.sagas.messages.PlannedStep;
@@ -161,7 +161,7 @@ final class ActionPerformer implements TaskPerformer {
       }
     }
 
-    void report(Ticket ticket, Request<SagaMessage.SagaAck> outcome) {
+    void report(Ticket ticket, LeaderRequest<SagaMessage.SagaAck> outcome) {
       if (isLive()) {
         client.report(
             ticket.name(),

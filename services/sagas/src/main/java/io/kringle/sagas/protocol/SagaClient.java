@@ -9,7 +9,7 @@ import io.kringle.common.Bytes;
 import io.kringle.common.Failure;
 import io.kringle.common.Result;
 import io.kringle.replication.CollectionKind;
-import io.kringle.replication.service.Request;
+import io.kringle.replication.service.LeaderRequest;
 import io.kringle.replication.service.ServiceClient;
 import io.kringle.ring.Id;
 import io.kringle.ring.Message;
@@ -53,16 +53,17 @@ public final class SagaClient {
     return KIND.collection("saga/" + name);
   }
 
-  <R extends Message> void request(String name, Request<R> request, Consumer<Result<R>> done) {
+  <R extends Message> void request(
+      String name, LeaderRequest<R> request, Consumer<Result<R>> done) {
     client.call(collection(name), request, done);
   }
 
   /** Sends the outcome of an action until a leader has committed it. */
-  void report(String name, Request<SagaAck> outcome, Consumer<Result<SagaAck>> done) {
+  void report(String name, LeaderRequest<SagaAck> outcome, Consumer<Result<SagaAck>> done) {
     client.deliver(collection(name), outcome, done);
   }
 
-  private void change(String name, Request<SagaAck> request, Consumer<Result<Boolean>> done) {
+  private void change(String name, LeaderRequest<SagaAck> request, Consumer<Result<Boolean>> done) {
     request(name, request, result -> done.accept(result.map(SagaAck::isApplied)));
   }
 

@@ -2,7 +2,7 @@ package io.kringle.sagas.runtime;
 
 import io.kringle.common.Bytes;
 import io.kringle.replication.CollectionKind;
-import io.kringle.replication.service.Request;
+import io.kringle.replication.service.LeaderRequest;
 import io.kringle.ring.Id;
 import io.kringle.ring.Peer;
 import io.kringle.sagas.messages.SagaMessage;
@@ -17,13 +17,13 @@ class SagaServiceContractTest extends ServiceContract<SagaAck> {
   }
 
   @Override
-  protected Request<SagaAck> command(Peer sender) {
+  protected LeaderRequest<SagaAck> command(Peer sender) {
     return new SagaMessage.StartSaga("trip", "a", 7, Bytes.utf8("input"), List.of());
   }
 
   /** An empty plan raises the sequence number of the saga. */
   @Override
-  protected Request<?> cleanup(Peer sender, SagaAck response) {
+  protected LeaderRequest<?> cleanup(Peer sender, SagaAck response) {
     return new SagaMessage.SupplyPlan(new SagaMessage.Ticket("trip", "a", 7, 1), List.of());
   }
 }

@@ -6,7 +6,7 @@ import io.kringle.TaskOptions;
 import io.kringle.TaskState;
 import io.kringle.common.Bytes;
 import io.kringle.common.Ranges;
-import io.kringle.replication.service.Request;
+import io.kringle.replication.service.LeaderRequest;
 import io.kringle.ring.Id;
 import io.kringle.ring.Message;
 import io.kringle.ring.UnknownFields;
@@ -37,7 +37,7 @@ public sealed interface TaskMessage extends Message {
    * @param generation the generation of the layout by which the tasks were routed
    */
   record Enqueue(String queue, long generation, List<NewTask> tasks)
-      implements TaskMessage, Request<EnqueueResponse>, OfQueue {
+      implements TaskMessage, LeaderRequest<EnqueueResponse>, OfQueue {
     public Enqueue {
       Names.check(queue);
       Ranges.number("generation", generation);
@@ -58,7 +58,7 @@ public sealed interface TaskMessage extends Message {
    * of the existing queue if there is one.
    */
   record CreateQueue(String queue, int partitions)
-      implements TaskMessage, Request<CurrentLayout>, OfQueue {
+      implements TaskMessage, LeaderRequest<CurrentLayout>, OfQueue {
     public CreateQueue {
       Names.check(queue);
       TaskItem.Layout.checkPartitions(partitions);
@@ -66,7 +66,7 @@ public sealed interface TaskMessage extends Message {
   }
 
   /** Asks the first partition for the layout of the queue. */
-  record GetLayout() implements TaskMessage, Request<CurrentLayout> {}
+  record GetLayout() implements TaskMessage, LeaderRequest<CurrentLayout> {}
 
   /** The committed layout of a queue. */
   record CurrentLayout(TaskItem.Layout layout) implements TaskMessage {}
@@ -89,7 +89,7 @@ public sealed interface TaskMessage extends Message {
    */
   record PollRequest(
       String queue, Id node, long session, int slots, boolean waits, List<Long> holding)
-      implements TaskMessage, Request<PollResponse>, OfQueue {
+      implements TaskMessage, LeaderRequest<PollResponse>, OfQueue {
     public PollRequest {
       Names.check(queue);
       Ranges.within("slots", slots, 0, MAX_TASKS);
@@ -116,7 +116,7 @@ public sealed interface TaskMessage extends Message {
 
   /** Reports the results of attempts. */
   record ReportResults(String queue, List<AttemptResult> attempts)
-      implements TaskMessage, Request<ResultsAck>, OfQueue {
+      implements TaskMessage, LeaderRequest<ResultsAck>, OfQueue {
     public ReportResults {
       Names.check(queue);
       attempts = Ranges.atMost("attempts", MAX_TASKS, attempts);
@@ -127,7 +127,7 @@ public sealed interface TaskMessage extends Message {
   record ResultsAck() implements TaskMessage {}
 
   /** Requests the state of one task. */
-  record FindTask(String id) implements TaskMessage, Request<FindTaskResponse> {
+  record FindTask(String id) implements TaskMessage, LeaderRequest<FindTaskResponse> {
     public FindTask {
       TaskFields.id(id);
     }
@@ -137,7 +137,7 @@ public sealed interface TaskMessage extends Message {
   record FindTaskResponse(Optional<TaskInfo> task) implements TaskMessage {}
 
   /** Cancels a task, or retries a dead one. */
-  record CancelOrRetry(String id, boolean retries) implements TaskMessage, Request<Ack> {
+  record CancelOrRetry(String id, boolean retries) implements TaskMessage, LeaderRequest<Ack> {
     public CancelOrRetry {
       TaskFields.id(id);
     }
@@ -147,14 +147,14 @@ public sealed interface TaskMessage extends Message {
   record Ack(boolean isApplied) implements TaskMessage {}
 
   /** Removes a dead task. */
-  record RemoveDead(String id) implements TaskMessage, Request<Ack> {
+  record RemoveDead(String id) implements TaskMessage, LeaderRequest<Ack> {
     public RemoveDead {
       TaskFields.id(id);
     }
   }
 
   /** Requests the {@link JobStatus} of a partition. */
-  record GetJob() implements TaskMessage, Request<JobStatus> {}
+  record GetJob() implements TaskMessage, LeaderRequest<JobStatus> {}
 
   /**
    * Starts a bulk job. Answered by {@link JobStatus}, which shows whether it has started.
@@ -163,7 +163,7 @@ public sealed interface TaskMessage extends Message {
    * @param id by which the caller recognizes its job
    */
   record StartJob(long after, long id, BulkAction action)
-      implements TaskMessage, Request<JobStatus> {
+      implements TaskMessage, LeaderRequest<JobStatus> {
     public StartJob {
       Ranges.number("after", after);
     }
@@ -184,7 +184,7 @@ public sealed interface TaskMessage extends Message {
    * @param generation of the layout after the deletion
    */
   record DeletePartition(String queue, long generation)
-      implements TaskMessage, Request<Ack>, OfQueue {
+      implements TaskMessage, LeaderRequest<Ack>, OfQueue {
     public DeletePartition {
       Names.check(queue);
       Ranges.number("generation", generation);
@@ -192,7 +192,7 @@ public sealed interface TaskMessage extends Message {
   }
 
   /** Requests the {@link TaskCounts} of a partition. */
-  record CountTasks() implements TaskMessage, Request<TaskCounts> {}
+  record CountTasks() implements TaskMessage, LeaderRequest<TaskCounts> {}
 
   /**
    * The statistics of a partition.
@@ -222,7 +222,7 @@ public sealed interface TaskMessage extends Message {
 
   /** Requests a {@link TaskPage} of the tasks after an id, or from the start if it is empty. */
   record ListTasks(TaskFilter kind, String after, int max)
-      implements TaskMessage, Request<TaskPage> {
+      implements TaskMessage, LeaderRequest<TaskPage> {
     public ListTasks {
       TaskFields.id(after);
       Ranges.within("max", max, 0, MAX_TASKS);
@@ -237,7 +237,8 @@ public sealed interface TaskMessage extends Message {
   }
 
   /** Pauses or resumes a partition. */
-  record SetPaused(String queue, boolean isPaused) implements TaskMessage, Request<Ack>, OfQueue {
+  record SetPaused(String queue, boolean isPaused)
+      implements TaskMessage, LeaderRequest<Ack>, OfQueue {
     public SetPaused {
       Names.check(queue);
     }
@@ -245,7 +246,7 @@ public sealed interface TaskMessage extends Message {
 
   /** Sets or removes the limits of a partition. */
   record SetLimits(String queue, Optional<TaskItem.Limits> limits)
-      implements TaskMessage, Request<Ack>, OfQueue {
+      implements TaskMessage, LeaderRequest<Ack>, OfQueue {
     public SetLimits {
       Names.check(queue);
     }
@@ -253,7 +254,7 @@ public sealed interface TaskMessage extends Message {
 
   /** Sets or removes the retry policy of a partition. */
   record SetRetries(String queue, Optional<TaskItem.Retries> retries)
-      implements TaskMessage, Request<Ack>, OfQueue {
+      implements TaskMessage, LeaderRequest<Ack>, OfQueue {
     public SetRetries {
       Names.check(queue);
     }
@@ -262,7 +263,7 @@ public sealed interface TaskMessage extends Message {
   /** Creates or replaces a schedule. */
   record PutSchedule(
       String queue, String name, String times, int missed, boolean overlaps, NewTask task)
-      implements TaskMessage, Request<SchedulePage>, OfQueue {
+      implements TaskMessage, LeaderRequest<SchedulePage>, OfQueue {
     public PutSchedule {
       Names.check(queue);
       TaskFields.schedule(name, times, missed);
@@ -270,14 +271,14 @@ public sealed interface TaskMessage extends Message {
   }
 
   /** Requests the schedule with this name. */
-  record FindSchedule(String name) implements TaskMessage, Request<SchedulePage> {
+  record FindSchedule(String name) implements TaskMessage, LeaderRequest<SchedulePage> {
     public FindSchedule {
       Names.check(name);
     }
   }
 
   /** Requests a page of the schedules whose names follow this one; an empty page is the last. */
-  record ListSchedules(String after) implements TaskMessage, Request<SchedulePage> {
+  record ListSchedules(String after) implements TaskMessage, LeaderRequest<SchedulePage> {
     public ListSchedules {
       Ranges.length("the cursor", after, Names.MAX_BYTES);
     }
@@ -292,7 +293,7 @@ public sealed interface TaskMessage extends Message {
 
   /** Removes, pauses or resumes a schedule. */
   record UpdateSchedule(String name, boolean ends, boolean isPaused)
-      implements TaskMessage, Request<Ack> {
+      implements TaskMessage, LeaderRequest<Ack> {
     public UpdateSchedule {
       Names.check(name);
     }

@@ -7,7 +7,7 @@ import io.kringle.TaskOptions;
 import io.kringle.common.Bytes;
 import io.kringle.common.Failure;
 import io.kringle.common.Result;
-import io.kringle.replication.service.Request;
+import io.kringle.replication.service.LeaderRequest;
 import io.kringle.replication.service.ServiceHost;
 import io.kringle.tasks.messages.TaskMessage;
 import io.kringle.tasks.protocol.origin.PartitionClient;
@@ -87,7 +87,7 @@ public final class RingSchedules {
   }
 
   /** Sends a valid request to the first partition, or reports an invalid one in a later step. */
-  private <Q extends Request<R>, R extends TaskMessage, T> void send(
+  private <Q extends LeaderRequest<R>, R extends TaskMessage, T> void send(
       String queue, Result<Q> request, Function<R, T> value, Consumer<Result<T>> done) {
     if (request instanceof Result.Ok<Q> ok) {
       requests.request(queue, 0, ok.value(), result -> done.accept(result.map(value)));

@@ -15,8 +15,8 @@ import io.kringle.common.Bytes;
 import io.kringle.common.Failure;
 import io.kringle.common.Result;
 import io.kringle.replication.CollectionKind;
+import io.kringle.replication.service.LeaderRequest;
 import io.kringle.replication.service.ReplicatedService;
-import io.kringle.replication.service.Request;
 import io.kringle.replication.service.ServiceBuilder;
 import io.kringle.replication.service.ServiceHost;
 import io.kringle.tasks.BulkAction;
@@ -279,7 +279,7 @@ public final class Tasks {
   private <R extends TaskMessage, T> void ask(
       String queue,
       String id,
-      Function<String, Request<R>> request,
+      Function<String, LeaderRequest<R>> request,
       Function<R, T> value,
       T none,
       Consumer<Result<T>> done) {
@@ -328,7 +328,7 @@ public final class Tasks {
   }
 
   private void updateAll(
-      String queue, Supplier<Request<Ack>> request, Consumer<Result<Boolean>> done) {
+      String queue, Supplier<LeaderRequest<Ack>> request, Consumer<Result<Boolean>> done) {
     if (checkName(queue, done)) {
       requests.requestAll(queue, request.get(), result -> done.accept(result.map(acks -> true)));
     }

@@ -2,7 +2,7 @@ package io.kringle.tasks.protocol;
 
 import io.kringle.TaskOptions;
 import io.kringle.common.Bytes;
-import io.kringle.replication.service.Request;
+import io.kringle.replication.service.LeaderRequest;
 import io.kringle.ring.Id;
 import io.kringle.ring.Peer;
 import io.kringle.tasks.messages.TaskItem;
@@ -20,7 +20,7 @@ final class TasksContractTest extends ServiceContract<EnqueueResponse> {
   }
 
   @Override
-  protected Request<EnqueueResponse> command(Peer sender) {
+  protected LeaderRequest<EnqueueResponse> command(Peer sender) {
     return new TaskMessage.Enqueue(
         "mail",
         TaskItem.Layout.DEFAULT.generation(),
@@ -28,7 +28,7 @@ final class TasksContractTest extends ServiceContract<EnqueueResponse> {
   }
 
   @Override
-  protected Request<?> cleanup(Peer sender, EnqueueResponse response) {
+  protected LeaderRequest<?> cleanup(Peer sender, EnqueueResponse response) {
     return new TaskMessage.CancelOrRetry(
         ((TaskMessage.Enqueued) response).tasks().get(0).id(), false);
   }

@@ -10,9 +10,9 @@ import io.kringle.node.spi.LayerContext;
 import io.kringle.node.spi.NodeContext;
 import io.kringle.replication.CollectionKind;
 import io.kringle.replication.service.CollectionView.WriteBatch;
+import io.kringle.replication.service.LeaderRequest;
 import io.kringle.replication.service.OpenRequest;
 import io.kringle.replication.service.ReplicatedService;
-import io.kringle.replication.service.Request;
 import io.kringle.replication.service.ServiceClient;
 import io.kringle.replication.service.ServiceContext;
 import io.kringle.replication.service.ServiceState;
@@ -27,18 +27,18 @@ public final class TallyFeature implements Feature {
 
   /** The Java API. */
   public interface Tallies {
-    CompletionStage<Count> call(String name, Request<Count> request);
+    CompletionStage<Count> call(String name, LeaderRequest<Count> request);
   }
 
   record Count(long value) implements Message {}
 
-  record Add(long amount) implements Request<Count> {}
+  record Add(long amount) implements LeaderRequest<Count> {}
 
-  record Read() implements Request<Count> {}
+  record Read() implements LeaderRequest<Count> {}
 
-  record AwaitCount(long minimum) implements Request<Count> {}
+  record AwaitCount(long minimum) implements LeaderRequest<Count> {}
 
-  record Clear() implements Request<Count> {}
+  record Clear() implements LeaderRequest<Count> {}
 
   /** The state of one tally at its leader. */
   record Tally(ServiceContext context) implements ServiceState {

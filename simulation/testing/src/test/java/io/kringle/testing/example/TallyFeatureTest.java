@@ -2,7 +2,7 @@ package io.kringle.testing.example;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.kringle.replication.service.Request;
+import io.kringle.replication.service.LeaderRequest;
 import io.kringle.ring.Id;
 import io.kringle.ring.Peer;
 import io.kringle.testing.ServiceContract;
@@ -26,12 +26,12 @@ class TallyFeatureTest extends ServiceContract<Count> {
   }
 
   @Override
-  protected Request<Count> command(Peer sender) {
+  protected LeaderRequest<Count> command(Peer sender) {
     return new Add(3);
   }
 
   @Override
-  protected Request<?> cleanup(Peer sender, Count response) {
+  protected LeaderRequest<?> cleanup(Peer sender, Count response) {
     return new Clear();
   }
 

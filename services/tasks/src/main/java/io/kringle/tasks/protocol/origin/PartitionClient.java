@@ -2,7 +2,7 @@ package io.kringle.tasks.protocol.origin;
 
 import io.kringle.common.Failure;
 import io.kringle.common.Result;
-import io.kringle.replication.service.Request;
+import io.kringle.replication.service.LeaderRequest;
 import io.kringle.replication.service.ServiceClient;
 import io.kringle.ring.Message;
 import io.kringle.tasks.messages.TaskItem;
@@ -21,7 +21,7 @@ public final class PartitionClient {
   }
 
   public <R extends Message> void request(
-      String queue, int partition, Request<R> request, Consumer<Result<R>> done) {
+      String queue, int partition, LeaderRequest<R> request, Consumer<Result<R>> done) {
     client.call(Partitions.collection(queue, partition), request, done);
   }
 
@@ -38,7 +38,7 @@ public final class PartitionClient {
    * the first partition has responded, so a request that creates the queue has fixed it.
    */
   public <R extends Message> void requestAll(
-      String queue, Request<R> request, Consumer<Result<List<R>>> done) {
+      String queue, LeaderRequest<R> request, Consumer<Result<List<R>>> done) {
     Consumer<R> next =
         first ->
             layout(
@@ -50,7 +50,11 @@ public final class PartitionClient {
   }
 
   private <R extends Message> void others(
-      String queue, int partitions, Request<R> request, R first, Consumer<Result<List<R>>> done) {
+      String queue,
+      int partitions,
+      LeaderRequest<R> request,
+      R first,
+      Consumer<Result<List<R>>> done) {
     List<R> replies = new ArrayList<>();
     List<Failure> failures = new ArrayList<>();
     Consumer<Result<R>> collect =

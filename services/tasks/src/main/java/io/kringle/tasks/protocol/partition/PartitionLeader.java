@@ -5,8 +5,8 @@ import io.kringle.common.Result;
 import io.kringle.common.Timer;
 import io.kringle.replication.CollectionKind;
 import io.kringle.replication.service.CollectionView;
+import io.kringle.replication.service.LeaderRequest;
 import io.kringle.replication.service.ReplicatedService;
-import io.kringle.replication.service.Request;
 import io.kringle.replication.service.ServiceBuilder;
 import io.kringle.replication.service.ServiceContext;
 import io.kringle.replication.service.ServiceState;
@@ -51,7 +51,7 @@ public final class PartitionLeader implements ServiceState {
 
   private final TaskDispatcher dispatcher;
   private final TaskCompleter completer;
-  private final Scheduler schedules;
+  private final ScheduleRunner schedules;
   private final TaskQueries queries;
   private final BulkJobs jobs;
 
@@ -68,7 +68,7 @@ public final class PartitionLeader implements ServiceState {
     this.completer = new TaskCompleter(partition);
     this.enqueues = new EnqueueHandler(partition, completer);
     this.queries = new TaskQueries(partition, dispatcher, completer);
-    this.schedules = new Scheduler(partition, queries, completer);
+    this.schedules = new ScheduleRunner(partition, queries, completer);
     this.jobs = new BulkJobs(partition, completer, this::dispatch);
     scheduleTick();
   }
@@ -166,7 +166,7 @@ public final class PartitionLeader implements ServiceState {
   }
 
   @Override
-  public Optional<Failure> check(Request<?> request) {
+  public Optional<Failure> check(LeaderRequest<?> request) {
     if (request instanceof TaskMessage.OfQueue named && !belongsTo(named.queue())) {
       return Optional.of(
           Failure.of(Failure.Kind.INVALID, "the request was sent to a partition of another queue"));
@@ -175,7 +175,7 @@ public final class PartitionLeader implements ServiceState {
   }
 
   @Override
-  public void afterRequest(Request<?> request) {
+  public void afterRequest(LeaderRequest<?> request) {
     if (DISPATCHING.contains(request.getClass())) {
       dispatch();
     }
@@ -187,7 +187,7 @@ public final class PartitionLeader implements ServiceState {
   }
 
   /** A deletion excludes other changes. A purge would take a retried task for an old one. */
-  private boolean conflictsWithJob(Request<?> request) {
+  private boolean conflictsWithJob(LeaderRequest<?> request) {
     if (request instanceof TaskMessage.CancelOrRetry change) {
       return partition.isDeleting() || (change.retries() && partition.isRunning(BulkAction.PURGE));
     }

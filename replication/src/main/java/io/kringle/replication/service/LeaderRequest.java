@@ -9,4 +9,4 @@ import io.kringle.ring.Message;
  */
 // Justification: the client's signatures and its check of responses use the type parameter.
 @SuppressWarnings("UnusedTypeParameter")
-public interface Request<R extends Message> extends Message {}
+public interface LeaderRequest<R extends Message> extends Message {}

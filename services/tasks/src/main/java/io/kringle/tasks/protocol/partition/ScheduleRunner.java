@@ -28,7 +28,7 @@ import java.util.stream.Stream;
  * Enqueues recurring tasks when their schedules are due. One change adds the task and advances its
  * schedule, so no occurrence is lost or duplicated after a crash.
  */
-final class Scheduler {
+final class ScheduleRunner {
   private static final int MAX_SCHEDULES = 4_000;
 
   /** A page of this many schedules with the longest names fits one message. */
@@ -54,7 +54,7 @@ final class Scheduler {
 
   private record Entry(ScheduleState item, Recurrence times, long heapBytes) {}
 
-  Scheduler(PartitionState partition, TaskQueries queries, TaskCompleter completer) {
+  ScheduleRunner(PartitionState partition, TaskQueries queries, TaskCompleter completer) {
     this.completer = completer;
     this.partition = partition;
     this.queries = queries;
