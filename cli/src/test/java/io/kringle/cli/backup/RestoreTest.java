@@ -27,7 +27,7 @@ import io.kringle.node.Schemas;
 import io.kringle.replication.messages.BackupMessage.Content;
 import io.kringle.replication.messages.BackupMessage.Row;
 import io.kringle.replication.messages.BackupRows;
-import io.kringle.replication.messages.Stored;
+import io.kringle.replication.messages.stored.Stored;
 import io.kringle.ring.Codec;
 import io.kringle.spi.BackupService;
 import io.kringle.spi.RestorePlan;

@@ -22,7 +22,7 @@ import io.kringle.ring.membership.RingMessage;
 import io.kringle.routing.Router;
 import io.kringle.routing.RouterConfig;
 import io.kringle.routing.messages.RoutingMessage;
-import io.kringle.storage.MemoryStorage;
+import io.kringle.storage.memory.MemoryStorage;
 import io.kringle.store.runtime.StoreLayer;
 import io.kringle.testkit.Simulation;
 import java.time.Duration;

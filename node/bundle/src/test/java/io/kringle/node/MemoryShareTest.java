@@ -14,7 +14,7 @@ import io.kringle.common.Bytes;
 import io.kringle.replication.ArcStorage;
 import io.kringle.replication.StorageSpace;
 import io.kringle.ring.Id;
-import io.kringle.storage.MemoryStorage;
+import io.kringle.storage.memory.MemoryStorage;
 import io.kringle.testkit.Await;
 import java.time.Duration;
 import java.util.List;

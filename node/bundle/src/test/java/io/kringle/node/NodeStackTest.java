@@ -21,7 +21,7 @@ import io.kringle.ring.Id;
 import io.kringle.ring.Peer;
 import io.kringle.ring.World;
 import io.kringle.ring.membership.RememberedPeers;
-import io.kringle.storage.MemoryStorage;
+import io.kringle.storage.memory.MemoryStorage;
 import io.kringle.store.protocol.KeyValues;
 import io.kringle.store.protocol.UpdateOptions;
 import io.kringle.store.runtime.StoreLayer;

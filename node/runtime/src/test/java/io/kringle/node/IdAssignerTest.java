@@ -15,7 +15,7 @@ import io.kringle.ring.membership.RememberedPeers;
 import io.kringle.ring.membership.Ring;
 import io.kringle.ring.membership.RingMessage;
 import io.kringle.ring.placement.EvenIds;
-import io.kringle.storage.MemoryStorage;
+import io.kringle.storage.memory.MemoryStorage;
 import io.kringle.testkit.Simulation;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -10,20 +10,13 @@ import java.io.IOException;
 public final class DamagedStorageException extends IOException {
   private static final long serialVersionUID = 1L;
 
-  private final boolean onlyTorn;
-
   /** Creates the exception. The message should name the directory. */
   public DamagedStorageException(String message) {
     super(message);
-    onlyTorn = false;
   }
 
-  DamagedStorageException(String message, Throwable cause, boolean onlyTorn) {
+  /** Creates the exception with the error of the engine. */
+  public DamagedStorageException(String message, Throwable cause) {
     super(message, cause);
-    this.onlyTorn = onlyTorn;
-  }
-
-  boolean isOnlyTorn() {
-    return onlyTorn;
   }
 }

@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.kringle.Durability;
 import io.kringle.replication.ArcStorage;
+import io.kringle.storage.memory.MemoryStorage;
+import io.kringle.storage.rocks.RocksStorage;
 import io.kringle.testkit.StepQueue;
 import java.io.IOException;
 import java.nio.file.Path;

@@ -16,7 +16,7 @@ import io.kringle.replication.WatchListener;
 import io.kringle.replication.WatchTarget;
 import io.kringle.replication.Write;
 import io.kringle.replication.WriteOutcome;
-import io.kringle.replication.messages.FieldRanges;
+import io.kringle.replication.messages.stored.FieldRanges;
 import io.kringle.ring.Arc;
 import io.kringle.ring.Id;
 import io.kringle.ring.World;

@@ -2,8 +2,8 @@ package io.kringle.replication.internal;
 
 import io.kringle.common.Bytes;
 import io.kringle.replication.ArcStorage;
-import io.kringle.replication.messages.DiskReport;
-import io.kringle.replication.messages.DiskState;
+import io.kringle.replication.messages.stored.DiskReport;
+import io.kringle.replication.messages.stored.DiskState;
 import io.kringle.ring.Codec;
 import io.kringle.ring.Id;
 import io.kringle.ring.Peer;

@@ -2,9 +2,9 @@ package io.kringle.replication.internal;
 
 import io.kringle.common.Bytes;
 import io.kringle.replication.ArcStorage;
-import io.kringle.replication.messages.PastMerge;
-import io.kringle.replication.messages.PastSplit;
-import io.kringle.replication.messages.RemovedReplica;
+import io.kringle.replication.messages.stored.PastMerge;
+import io.kringle.replication.messages.stored.PastSplit;
+import io.kringle.replication.messages.stored.RemovedReplica;
 import io.kringle.ring.Codec;
 import java.util.Comparator;
 import java.util.List;

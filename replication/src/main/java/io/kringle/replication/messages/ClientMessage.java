@@ -1,6 +1,9 @@
 package io.kringle.replication.messages;
 
 import io.kringle.replication.ArcStatus;
+import io.kringle.replication.messages.stored.Configuration;
+import io.kringle.replication.messages.stored.FieldRanges;
+import io.kringle.replication.messages.stored.PastSplit;
 import io.kringle.ring.Arc;
 import io.kringle.ring.Id;
 import io.kringle.ring.LeafSet;

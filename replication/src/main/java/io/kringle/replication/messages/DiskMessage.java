@@ -2,6 +2,7 @@ package io.kringle.replication.messages;
 
 import io.kringle.common.Ranges;
 import io.kringle.replication.ArcStorage;
+import io.kringle.replication.messages.stored.DiskReport;
 import java.util.List;
 
 /** A message by which nodes detect that the disk of one of them has lost writes. */

@@ -1,6 +1,8 @@
 package io.kringle.replication.messages;
 
 import io.kringle.common.Ranges;
+import io.kringle.replication.messages.stored.DiskState;
+import io.kringle.replication.messages.stored.FieldRanges;
 import java.util.Optional;
 
 /** A message for electing a leader, or for detecting its failure. */

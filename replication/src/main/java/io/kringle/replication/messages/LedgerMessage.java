@@ -6,6 +6,8 @@ import io.kringle.common.Ranges;
 import io.kringle.replication.LedgerEpochs;
 import io.kringle.replication.Ledgers;
 import io.kringle.replication.Records;
+import io.kringle.replication.messages.stored.FieldRanges;
+import io.kringle.replication.messages.stored.OpId;
 import io.kringle.ring.Id;
 import io.kringle.routing.SentOnce;
 import java.util.ArrayList;

@@ -2,6 +2,8 @@ package io.kringle.replication.messages;
 
 import io.kringle.common.Bytes;
 import io.kringle.common.Ranges;
+import io.kringle.replication.messages.stored.DiskState;
+import io.kringle.replication.messages.stored.FieldRanges;
 import java.util.List;
 import java.util.Optional;
 

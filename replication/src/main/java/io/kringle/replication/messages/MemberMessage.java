@@ -2,6 +2,9 @@ package io.kringle.replication.messages;
 
 import io.kringle.common.Ranges;
 import io.kringle.replication.ReplicationConfig;
+import io.kringle.replication.messages.stored.FieldRanges;
+import io.kringle.replication.messages.stored.PastMerge;
+import io.kringle.replication.messages.stored.PastSplit;
 import io.kringle.ring.Id;
 import io.kringle.ring.Peer;
 import java.util.List;

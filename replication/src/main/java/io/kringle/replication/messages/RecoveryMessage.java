@@ -1,6 +1,9 @@
 package io.kringle.replication.messages;
 
 import io.kringle.common.Ranges;
+import io.kringle.replication.messages.stored.FieldRanges;
+import io.kringle.replication.messages.stored.PastSplit;
+import io.kringle.replication.messages.stored.RecoveryFence;
 import io.kringle.ring.Id;
 import java.util.List;
 

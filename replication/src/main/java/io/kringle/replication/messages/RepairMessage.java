@@ -1,6 +1,7 @@
 package io.kringle.replication.messages;
 
 import io.kringle.common.Ranges;
+import io.kringle.replication.messages.stored.FieldRanges;
 import io.kringle.ring.Id;
 import java.util.List;
 import java.util.Optional;

@@ -1,5 +1,6 @@
 package io.kringle.replication.messages;
 
+import io.kringle.replication.messages.stored.DiskState;
 import io.kringle.ring.Message;
 import java.util.Optional;
 

@@ -1,4 +1,4 @@
-/** The messages, log entries and persistent state of replication, with their wire numbers. */
+/** The messages of replication, and the wire numbers of all its types. */
 @NullMarked
 package io.kringle.replication.messages;
 

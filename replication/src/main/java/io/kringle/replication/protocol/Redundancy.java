@@ -1,8 +1,8 @@
 package io.kringle.replication.protocol;
 
 import io.kringle.replication.ArcStorage;
-import io.kringle.replication.messages.ArcMeta;
-import io.kringle.replication.messages.Configuration;
+import io.kringle.replication.messages.stored.ArcMeta;
+import io.kringle.replication.messages.stored.Configuration;
 import io.kringle.ring.Codec;
 import io.kringle.ring.Id;
 import io.kringle.ring.MalformedMessageException;

@@ -5,7 +5,7 @@ import io.kringle.common.Failure;
 import io.kringle.common.Invariant;
 import io.kringle.replication.CommandId;
 import io.kringle.replication.messages.CollectionMessage.CollectionRejected;
-import io.kringle.replication.messages.Receipt;
+import io.kringle.replication.messages.stored.Receipt;
 import io.kringle.ring.Codec;
 import io.kringle.ring.Message;
 import java.time.Duration;

@@ -4,7 +4,7 @@ import io.kringle.common.Bytes;
 import io.kringle.common.Failure;
 import io.kringle.replication.CommandId;
 import io.kringle.replication.ItemCollections;
-import io.kringle.replication.messages.Receipt;
+import io.kringle.replication.messages.stored.Receipt;
 import io.kringle.ring.Arc;
 import io.kringle.ring.Id;
 import io.kringle.ring.Message;

@@ -2,7 +2,7 @@ package io.kringle.replication.service;
 
 import io.kringle.common.Bytes;
 import io.kringle.replication.ItemCollections;
-import io.kringle.replication.messages.Receipt;
+import io.kringle.replication.messages.stored.Receipt;
 import io.kringle.ring.Codec;
 import io.kringle.ring.Id;
 import io.kringle.ring.Message;

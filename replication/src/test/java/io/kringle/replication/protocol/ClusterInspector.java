@@ -2,9 +2,9 @@ package io.kringle.replication.protocol;
 
 import io.kringle.replication.ArcStorage;
 import io.kringle.replication.internal.group.RaftGroup;
-import io.kringle.replication.messages.Configuration;
-import io.kringle.replication.messages.RecordChecksum;
-import io.kringle.replication.messages.StoredState;
+import io.kringle.replication.messages.stored.Configuration;
+import io.kringle.replication.messages.stored.RecordChecksum;
+import io.kringle.replication.messages.stored.StoredState;
 import io.kringle.ring.Arc;
 import io.kringle.ring.Id;
 import io.kringle.ring.Peer;

@@ -7,7 +7,7 @@ import io.kringle.replication.ArcStorage;
 import io.kringle.replication.KeyScan;
 import io.kringle.replication.SpaceLevel;
 import io.kringle.replication.StorageSpace;
-import io.kringle.replication.messages.StorageKeys;
+import io.kringle.replication.messages.stored.StorageKeys;
 import io.kringle.ring.Arc;
 import io.kringle.ring.Id;
 import io.kringle.ring.World;

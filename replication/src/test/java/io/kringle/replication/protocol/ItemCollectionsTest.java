@@ -13,7 +13,7 @@ import io.kringle.replication.ItemCollections.Change;
 import io.kringle.replication.ItemCollections.Item;
 import io.kringle.replication.LeaderTerm;
 import io.kringle.replication.ReplicationConfig;
-import io.kringle.replication.messages.StorageKeys;
+import io.kringle.replication.messages.stored.StorageKeys;
 import io.kringle.ring.Arc;
 import io.kringle.ring.Id;
 import io.kringle.ring.Message;

@@ -13,7 +13,7 @@ import io.kringle.replication.Write;
 import io.kringle.replication.WriteOutcome;
 import io.kringle.replication.internal.group.ArcHealthCheck;
 import io.kringle.replication.internal.group.RaftGroup;
-import io.kringle.replication.messages.StoredState;
+import io.kringle.replication.messages.stored.StoredState;
 import io.kringle.ring.Id;
 import io.kringle.spi.MediaType;
 import java.time.Duration;

@@ -9,7 +9,7 @@ import io.kringle.replication.ReplicationConfig;
 import io.kringle.replication.Versioned;
 import io.kringle.replication.internal.group.ArcHealthCheck;
 import io.kringle.replication.internal.group.RaftGroup;
-import io.kringle.replication.messages.Configuration;
+import io.kringle.replication.messages.stored.Configuration;
 import io.kringle.ring.Peer;
 import java.time.Duration;
 import java.util.Optional;

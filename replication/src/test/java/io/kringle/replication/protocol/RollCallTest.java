@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kringle.replication.ReplicationConfig;
 import io.kringle.replication.internal.group.RaftGroup;
-import io.kringle.replication.messages.Configuration;
 import io.kringle.replication.messages.LogMessage;
+import io.kringle.replication.messages.stored.Configuration;
 import io.kringle.ring.Id;
 import io.kringle.ring.Peer;
 import java.time.Duration;

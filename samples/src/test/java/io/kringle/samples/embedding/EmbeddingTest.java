@@ -57,7 +57,7 @@ final class EmbeddingTest {
         .noneMatch(name -> name.matches("(ch\\.qos\\.logback|org\\.slf4j\\.simple|picocli)\\b.*"))
         .noneMatch(name -> name.matches("org\\.apache\\.log.*|com\\.fasterxml.*\\.csv\\b.*"));
     assertThat(files)
-        .contains("reference.conf", "io/kringle/storage/MemoryStorage.class")
+        .contains("reference.conf", "io/kringle/storage/memory/MemoryStorage.class")
         .noneMatch(name -> name.matches("(.*/)?Simulated[^/]*\\.class"))
         .noneMatch(name -> name.matches("(logback|log4j)[^/]*"))
         .doesNotContain("application.conf", "logging.properties");

@@ -3,7 +3,7 @@ package io.kringle.sim;
 import io.kringle.ring.Peer;
 import io.kringle.ring.World;
 import io.kringle.ring.membership.RememberedPeers;
-import io.kringle.storage.SimulatedDisk;
+import io.kringle.storage.memory.SimulatedDisk;
 import java.util.List;
 
 /**

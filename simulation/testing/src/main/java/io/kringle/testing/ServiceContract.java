@@ -14,7 +14,7 @@ import io.kringle.replication.ItemCollections.Item;
 import io.kringle.replication.SpaceLevel;
 import io.kringle.replication.Versioned;
 import io.kringle.replication.messages.ClientMessage;
-import io.kringle.replication.messages.Receipt;
+import io.kringle.replication.messages.stored.Receipt;
 import io.kringle.replication.service.LeaderRequest;
 import io.kringle.replication.service.ReplicatedService;
 import io.kringle.replication.service.ServiceClient;

@@ -3,7 +3,7 @@ package io.kringle.testing;
 import io.kringle.node.entry.RingMemory;
 import io.kringle.node.files.Identity;
 import io.kringle.ring.Id;
-import io.kringle.storage.SimulatedDisk;
+import io.kringle.storage.memory.SimulatedDisk;
 import java.util.Optional;
 import java.util.random.RandomGenerator;
 

@@ -15,7 +15,7 @@ import io.kringle.ring.Message;
 import io.kringle.ring.Peer;
 import io.kringle.ring.World;
 import io.kringle.ring.membership.RememberedPeers;
-import io.kringle.storage.SimulatedDisk;
+import io.kringle.storage.memory.SimulatedDisk;
 import io.kringle.store.runtime.StoreLayer;
 import io.kringle.testkit.Simulation;
 import java.lang.management.ManagementFactory;

@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kringle.replication.messages.BackupMessage.Content;
 import io.kringle.replication.messages.BackupMessage.Row;
-import io.kringle.replication.messages.LedgerHead;
-import io.kringle.replication.messages.LedgerItems;
-import io.kringle.replication.messages.Stored;
+import io.kringle.replication.messages.stored.LedgerHead;
+import io.kringle.replication.messages.stored.LedgerItems;
+import io.kringle.replication.messages.stored.Stored;
 import io.kringle.spi.BackupService;
 import io.kringle.spi.RestorePlan;
 import java.util.ArrayList;

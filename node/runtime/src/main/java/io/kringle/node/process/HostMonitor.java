@@ -5,7 +5,7 @@ import io.kringle.node.NodeStack;
 import io.kringle.node.files.NodeSecurity;
 import io.kringle.replication.ArcStorage;
 import io.kringle.replication.StorageSpace;
-import io.kringle.storage.RocksStorage;
+import io.kringle.storage.rocks.RocksStorage;
 import java.util.OptionalLong;
 import java.util.stream.Stream;
 

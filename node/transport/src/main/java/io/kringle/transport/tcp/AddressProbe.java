@@ -1,9 +1,13 @@
 package io.kringle.transport.tcp;
 
 import io.kringle.ring.Endpoint;
-import io.kringle.transport.tcp.Greeting.Hello;
-import io.kringle.transport.tcp.Greeting.Refusal;
-import io.kringle.transport.tcp.Greeting.Unreachable;
+import io.kringle.transport.tcp.handshake.Greeting;
+import io.kringle.transport.tcp.handshake.Greeting.Hello;
+import io.kringle.transport.tcp.handshake.Greeting.Refusal;
+import io.kringle.transport.tcp.handshake.Greeting.Unreachable;
+import io.kringle.transport.tcp.handshake.Handshake;
+import io.kringle.transport.tcp.handshake.HandshakeException;
+import io.kringle.transport.tcp.handshake.PeerProof;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;

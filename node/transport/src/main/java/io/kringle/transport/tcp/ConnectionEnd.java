@@ -1,7 +1,8 @@
 package io.kringle.transport.tcp;
 
-import io.kringle.transport.tcp.Greeting.InUse;
-import io.kringle.transport.tcp.Greeting.Refusal;
+import io.kringle.transport.tcp.handshake.Greeting;
+import io.kringle.transport.tcp.handshake.Greeting.InUse;
+import io.kringle.transport.tcp.handshake.Greeting.Refusal;
 
 /** The reason why a connection has ended, or is about to. */
 sealed interface ConnectionEnd {

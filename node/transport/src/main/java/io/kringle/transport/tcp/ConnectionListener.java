@@ -2,7 +2,7 @@ package io.kringle.transport.tcp;
 
 import io.kringle.ring.Message;
 import io.kringle.ring.Peer;
-import io.kringle.transport.tcp.Greeting.Hello;
+import io.kringle.transport.tcp.handshake.Greeting.Hello;
 import io.netty.channel.Channel;
 import java.util.Optional;
 import java.util.function.Consumer;

@@ -1,8 +1,9 @@
 package io.kringle.transport.tcp;
 
 import io.kringle.ring.Endpoint;
-import io.kringle.transport.tcp.Greeting.Hello;
-import io.kringle.transport.tcp.Greeting.Unreachable;
+import io.kringle.transport.tcp.handshake.Greeting.Hello;
+import io.kringle.transport.tcp.handshake.Greeting.Unreachable;
+import io.kringle.transport.tcp.handshake.Handshake;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;

@@ -4,7 +4,7 @@ import io.kringle.common.BoundedMap;
 import io.kringle.ring.Endpoint;
 import io.kringle.ring.Id;
 import io.kringle.ring.Peer;
-import io.kringle.transport.tcp.Greeting.Hello;
+import io.kringle.transport.tcp.handshake.Greeting.Hello;
 import io.netty.util.concurrent.Future;
 import java.util.ArrayList;
 import java.util.List;

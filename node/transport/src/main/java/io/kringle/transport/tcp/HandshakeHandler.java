@@ -3,8 +3,12 @@ package io.kringle.transport.tcp;
 import io.kringle.ring.Endpoint;
 import io.kringle.ring.Id;
 import io.kringle.transport.identity.PeerAuthenticator.Mode;
-import io.kringle.transport.tcp.Greeting.Hello;
-import io.kringle.transport.tcp.Greeting.Refusal;
+import io.kringle.transport.tcp.handshake.Greeting;
+import io.kringle.transport.tcp.handshake.Greeting.Hello;
+import io.kringle.transport.tcp.handshake.Greeting.Refusal;
+import io.kringle.transport.tcp.handshake.Handshake;
+import io.kringle.transport.tcp.handshake.HandshakeException;
+import io.kringle.transport.tcp.handshake.PeerProof;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
@@ -105,7 +109,7 @@ final class HandshakeHandler {
       greeting.ifPresent(this::greeted);
       return greeting.isPresent();
     } catch (HandshakeException refused) {
-      refuse(new Refusal(refused.isPermanent(), reason(refused)));
+      refuse(refused.refusal());
       return false;
     }
   }
@@ -157,10 +161,10 @@ final class HandshakeHandler {
         throw new HandshakeException("a different node answers at this address: " + hello.id());
       }
     } catch (HandshakeException refused) {
-      if (refused.ring().isPresent() && isClaim(hello)) {
+      if (refused.refusal().ring().isPresent() && isClaim(hello)) {
         context.inbound().claimed(hello.advertised(), reason(refused));
       }
-      refuse(new Refusal(refused.isPermanent(), refused.ring(), reason(refused)));
+      refuse(refused.refusal());
       return;
     }
     if (connection.listener().beginVerification(connection, hello)) {

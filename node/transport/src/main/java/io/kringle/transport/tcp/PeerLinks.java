@@ -7,7 +7,7 @@ import io.kringle.ring.Message;
 import io.kringle.ring.Peer;
 import io.kringle.transport.identity.PeerAuthenticator.Mode;
 import io.kringle.transport.identity.Revocation;
-import io.kringle.transport.tcp.Greeting.Hello;
+import io.kringle.transport.tcp.handshake.Greeting.Hello;
 import io.netty.channel.Channel;
 import java.net.InetAddress;
 import java.time.Duration;

@@ -3,7 +3,7 @@ package io.kringle.transport.tcp;
 import io.kringle.ring.Id;
 import io.kringle.ring.Message;
 import io.kringle.ring.Peer;
-import io.kringle.transport.tcp.Greeting.Hello;
+import io.kringle.transport.tcp.handshake.Greeting.Hello;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelHandlerContext;

@@ -1,7 +1,7 @@
 package io.kringle.transport.tcp;
 
 import io.kringle.ring.Endpoint;
-import io.kringle.transport.tcp.Greeting.Unreachable;
+import io.kringle.transport.tcp.handshake.Greeting.Unreachable;
 import io.netty.bootstrap.Bootstrap;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.Channel;

@@ -8,7 +8,10 @@ import io.kringle.ring.Inbound;
 import io.kringle.ring.OtherRing;
 import io.kringle.ring.Peer;
 import io.kringle.transport.identity.PeerAuthenticator;
-import io.kringle.transport.tcp.Greeting.Hello;
+import io.kringle.transport.tcp.handshake.Greeting;
+import io.kringle.transport.tcp.handshake.Greeting.Hello;
+import io.kringle.transport.tcp.handshake.Handshake;
+import io.kringle.transport.tcp.handshake.HandshakeException;
 import io.netty.channel.EventLoop;
 import java.util.Optional;
 
@@ -109,10 +112,11 @@ record TransportContext(
     }
     Optional<Id> own = ring.ringId();
     if (own.isPresent() && hello.ring().isPresent() && !own.equals(hello.ring())) {
-      throw HandshakeException.otherRing(
-          new OtherRing(own.get(), ring.isProvisional()),
+      String reason =
           "ring id mismatch: %s is in ring %s, but %s is in ring %s"
-              .formatted(self.endpoint(), own.get(), hello.advertised(), hello.ring().get()));
+              .formatted(self.endpoint(), own.get(), hello.advertised(), hello.ring().get());
+      OtherRing ours = new OtherRing(own.get(), ring.isProvisional());
+      throw new HandshakeException(new Greeting.Refusal(true, Optional.of(ours), reason));
     }
   }
 

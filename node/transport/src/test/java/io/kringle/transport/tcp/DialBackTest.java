@@ -7,6 +7,8 @@ import io.kringle.ring.Endpoint;
 import io.kringle.ring.Id;
 import io.kringle.transport.tcp.TestNode.CutOff;
 import io.kringle.transport.tcp.TestNode.Numbered;
+import io.kringle.transport.tcp.handshake.Greeting;
+import io.kringle.transport.tcp.handshake.Handshake;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.EventLoopGroup;

@@ -10,6 +10,8 @@ import io.kringle.transport.identity.PeerAuthenticator;
 import io.kringle.transport.identity.PeerAuthenticator.Mode;
 import io.kringle.transport.identity.SigningKey;
 import io.kringle.transport.tcp.TestNode.Numbered;
+import io.kringle.transport.tcp.handshake.Greeting;
+import io.kringle.transport.tcp.handshake.Handshake;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.EventLoopGroup;

@@ -11,6 +11,7 @@ import io.kringle.transport.identity.PeerAuthenticator.Mode;
 import io.kringle.transport.identity.ProofOfWork;
 import io.kringle.transport.identity.SigningKey;
 import io.kringle.transport.tcp.TestNode.Numbered;
+import io.kringle.transport.tcp.handshake.AddressCheck;
 import io.netty.channel.EventLoopGroup;
 import java.net.InetAddress;
 import java.net.UnknownHostException;

@@ -1,7 +1,7 @@
 package io.kringle.replication.internal.consensus;
 
-import io.kringle.replication.messages.Configuration;
-import io.kringle.replication.messages.Entry;
+import io.kringle.replication.messages.stored.Configuration;
+import io.kringle.replication.messages.stored.Entry;
 import io.kringle.ring.Peer;
 import java.util.Optional;
 

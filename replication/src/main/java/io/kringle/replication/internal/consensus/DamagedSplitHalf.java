@@ -1,9 +1,9 @@
 package io.kringle.replication.internal.consensus;
 
 import io.kringle.replication.ArcStorage;
-import io.kringle.replication.messages.Configuration;
-import io.kringle.replication.messages.Entry;
-import io.kringle.replication.messages.RecordChecksum;
+import io.kringle.replication.messages.stored.Configuration;
+import io.kringle.replication.messages.stored.Entry;
+import io.kringle.replication.messages.stored.RecordChecksum;
 import io.kringle.ring.Arc;
 import java.util.List;
 import java.util.Optional;

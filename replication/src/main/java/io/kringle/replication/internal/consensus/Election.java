@@ -2,10 +2,10 @@ package io.kringle.replication.internal.consensus;
 
 import io.kringle.common.Timer;
 import io.kringle.replication.internal.ReplicationContext;
-import io.kringle.replication.messages.Configuration;
 import io.kringle.replication.messages.ElectionMessage;
-import io.kringle.replication.messages.RecoveryFence;
 import io.kringle.replication.messages.ReplicationMessage;
+import io.kringle.replication.messages.stored.Configuration;
+import io.kringle.replication.messages.stored.RecoveryFence;
 import io.kringle.ring.Id;
 import io.kringle.ring.Peer;
 import java.time.Duration;

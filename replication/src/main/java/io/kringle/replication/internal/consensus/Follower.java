@@ -2,11 +2,11 @@ package io.kringle.replication.internal.consensus;
 
 import io.kringle.common.Bytes;
 import io.kringle.replication.SpaceLevel;
-import io.kringle.replication.messages.Configuration;
-import io.kringle.replication.messages.Entry;
 import io.kringle.replication.messages.LogMessage;
-import io.kringle.replication.messages.RecoveryFence;
 import io.kringle.replication.messages.ReplicationMessage;
+import io.kringle.replication.messages.stored.Configuration;
+import io.kringle.replication.messages.stored.Entry;
+import io.kringle.replication.messages.stored.RecoveryFence;
 import io.kringle.ring.Arc;
 import io.kringle.ring.MalformedMessageException;
 import io.kringle.ring.Peer;

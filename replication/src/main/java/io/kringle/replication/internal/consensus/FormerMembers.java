@@ -1,8 +1,8 @@
 package io.kringle.replication.internal.consensus;
 
-import io.kringle.replication.messages.Configuration;
 import io.kringle.replication.messages.MemberMessage;
-import io.kringle.replication.messages.RemovedReplica;
+import io.kringle.replication.messages.stored.Configuration;
+import io.kringle.replication.messages.stored.RemovedReplica;
 import io.kringle.ring.Peer;
 import java.util.Optional;
 

@@ -1,7 +1,7 @@
 package io.kringle.replication.internal.consensus;
 
 import io.kringle.replication.ReplicationConfig;
-import io.kringle.replication.messages.Configuration;
+import io.kringle.replication.messages.stored.Configuration;
 import io.kringle.ring.Peer;
 import io.kringle.ring.World;
 import java.time.Duration;

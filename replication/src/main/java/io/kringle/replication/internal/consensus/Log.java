@@ -2,7 +2,7 @@ package io.kringle.replication.internal.consensus;
 
 import io.kringle.common.Bytes;
 import io.kringle.replication.ArcStorage;
-import io.kringle.replication.messages.Entry;
+import io.kringle.replication.messages.stored.Entry;
 import io.kringle.ring.Codec;
 import java.util.ArrayList;
 import java.util.List;

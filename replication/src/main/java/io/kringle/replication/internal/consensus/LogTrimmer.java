@@ -1,6 +1,6 @@
 package io.kringle.replication.internal.consensus;
 
-import io.kringle.replication.messages.Entry;
+import io.kringle.replication.messages.stored.Entry;
 import java.time.Duration;
 import java.util.Optional;
 

@@ -1,6 +1,6 @@
 package io.kringle.replication.internal.consensus;
 
-import io.kringle.replication.messages.PastSplit;
+import io.kringle.replication.messages.stored.PastSplit;
 import java.util.ArrayList;
 import java.util.List;
 

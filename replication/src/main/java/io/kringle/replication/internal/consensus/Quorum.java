@@ -2,7 +2,7 @@ package io.kringle.replication.internal.consensus;
 
 import io.kringle.replication.SpaceLevel;
 import io.kringle.replication.internal.ReplicationContext;
-import io.kringle.replication.messages.Configuration;
+import io.kringle.replication.messages.stored.Configuration;
 import io.kringle.ring.Id;
 import io.kringle.ring.Peer;
 import java.util.Arrays;

@@ -3,9 +3,9 @@ package io.kringle.replication.internal.consensus;
 import io.kringle.common.Bytes;
 import io.kringle.replication.ArcStorage;
 import io.kringle.replication.internal.ReplicationContext;
-import io.kringle.replication.messages.ArcMeta;
-import io.kringle.replication.messages.Configuration;
-import io.kringle.replication.messages.PastSplit;
+import io.kringle.replication.messages.stored.ArcMeta;
+import io.kringle.replication.messages.stored.Configuration;
+import io.kringle.replication.messages.stored.PastSplit;
 import io.kringle.ring.Arc;
 import java.util.List;
 

@@ -2,8 +2,8 @@ package io.kringle.replication.internal.group;
 
 import io.kringle.replication.internal.consensus.Replica;
 import io.kringle.replication.messages.ClientMessage;
-import io.kringle.replication.messages.PastMerge;
-import io.kringle.replication.messages.RecoveryFence;
+import io.kringle.replication.messages.stored.PastMerge;
+import io.kringle.replication.messages.stored.RecoveryFence;
 import io.kringle.ring.Id;
 import io.kringle.ring.Message;
 import io.kringle.ring.Peer;

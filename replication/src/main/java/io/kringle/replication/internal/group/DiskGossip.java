@@ -2,7 +2,7 @@ package io.kringle.replication.internal.group;
 
 import io.kringle.replication.internal.ReplicationContext;
 import io.kringle.replication.messages.DiskMessage;
-import io.kringle.replication.messages.DiskReport;
+import io.kringle.replication.messages.stored.DiskReport;
 import io.kringle.ring.Peer;
 import java.time.Duration;
 import java.util.Collection;

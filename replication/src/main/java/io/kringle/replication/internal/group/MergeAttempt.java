@@ -3,7 +3,7 @@ package io.kringle.replication.internal.group;
 import io.kringle.replication.internal.ReplicationContext;
 import io.kringle.replication.internal.consensus.Leadership;
 import io.kringle.replication.internal.consensus.Replica;
-import io.kringle.replication.messages.Entry;
+import io.kringle.replication.messages.stored.Entry;
 import io.kringle.ring.Peer;
 import java.time.Duration;
 

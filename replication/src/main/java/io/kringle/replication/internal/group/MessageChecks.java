@@ -1,10 +1,10 @@
 package io.kringle.replication.internal.group;
 
 import io.kringle.replication.messages.MemberMessage;
-import io.kringle.replication.messages.PastMerge;
-import io.kringle.replication.messages.RecoveryFence;
 import io.kringle.replication.messages.RecoveryMessage;
 import io.kringle.replication.messages.ReplicationMessage;
+import io.kringle.replication.messages.stored.PastMerge;
+import io.kringle.replication.messages.stored.RecoveryFence;
 import io.kringle.ring.Arc;
 import io.kringle.ring.Id;
 import io.kringle.ring.Peer;

@@ -2,8 +2,8 @@ package io.kringle.replication.internal.group;
 
 import io.kringle.replication.internal.ReplicationContext;
 import io.kringle.replication.messages.DiskMessage;
-import io.kringle.replication.messages.DiskState;
 import io.kringle.replication.messages.ReplicationMessage;
+import io.kringle.replication.messages.stored.DiskState;
 import io.kringle.ring.Peer;
 import java.util.Collection;
 import java.util.LinkedHashSet;

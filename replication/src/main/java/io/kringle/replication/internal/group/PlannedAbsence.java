@@ -2,8 +2,8 @@ package io.kringle.replication.internal.group;
 
 import io.kringle.replication.internal.ReplicationContext;
 import io.kringle.replication.internal.consensus.Leadership;
-import io.kringle.replication.messages.Configuration;
 import io.kringle.replication.messages.MemberMessage;
+import io.kringle.replication.messages.stored.Configuration;
 import io.kringle.ring.Peer;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -1,6 +1,6 @@
 package io.kringle.replication.internal.group;
 
-import io.kringle.replication.messages.Configuration;
+import io.kringle.replication.messages.stored.Configuration;
 import io.kringle.ring.Id;
 import java.util.ArrayList;
 import java.util.Collection;

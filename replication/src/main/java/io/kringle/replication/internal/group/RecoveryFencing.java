@@ -1,12 +1,12 @@
 package io.kringle.replication.internal.group;
 
 import io.kringle.replication.internal.ReplicationContext;
-import io.kringle.replication.messages.Configuration;
 import io.kringle.replication.messages.MemberMessage;
-import io.kringle.replication.messages.RecoveryFence;
 import io.kringle.replication.messages.RecoveryMessage;
 import io.kringle.replication.messages.ReplicationMessage;
 import io.kringle.replication.messages.SnapshotMessage;
+import io.kringle.replication.messages.stored.Configuration;
+import io.kringle.replication.messages.stored.RecoveryFence;
 import io.kringle.ring.Id;
 import io.kringle.ring.Peer;
 import java.time.Duration;

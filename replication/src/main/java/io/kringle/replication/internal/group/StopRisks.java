@@ -1,7 +1,7 @@
 package io.kringle.replication.internal.group;
 
 import io.kringle.replication.internal.ReplicationContext;
-import io.kringle.replication.messages.Configuration;
+import io.kringle.replication.messages.stored.Configuration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;

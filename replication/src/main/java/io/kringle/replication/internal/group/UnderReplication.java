@@ -2,7 +2,7 @@ package io.kringle.replication.internal.group;
 
 import io.kringle.replication.internal.ReplicationContext;
 import io.kringle.replication.internal.consensus.Leadership;
-import io.kringle.replication.messages.Configuration;
+import io.kringle.replication.messages.stored.Configuration;
 import io.kringle.ring.Event;
 import io.kringle.ring.Peer;
 import java.time.Duration;

@@ -1,6 +1,6 @@
 package io.kringle.replication.internal.group;
 
-import io.kringle.replication.messages.Configuration;
+import io.kringle.replication.messages.stored.Configuration;
 import io.kringle.ring.RingView;
 import io.kringle.ring.placement.Zones;
 import java.util.Collections;

@@ -4,7 +4,7 @@ import io.kringle.common.Timer;
 import io.kringle.replication.ItemCollections;
 import io.kringle.replication.internal.consensus.Leadership;
 import io.kringle.replication.internal.consensus.Replica;
-import io.kringle.replication.messages.Entry;
+import io.kringle.replication.messages.stored.Entry;
 import java.time.Duration;
 import java.util.function.BooleanSupplier;
 

@@ -8,7 +8,7 @@ import io.kringle.replication.ItemCollections.Item;
 import io.kringle.replication.internal.ReplicationContext;
 import io.kringle.replication.internal.consensus.Leadership;
 import io.kringle.replication.internal.consensus.Replica;
-import io.kringle.replication.messages.Entry;
+import io.kringle.replication.messages.stored.Entry;
 import io.kringle.ring.Event;
 import io.kringle.ring.Id;
 import java.time.Duration;

@@ -5,7 +5,7 @@ import io.kringle.common.Bytes;
 import io.kringle.replication.KeyScan;
 import io.kringle.replication.internal.consensus.Replica;
 import io.kringle.replication.messages.RecordMessage;
-import io.kringle.replication.messages.StoredState;
+import io.kringle.replication.messages.stored.StoredState;
 import io.kringle.ring.Arc;
 import io.kringle.ring.Id;
 import java.util.ArrayList;

@@ -4,8 +4,8 @@ import io.kringle.Retention;
 import io.kringle.common.Bytes;
 import io.kringle.replication.LedgerEpochs;
 import io.kringle.replication.Ledgers;
-import io.kringle.replication.messages.LedgerHead;
-import io.kringle.replication.messages.LedgerItems;
+import io.kringle.replication.messages.stored.LedgerHead;
+import io.kringle.replication.messages.stored.LedgerItems;
 import java.util.ArrayList;
 import java.util.List;
 

@@ -4,9 +4,9 @@ import io.kringle.replication.Ledgers;
 import io.kringle.replication.Records;
 import io.kringle.replication.internal.consensus.Replica;
 import io.kringle.replication.internal.machine.WriteBuffer;
-import io.kringle.replication.messages.LedgerHead;
-import io.kringle.replication.messages.LedgerItems;
-import io.kringle.replication.messages.StorageKeys;
+import io.kringle.replication.messages.stored.LedgerHead;
+import io.kringle.replication.messages.stored.LedgerItems;
+import io.kringle.replication.messages.stored.StorageKeys;
 import io.kringle.ring.Id;
 import java.util.Optional;
 

@@ -2,11 +2,11 @@ package io.kringle.replication.internal.leading;
 
 import io.kringle.replication.ArcStorage;
 import io.kringle.replication.internal.consensus.Replica;
-import io.kringle.replication.messages.LedgerHead;
-import io.kringle.replication.messages.LedgerItems;
-import io.kringle.replication.messages.RecordChecksum;
-import io.kringle.replication.messages.StorageKeys;
-import io.kringle.replication.messages.Stored;
+import io.kringle.replication.messages.stored.LedgerHead;
+import io.kringle.replication.messages.stored.LedgerItems;
+import io.kringle.replication.messages.stored.RecordChecksum;
+import io.kringle.replication.messages.stored.StorageKeys;
+import io.kringle.replication.messages.stored.Stored;
 import io.kringle.ring.Arc;
 import io.kringle.ring.Id;
 import java.util.List;

@@ -4,7 +4,7 @@ import io.kringle.common.Result;
 import io.kringle.replication.internal.ReplicationContext;
 import io.kringle.replication.internal.consensus.Leadership;
 import io.kringle.replication.messages.ClientMessage;
-import io.kringle.replication.messages.Configuration;
+import io.kringle.replication.messages.stored.Configuration;
 import io.kringle.ring.Id;
 import io.kringle.ring.Message;
 import io.kringle.routing.AskOptions;

@@ -2,9 +2,9 @@ package io.kringle.replication.internal.leading;
 
 import io.kringle.Retention;
 import io.kringle.replication.internal.machine.LedgerMachine;
-import io.kringle.replication.messages.LedgerHead;
-import io.kringle.replication.messages.LedgerItems;
-import io.kringle.replication.messages.OpId;
+import io.kringle.replication.messages.stored.LedgerHead;
+import io.kringle.replication.messages.stored.LedgerItems;
+import io.kringle.replication.messages.stored.OpId;
 import io.kringle.ring.Id;
 import java.util.ArrayDeque;
 import java.util.Deque;

@@ -2,12 +2,12 @@ package io.kringle.replication.internal.leading;
 
 import io.kringle.replication.ArcStorage;
 import io.kringle.replication.internal.consensus.Replica;
-import io.kringle.replication.messages.Entry;
-import io.kringle.replication.messages.RecordChecksum;
-import io.kringle.replication.messages.StorageKeys;
-import io.kringle.replication.messages.Stored;
-import io.kringle.replication.messages.StoredState;
 import io.kringle.replication.messages.WatchMessage;
+import io.kringle.replication.messages.stored.Entry;
+import io.kringle.replication.messages.stored.RecordChecksum;
+import io.kringle.replication.messages.stored.StorageKeys;
+import io.kringle.replication.messages.stored.Stored;
+import io.kringle.replication.messages.stored.StoredState;
 import io.kringle.ring.Arc;
 import io.kringle.ring.Id;
 import java.util.ArrayList;

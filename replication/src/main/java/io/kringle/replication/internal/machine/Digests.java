@@ -1,7 +1,7 @@
 package io.kringle.replication.internal.machine;
 
 import io.kringle.replication.ArcStorage;
-import io.kringle.replication.messages.RecordChecksum;
+import io.kringle.replication.messages.stored.RecordChecksum;
 import io.kringle.ring.Arc;
 import io.kringle.ring.Id;
 import java.nio.charset.StandardCharsets;

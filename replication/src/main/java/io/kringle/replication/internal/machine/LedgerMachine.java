@@ -2,11 +2,11 @@ package io.kringle.replication.internal.machine;
 
 import io.kringle.replication.messages.BackupMessage;
 import io.kringle.replication.messages.ClientMessage;
-import io.kringle.replication.messages.Entry;
-import io.kringle.replication.messages.LedgerHead;
-import io.kringle.replication.messages.LedgerItems;
 import io.kringle.replication.messages.LedgerMessage;
-import io.kringle.replication.messages.StorageKeys;
+import io.kringle.replication.messages.stored.Entry;
+import io.kringle.replication.messages.stored.LedgerHead;
+import io.kringle.replication.messages.stored.LedgerItems;
+import io.kringle.replication.messages.stored.StorageKeys;
 import io.kringle.ring.Arc;
 import io.kringle.ring.Id;
 import java.util.ArrayList;

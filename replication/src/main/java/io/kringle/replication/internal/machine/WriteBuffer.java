@@ -2,9 +2,9 @@ package io.kringle.replication.internal.machine;
 
 import io.kringle.common.Bytes;
 import io.kringle.replication.ArcStorage;
-import io.kringle.replication.messages.RecordChecksum;
-import io.kringle.replication.messages.Stored;
-import io.kringle.replication.messages.StoredState;
+import io.kringle.replication.messages.stored.RecordChecksum;
+import io.kringle.replication.messages.stored.Stored;
+import io.kringle.replication.messages.stored.StoredState;
 import io.kringle.ring.Codec;
 import io.kringle.ring.Id;
 import java.util.HashMap;

@@ -4,7 +4,7 @@ import io.kringle.common.Bytes;
 import io.kringle.common.Failure;
 import io.kringle.common.Result;
 import io.kringle.replication.messages.ClientMessage;
-import io.kringle.replication.messages.OpId;
+import io.kringle.replication.messages.stored.OpId;
 import io.kringle.ring.Id;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -15,7 +15,7 @@ import io.kringle.replication.internal.ReplicationContext;
 import io.kringle.replication.internal.leading.RecordService;
 import io.kringle.replication.messages.ClientMessage;
 import io.kringle.replication.messages.CollectionMessage;
-import io.kringle.replication.messages.OpId;
+import io.kringle.replication.messages.stored.OpId;
 import io.kringle.ring.Id;
 import io.kringle.ring.MalformedMessageException;
 import io.kringle.ring.Message;

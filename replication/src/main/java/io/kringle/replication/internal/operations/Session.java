@@ -2,8 +2,8 @@ package io.kringle.replication.internal.operations;
 
 import io.kringle.replication.UpdateAttempt;
 import io.kringle.replication.Write;
-import io.kringle.replication.messages.OpId;
 import io.kringle.replication.messages.RecordMessage;
+import io.kringle.replication.messages.stored.OpId;
 import java.util.LinkedHashSet;
 import java.util.Optional;
 import java.util.Set;

@@ -7,7 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.kringle.replication.ReplicationConfig;
 import io.kringle.replication.internal.ReplicaFixture;
 import io.kringle.replication.messages.ElectionMessage;
-import io.kringle.replication.messages.Entry;
+import io.kringle.replication.messages.stored.Entry;
 import io.kringle.ring.Peer;
 import java.time.Duration;
 import java.util.List;

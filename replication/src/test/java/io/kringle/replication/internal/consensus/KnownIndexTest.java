@@ -4,7 +4,7 @@ import static io.kringle.replication.internal.ReplicaFixture.peer;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kringle.replication.internal.ReplicaFixture;
-import io.kringle.replication.messages.Entry;
+import io.kringle.replication.messages.stored.Entry;
 import org.junit.jupiter.api.Test;
 
 /** Up to which index callers are told that they know an arc. */

@@ -6,11 +6,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kringle.replication.internal.ReplicaFixture;
 import io.kringle.replication.internal.transfer.Transfers;
-import io.kringle.replication.messages.Configuration;
 import io.kringle.replication.messages.DiskIntegrity;
 import io.kringle.replication.messages.DiskMessage;
 import io.kringle.replication.messages.ElectionMessage;
-import io.kringle.replication.messages.Entry;
+import io.kringle.replication.messages.stored.Configuration;
+import io.kringle.replication.messages.stored.Entry;
 import io.kringle.ring.Peer;
 import java.time.Duration;
 import java.util.ArrayList;

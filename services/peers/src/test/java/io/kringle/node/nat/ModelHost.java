@@ -10,7 +10,7 @@ import io.kringle.ring.Message;
 import io.kringle.ring.Peer;
 import io.kringle.ring.World;
 import io.kringle.ring.membership.RememberedPeers;
-import io.kringle.storage.MemoryStorage;
+import io.kringle.storage.memory.MemoryStorage;
 import io.kringle.testkit.ForwardingWorld;
 import io.kringle.transport.nat.NatTraversal;
 import io.kringle.transport.nat.PathKind;

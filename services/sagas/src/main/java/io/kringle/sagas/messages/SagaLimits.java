@@ -3,7 +3,7 @@ package io.kringle.sagas.messages;
 import io.kringle.KringleSagas;
 import io.kringle.Names;
 import io.kringle.common.Ranges;
-import io.kringle.replication.messages.FieldRanges;
+import io.kringle.replication.messages.stored.FieldRanges;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;

@@ -12,7 +12,7 @@ import io.kringle.TaskState;
 import io.kringle.common.Bytes;
 import io.kringle.common.Result;
 import io.kringle.fixtures.FakeCollections;
-import io.kringle.replication.messages.Receipt;
+import io.kringle.replication.messages.stored.Receipt;
 import io.kringle.tasks.BulkAction;
 import io.kringle.tasks.TaskPerformer;
 import io.kringle.tasks.TaskPerformer.Outcome;

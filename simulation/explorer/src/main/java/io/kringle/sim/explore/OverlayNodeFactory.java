@@ -9,7 +9,7 @@ import io.kringle.sim.NodeFactory;
 import io.kringle.sim.SeededRandom;
 import io.kringle.sim.SimulatedProcess;
 import io.kringle.sim.overlay.OverlayNode;
-import io.kringle.storage.SimulatedDisk;
+import io.kringle.storage.memory.SimulatedDisk;
 import java.util.List;
 
 /** Creates simulated nodes that have only the ring and routing layers. */

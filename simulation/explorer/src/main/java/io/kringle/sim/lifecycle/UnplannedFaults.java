@@ -4,7 +4,7 @@ import io.kringle.Kringle;
 import io.kringle.sim.SeededRandom;
 import io.kringle.sim.faults.FaultKind;
 import io.kringle.sim.workload.Figure;
-import io.kringle.storage.SimulatedDisk;
+import io.kringle.storage.memory.SimulatedDisk;
 import io.kringle.testing.SimulatedRing;
 import java.time.Duration;
 import java.util.List;

@@ -6,7 +6,7 @@ import io.kringle.sim.SimulatedCluster;
 import io.kringle.sim.SimulatedProcess;
 import io.kringle.sim.faults.Fault;
 import io.kringle.sim.faults.FaultKind;
-import io.kringle.storage.SimulatedDisk;
+import io.kringle.storage.memory.SimulatedDisk;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;

@@ -14,7 +14,7 @@ import io.kringle.sim.DirectoryCopy;
 import io.kringle.sim.NodeFactory;
 import io.kringle.sim.SimulatedProcess;
 import io.kringle.sim.WorldFilter;
-import io.kringle.storage.SimulatedDisk;
+import io.kringle.storage.memory.SimulatedDisk;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

@@ -12,7 +12,7 @@ import io.kringle.ring.membership.RememberedPeers;
 import io.kringle.sim.LargeRings;
 import io.kringle.sim.WorldFilter;
 import io.kringle.sim.stack.StackNode;
-import io.kringle.storage.SimulatedDisk;
+import io.kringle.storage.memory.SimulatedDisk;
 import io.kringle.testkit.Latencies;
 import io.kringle.testkit.Simulation;
 import java.io.IOException;

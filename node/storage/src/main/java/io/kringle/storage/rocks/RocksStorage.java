@@ -1,0 +1,357 @@
+package io.kringle.storage.rocks;
+
+import io.kringle.Durability;
+import io.kringle.common.Bytes;
+import io.kringle.common.Failure;
+import io.kringle.common.Result;
+import io.kringle.replication.StorageSpace;
+import io.kringle.ring.Arc;
+import io.kringle.storage.DamagedStorageException;
+import io.kringle.storage.StorageOptions;
+import io.kringle.storage.table.Change;
+import io.kringle.storage.table.ChangeBatch;
+import io.kringle.storage.table.Done;
+import io.kringle.storage.table.Keys;
+import io.kringle.storage.table.RecordScan;
+import io.kringle.storage.table.Row;
+import io.kringle.storage.table.Span;
+import io.kringle.storage.table.Table;
+import io.kringle.storage.table.TableStorage;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.concurrent.Executor;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
+import java.util.function.LongConsumer;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+import org.rocksdb.RocksDBException;
+import org.rocksdb.Snapshot;
+import org.rocksdb.WALRecoveryMode;
+
+/**
+ * Stores replicas in a directory, with RocksDB.
+ *
+ * <p>The first failed write ends all writing, because the state of the disk is unknown afterwards:
+ * every later commit fails with {@code UNAVAILABLE} and the same message, until the storage is
+ * reopened. A failed read throws {@link UncheckedIOException}.
+ *
+ * <p>Not thread-safe, except for {@link #syncs()}. With {@link Durability#FSYNC}, a dedicated
+ * thread waits for the disk. A commit may stall when RocksDB cannot flush fast enough.
+ */
+public final class RocksStorage extends TableStorage {
+  /** The free space is measured again after this many bytes were written, or this much time. */
+  private static final long MEASURE_BYTES = 1 << 20;
+
+  private static final long MEASURE_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+
+  /** A compaction that leaves less than the reserve divided by this is cancelled. */
+  private static final int CRITICAL_DIVISOR = 8;
+
+  private final Path directory;
+  private final RocksTables tables;
+  private final RecordCache records = new RecordCache();
+  private final RocksReclaimer reclaimer;
+  private final long reserveBytes;
+  private final Executor step;
+  private final Optional<ExecutorService> syncThread;
+  private final Optional<GroupSync> syncs;
+  private final AtomicLong syncCount = new AtomicLong();
+
+  /** The first failure. Set once, by the node's thread or the sync thread. */
+  private volatile Optional<String> fault = Optional.empty();
+
+  private volatile LongConsumer syncListener = nanos -> {};
+  private boolean closed;
+  private long durableSequence;
+  private long freeBytes;
+  private long measuredAt = System.nanoTime() - MEASURE_NANOS;
+  private long measuredAtBytes;
+
+  private RocksStorage(Path directory, RocksTables tables, StorageOptions options) {
+    this.directory = directory;
+    this.tables = tables;
+    this.reserveBytes = options.reserveBytes();
+    long criticalBytes = reserveBytes / CRITICAL_DIVISOR;
+    this.reclaimer =
+        new RocksReclaimer(tables, () -> directory.toFile().getUsableSpace() < criticalBytes);
+    this.step = options.step();
+    this.durableSequence = tables.sequence();
+    this.syncThread =
+        options.durability() == Durability.FSYNC ? Optional.of(newSyncThread()) : Optional.empty();
+    this.syncs = syncThread.map(thread -> new GroupSync(thread, step, this::sync));
+  }
+
+  /**
+   * Opens the storage in a directory that it owns, and creates both if necessary.
+   *
+   * @throws DamagedStorageException if written data cannot be read; nothing is changed then. An
+   *     incomplete last batch is dropped, and does not count as damage.
+   * @throws IOException if the directory is in use, or cannot be read or written
+   */
+  public static RocksStorage open(Path directory, StorageOptions options) throws IOException {
+    try {
+      // Only this recovery mode tolerates a truncated tail and nothing else.
+      RocksTables tables =
+          RocksTables.open(directory, options, WALRecoveryMode.TolerateCorruptedTailRecords);
+      return new RocksStorage(directory, tables, options);
+    } catch (DamagedStorageException garbled) {
+      if (LogScan.scanDirectory(directory).isTorn()) {
+        return openBeforeDamage(directory, options);
+      }
+      throw garbled;
+    }
+  }
+
+  /**
+   * Opens a damaged storage as of the last batch before the damage, and discards all later batches.
+   *
+   * @throws DamagedStorageException if there is no such batch
+   * @throws IOException as {@link #open}
+   */
+  public static RocksStorage openBeforeDamage(Path directory, StorageOptions options)
+      throws IOException {
+    RocksTables tables = RocksTables.open(directory, options, WALRecoveryMode.PointInTimeRecovery);
+    return new RocksStorage(directory, tables, options);
+  }
+
+  /**
+   * Returns the readable metadata of a damaged storage, without changing it; empty if nothing can
+   * be read. The metadata may be stale.
+   */
+  public static Optional<List<Meta>> remainingMetas(Path directory) {
+    try (RocksTables remains = RocksTables.openRemains(directory)) {
+      List<Meta> metas = new ArrayList<>();
+      remains.visit(Table.META, null, Keys.metas(), row -> metas.add(row.meta()));
+      return Optional.of(metas);
+    } catch (IOException | RocksDBException unreadable) {
+      return Optional.empty();
+    }
+  }
+
+  private static ExecutorService newSyncThread() {
+    return Executors.newSingleThreadExecutor(
+        task -> {
+          Thread thread = new Thread(task, "kringle-sync");
+          thread.setDaemon(true);
+          return thread;
+        });
+  }
+
+  @Override
+  public void commit(Batch batch, Consumer<Result<Void>> durable) {
+    Result<Void> written = write(batch);
+    if (!written.isOk()) {
+      durable.accept(written);
+      return;
+    }
+    long sequence = tables.sequence();
+    Consumer<Result<Void>> callback =
+        result -> {
+          if (result.isOk()) {
+            durableSequence = Math.max(durableSequence, sequence);
+          }
+          durable.accept(result);
+        };
+    syncs.ifPresentOrElse(
+        group -> group.await(callback), () -> step.execute(() -> callback.accept(written)));
+  }
+
+  @Override
+  public void commitReplayable(Batch batch, Consumer<Result<Void>> callback) {
+    Result<Void> written = write(batch);
+    if (written.isOk()) {
+      step.execute(() -> callback.accept(written));
+    } else {
+      callback.accept(written);
+    }
+  }
+
+  private Result<Void> write(Batch batch) {
+    checkOpen();
+    List<Change> changes = ((ChangeBatch) batch).take();
+    Result<Void> written = unlessFaulty(() -> tables.write(changes));
+    if (written.isOk()) {
+      records.written(changes);
+      reclaimer.written(changes);
+    }
+    return written;
+  }
+
+  @Override
+  public long sequence() {
+    return durableSequence;
+  }
+
+  /** Returns the number of fsyncs so far. Thread-safe. */
+  public long syncs() {
+    return syncCount.get();
+  }
+
+  /** Sets the listener that receives the duration of each fsync, in nanoseconds, on its thread. */
+  public void onSync(LongConsumer listener) {
+    syncListener = listener;
+  }
+
+  private Result<Void> sync() {
+    syncCount.incrementAndGet();
+    long start = System.nanoTime();
+    Result<Void> result = unlessFaulty(tables::sync);
+    syncListener.accept(System.nanoTime() - start);
+    return result;
+  }
+
+  @Override
+  public OptionalLong storedBytes() {
+    try {
+      return closed ? OptionalLong.empty() : OptionalLong.of(tables.storedBytes());
+    } catch (RocksDBException unknown) {
+      return OptionalLong.empty();
+    }
+  }
+
+  private Result<Void> unlessFaulty(Write write) {
+    try {
+      if (fault.isEmpty()) {
+        write.run();
+      }
+    } catch (RocksDBException e) {
+      remember(e);
+    }
+    return fault
+        .<Result<Void>>map(message -> Result.failed(Failure.Kind.UNAVAILABLE, message))
+        .orElse(Done.RESULT);
+  }
+
+  /** Records the first failure only. */
+  private synchronized void remember(RocksDBException e) {
+    if (fault.isEmpty()) {
+      fault = Optional.of("storage: " + directory + ": " + e.getMessage());
+    }
+  }
+
+  @Override
+  public StorageSpace space() {
+    long now = System.nanoTime();
+    if (tables.writtenBytes() - measuredAtBytes >= MEASURE_BYTES
+        || now - measuredAt >= MEASURE_NANOS) {
+      freeBytes = directory.toFile().getUsableSpace();
+      measuredAt = now;
+      measuredAtBytes = tables.writtenBytes();
+    }
+    StorageSpace space = new StorageSpace.Disk(fault.isPresent() ? 0 : freeBytes, reserveBytes);
+    if (fault.isEmpty() && !closed) {
+      reclaimer.check(space.isLow());
+      unlessFaulty(tables::flushIdleDeletes);
+    }
+    return space;
+  }
+
+  @Override
+  public View view() {
+    checkOpen();
+    Snapshot moment = tables.view();
+    return new View() {
+      @Override
+      public List<StoredRecord> scan(Arc arc, Optional<RecordKey> after, int maxBytes) {
+        return RecordScan.scan(
+            (span, visitor) -> visit(Table.RECORDS, moment, span, visitor), arc, after, maxBytes);
+      }
+
+      @Override
+      public void close() {
+        if (!closed) {
+          tables.release(moment);
+        }
+      }
+    };
+  }
+
+  @Override
+  protected Optional<Bytes> get(Table table, Bytes key) {
+    checkOpen();
+    try {
+      return table == Table.RECORDS ? record(key) : tables.get(table, key);
+    } catch (RocksDBException e) {
+      throw unreadable(e);
+    }
+  }
+
+  private Optional<Bytes> record(Bytes key) throws RocksDBException {
+    Optional<Bytes> known = records.find(key);
+    if (known.isEmpty()) {
+      known = tables.get(Table.RECORDS, key);
+      known.ifPresent(record -> records.read(key, record));
+    }
+    return known;
+  }
+
+  @Override
+  protected void visit(Table table, Span span, Predicate<Row> visitor) {
+    visit(table, null, span, visitor);
+  }
+
+  private void visit(Table table, @Nullable Snapshot moment, Span span, Predicate<Row> visitor) {
+    checkOpen();
+    try {
+      if (!span.isEmpty()) {
+        tables.visit(table, moment, span, visitor);
+      }
+    } catch (RocksDBException e) {
+      throw unreadable(e);
+    }
+  }
+
+  private UncheckedIOException unreadable(RocksDBException e) {
+    remember(e);
+    String what = "storage directory " + directory + " cannot be read: " + e.getMessage();
+    return new UncheckedIOException(
+        RocksDamage.isDamage(e) ? new DamagedStorageException(what, e) : new IOException(what, e));
+  }
+
+  private void checkOpen() {
+    if (closed) {
+      throw new IllegalStateException("storage directory " + directory + " is closed");
+    }
+  }
+
+  /** {@inheritDoc} Their callbacks are handed to the node before this returns. Idempotent. */
+  @Override
+  public void close() {
+    if (!closed) {
+      closed = true;
+      syncThread.ifPresent(RocksStorage::finish);
+      reclaimer.close();
+      tables.close();
+    }
+  }
+
+  /** Waits for running syncs: closing the database beneath them would crash the process. */
+  private static void finish(ExecutorService thread) {
+    thread.shutdown();
+    boolean interrupted = false;
+    boolean ended = false;
+    while (!ended) {
+      try {
+        ended = thread.awaitTermination(Long.MAX_VALUE, TimeUnit.NANOSECONDS);
+      } catch (InterruptedException e) {
+        interrupted = true;
+      }
+    }
+    if (interrupted) {
+      Thread.currentThread().interrupt();
+    }
+  }
+
+  private interface Write {
+    void run() throws RocksDBException;
+  }
+}

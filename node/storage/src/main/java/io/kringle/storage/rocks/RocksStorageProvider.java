@@ -1,0 +1,46 @@
+package io.kringle.storage.rocks;
+
+import io.kringle.replication.ArcStorage;
+import io.kringle.storage.StorageOptions;
+import io.kringle.storage.StorageProvider;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+
+/** Provides the RocksDB storage engine, {@link RocksStorage}. */
+public final class RocksStorageProvider implements StorageProvider {
+  /** The value of {@code kringle.store.engine} that selects this engine. */
+  public static final String NAME = "rocksdb";
+
+  @Override
+  public String name() {
+    return NAME;
+  }
+
+  @Override
+  public boolean isPersistent() {
+    return true;
+  }
+
+  @Override
+  public ArcStorage open(Optional<Path> directory, StorageOptions options) throws IOException {
+    return RocksStorage.open(directory.orElseThrow(), options);
+  }
+
+  @Override
+  public ArcStorage openBeforeDamage(Path directory, StorageOptions options) throws IOException {
+    return RocksStorage.openBeforeDamage(directory, options);
+  }
+
+  /** Returns the write-ahead logs. */
+  @Override
+  public List<Path> filesToRepair(Path directory) throws IOException {
+    return LogScan.logs(directory);
+  }
+
+  @Override
+  public Optional<List<ArcStorage.Meta>> remainingMetas(Path directory) {
+    return RocksStorage.remainingMetas(directory);
+  }
+}

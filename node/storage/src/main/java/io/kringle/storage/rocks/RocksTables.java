@@ -1,0 +1,269 @@
+package io.kringle.storage.rocks;
+
+import io.kringle.Durability;
+import io.kringle.common.Bytes;
+import io.kringle.storage.RocksMemory;
+import io.kringle.storage.StorageOptions;
+import io.kringle.storage.table.Change;
+import io.kringle.storage.table.Row;
+import io.kringle.storage.table.Span;
+import io.kringle.storage.table.Table;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+import org.rocksdb.ColumnFamilyDescriptor;
+import org.rocksdb.ColumnFamilyHandle;
+import org.rocksdb.CompactRangeOptions;
+import org.rocksdb.FlushOptions;
+import org.rocksdb.ReadOptions;
+import org.rocksdb.RocksDB;
+import org.rocksdb.RocksDBException;
+import org.rocksdb.RocksIterator;
+import org.rocksdb.Slice;
+import org.rocksdb.Snapshot;
+import org.rocksdb.WALRecoveryMode;
+import org.rocksdb.WriteBatch;
+
+/**
+ * Maps the tables to column families of a RocksDB. Not thread-safe, except for {@link #sync},
+ * {@link #flush} and {@link #compact}.
+ */
+final class RocksTables implements AutoCloseable {
+  private static final long IDLE_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+  private final RocksTuning tuning;
+  private final RocksDB database;
+
+  /** The default family, then one for each table. */
+  private final List<ColumnFamilyHandle> families;
+
+  private final WriteBatch batch = new WriteBatch();
+
+  private long writtenBytes;
+  private int openViews;
+
+  /**
+   * The deletes from the key index since {@link #flushIdleDeletes} flushed, and the last one's
+   * time.
+   */
+  private long keyDeletes;
+
+  private long keyDeletedAt;
+
+  private RocksTables(RocksTuning tuning, RocksDB database, List<ColumnFamilyHandle> families) {
+    this.tuning = tuning;
+    this.database = database;
+    this.families = families;
+  }
+
+  /** Opens or creates the database. Throws if the recovery mode does not tolerate damage. */
+  static RocksTables open(Path directory, StorageOptions options, WALRecoveryMode damage)
+      throws IOException {
+    try {
+      Files.createDirectories(directory);
+      NativeLibrary.load(directory);
+    } catch (IOException e) {
+      throw new IOException(
+          "storage directory " + directory + " cannot be created or written: " + e, e);
+    }
+    RocksTuning tuning = new RocksTuning(options.durability(), options.rocksdb(), damage);
+    try {
+      List<ColumnFamilyHandle> families = new ArrayList<>();
+      RocksDB database =
+          RocksDB.open(tuning.database, directory.toString(), descriptors(tuning), families);
+      return new RocksTables(tuning, database, families);
+    } catch (RocksDBException e) {
+      tuning.close();
+      throw RocksDamage.isDamage(e)
+          ? RocksDamage.describe(directory, e)
+          : new IOException(describe(directory, e), e);
+    }
+  }
+
+  /** Opens a damaged directory read-only, skipping the corrupt records of its logs. */
+  static RocksTables openRemains(Path directory) throws IOException {
+    NativeLibrary.load(directory);
+    RocksTuning tuning =
+        new RocksTuning(
+            Durability.OS, RocksMemory.DEFAULT, WALRecoveryMode.SkipAnyCorruptedRecords);
+    try {
+      List<ColumnFamilyHandle> families = new ArrayList<>();
+      // The key index, which is the last table, is not needed here.
+      List<ColumnFamilyDescriptor> tables = descriptors(tuning).subList(0, Table.values().length);
+      RocksDB database =
+          RocksDB.openReadOnly(tuning.database, directory.toString(), tables, families);
+      return new RocksTables(tuning, database, families);
+    } catch (RocksDBException e) {
+      tuning.close();
+      throw new IOException(describe(directory, e), e);
+    }
+  }
+
+  private static List<ColumnFamilyDescriptor> descriptors(RocksTuning tuning) {
+    List<ColumnFamilyDescriptor> descriptors = new ArrayList<>();
+    // RocksDB insists on a table named "default"; it stays empty.
+    descriptors.add(
+        new ColumnFamilyDescriptor(RocksDB.DEFAULT_COLUMN_FAMILY, tuning.table(Table.META)));
+    for (Table table : Table.values()) {
+      descriptors.add(new ColumnFamilyDescriptor(name(table), tuning.table(table)));
+    }
+    return descriptors;
+  }
+
+  static byte[] name(Table table) {
+    return table.name().toLowerCase(Locale.ROOT).getBytes(StandardCharsets.UTF_8);
+  }
+
+  private static String describe(Path directory, RocksDBException e) {
+    String message = String.valueOf(e.getMessage());
+    boolean inUse =
+        message.contains("lock hold by current process") || message.contains("While lock file");
+    return inUse
+        ? "storage directory " + directory + " is in use by another node: " + message
+        : "storage directory " + directory + " cannot be opened: " + message;
+  }
+
+  Optional<Bytes> get(Table table, Bytes key) throws RocksDBException {
+    return Optional.ofNullable(database.get(family(table), key.array())).map(Bytes::of);
+  }
+
+  /** Visits the rows of a snapshot, or without one the current rows. */
+  void visit(Table table, @Nullable Snapshot moment, Span span, Predicate<Row> visitor)
+      throws RocksDBException {
+    try (ReadOptions options = new ReadOptions().setSnapshot(moment);
+        Slice end = new Slice(span.to().array());
+        RocksIterator iterator =
+            database.newIterator(family(table), options.setIterateUpperBound(end))) {
+      Row row = new IteratorRow(iterator);
+      iterator.seek(span.from().array());
+      while (iterator.isValid() && visitor.test(row)) {
+        iterator.next();
+      }
+      iterator.status();
+    }
+  }
+
+  /** Takes a snapshot of the tables, which the caller must release. */
+  Snapshot view() {
+    openViews++;
+    return database.getSnapshot();
+  }
+
+  void release(Snapshot view) {
+    openViews--;
+    database.releaseSnapshot(view);
+  }
+
+  void write(List<Change> changes) throws RocksDBException {
+    batch.clear();
+    for (Change change : changes) {
+      add(change, family(change.table()));
+    }
+    database.write(tuning.write, batch);
+  }
+
+  private void add(Change change, ColumnFamilyHandle family) throws RocksDBException {
+    if (change instanceof Change.Put put) {
+      writtenBytes += put.key().size() + put.value().size();
+      batch.put(family, put.key().array(), put.value().array());
+    } else if (change instanceof Change.Remove remove) {
+      batch.delete(family, remove.key().array());
+      if (remove.table() == Table.KEYS) {
+        keyDeletes++;
+        keyDeletedAt = System.nanoTime();
+      }
+    } else if (change instanceof Change.RemoveSpan remove) {
+      batch.deleteRange(family, remove.span().from().array(), remove.span().to().array());
+    }
+  }
+
+  /** Returns the sequence number of the latest change, which also grows across restarts. */
+  long sequence() {
+    return database.getLatestSequenceNumber();
+  }
+
+  /** Makes all earlier writes durable. Thread-safe. */
+  void sync() throws RocksDBException {
+    database.syncWal();
+  }
+
+  /** Returns the total size of the rows written since opening. */
+  long writtenBytes() {
+    return writtenBytes;
+  }
+
+  /** Returns the size of the table files, and of the rows that are not in such a file yet. */
+  long storedBytes() throws RocksDBException {
+    return database.getAggregatedLongProperty("rocksdb.total-sst-files-size")
+        + database.getAggregatedLongProperty("rocksdb.total-blob-file-size")
+        + database.getAggregatedLongProperty("rocksdb.cur-size-all-mem-tables");
+  }
+
+  boolean hasOpenViews() {
+    return openViews > 0;
+  }
+
+  /** Writes all memtables to files, and waits for that. */
+  void flush() throws RocksDBException {
+    try (FlushOptions options = new FlushOptions().setWaitForFlush(true)) {
+      database.flush(options, families);
+    }
+  }
+
+  /**
+   * Starts a flush of the key index after a burst of deletes, so that their markers get compacted.
+   * RocksDB itself flushes only during further writes.
+   */
+  void flushIdleDeletes() throws RocksDBException {
+    if (keyDeletes >= RocksTuning.MANY_DELETES && System.nanoTime() - keyDeletedAt >= IDLE_NANOS) {
+      keyDeletes = 0;
+      try (FlushOptions options =
+          new FlushOptions().setWaitForFlush(false).setAllowWriteStall(true)) {
+        // Without a write-ahead log, batches stay atomic only if all tables are flushed together.
+        database.flush(options, tuning.write.disableWAL() ? families : List.of(family(Table.KEYS)));
+      }
+    }
+  }
+
+  /** Compacts a whole table, and waits for that. */
+  void compact(Table table, CompactRangeOptions options) throws RocksDBException {
+    database.compactRange(family(table), null, null, options);
+  }
+
+  private ColumnFamilyHandle family(Table table) {
+    return switch (table) {
+      case META -> families.get(1);
+      case LOG -> families.get(2);
+      case RECORDS -> families.get(3);
+      case KEYS -> families.get(4);
+    };
+  }
+
+  @Override
+  public void close() {
+    batch.close();
+    families.forEach(ColumnFamilyHandle::close);
+    database.close();
+    tuning.close();
+  }
+
+  private record IteratorRow(RocksIterator iterator) implements Row {
+    @Override
+    public Bytes key() {
+      return Bytes.of(iterator.key());
+    }
+
+    @Override
+    public Bytes value() {
+      return Bytes.of(iterator.value());
+    }
+  }
+}

@@ -1,0 +1,164 @@
+package io.kringle.storage.rocks;
+
+import io.kringle.Durability;
+import io.kringle.storage.RocksMemory;
+import io.kringle.storage.table.Table;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.List;
+import java.util.Properties;
+import org.rocksdb.AbstractNativeReference;
+import org.rocksdb.BlockBasedTableConfig;
+import org.rocksdb.BloomFilter;
+import org.rocksdb.Cache;
+import org.rocksdb.ColumnFamilyOptions;
+import org.rocksdb.CompressionType;
+import org.rocksdb.ConfigOptions;
+import org.rocksdb.DBOptions;
+import org.rocksdb.IndexType;
+import org.rocksdb.InfoLogLevel;
+import org.rocksdb.LRUCache;
+import org.rocksdb.WALRecoveryMode;
+import org.rocksdb.WriteOptions;
+
+/** Builds RocksDB's options from {@link RocksMemory} and constants. */
+final class RocksTuning implements AutoCloseable {
+  private static final long META_MEMTABLE_BYTES = 1L << 20;
+  private static final int MEMTABLES = 2;
+  private static final double BLOOM_BITS_PER_KEY = 10;
+  private static final double MEMTABLE_FILTER_SHARE = 0.01;
+
+  /**
+   * Bounds the write-ahead logs, in memtables. The metadata changes rarely; without this bound its
+   * memtable would pin old write-ahead logs forever.
+   */
+  private static final int MEMTABLES_IN_WAL = 2 * MEMTABLES;
+
+  /**
+   * The size of the first level, and of the input of one compaction, in memtables. A compaction
+   * writes its output before it deletes its input; at RocksDB's default of 1.6 GB it would not fit
+   * into the reserve of a full disk.
+   */
+  private static final int MEMTABLES_PER_COMPACTION = 4;
+
+  /** The key index divides one memtable's size, because a small one holds few delete markers. */
+  private static final int KEYS_MEMTABLES = 4;
+
+  /** The number of consecutive delete markers that slows a scan noticeably. */
+  static final int MANY_DELETES = 1_000;
+
+  private static final long INFO_LOG_BYTES = 1L << 20;
+  private static final int INFO_LOG_FILES = 2;
+  private static final int OPEN_FILES = 512;
+
+  private final Deque<AbstractNativeReference> handles = new ArrayDeque<>();
+  private final long memtableBytes;
+  private final Cache cache;
+  private final BloomFilter filter = keep(new BloomFilter(BLOOM_BITS_PER_KEY));
+
+  final DBOptions database;
+  final WriteOptions write;
+
+  RocksTuning(Durability durability, RocksMemory memory, WALRecoveryMode damage) {
+    memtableBytes = memory.memtableBytes();
+    cache = keep(new LRUCache(memory.cacheBytes()));
+    boolean withoutWal = durability == Durability.MEMORY;
+    database =
+        keep(withVerifiedLogs())
+            .setCreateIfMissing(true)
+            .setCreateMissingColumnFamilies(true)
+            .setWalRecoveryMode(damage)
+            .setMaxTotalWalSize(MEMTABLES_IN_WAL * memtableBytes)
+            // Without a write-ahead log, only this keeps batches atomic across tables.
+            .setAtomicFlush(withoutWal)
+            .setMaxOpenFiles(OPEN_FILES)
+            .setInfoLogLevel(InfoLogLevel.WARN_LEVEL)
+            .setMaxLogFileSize(INFO_LOG_BYTES)
+            .setKeepLogFileNum(INFO_LOG_FILES)
+            .setStatsDumpPeriodSec(0);
+    write = keep(new WriteOptions()).setDisableWAL(withoutWal);
+  }
+
+  /**
+   * Makes each write-ahead log record where the previous one ended, so that a missing or short log
+   * is detected. The Java API has no method for this option.
+   */
+  private DBOptions withVerifiedLogs() {
+    Properties option = new Properties();
+    option.setProperty("track_and_verify_wals", "true");
+    DBOptions options = DBOptions.getDBOptionsFromProps(keep(new ConfigOptions()), option);
+    if (options == null) {
+      throw new IllegalStateException("RocksDB does not support the option " + option);
+    }
+    return options;
+  }
+
+  ColumnFamilyOptions table(Table table) {
+    return keep(table == Table.KEYS ? purgingDeletes() : new ColumnFamilyOptions())
+        .setWriteBufferSize(
+            switch (table) {
+              case META -> META_MEMTABLE_BYTES;
+              case KEYS -> memtableBytes / KEYS_MEMTABLES;
+              case LOG, RECORDS -> memtableBytes;
+            })
+        .setMaxWriteBufferNumber(table == Table.KEYS ? KEYS_MEMTABLES : MEMTABLES)
+        // The write of a new key first looks for its record, in vain.
+        .setMemtablePrefixBloomSizeRatio(table == Table.RECORDS ? MEMTABLE_FILTER_SHARE : 0)
+        .setMemtableWholeKeyFiltering(true)
+        .setTargetFileSizeBase(memtableBytes)
+        .setMaxBytesForLevelBase(MEMTABLES_PER_COMPACTION * memtableBytes)
+        .setMaxCompactionBytes(MEMTABLES_PER_COMPACTION * memtableBytes)
+        .setCompressionType(CompressionType.LZ4_COMPRESSION)
+        .setTableFormatConfig(format(table));
+  }
+
+  /**
+   * A scan steps over each delete marker until a compaction drops it. So a memtable is flushed once
+   * a scan has met many in a row, and a file with a run of them is compacted. The Java API has no
+   * methods for these options.
+   */
+  private ColumnFamilyOptions purgingDeletes() {
+    Properties option = new Properties();
+    option.setProperty("memtable_op_scan_flush_trigger", String.valueOf(MANY_DELETES));
+    option.setProperty(
+        "table_properties_collectors",
+        "{id=CompactOnDeletionCollector;window_size=%s;deletion_trigger=%s}"
+            .formatted(MANY_DELETES, MANY_DELETES / 2));
+    ColumnFamilyOptions options =
+        ColumnFamilyOptions.getColumnFamilyOptionsFromProps(keep(new ConfigOptions()), option);
+    if (options == null) {
+      throw new IllegalStateException("RocksDB does not support the options " + option);
+    }
+    // With equal compression, a new file that overlaps no other is only moved, markers and all.
+    return options.setCompressionPerLevel(
+        List.of(CompressionType.NO_COMPRESSION, CompressionType.LZ4_COMPRESSION));
+  }
+
+  /**
+   * Partitions indexes and filters. An unpartitioned one grows with its file, and once it exceeds
+   * the cache, every read loads it again. The log and the key index are only scanned, so they have
+   * no filter.
+   */
+  private BlockBasedTableConfig format(Table table) {
+    BlockBasedTableConfig format =
+        new BlockBasedTableConfig()
+            .setBlockCache(cache)
+            .setIndexType(IndexType.kTwoLevelIndexSearch)
+            .setPartitionFilters(true)
+            .setCacheIndexAndFilterBlocks(true)
+            .setPinTopLevelIndexAndFilter(true)
+            .setPinL0FilterAndIndexBlocksInCache(true);
+    return table == Table.LOG || table == Table.KEYS ? format : format.setFilterPolicy(filter);
+  }
+
+  private <T extends AbstractNativeReference> T keep(T handle) {
+    handles.push(handle);
+    return handle;
+  }
+
+  /** Closes the newest object first. Call only after the database is closed. */
+  @Override
+  public void close() {
+    handles.forEach(AbstractNativeReference::close);
+  }
+}

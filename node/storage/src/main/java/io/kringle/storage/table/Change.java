@@ -1,0 +1,14 @@
+package io.kringle.storage.table;
+
+import io.kringle.common.Bytes;
+
+/** One put or delete in a batch of storage writes. The last change of a key in a batch wins. */
+public sealed interface Change {
+  Table table();
+
+  record Put(Table table, Bytes key, Bytes value) implements Change {}
+
+  record Remove(Table table, Bytes key) implements Change {}
+
+  record RemoveSpan(Table table, Span span) implements Change {}
+}

@@ -1,0 +1,91 @@
+package io.kringle.replication.messages.stored;
+
+import io.kringle.ring.Message;
+import io.kringle.ring.Peer;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * The persistent metadata of a replica, stored beside its log and records.
+ *
+ * @param configuration as of {@code applied}; later ones are in the log
+ * @param term the current term
+ * @param vote the candidate voted for in that term
+ * @param base index of the last compacted entry, whose term is {@code baseTerm}
+ * @param applied the records reflect at least the entries up to this index
+ * @param installing whether a snapshot is being installed, so that the records are unusable
+ * @param cursor key of the last installed record
+ * @param splits the arc's past splits, oldest first
+ * @param watermark as of {@code applied}
+ * @param time a lower bound of the arc's clock
+ */
+public record ArcMeta(
+    Configuration configuration,
+    long term,
+    Optional<Peer> vote,
+    long base,
+    long baseTerm,
+    long applied,
+    boolean installing,
+    Optional<String> cursor,
+    List<PastSplit> splits,
+    TombstoneWatermark watermark,
+    long time)
+    implements Message {
+  public ArcMeta {
+    splits = List.copyOf(splits);
+  }
+
+  /**
+   * Returns the metadata after a forced recovery. Indexes and terms start at the new lineage, so
+   * that they differ from anything that other members commit.
+   */
+  public ArcMeta recovered(Configuration alone) {
+    long first = alone.generation();
+    return new ArcMeta(
+        alone,
+        first,
+        Optional.empty(),
+        first,
+        first,
+        first,
+        false,
+        Optional.empty(),
+        splits,
+        watermark,
+        time);
+  }
+
+  /** Returns the metadata of an empty replica that waits for a snapshot. */
+  public static ArcMeta awaitingSnapshot(Configuration configuration, long term) {
+    return new ArcMeta(
+        configuration,
+        term,
+        Optional.empty(),
+        0,
+        0,
+        0,
+        true,
+        Optional.empty(),
+        List.of(),
+        TombstoneWatermark.NONE,
+        0);
+  }
+
+  /** Returns the metadata of a new replica that has all records, and an empty log after index. */
+  public static ArcMeta startingAt(
+      Configuration configuration, long term, long index, TombstoneWatermark watermark, long time) {
+    return new ArcMeta(
+        configuration,
+        term,
+        Optional.empty(),
+        index,
+        term,
+        index,
+        false,
+        Optional.empty(),
+        List.of(),
+        watermark,
+        time);
+  }
+}

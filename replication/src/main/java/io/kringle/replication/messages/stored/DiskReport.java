@@ -1,0 +1,30 @@
+package io.kringle.replication.messages.stored;
+
+import io.kringle.common.Ranges;
+import io.kringle.ring.Id;
+import io.kringle.ring.Message;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * A Raft peer's latest report of how many write batches its disk has stored. It includes the peer's
+ * latest boot id.
+ */
+public record DiskReport(Id id, long incarnation, long bootId, long sequence) {
+  public DiskReport {
+    Ranges.notNegative("a sequence number", sequence);
+  }
+
+  /**
+   * The disk reports that a node persists beside its {@link ArcMeta}.
+   *
+   * @param members the other members of its groups
+   * @param doubted the unresolved loss of its own disk: its sequence number, and the one others
+   *     know
+   */
+  public record All(List<DiskReport> members, Optional<DiskState> doubted) implements Message {
+    public All {
+      members = List.copyOf(members);
+    }
+  }
+}

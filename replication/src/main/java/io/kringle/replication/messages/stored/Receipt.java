@@ -1,0 +1,16 @@
+package io.kringle.replication.messages.stored;
+
+import io.kringle.Names;
+import io.kringle.common.Bytes;
+import io.kringle.ring.Message;
+
+/**
+ * The stored result of a session's latest command to a collection.
+ *
+ * @param time when the command ran, by the collection's clock
+ * @param response the encoded response or rejection
+ */
+public record Receipt(long sequence, long time, Bytes response) implements Message {
+  /** Precedes the session in the key of a receipt. It sorts last, and begins no name. */
+  public static final String KEY_PREFIX = Names.RESERVED + "receipt/";
+}

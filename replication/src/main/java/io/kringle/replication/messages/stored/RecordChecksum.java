@@ -1,0 +1,49 @@
+package io.kringle.replication.messages.stored;
+
+import io.kringle.common.Bytes;
+import io.kringle.ring.Codec;
+import io.kringle.ring.MalformedMessageException;
+import java.nio.ByteBuffer;
+import java.util.Optional;
+import java.util.zip.CRC32C;
+
+/**
+ * Protects a key-value record with a checksum, for storage and transfer. The encoding is four bytes
+ * of CRC-32C (RFC 3720, appendix B.4), then the record. Reading detects corruption.
+ */
+public final class RecordChecksum {
+  private RecordChecksum() {}
+
+  /** Encodes a record with its checksum. */
+  public static Bytes close(Codec codec, Stored state) {
+    byte[] bytes = codec.encode(Integer.BYTES, state);
+    ByteBuffer.wrap(bytes).putInt(checksum(bytes));
+    return Bytes.of(bytes);
+  }
+
+  /** Decodes a record; empty if it is corrupt. */
+  public static Optional<Stored> open(Codec codec, Bytes sealed) {
+    if (!isIntact(sealed)) {
+      return Optional.empty();
+    }
+    try {
+      return codec.decode(sealed.array(), Integer.BYTES) instanceof Stored state
+          ? Optional.of(state)
+          : Optional.empty();
+    } catch (MalformedMessageException malformed) {
+      return Optional.empty();
+    }
+  }
+
+  public static boolean isIntact(Bytes sealed) {
+    byte[] bytes = sealed.array();
+    return bytes.length >= Integer.BYTES && ByteBuffer.wrap(bytes).getInt() == checksum(bytes);
+  }
+
+  /** Covers all bytes after the checksum field. */
+  private static int checksum(byte[] bytes) {
+    CRC32C checksum = new CRC32C();
+    checksum.update(bytes, Integer.BYTES, bytes.length - Integer.BYTES);
+    return (int) checksum.getValue();
+  }
+}

@@ -1,0 +1,17 @@
+package io.kringle.replication.messages.stored;
+
+import io.kringle.common.Bytes;
+import io.kringle.ring.Message;
+
+/**
+ * A value that a replica stores: a key-value record, or part of an append-only log or of a
+ * collection.
+ */
+public sealed interface Stored extends Message
+    permits StoredState, LedgerHead, LedgerItems, Stored.CollectionItem {
+  /** Returns the log index of the last change; all entries up to it have taken effect. */
+  long index();
+
+  /** An item of an item collection. */
+  record CollectionItem(long index, Bytes value) implements Stored {}
+}

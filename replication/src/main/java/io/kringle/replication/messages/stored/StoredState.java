@@ -1,0 +1,324 @@
+package io.kringle.replication.messages.stored;
+
+import io.kringle.WriteCondition;
+import io.kringle.common.Bytes;
+import io.kringle.replication.Edit;
+import io.kringle.replication.Records;
+import io.kringle.replication.Versioned;
+import io.kringle.replication.Write;
+import io.kringle.replication.WriteOutcome;
+import io.kringle.spi.MediaType;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * The form in which a replica stores a key-value record. Each replica creates one per write, so the
+ * code avoids iterators.
+ *
+ * <p>It remembers the operations that may be retried, so that each takes effect once. Invariant:
+ * for an operation that entry {@code i} executed here,
+ *
+ * <ul>
+ *   <li>the outcome is in {@code done},
+ *   <li>or its origin has declared it ended ({@link #hasEnded}), so no caller waits for it,
+ *   <li>or {@code i <= forgotten}, and an attempt that may be that old is rejected ({@link
+ *       #mayForget}).
+ * </ul>
+ *
+ * @param index log index of the last entry that touched it; entries up to it have taken effect
+ * @param changed log index of the entry that created this version
+ * @param version 0 if all writes so far failed their condition
+ * @param value empty for a tombstone
+ * @param time the arc's time when it was last touched
+ * @param expires the arc's time at which the value expires; 0: never
+ * @param done outcomes, oldest first: the latest of each session, and those that have not ended
+ * @param forgotten log index of the last forgotten operation
+ * @param fence the newest fencing token seen; 0: none. It outlives the value, so a tombstone with a
+ *     fence is never collected
+ */
+public record StoredState(
+    long index,
+    long changed,
+    long version,
+    Optional<Bytes> value,
+    long time,
+    long expires,
+    List<CompletedOp> done,
+    long forgotten,
+    Optional<String> contentType,
+    long fence)
+    implements Stored {
+  /** The maximum number of operations that a record remembers. */
+  static final int DEDUP_WINDOW = 16;
+
+  /**
+   * The same after an increment. Many increments of one key are in flight at once, and all of them
+   * are retried after a leader change. The value is small, so the record still fits a message.
+   */
+  static final int COUNTER_DEDUP_WINDOW = 256;
+
+  private static final long NEVER = 0;
+  private static final long IMMEDIATELY = 1;
+
+  public StoredState {
+    done = List.copyOf(done);
+    MediaType.check(contentType);
+  }
+
+  /** Returns the state of a key that was never written, or whose tombstone was collected. */
+  public static StoredState absent(TombstoneWatermark watermark) {
+    return new StoredState(
+        0, 0, 0, Optional.empty(), 0, 0, List.of(), watermark.index(), Optional.empty(), 0);
+  }
+
+  /** An operation, its log index and outcome, and its session's {@code endedBefore}. */
+  public record CompletedOp(OpId op, long index, WriteOutcome outcome, long endedBefore) {
+    boolean isOf(OpId another) {
+      return op.session() == another.session();
+    }
+  }
+
+  /** Whether an operation that started at log index {@code born} may be executed and forgotten. */
+  public boolean mayForget(long born) {
+    return forgotten > born;
+  }
+
+  /** Returns the outcome of a remembered operation. */
+  public Optional<WriteOutcome> outcomeOf(OpId op) {
+    for (int i = 0; i < done.size(); i++) {
+      if (done.get(i).op().equals(op)) {
+        return Optional.of(done.get(i).outcome());
+      }
+    }
+    return Optional.empty();
+  }
+
+  /** Whether the origin has declared that it no longer waits for an operation. */
+  public boolean hasEnded(OpId op) {
+    return op.counter() < endedBefore(op);
+  }
+
+  /** Returns the counter below which all operations of the session are known to have ended. */
+  private long endedBefore(OpId op) {
+    long ended = 0;
+    for (int i = 0; i < done.size(); i++) {
+      if (done.get(i).isOf(op)) {
+        ended = Math.max(ended, done.get(i).endedBefore());
+      }
+    }
+    return ended;
+  }
+
+  public boolean isExpired(long now) {
+    return expires != NEVER && expires <= now;
+  }
+
+  /** Returns the state at this time. Expiry deletes the value, and increments the version. */
+  public StoredState asOf(long now, long entryIndex) {
+    return isExpired(now)
+        ? new StoredState(
+            entryIndex,
+            entryIndex,
+            after(version),
+            Optional.empty(),
+            now,
+            0,
+            done,
+            forgotten,
+            Optional.empty(),
+            fence)
+        : this;
+  }
+
+  /** Returns the outcome that a write would have now. */
+  public WriteOutcome evaluate(Write write, TombstoneWatermark watermark) {
+    if (write.token() > 0 && write.token() < fence) {
+      return new WriteOutcome.Fenced(fence);
+    }
+    WriteOutcome outcome = evaluate(write.condition(), watermark);
+    if (write.edit().isEmpty() || !(outcome instanceof WriteOutcome.Written written)) {
+      return outcome;
+    }
+    if (write.edit().get() instanceof Edit.Increment increment) {
+      return CounterValue.add(value, increment.delta(), written.version());
+    }
+    return write.isFenceOnly() || (write.is(Edit.ExpiryOnly.class) && value.isEmpty())
+        ? new WriteOutcome.Conflict(version, value.isPresent())
+        : outcome;
+  }
+
+  /** Returns the outcome that a write with this condition would have now. */
+  WriteOutcome evaluate(WriteCondition condition, TombstoneWatermark watermark) {
+    boolean met;
+    if (condition instanceof WriteCondition.AtVersion at) {
+      met = at.version() == version;
+    } else if (condition instanceof WriteCondition.Absent) {
+      met = value.isEmpty();
+    } else if (condition instanceof WriteCondition.Present) {
+      met = value.isPresent();
+    } else {
+      met = true;
+    }
+    return met
+        ? new WriteOutcome.Written(after(watermark.lastVersion(version)), value.isEmpty())
+        : new WriteOutcome.Conflict(version, value.isPresent());
+  }
+
+  /**
+   * Returns the state after an operation. A conflict is remembered too, or a retry might succeed
+   * after the first attempt was answered.
+   */
+  public StoredState after(long entryIndex, Entry.Put put, WriteOutcome outcome) {
+    long ended = Math.max(put.endedBefore(), endedBefore(put.op()));
+    List<CompletedOp> remembered = new ArrayList<>(done.size() + 1);
+    for (int i = 0; i < done.size(); i++) {
+      CompletedOp each = done.get(i);
+      if (!each.isOf(put.op()) || each.op().counter() >= ended) {
+        remembered.add(each);
+      }
+    }
+    remembered.add(new CompletedOp(put.op(), entryIndex, outcome, ended));
+    long lost = forgotten;
+    int window = window(put.write(), outcome);
+    while (remembered.size() > window) {
+      lost = remembered.remove(0).index();
+    }
+    long newFence = fenceAfter(put.write(), outcome);
+    if (outcome instanceof WriteOutcome.Incremented sum) {
+      Optional<Bytes> counter = Optional.of(CounterValue.encode(sum.value()));
+      return new StoredState(
+          entryIndex,
+          entryIndex,
+          sum.version(),
+          counter,
+          put.time(),
+          expires,
+          remembered,
+          lost,
+          contentType,
+          newFence);
+    }
+    if (!(outcome instanceof WriteOutcome.Written written)) {
+      return new StoredState(
+          entryIndex,
+          changed,
+          version,
+          value,
+          put.time(),
+          expires,
+          remembered,
+          lost,
+          contentType,
+          newFence);
+    }
+    Write write = put.write();
+    boolean keepsValue = write.is(Edit.ExpiryOnly.class);
+    long end =
+        write.is(Edit.KeepExpiry.class) && write.value().isPresent()
+            ? expires
+            : write.timeToLive().map(ttl -> end(put.time(), ttl)).orElse(NEVER);
+    return new StoredState(
+        entryIndex,
+        entryIndex,
+        written.version(),
+        keepsValue ? value : write.value(),
+        put.time(),
+        end,
+        remembered,
+        lost,
+        keepsValue ? contentType : write.value().flatMap(present -> write.contentType()),
+        newFence);
+  }
+
+  /**
+   * Returns the fence after a write. A failed condition raises it too: the writer has learned the
+   * state of the record, which an earlier holder must not change afterwards.
+   */
+  private long fenceAfter(Write write, WriteOutcome outcome) {
+    boolean isRemoved =
+        write.is(Edit.RemoveFence.class) && !(outcome instanceof WriteOutcome.Fenced);
+    return isRemoved ? 0 : Math.max(fence, write.token());
+  }
+
+  /** Returns how many outcomes to keep. A counter keeps its outcomes until a value replaces it. */
+  private int window(Write write, WriteOutcome outcome) {
+    if (outcome instanceof WriteOutcome.Incremented) {
+      return COUNTER_DEDUP_WINDOW;
+    }
+    boolean isReplaced = outcome instanceof WriteOutcome.Written && write.value().isPresent();
+    return isReplaced ? DEDUP_WINDOW : Math.max(DEDUP_WINDOW, done.size());
+  }
+
+  /** Returns a copy for a backup or restore, without references to the log of its arc. */
+  public StoredState detached(long newVersion, long newTime, long newExpires) {
+    return new StoredState(
+        0, 0, newVersion, value, newTime, newExpires, List.of(), 0, contentType, fence);
+  }
+
+  /**
+   * Returns the state after a restore has replaced it. Neither version nor fence goes back, and a
+   * value is neither removed nor made to expire sooner.
+   */
+  public StoredState replacedBy(
+      long entryIndex, StoredState restored, TombstoneWatermark watermark) {
+    long newFence = Math.max(fence, restored.fence);
+    if (restored.value.isEmpty()) {
+      return new StoredState(
+          entryIndex,
+          changed,
+          version,
+          value,
+          restored.time,
+          expires,
+          done,
+          forgotten,
+          contentType,
+          newFence);
+    }
+    boolean isPermanent = restored.expires == NEVER || (value.isPresent() && expires == NEVER);
+    return new StoredState(
+        entryIndex,
+        entryIndex,
+        Math.max(restored.version, after(watermark.lastVersion(version))),
+        restored.value,
+        restored.time,
+        isPermanent ? NEVER : Math.max(expires, restored.expires),
+        done,
+        forgotten,
+        restored.contentType,
+        newFence);
+  }
+
+  /** Returns the next version; it saturates. */
+  private static long after(long version) {
+    return version == Long.MAX_VALUE ? version : version + 1;
+  }
+
+  /**
+   * Returns the expiry time. On overflow, a positive duration never ends, and a negative one ends
+   * immediately.
+   */
+  private static long end(long time, Duration ttl) {
+    try {
+      return Math.addExact(time, ttl.toMillis());
+    } catch (ArithmeticException beyondTheClock) {
+      return ttl.isNegative() ? IMMEDIATELY : NEVER;
+    }
+  }
+
+  /** Returns the remaining time to live at the arc's time {@code now}, within the valid range. */
+  public Optional<Duration> timeToLive(long now) {
+    if (expires == NEVER || value.isEmpty()) {
+      return Optional.empty();
+    }
+    long left = expires <= now ? 1 : Math.min(expires - now, Records.MAX_TTL.toMillis());
+    return Optional.of(Duration.ofMillis(left));
+  }
+
+  /** Returns the record as a reader sees it at the arc's time {@code now}. */
+  public Versioned versioned(long now) {
+    return new Versioned(version, value, contentType, timeToLive(now), fence);
+  }
+}

@@ -1,0 +1,96 @@
+package io.kringle.replication.messages.stored;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.kringle.WriteCondition;
+import io.kringle.common.Bytes;
+import io.kringle.replication.Write;
+import io.kringle.replication.WriteOutcome;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+
+/** What a record remembers. */
+final class StoredStateTest {
+
+  private static Entry.Put put(long counter) {
+    return put(new OpId(7, counter), 0);
+  }
+
+  private static Entry.Put put(OpId op, long endedBefore) {
+    Write write = new Write("k", WriteCondition.NONE, Optional.of(Bytes.utf8("v" + op.counter())));
+    return new Entry.Put(1, op, write, 0, endedBefore);
+  }
+
+  private static StoredState afterPuts(int count) {
+    StoredState state = StoredState.absent(TombstoneWatermark.NONE);
+    for (int i = 1; i <= count; i++) {
+      state =
+          state.after(
+              10L * i, put(i), state.evaluate(WriteCondition.NONE, TombstoneWatermark.NONE));
+    }
+    return state;
+  }
+
+  @Test
+  void remembersOutcomesOfLastSixteenOperations() {
+    StoredState state = afterPuts(20);
+    assertThat(state.version()).isEqualTo(20);
+    assertThat(state.outcomeOf(new OpId(7, 20))).contains(new WriteOutcome.Written(20, false));
+    assertThat(state.outcomeOf(new OpId(7, 5))).contains(new WriteOutcome.Written(5, false));
+    assertThat(state.outcomeOf(new OpId(7, 4))).isEmpty();
+  }
+
+  @Test
+  void reportsWhetherOutcomesAfterIndexMayBeEvicted() {
+    assertThat(afterPuts(16).mayForget(0)).isFalse();
+    assertThat(afterPuts(20).mayForget(39)).isTrue();
+    assertThat(afterPuts(20).mayForget(40)).isFalse();
+  }
+
+  private static StoredState then(StoredState state, OpId op, long endedBefore) {
+    return state.after(
+        state.index() + 10,
+        put(op, endedBefore),
+        state.evaluate(WriteCondition.NONE, TombstoneWatermark.NONE));
+  }
+
+  @Test
+  void completedOperationsFreeDedupSlotsForOtherSessions() {
+    StoredState state = StoredState.absent(TombstoneWatermark.NONE);
+    for (int i = 1; i <= 100; i++) {
+      state = then(state, new OpId(i % StoredState.DEDUP_WINDOW, i), i);
+    }
+    assertThat(state.mayForget(0)).as("one for each session").isFalse();
+    assertThat(state.outcomeOf(new OpId(100 % StoredState.DEDUP_WINDOW, 100))).isPresent();
+  }
+
+  @Test
+  void recognizesLateDuplicateOfCompletedOperation() {
+    OpId first = new OpId(7, 1);
+    OpId waiting = new OpId(7, 2);
+    StoredState state = then(afterPuts(1), waiting, 0);
+    assertThat(state.hasEnded(first)).isFalse();
+
+    state = then(state, new OpId(7, 4), 2);
+    assertThat(state.outcomeOf(first)).isEmpty();
+    assertThat(state.hasEnded(first)).isTrue();
+    assertThat(state.outcomeOf(waiting)).contains(new WriteOutcome.Written(2, false));
+
+    // Sent before the other, and applied after it.
+    state = then(state, new OpId(7, 3), 1);
+    assertThat(state.hasEnded(first)).isTrue();
+    assertThat(state.hasEnded(waiting)).isFalse();
+    assertThat(state.hasEnded(new OpId(8, 1))).as("of another session").isFalse();
+  }
+
+  @Test
+  void conflictLeavesValueUnchangedButRecordsOutcome() {
+    StoredState before = afterPuts(2);
+    WriteOutcome conflict = before.evaluate(WriteCondition.version(1), TombstoneWatermark.NONE);
+    StoredState after = before.after(30, put(3), conflict);
+    assertThat(conflict).isEqualTo(new WriteOutcome.Conflict(2, true));
+    assertThat(after.versioned(0)).isEqualTo(before.versioned(0));
+    assertThat(after.outcomeOf(new OpId(7, 3))).contains(conflict);
+    assertThat(after.index()).isEqualTo(30);
+  }
+}

@@ -1,0 +1,282 @@
+package io.kringle.storage.memory;
+
+import io.kringle.common.Bytes;
+import io.kringle.common.Failure;
+import io.kringle.common.Result;
+import io.kringle.replication.ArcStorage;
+import io.kringle.replication.SpaceLevel;
+import io.kringle.replication.StorageSpace;
+import io.kringle.ring.World;
+import io.kringle.storage.table.Change;
+import io.kringle.storage.table.ChangeBatch;
+import io.kringle.storage.table.Done;
+import io.kringle.storage.table.Keys;
+import io.kringle.storage.table.Row;
+import io.kringle.storage.table.Span;
+import io.kringle.storage.table.Table;
+import io.kringle.storage.table.TableStorage;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import java.util.random.RandomGenerator;
+
+/**
+ * Simulates the disk of a node across restarts. A batch becomes durable some virtual time after its
+ * commit. A crash may lose a suffix of the batches that are not yet durable. Not thread-safe.
+ *
+ * <p>The class reuses package-private parts of the real engines. It is therefore in their package,
+ * but in a module that applications do not run with.
+ */
+public final class SimulatedDisk {
+  /** The commit latency of a healthy disk. */
+  public static final Duration QUICK = Duration.ofMillis(1);
+
+  private final Deque<List<Change>> inFlight = new ArrayDeque<>();
+  private LoggedTables durable = new LoggedTables(new Tables());
+
+  /** The storage that the running node has open. */
+  private Optional<Tables> opened = Optional.empty();
+
+  private Duration delay = QUICK;
+  private boolean full;
+  private SpaceLevel spaceLevel = SpaceLevel.OK;
+
+  /** Whether a commit has failed since the disk was opened. All later commits then fail too. */
+  private boolean faulty;
+
+  /** The records that have a flipped bit. */
+  private final Map<Bytes, Bytes> rotten = new TreeMap<>(Keys.ORDER);
+
+  /** Whether durable data is missing. */
+  private boolean forgotten;
+
+  /** A snapshot of the durable state, like a backup of a node's directory. */
+  public static final class Copy {
+    private final Tables tables;
+
+    private Copy(Tables tables) {
+      this.tables = tables;
+    }
+
+    /** Returns the {@link ArcStorage#sequence} of the snapshot. */
+    public long sequence() {
+      return tables.sequence();
+    }
+  }
+
+  /** Sets the commit latency. Batches still become durable in order. */
+  public void delay(Duration time) {
+    delay = time;
+  }
+
+  /**
+   * Sets whether new commits fail, as on a full disk. After one failure, all commits fail until the
+   * disk is reopened.
+   */
+  public void full(boolean noSpace) {
+    full = noSpace;
+  }
+
+  /** Returns whether a commit has failed since the disk was opened. */
+  public boolean isFaulty() {
+    return faulty;
+  }
+
+  /** Returns whether the disk has space for new values, and commits succeed. */
+  public boolean takesValues() {
+    return spaceLevel == SpaceLevel.OK && !full && !faulty;
+  }
+
+  /** Sets the reported level of free space. This does not make commits fail. */
+  public void spaceLevel(SpaceLevel left) {
+    spaceLevel = left;
+  }
+
+  /** Flips one bit of a random record, and returns its key, or empty if there are no records. */
+  public Optional<ArcStorage.RecordKey> rot(RandomGenerator random) {
+    Tables latest = durable.latest();
+    Tables seen = opened.orElse(latest);
+    Optional<Bytes> place = seen.anyRecord(random);
+    place.ifPresent(
+        key -> {
+          Bytes before = seen.get(Table.RECORDS, key).orElseThrow();
+          Bytes after = withABitFlipped(before, random.nextInt(before.size() * Byte.SIZE));
+          Change change = new Change.Put(Table.RECORDS, key, after);
+          rotten.put(key, after);
+          seen.apply(List.of(change));
+          if (latest.get(Table.RECORDS, key).filter(before::equals).isPresent()) {
+            latest.apply(List.of(change));
+          }
+        });
+    return place.map(Keys::recordKey);
+  }
+
+  /** Returns whether a record still has a bit that {@link #rot} flipped. */
+  public boolean isRotten() {
+    rotten
+        .entrySet()
+        .removeIf(
+            each ->
+                !holds(durable.latest(), each)
+                    && opened.filter(seen -> holds(seen, each)).isEmpty());
+    return !rotten.isEmpty();
+  }
+
+  /** Returns whether all durable data can be read as it was written. */
+  public boolean isWhole() {
+    return !forgotten && !durable.isDamaged() && !isRotten();
+  }
+
+  /** Returns whether durable data is missing because an earlier copy was restored. */
+  public boolean hasForgotten() {
+    return forgotten;
+  }
+
+  /** Returns a snapshot of the durable state without the last {@code batches}. */
+  public Copy copyWithout(int batches) {
+    return new Copy(durable.without(batches));
+  }
+
+  /** Restores an earlier snapshot. The node must be down. */
+  public void putBack(Copy copy) {
+    inFlight.clear();
+    durable = new LoggedTables(copy.tables);
+    forgotten = true;
+  }
+
+  /**
+   * Flips one bit in the middle of the write-ahead log, and returns whether the log was long
+   * enough. The node notices at its next start, unless the log is flushed first.
+   */
+  public boolean rotLog(RandomGenerator random) {
+    return durable.rot(random);
+  }
+
+  /** Returns whether the write-ahead log has a bit that {@link #rotLog} flipped. */
+  public boolean isLogDamaged() {
+    return durable.isDamaged();
+  }
+
+  /** Drops all batches from the damaged one on. */
+  public void dropDamaged() {
+    putBack(new Copy(durable.beforeDamage()));
+  }
+
+  /** Returns the metadata of all arcs that is readable despite any damage. */
+  public List<ArcStorage.Meta> remainingMetas() {
+    List<ArcStorage.Meta> metas = new ArrayList<>();
+    durable.latest().visit(Table.META, Keys.metas(), row -> metas.add(row.meta()));
+    return metas;
+  }
+
+  private static boolean holds(Tables tables, Map.Entry<Bytes, Bytes> record) {
+    return tables.get(Table.RECORDS, record.getKey()).filter(record.getValue()::equals).isPresent();
+  }
+
+  private static Bytes withABitFlipped(Bytes record, int bit) {
+    byte[] bytes = record.array().clone();
+    bytes[bit / Byte.SIZE] ^= (byte) (1 << bit % Byte.SIZE);
+    return Bytes.of(bytes);
+  }
+
+  /**
+   * Opens the disk for one start of a node. Close the result to stop gracefully, or call {@link
+   * #crash}.
+   */
+  public ArcStorage open(World world) {
+    Tables tables = durable.latest().copy();
+    faulty = false;
+    opened = Optional.of(tables);
+    return new Opened(world, tables);
+  }
+
+  /** Simulates a crash. A random prefix of the pending batches becomes durable. */
+  public void crash(RandomGenerator random) {
+    int made = random.nextInt(inFlight.size() + 1);
+    for (int i = 0; i < made; i++) {
+      durable.commit(inFlight.removeFirst());
+    }
+    inFlight.clear();
+    opened = Optional.empty();
+  }
+
+  /** Erases the disk. The node must be down. */
+  public void lose() {
+    inFlight.clear();
+    rotten.clear();
+    durable = new LoggedTables(new Tables());
+    forgotten = false;
+  }
+
+  /** The view of a running node, which includes its pending batches. */
+  final class Opened extends TableStorage {
+    private final World world;
+    private final Tables tables;
+    private long lastDue;
+
+    private Opened(World world, Tables tables) {
+      this.world = world;
+      this.tables = tables;
+      this.lastDue = world.now();
+    }
+
+    @Override
+    public void commit(Batch batch, Consumer<Result<Void>> callback) {
+      List<Change> changes = ((ChangeBatch) batch).take();
+      faulty |= full;
+      if (faulty) {
+        callback.accept(Result.failed(Failure.Kind.UNAVAILABLE, "no space left on disk"));
+        return;
+      }
+      tables.commit(changes);
+      inFlight.add(changes);
+      lastDue = Math.max(lastDue, world.now() + delay.toNanos());
+      world.after(
+          Duration.ofNanos(lastDue - world.now()),
+          () -> {
+            durable.commit(inFlight.removeFirst());
+            callback.accept(Done.RESULT);
+          });
+    }
+
+    @Override
+    public long sequence() {
+      return durable.latest().sequence();
+    }
+
+    @Override
+    public StorageSpace space() {
+      return StorageSpace.Disk.of(spaceLevel);
+    }
+
+    @Override
+    public View view() {
+      return tables.viewOfRecords();
+    }
+
+    @Override
+    protected Optional<Bytes> get(Table table, Bytes key) {
+      return tables.get(table, key);
+    }
+
+    @Override
+    protected void visit(Table table, Span span, Predicate<Row> visitor) {
+      tables.visit(table, span, visitor);
+    }
+
+    /** Makes the pending batches durable, because the node's timers no longer run. */
+    @Override
+    public void close() {
+      inFlight.forEach(durable::commit);
+      inFlight.clear();
+      opened = Optional.empty();
+    }
+  }
+}
