@@ -1,5 +1,7 @@
 package io.kringle.common;
 
+import java.util.ArrayList;
+import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
@@ -22,6 +24,14 @@ public sealed interface Result<T> {
 
   static <T> Result<T> failed(Failure.Kind kind, String message) {
     return new Failed<>(new Failure(kind, message));
+  }
+
+  /** Returns all values, or the first failure. */
+  static <T> Result<List<T>> all(List<Result<T>> results) {
+    List<T> values = new ArrayList<>();
+    List<Failure> failures = new ArrayList<>();
+    results.forEach(result -> result.fold(values::add, failures::add));
+    return failures.isEmpty() ? ok(values) : failed(failures.get(0));
   }
 
   /** Applies the function that matches the outcome. */

@@ -53,6 +53,10 @@ public final class SettingRules {
     Ranges.atLeast(setting, 1, value);
   }
 
+  public static void requireBetween(String setting, long value, long min, long max) {
+    require(value >= min && value <= max, setting, "must be between " + min + " and " + max, value);
+  }
+
   /**
    * Requires a duration of at least {@code min}, which is the value of the setting {@code than}.
    */

@@ -99,7 +99,7 @@ public interface ItemCollections {
    * @param done whether the change was committed; if not, the term has ended, and the next leader
    *     may still commit it. Not called if the change is rejected
    * @return the reason for a rejection, which changes nothing and does not end the term: {@code
-   *     OVERLOADED}, {@code TOO_LARGE}, or {@code UNAVAILABLE} without a majority, without space,
+   *     OVERLOADED}, {@code TOO_LARGE}, {@code NO_SPACE}, or {@code UNAVAILABLE} without a majority
    *     or during a leadership transfer
    */
   Optional<Failure> change(Id collection, Change change, Consumer<Boolean> done);

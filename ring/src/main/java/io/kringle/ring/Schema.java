@@ -55,6 +55,13 @@ public final class Schema {
   }
 
   /**
+   * Like {@link #addCarried}, for a request that {@linkplain #allowFromClients clients may send}.
+   */
+  public Schema addClientRequest(int number, Class<? extends Record> type) {
+    return addCarried(number, type).allowFromClients(type);
+  }
+
+  /**
    * Lets clients send these registered messages. None of them may name a node or an address, which
    * a client could forge; such a message needs {@link #allowFromClientsIf}.
    */

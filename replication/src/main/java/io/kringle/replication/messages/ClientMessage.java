@@ -134,10 +134,7 @@ public interface ClientMessage extends Message {
   record Busy() implements MutationReply {}
 
   /** Rejects a write without effect for lack of space; {@code message} names the limit. */
-  record OutOfSpace(String message) implements MutationReply {
-    /** The start of every message, by which the resulting failure is recognized. */
-    public static final String PREFIX = "Write rejected: ";
-  }
+  record OutOfSpace(String message) implements MutationReply {}
 
   /** Rejects a request without effect, because a majority is down. */
   record NoMajority() implements MutationReply {}

@@ -1,15 +1,12 @@
 package io.kringle.replication.service;
 
-import io.kringle.Names;
 import io.kringle.common.Bytes;
 import io.kringle.common.Failure;
 import io.kringle.common.Result;
 import io.kringle.replication.ItemCollections;
 import io.kringle.ring.Codec;
 import io.kringle.ring.Id;
-import io.kringle.ring.MalformedMessageException;
 import io.kringle.ring.Message;
-import io.kringle.ring.UnknownMessage;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -22,7 +19,6 @@ import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Reads an item collection at its leader, including the changes that are proposed but not yet
@@ -57,6 +53,9 @@ public final class CollectionView {
 
   private Supplier<Optional<Failure>> admission = Optional::empty;
   private boolean admitsAll;
+
+  /** The latest failure that {@link #change} has returned for a lack of space. */
+  private Optional<Failure> outOfSpace = Optional.empty();
 
   /** Proposes a batch with the receipt for its response; present while a command runs. */
   private Optional<BiFunction<WriteBatch, Message, Optional<Failure>>> recorder = Optional.empty();
@@ -191,8 +190,10 @@ public final class CollectionView {
     Optional<Message> item =
         proposed != null
             ? proposed.item()
-            : collections.item(collection, key).map(value -> decode(codec, key, value));
-    return item.map(found -> cast(type, key, found));
+            : collections
+                .item(collection, key)
+                .map(value -> new StoredItems.Encoded(key, value, codec).decode());
+    return item.map(found -> StoredItems.cast(type, key, found));
   }
 
   /** Returns the item as it will be after this batch. */
@@ -201,46 +202,6 @@ public final class CollectionView {
     return staged == null
         ? find(type, key)
         : staged.item().filter(type::isInstance).map(type::cast);
-  }
-
-  /**
-   * Decodes an item that a scan has found; empty if its type is from a newer release.
-   *
-   * @throws IllegalStateException if the item is unreadable or has another known type
-   */
-  static <T extends Message> Optional<T> read(
-      Codec codec, Class<T> type, ItemCollections.Item item) {
-    return Optional.of(decode(codec, item.key(), item.value()))
-        .filter(found -> !(found instanceof UnknownMessage))
-        .map(found -> cast(type, item.key(), found));
-  }
-
-  /** Decodes an item of a suspended collection; empty if it is unreadable or has another type. */
-  static <T extends Message> Optional<T> salvage(Codec codec, Class<T> type, Bytes value) {
-    try {
-      return Optional.of(codec.decode(value.array())).filter(type::isInstance).map(type::cast);
-    } catch (MalformedMessageException unreadable) {
-      return Optional.empty();
-    }
-  }
-
-  private static Message decode(Codec codec, String key, Bytes value) {
-    try {
-      return codec.decode(value.array());
-    } catch (MalformedMessageException malformed) {
-      throw new IllegalStateException(unreadable(key, malformed.getMessage()), malformed);
-    }
-  }
-
-  private static <T> T cast(Class<T> type, String key, Message item) {
-    if (!type.isInstance(item)) {
-      throw new IllegalStateException(unreadable(key, "it is no " + type.getSimpleName()));
-    }
-    return type.cast(item);
-  }
-
-  private static String unreadable(String key, @Nullable String reason) {
-    return "the stored item " + Names.abbreviate(key) + " cannot be read: " + reason;
   }
 
   /** Returns at most {@code max} items of a type and prefix, in key order, from {@code from} on. */
@@ -283,7 +244,9 @@ public final class CollectionView {
     Map<String, Message> items = new TreeMap<>();
     for (ItemCollections.Item item : stored) {
       if (item.key().startsWith(prefix) && !inFlight.containsKey(item.key())) {
-        read(codec, type, item).ifPresent(value -> items.put(item.key(), value));
+        new StoredItems.Encoded(item.key(), item.value(), codec)
+            .read(type)
+            .ifPresent(value -> items.put(item.key(), value));
       }
     }
     inFlight
@@ -365,7 +328,17 @@ public final class CollectionView {
       pendingBytes += batch.bytes;
       batch.items.forEach((key, staged) -> inFlight.put(key, new Proposed(staged.item(), change)));
     }
+    if (refusal.isPresent() && refusal.get().kind() == Failure.Kind.NO_SPACE) {
+      // Callers see the same kind as for a write to a record.
+      outOfSpace = Optional.of(Failure.of(Failure.Kind.UNAVAILABLE, refusal.get().message()));
+      return outOfSpace;
+    }
     return refusal;
+  }
+
+  /** Whether a handler's failure is this view's rejection of a change for a lack of space. */
+  boolean isOutOfSpace(Failure failure) {
+    return outOfSpace.equals(Optional.of(failure));
   }
 
   private void settled(String key, long change) {

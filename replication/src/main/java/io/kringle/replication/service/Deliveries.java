@@ -1,6 +1,5 @@
 package io.kringle.replication.service;
 
-import io.kringle.common.Failure;
 import io.kringle.common.Result;
 import io.kringle.ring.Id;
 import io.kringle.ring.Message;
@@ -50,19 +49,9 @@ final class Deliveries {
     void send(Duration timeout, Consumer<Result<R>> done);
   }
 
-  private static final class Delivery<R> {
-    final Id collection;
-    final Message request;
-    final Sender<R> sender;
-    final Consumer<Result<R>> done;
-
-    Delivery(Id collection, Message request, Sender<R> sender, Consumer<Result<R>> done) {
-      this.collection = collection;
-      this.request = request;
-      this.sender = sender;
-      this.done = done;
-    }
-  }
+  /** Equal requests are distinct deliveries, because each has a sender of its own. */
+  private record Delivery<R>(
+      Id collection, Message request, Sender<R> sender, Consumer<Result<R>> done) {}
 
   private static final class Lane {
     final Deque<Delivery<?>> waiting = new ArrayDeque<>();
@@ -102,34 +91,27 @@ final class Deliveries {
   }
 
   private <R> void send(Lane lane, Delivery<R> delivery) {
-    delivery.sender.send(ATTEMPT_TIMEOUT, result -> onResult(lane, delivery, result));
+    delivery.sender().send(ATTEMPT_TIMEOUT, result -> onResult(lane, delivery, result));
   }
 
   private <R> void onResult(Lane lane, Delivery<R> delivery, Result<R> result) {
-    if (result instanceof Result.Failed<R> failed && isTransient(failed.failure())) {
+    if (result instanceof Result.Failed<R> failed && Rejections.mayPass(failed.failure())) {
       world.after(
           RETRY_DELAY,
           () -> {
             lane.inFlight--;
             lane.waiting.add(delivery);
-            advance(delivery.collection, lane);
+            advance(delivery.collection(), lane);
           });
       return;
     }
     pending.remove(delivery);
     lane.inFlight--;
-    advance(delivery.collection, lane);
-    delivery.done.accept(result);
+    advance(delivery.collection(), lane);
+    delivery.done().accept(result);
     while (pending.isEmpty() && !idleListeners.isEmpty()) {
       idleListeners.remove(0).run();
     }
-  }
-
-  private static boolean isTransient(Failure failure) {
-    return switch (failure.kind()) {
-      case UNAVAILABLE, OUTCOME_UNKNOWN, OVERLOADED, TIMEOUT -> true;
-      default -> false;
-    };
   }
 
   /** Runs an action once: as soon as all requests are confirmed, or after the timeout. */
@@ -150,6 +132,6 @@ final class Deliveries {
 
   /** Visits the unconfirmed requests, so that a restarted instance of the node can repeat them. */
   void forEachPending(BiConsumer<Id, Message> visitor) {
-    pending.forEach(each -> visitor.accept(each.collection, each.request));
+    pending.forEach(each -> visitor.accept(each.collection(), each.request()));
   }
 }

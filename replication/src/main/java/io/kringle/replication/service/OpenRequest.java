@@ -42,7 +42,7 @@ public final class OpenRequest<R extends Message> {
   /** Responds or rejects once all changes so far are committed. */
   public void complete(Result<? extends R> result) {
     if (close()) {
-      all.items.whenCommitted(() -> answer.accept(Rejections.toMessage(result)));
+      all.items.whenCommitted(() -> answer.accept(Rejections.toMessage(result, all.items)));
     }
   }
 
@@ -85,7 +85,7 @@ public final class OpenRequest<R extends Message> {
             onTimeout.run();
             dismiss();
           };
-      timer = Optional.of(all.world.after(timeout, expiry));
+      timer = Optional.of(all.timers.after(timeout, expiry));
     }
   }
 

@@ -1,7 +1,7 @@
 package io.kringle.replication.service;
 
+import io.kringle.common.Scheduler;
 import io.kringle.ring.Message;
-import io.kringle.ring.World;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
@@ -15,15 +15,15 @@ final class OpenRequests {
   /** The assumed heap of a request with its timer. Its leader bounds the bytes of all requests. */
   private static final int REQUEST_BYTES = 256;
 
-  final World world;
+  final Scheduler timers;
   final CollectionView items;
   final Set<OpenRequest<?>> open = new LinkedHashSet<>();
 
   /** Invariant: no set is empty, and all requests in them are open. */
   private final Map<Object, Set<OpenRequest<?>>> held = new HashMap<>();
 
-  OpenRequests(World world, CollectionView items) {
-    this.world = world;
+  OpenRequests(Scheduler timers, CollectionView items) {
+    this.timers = timers;
     this.items = items;
   }
 

@@ -3,6 +3,7 @@ package io.kringle.replication.service;
 import io.kringle.common.Bytes;
 import io.kringle.common.Failure;
 import io.kringle.common.Invariant;
+import io.kringle.common.Result;
 import io.kringle.replication.CommandId;
 import io.kringle.replication.messages.CollectionMessage.CollectionRejected;
 import io.kringle.replication.messages.stored.Receipt;
@@ -125,7 +126,9 @@ final class Receipts {
     }
 
     private Message storeAlone(Message answer) {
-      return store(items.batch(), answer).<Message>map(Rejections::of).orElse(answer);
+      return store(items.batch(), answer)
+          .map(failure -> Rejections.toMessage(Result.failed(failure), items))
+          .orElse(answer);
     }
 
     private Optional<Failure> store(CollectionView.WriteBatch batch, Message answer) {

@@ -1,5 +1,6 @@
 package io.kringle.replication.service;
 
+import io.kringle.common.Alarm;
 import io.kringle.common.Bytes;
 import io.kringle.common.Failure;
 import io.kringle.replication.CommandId;
@@ -28,13 +29,14 @@ final class RequestDispatcher<S extends ServiceState> implements ItemCollections
   private final ServiceBuilder<S> definition;
   private final StateCache<S> states;
   private final List<Class<? extends Message>> types;
-  private boolean isLoadScheduled;
+  private final Alarm load;
 
   RequestDispatcher(ServiceHost host, ServiceBuilder<S> definition, StateCache<S> states) {
     this.host = host;
     this.definition = definition;
     this.states = states;
     types = List.copyOf(definition.routes.keySet());
+    load = new Alarm(host.world(), this::loadFixed);
   }
 
   @Override
@@ -80,14 +82,12 @@ final class RequestDispatcher<S extends ServiceState> implements ItemCollections
   @Override
   public void onLeadershipChanged() {
     states.dropEndedTerms();
-    if (!isLoadScheduled && !definition.fixed.isEmpty()) {
-      isLoadScheduled = true;
-      host.world().after(Duration.ZERO, this::loadFixed);
+    if (!definition.fixed.isEmpty()) {
+      load.within(Duration.ZERO);
     }
   }
 
   private void loadFixed() {
-    isLoadScheduled = false;
     for (Id id : definition.fixed) {
       host.collections
           .term(id)
@@ -125,7 +125,8 @@ final class RequestDispatcher<S extends ServiceState> implements ItemCollections
       return Optional.empty();
     }
     Message original =
-        CollectionView.salvage(host.codec(), Message.class, item.value())
+        new StoredItems.Encoded(item.key(), item.value(), host.codec())
+            .salvage(Message.class)
             .orElseGet(() -> new UnknownMessage(0));
     return definition
         .restorer

@@ -121,7 +121,8 @@ public final class ServiceBuilder<S extends ServiceState> {
                       state
                           .check(request)
                           .map(Result::<R>failed)
-                          .orElseGet(() -> handler.apply(state, type.cast(request))));
+                          .orElseGet(() -> handler.apply(state, type.cast(request))),
+                      context.items());
           Message result =
               mode == Mode.COMMAND && id.isPresent()
                   ? context.receipts.execute(id.get(), run)

@@ -1,20 +1,19 @@
 package io.kringle.replication.service;
 
+import io.kringle.common.Callbacks;
 import io.kringle.common.Failure;
 import io.kringle.common.Result;
-import io.kringle.common.Timer;
 import io.kringle.replication.CollectionKind;
 import io.kringle.replication.CommandId;
 import io.kringle.ring.Id;
 import io.kringle.ring.Message;
 import java.time.Duration;
-import java.util.ArrayDeque;
-import java.util.Deque;
-import java.util.List;
 import java.util.Optional;
 import java.util.function.BiConsumer;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Predicate;
 
 /**
  * Sends requests to the collections of one {@link ReplicatedService}, wherever they are led. Call
@@ -42,6 +41,9 @@ public final class ServiceClient {
 
   /** Keeps a deadline in nanoseconds from overflowing. */
   private static final Duration MAX_TIMEOUT = Duration.ofDays(36_500);
+
+  /** The pause after a failed call, which bounds the rate of failures that come at once. */
+  private static final Duration PAUSE = Duration.ofMillis(100);
 
   private static final Failure UNCONFIRMED =
       Failure.of(
@@ -83,6 +85,51 @@ public final class ServiceClient {
   }
 
   /**
+   * Sends a request that also outlasts outages, suspension and a lack of space, for as long as it
+   * is wanted. A command may take effect again if that outlasts its receipt, after ten minutes.
+   *
+   * @param timeout of each of the calls in a row
+   * @param done runs exactly once, when no call is in flight
+   */
+  public <R extends Message> void callWhile(
+      Id collection,
+      LeaderRequest<R> request,
+      Duration timeout,
+      BooleanSupplier isWanted,
+      Consumer<Result<R>> done) {
+    Call<R> call = new Call<>(collection, request);
+    call.isWanted = isWanted;
+    call.repeat(timeout, Rejections::isOutage, call.releasing(done));
+  }
+
+  /**
+   * Sends an idempotent request that must not be dropped, until it succeeds, whatever fails. The
+   * caller must bound the number of such requests.
+   */
+  public <R extends Message> void callUntilOk(
+      Id collection, LeaderRequest<R> request, Runnable done) {
+    new Call<>(collection, request).repeat(TIMEOUT, failure -> true, response -> done.run());
+  }
+
+  /**
+   * Sends one of an endless series of long polls. {@code done} runs exactly once, and learns of a
+   * failure after a pause, so it may always send the next poll at once.
+   */
+  public <R extends Message> void poll(
+      Id collection, LeaderRequest<R> poll, Consumer<Result<R>> done) {
+    call(
+        collection,
+        poll,
+        result -> {
+          if (result.isOk()) {
+            done.accept(result);
+          } else {
+            host.world().after(PAUSE, () -> done.accept(result));
+          }
+        });
+  }
+
+  /**
    * Sends a long poll that also outlasts outages, overload and suspension. {@code done} runs
    * exactly once: with the handler's verdict, or after the timeout with {@code TIMEOUT}.
    *
@@ -94,7 +141,11 @@ public final class ServiceClient {
       Duration timeout,
       String late,
       Consumer<Result<R>> done) {
-    new Wait<>(collection, poll, done).start(timeout, late);
+    Callbacks.Timed<R> caller =
+        Callbacks.within(host.world(), timeout, Failure.of(Failure.Kind.TIMEOUT, late), done);
+    Call<R> call = new Call<>(collection, poll);
+    call.isWanted = caller::isWaiting;
+    call.repeat(TIMEOUT, Rejections::mayPass, caller);
   }
 
   /**
@@ -121,18 +172,7 @@ public final class ServiceClient {
    */
   public <R extends Message> void deliver(
       Id collection, LeaderRequest<R> request, Duration timeout, Consumer<Result<R>> done) {
-    Deque<Consumer<Result<R>>> caller = new ArrayDeque<>(List.of(done));
-    Timer timer =
-        host.world().after(timeout, () -> caller.remove().accept(Result.failed(UNCONFIRMED)));
-    deliver(
-        collection,
-        request,
-        result -> {
-          if (!caller.isEmpty()) {
-            timer.cancel();
-            caller.remove().accept(result);
-          }
-        });
+    deliver(collection, request, Callbacks.within(host.world(), timeout, UNCONFIRMED, done));
   }
 
   /** Runs an action once: as soon as all deliveries are confirmed, or after the timeout. */
@@ -147,55 +187,6 @@ public final class ServiceClient {
     deliveries.forEachPending(visitor);
   }
 
-  /** A series of calls that ends with a verdict or at a deadline. */
-  private final class Wait<R extends Message> {
-    private static final Duration PAUSE = Duration.ofMillis(250);
-
-    private final Id collection;
-    private final LeaderRequest<R> poll;
-    private final Consumer<Result<R>> done;
-    private Timer deadline = Timer.NONE;
-    private boolean isOver;
-
-    Wait(Id collection, LeaderRequest<R> poll, Consumer<Result<R>> done) {
-      this.collection = collection;
-      this.poll = poll;
-      this.done = done;
-    }
-
-    void start(Duration timeout, String late) {
-      deadline = host.world().after(timeout, () -> end(Result.failed(Failure.Kind.TIMEOUT, late)));
-      send();
-    }
-
-    private void send() {
-      if (!isOver) {
-        host.collections.longPoll(kind.collection(collection), poll, TIMEOUT, this::onResponse);
-      }
-    }
-
-    private void onResponse(Result<Message> response) {
-      Result<R> result = response.then(message -> ResponseTypes.cast(poll, message));
-      if (result instanceof Result.Failed<R> failed) {
-        switch (failed.failure().kind()) {
-          case TIMEOUT -> send();
-          case UNAVAILABLE, OVERLOADED, OUTCOME_UNKNOWN -> host.world().after(PAUSE, this::send);
-          default -> end(result);
-        }
-      } else {
-        end(result);
-      }
-    }
-
-    private void end(Result<R> result) {
-      if (!isOver) {
-        isOver = true;
-        deadline.cancel();
-        done.accept(result);
-      }
-    }
-  }
-
   /** One request, with the same id in all of its attempts. */
   private final class Call<R extends Message> {
     private final Id collection;
@@ -205,6 +196,9 @@ public final class ServiceClient {
 
     /** Whether an attempt may have had an effect. */
     private boolean isInDoubt;
+
+    /** Whether the request is sent again after it was held, or by {@link #repeat}. */
+    private BooleanSupplier isWanted = () -> true;
 
     Call(Id anyKind, LeaderRequest<R> request) {
       this.collection = kind.collection(anyKind);
@@ -221,6 +215,30 @@ public final class ServiceClient {
         id.ifPresent(used -> sessions.release(collection, request, used));
         done.accept(result);
       };
+    }
+
+    /** Sends the request, and again after each failure of some kinds while it is wanted. */
+    void repeat(Duration timeout, Predicate<Failure> isRetried, Consumer<Result<R>> done) {
+      send(
+          timeout,
+          result -> {
+            if (result instanceof Result.Failed<R> failed
+                && isRetried.test(failed.failure())
+                && isWanted.getAsBoolean()) {
+              host.world()
+                  .after(
+                      PAUSE,
+                      () -> {
+                        if (isWanted.getAsBoolean()) {
+                          repeat(timeout, isRetried, done);
+                        } else {
+                          done.accept(result);
+                        }
+                      });
+            } else {
+              done.accept(result);
+            }
+          });
     }
 
     void send(Duration timeout, Consumer<Result<R>> done) {
@@ -254,7 +272,7 @@ public final class ServiceClient {
       boolean isHeld = failure.kind() == Failure.Kind.TIMEOUT;
       boolean isLate = host.world().now() - deadline >= 0;
       isInDoubt |= isHeld || failure.kind() == Failure.Kind.OUTCOME_UNKNOWN;
-      if (isHeld && !isLate) {
+      if (isHeld && !isLate && isWanted.getAsBoolean()) {
         attempt(deadline, true, done);
       } else if (wasHeld && isLate) {
         done.accept(Result.failed(OpenRequest.NOT_YET));

@@ -1,23 +1,25 @@
 package io.kringle.replication.service;
 
 import io.kringle.common.Result;
+import io.kringle.common.Scheduler;
+import io.kringle.common.Timer;
 import io.kringle.replication.LeaderTerm;
 import io.kringle.ring.Id;
 import io.kringle.ring.Message;
-import io.kringle.ring.World;
+import java.time.Duration;
 import java.util.function.Consumer;
+import java.util.random.RandomGenerator;
 
 /**
  * The environment of one {@link ServiceState}. An exception in one of its timers or callbacks
  * suspends the collection, and none of them runs after the state has ended.
  */
-public final class ServiceContext {
+public final class ServiceContext implements Scheduler {
   private final ServiceHost host;
   private final ServiceClient client;
   private final Id id;
   private final LeaderTerm term;
   private final Consumer<ServiceContext> evict;
-  private final World world;
   private final CollectionView items;
   final Receipts receipts;
   final OpenRequests requests;
@@ -35,10 +37,9 @@ public final class ServiceContext {
     this.id = id;
     this.term = term;
     this.evict = evict;
-    world = new GuardedWorld(host.world(), this::guard);
     items = new CollectionView(host.codec(), host.collections, id, this::guardCommit);
     receipts = new Receipts(host.codec(), items, () -> host.collections.time(id));
-    requests = new OpenRequests(world, items);
+    requests = new OpenRequests(this, items);
   }
 
   /** Returns the id of the collection. */
@@ -75,9 +76,20 @@ public final class ServiceContext {
     return new StoredItems(host, id);
   }
 
-  /** Returns a world whose timers end with the state. */
-  public World world() {
-    return world;
+  @Override
+  public long now() {
+    return host.world().now();
+  }
+
+  @Override
+  public RandomGenerator random() {
+    return host.world().random();
+  }
+
+  /** Sets a timer that ends with the state. */
+  @Override
+  public Timer after(Duration delay, Runnable task) {
+    return host.world().after(delay, () -> guard(task));
   }
 
   /** Returns the node. The timers of its world outlive the state. */
@@ -85,10 +97,10 @@ public final class ServiceContext {
     return host;
   }
 
-  /** Calls another collection of the same service, as {@link ServiceClient#call} does. */
-  public <R extends Message> void call(
+  /** Polls another collection of the same service, as {@link ServiceClient#poll} does. */
+  public <R extends Message> void poll(
       Id collection, LeaderRequest<R> request, Consumer<Result<R>> done) {
-    client.call(collection, request, result -> guard(() -> done.accept(result)));
+    client.poll(collection, request, result -> guard(() -> done.accept(result)));
   }
 
   /** Runs a callback from outside this context under the same rules as a timer. */

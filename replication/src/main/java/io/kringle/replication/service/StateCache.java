@@ -1,5 +1,6 @@
 package io.kringle.replication.service;
 
+import io.kringle.common.Alarm;
 import io.kringle.replication.ItemCollections;
 import io.kringle.replication.LeaderMemory;
 import io.kringle.replication.LeaderTerm;
@@ -42,12 +43,13 @@ final class StateCache<S extends ServiceState> {
   /** The collections with work that did not fit in memory, in the order of their next turn. */
   private final Set<Id> unloaded = new LinkedHashSet<>();
 
-  private boolean isTurnScheduled;
+  private final Alarm nextTurn;
 
   StateCache(ServiceHost host, ServiceBuilder<S> definition, ServiceClient client) {
     this.host = host;
     this.definition = definition;
     this.client = client;
+    nextTurn = new Alarm(host.world(), this::turn);
   }
 
   /** Runs an action as {@link ReplicatedService#with} specifies. */
@@ -180,21 +182,13 @@ final class StateCache<S extends ServiceState> {
       boolean hasItems = !context.stored().page("", 1).isEmpty();
       if (hasItems && unloaded.size() < MAX_UNLOADED && unloaded.add(id)) {
         host.memory().addUnloaded(1);
-        scheduleTurn();
+        nextTurn.within(TURN_INTERVAL);
       }
-    }
-  }
-
-  private void scheduleTurn() {
-    if (!isTurnScheduled && !unloaded.isEmpty()) {
-      isTurnScheduled = true;
-      host.world().after(TURN_INTERVAL, this::turn);
     }
   }
 
   /** Loads the collections that have waited longest, so that their timers run. */
   private void turn() {
-    isTurnScheduled = false;
     long left = host.memory().limitBytes() / TURN_DIVISOR;
     while (left > 0 && !unloaded.isEmpty()) {
       Id next = unloaded.iterator().next();
@@ -204,7 +198,9 @@ final class StateCache<S extends ServiceState> {
       Loaded loaded = all.get(next);
       left -= loaded == null ? 0 : attempt(next, loaded::ownBytes).orElse(0L);
     }
-    scheduleTurn();
+    if (!unloaded.isEmpty()) {
+      nextTurn.within(TURN_INTERVAL);
+    }
   }
 
   void dropEndedTerms() {

@@ -18,6 +18,7 @@ import io.kringle.replication.service.CollectionView.WriteBatch;
 import io.kringle.replication.service.LeaderRequest;
 import io.kringle.replication.service.OpenRequest;
 import io.kringle.replication.service.ReplicatedService;
+import io.kringle.replication.service.ServiceClient;
 import io.kringle.replication.service.ServiceContext;
 import io.kringle.replication.service.ServiceState;
 import io.kringle.ring.Id;
@@ -60,7 +61,7 @@ final class ReplicatedServiceTest {
 
     private void tick() {
       ticks++;
-      context.world().after(Duration.ofSeconds(1), this::tick);
+      context.after(Duration.ofSeconds(1), this::tick);
     }
 
     Sum sum() {
@@ -165,6 +166,10 @@ final class ReplicatedServiceTest {
     cluster.lost = FakeRouting.Reply.class::isInstance;
   }
 
+  private ServiceClient client() {
+    return services.get(sender).client();
+  }
+
   @Test
   void aCommandTakesEffectOnceIfItsLeaderDiesBeforeTheResponse() {
     call(new Get());
@@ -250,6 +255,52 @@ final class ReplicatedServiceTest {
 
     assertThat(kind(await(query))).isEqualTo(Failure.Kind.UNAVAILABLE);
     assertThat(kind(await(command))).isEqualTo(Failure.Kind.OUTCOME_UNKNOWN);
+  }
+
+  @Test
+  void aWantedCommandOutlastsItsTimeoutsAndTakesEffectOnce() {
+    call(new Get());
+    loseResponses();
+    List<Result<Sum>> results = new ArrayList<>();
+    client().callWhile(ID, new Add(5), Duration.ofSeconds(2), () -> true, results::add);
+    cluster.run(Duration.ofSeconds(10));
+    assertThat(results).isEmpty();
+
+    cluster.lost = message -> false;
+    assertThat(await(results)).isEqualTo(Result.ok(new Sum(5)));
+    assertThat(handled).isOne();
+  }
+
+  @Test
+  void aCommandThatIsNoLongerWantedEndsWithAnUnknownOutcome() {
+    call(new Get());
+    loseResponses();
+    List<Result<Sum>> results = new ArrayList<>();
+    client().callWhile(ID, new Add(5), Duration.ofSeconds(2), () -> handled == 0, results::add);
+
+    assertThat(kind(await(results))).isEqualTo(Failure.Kind.OUTCOME_UNKNOWN);
+  }
+
+  @Test
+  void aRequestThatMustNotBeDroppedOutlastsOverload() {
+    failures.addAll(List.of(OVERLOADED, OVERLOADED));
+    List<Result<Integer>> results = new ArrayList<>();
+    client().callUntilOk(ID, new Add(1), () -> results.add(Result.ok(handled)));
+
+    assertThat(await(results)).isEqualTo(Result.ok(3));
+  }
+
+  @Test
+  void pollsThatFailAtOnceArePaced() {
+    call(new Get());
+    failures.add(OVERLOADED);
+    List<Result<Sum>> results = new ArrayList<>();
+    client().poll(ID, new Add(1), results::add);
+    cluster.run(Duration.ofMillis(90));
+    assertThat(failures).isEmpty();
+    assertThat(results).isEmpty();
+
+    assertThat(await(results)).isEqualTo(Result.failed(OVERLOADED));
   }
 
   @Test

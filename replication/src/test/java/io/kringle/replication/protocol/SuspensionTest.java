@@ -73,8 +73,8 @@ final class SuspensionTest {
 
     private void tick() {
       ticks += context.id().equals(FAULTY) ? 1 : 0;
-      context.world().after(Duration.ofMillis(100), this::tick);
-      context.world().after(Duration.ofMillis(1), () -> pass(context.id(), Path.TIMER));
+      context.after(Duration.ofMillis(100), this::tick);
+      context.after(Duration.ofMillis(1), () -> pass(context.id(), Path.TIMER));
     }
 
     Result<Sum> store(Add request) {

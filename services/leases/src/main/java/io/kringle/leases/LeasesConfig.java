@@ -15,11 +15,7 @@ public record LeasesConfig(int maxPerNode, Duration recoveryDelay) {
   private static final int MAX_PER_NODE = 100_000;
 
   public LeasesConfig {
-    SettingRules.require(
-        maxPerNode >= 1 && maxPerNode <= MAX_PER_NODE,
-        "max-per-node",
-        "must be between 1 and " + MAX_PER_NODE,
-        maxPerNode);
+    SettingRules.requireBetween("max-per-node", maxPerNode, 1, MAX_PER_NODE);
     SettingRules.requireTime("recovery-delay", recoveryDelay);
   }
 }

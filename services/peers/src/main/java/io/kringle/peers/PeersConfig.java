@@ -33,11 +33,7 @@ public record PeersConfig(
         "must be between 5 s and 365 d",
         channelTimeout);
     SettingRules.requirePositive("max-buffer", maxBufferBytes);
-    SettingRules.require(
-        maxRemembered >= 0 && maxRemembered <= MAX_REMEMBERED,
-        "max-remembered",
-        "must be between 0 and " + MAX_REMEMBERED,
-        maxRemembered);
+    SettingRules.requireBetween("max-remembered", maxRemembered, 0, MAX_REMEMBERED);
     SettingRules.requireTime("forget-after", forgetAfter);
   }
 }

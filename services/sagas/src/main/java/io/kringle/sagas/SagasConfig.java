@@ -12,13 +12,8 @@ public record SagasConfig(int maxUnfinished, Duration retention, int maxRetained
   private static final int MAX_SAGAS = 100_000;
 
   public SagasConfig {
-    requireCount("max-unfinished", maxUnfinished);
+    SettingRules.requireBetween("max-unfinished", maxUnfinished, 1, MAX_SAGAS);
     SettingRules.requireTime("retention", retention);
-    requireCount("max-retained", maxRetained);
-  }
-
-  private static void requireCount(String setting, int count) {
-    SettingRules.require(
-        count >= 1 && count <= MAX_SAGAS, setting, "must be between 1 and " + MAX_SAGAS, count);
+    SettingRules.requireBetween("max-retained", maxRetained, 1, MAX_SAGAS);
   }
 }

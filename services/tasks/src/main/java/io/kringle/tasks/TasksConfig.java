@@ -26,11 +26,7 @@ public record TasksConfig(
         "must be between 4s and 1h",
         workerLease);
     SettingRules.requireTime("retention", retention);
-    SettingRules.require(
-        maxRetained >= 1 && maxRetained <= MAX_RETAINED,
-        "max-retained",
-        "must be between 1 and " + MAX_RETAINED,
-        maxRetained);
+    SettingRules.requireBetween("max-retained", maxRetained, 1, MAX_RETAINED);
   }
 
   /** The exponential back-off between the attempts of a task. */

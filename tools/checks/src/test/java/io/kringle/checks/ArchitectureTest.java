@@ -339,7 +339,7 @@ final class ArchitectureTest {
         .areNotAssignableTo(World.class)
         .and()
         .haveNameNotMatching(
-            "io.kringle.tasks.protocol.partition.(PartitionState|Scheduler)([$].*)?")
+            "io.kringle.tasks.protocol.partition.(PartitionState|ScheduleRunner)([$].*)?")
         .and()
         .haveNameNotMatching("io.kringle.replication.internal.BackupClock")
         .and()

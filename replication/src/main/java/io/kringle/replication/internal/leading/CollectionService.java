@@ -258,13 +258,14 @@ final class CollectionService {
             addsData);
     Optional<ClientMessage.Reply> refusal = proposals.refusal(entry);
     if (refusal.isPresent()) {
+      if (refusal.get() instanceof ClientMessage.OutOfSpace outOfSpace) {
+        return refused(Failure.Kind.NO_SPACE, outOfSpace.message());
+      }
       return refusal.get() instanceof ClientMessage.Busy
           ? Optional.of(ItemCollections.BUSY)
           : refused(
               Failure.Kind.UNAVAILABLE,
-              refusal.get() instanceof ClientMessage.OutOfSpace outOfSpace
-                  ? outOfSpace.message()
-                  : "a majority of the replicas is unreachable, so the change cannot be committed");
+              "a majority of the replicas is unreachable, so the change cannot be committed");
     }
     proposals.propose(op, entry, reply -> done.accept(reply instanceof RecordMessage.WriteReply));
     return Optional.empty();

@@ -163,7 +163,7 @@ final class Proposals {
         replica.node.spaceLevel() == SpaceLevel.OK
             ? "most replicas of this key are out of space (store.reserve or store.memory-share)"
             : "the replicas of this key have " + replica.node.space().describeLimit();
-    return new ClientMessage.OutOfSpace(ClientMessage.OutOfSpace.PREFIX + cause + ".");
+    return new ClientMessage.OutOfSpace("Write rejected: " + cause + ".");
   }
 
   private void await(Proposal proposal) {

@@ -63,7 +63,7 @@ final class CopySupervisor {
   void start() {
     if (!isTicking && !table.entries().isEmpty()) {
       isTicking = true;
-      context.world().after(TICK, this::tick);
+      context.after(TICK, this::tick);
     }
   }
 
@@ -81,7 +81,8 @@ final class CopySupervisor {
   }
 
   Placement placement(BlobId id) {
-    return placements.computeIfAbsent(id, any -> new Placement(context.world(), config, nodes));
+    return placements.computeIfAbsent(
+        id, any -> new Placement(context.host().world(), config, nodes));
   }
 
   /** Adds and removes holders of a blob, as its placement decides. */
@@ -127,7 +128,7 @@ final class CopySupervisor {
                                 .map(named -> new PlacementCandidates(named.peers(), named.zones()))
                                 .orElseGet(() -> PlacementCandidates.around(key, node.ring()));
                         candidates.put(id, Optional.of(nearby));
-                        context.world().after(CANDIDATES_LIFETIME, () -> candidates.remove(id));
+                        context.after(CANDIDATES_LIFETIME, () -> candidates.remove(id));
                         review(id);
                       }));
     }
@@ -177,7 +178,7 @@ final class CopySupervisor {
 
   private void prompt(Peer peer) {
     if (toPrompt.isEmpty()) {
-      context.world().after(Duration.ZERO, this::sendPrompts);
+      context.after(Duration.ZERO, this::sendPrompts);
     }
     toPrompt.add(peer);
   }
@@ -189,7 +190,7 @@ final class CopySupervisor {
       if (peer.id().equals(node.ring().self().id())) {
         promptSelf.run();
       } else {
-        context.world().send(peer, new BlobMessage.ReportNow());
+        context.host().world().send(peer, new BlobMessage.ReportNow());
       }
     }
   }

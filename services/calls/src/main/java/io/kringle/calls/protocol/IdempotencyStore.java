@@ -5,6 +5,7 @@ import io.kringle.calls.messages.IdempotencyMessage.Complete;
 import io.kringle.calls.messages.IdempotencyMessage.Heartbeat;
 import io.kringle.calls.messages.ServiceResponse;
 import io.kringle.common.Result;
+import io.kringle.node.spi.Layer;
 import io.kringle.replication.CollectionKind;
 import io.kringle.replication.service.ReplicatedService;
 import io.kringle.replication.service.ServiceClient;
@@ -19,7 +20,7 @@ import java.util.function.Consumer;
  *
  * <p>Methods are called within steps of the node. Each callback runs once, in a later step.
  */
-public final class IdempotencyStore {
+public final class IdempotencyStore implements Layer {
   /** The maximum size of a stored response. For a larger one, only its completion is stored. */
   public static final int MAX_REPLY_BYTES = 256 * 1024;
 

@@ -68,7 +68,7 @@ final class ResponseCollection implements ServiceState {
     requests.forEach(
         (request, known) -> {
           if (!known.isOver()) {
-            lastSeen.put(request, context.world().now());
+            lastSeen.put(request, context.now());
           }
         });
   }
@@ -100,7 +100,7 @@ final class ResponseCollection implements ServiceState {
     } else if (known.isOver()) {
       open.respond(stored(begin.request()));
     } else if (known.token() == begin.token()) {
-      lastSeen.put(begin.request(), context.world().now());
+      lastSeen.put(begin.request(), context.now());
       open.respond(new IdempotencyMessage.Granted());
     } else if (isLost(begin.request())) {
       if (begin.isIdempotent()) {
@@ -114,7 +114,7 @@ final class ResponseCollection implements ServiceState {
   }
 
   private boolean isLost(String request) {
-    long now = context.world().now();
+    long now = context.now();
     return now - lastSeen.getOrDefault(request, now) > LEASE.toNanos();
   }
 
@@ -152,7 +152,7 @@ final class ResponseCollection implements ServiceState {
     } else {
       forget(forgotten);
       remember(begin.request(), taken);
-      lastSeen.put(begin.request(), context.world().now());
+      lastSeen.put(begin.request(), context.now());
       open.respond(new IdempotencyMessage.Granted());
     }
   }

@@ -28,16 +28,14 @@ public final class CallsFeature implements Feature {
   @Override
   public void messages(Schema schema) {
     schema
-        .addCarried(250, CallMessage.ServiceRequest.class)
+        .addClientRequest(250, CallMessage.ServiceRequest.class)
         .addCarried(251, CallMessage.ServiceReply.class)
         .addCarried(257, CallMessage.ServiceRefused.class)
         .addCarried(258, CallMessage.Misdirected.class)
         .addCarried(259, CallMessage.ServiceStopping.class)
-        .addCarried(248, CallMessage.CancelRequest.class)
+        .addClientRequest(248, CallMessage.CancelRequest.class)
         .addCarried(249, CallMessage.Expired.class);
     CallWireNumbers.register(schema);
-    schema.allowFromClients(CallMessage.ServiceRequest.class);
-    schema.allowFromClients(CallMessage.CancelRequest.class);
   }
 
   @Override
@@ -47,7 +45,7 @@ public final class CallsFeature implements Feature {
 
   @Override
   public Layer layer(LayerContext context) {
-    return new CallsLayer(new IdempotencyStore(context.services()));
+    return new IdempotencyStore(context.services());
   }
 
   @Override

@@ -280,7 +280,8 @@ final class ServiceDispatcher {
     ServiceOptions options = job.service().options();
     long within = Math.min(Math.max(1, timeLeft(job).toMillis()), MAX_CALL.toMillis());
     asking.add(job.answer());
-    CallsLayer.replies(job.stack())
+    job.stack()
+        .layer(IdempotencyStore.class)
         .once(
             request.key(),
             request.service() + '\n' + request.id(),

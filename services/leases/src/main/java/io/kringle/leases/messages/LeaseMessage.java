@@ -42,6 +42,17 @@ public sealed interface LeaseMessage extends Message {
     public boolean isDetached() {
       return session == id;
     }
+
+    public Kind kind() {
+      return bid.isPresent() ? Kind.SINGLETON : isPool ? Kind.POOL : Kind.LEASE;
+    }
+  }
+
+  /** The kinds of names, each with a name space of its own. */
+  enum Kind {
+    LEASE,
+    POOL,
+    SINGLETON
   }
 
   /**
@@ -168,14 +179,14 @@ public sealed interface LeaseMessage extends Message {
     }
   }
 
-  /** Requests a {@link Listing} of a shard's held leases, or of its pools. */
-  record ListNames(boolean ofPools, String prefix, String after, int limit)
+  /** Requests a {@link Listing} of a shard's held leases, pools or singletons. */
+  record ListNames(Kind kind, String prefix, String after, int limit)
       implements LeaseMessage, LeaderRequest<Listing> {
-
     public ListNames {
       LeaseFields.nameOrEmpty("prefix", prefix);
       LeaseFields.nameOrEmpty("cursor", after);
-      Ranges.within("limit", limit, 1, KringleLeases.MAX_PAGE);
+      int max = kind == Kind.SINGLETON ? KringleSingletons.MAX_PAGE : KringleLeases.MAX_PAGE;
+      Ranges.within("limit", limit, 1, max);
     }
   }
 
@@ -187,17 +198,6 @@ public sealed interface LeaseMessage extends Message {
       LeaseFields.name("pool", pool);
       LeaseFields.nameOrEmpty("cursor", after);
       Ranges.within("limit", limit, 1, KringleLeases.MAX_PAGE);
-    }
-  }
-
-  /** Requests a {@link Listing} of the names of a shard's singletons. */
-  record ListSingletons(String prefix, String after, int limit)
-      implements LeaseMessage, LeaderRequest<Listing> {
-
-    public ListSingletons {
-      LeaseFields.nameOrEmpty("prefix", prefix);
-      LeaseFields.nameOrEmpty("cursor", after);
-      Ranges.within("limit", limit, 1, KringleSingletons.MAX_PAGE);
     }
   }
 

@@ -13,42 +13,29 @@ public final class LeaseWireNumbers {
         .addCarried(601, LeaseMessage.Queued.class)
         .addCarried(602, LeaseMessage.Taken.class)
         .add(603, LeaseMessage.Granted.class)
-        .addCarried(604, LeaseMessage.Renew.class)
+        .addClientRequest(604, LeaseMessage.Renew.class)
         .add(605, LeaseMessage.ShardTokens.class)
         .addCarried(606, LeaseMessage.Renewed.class)
         .add(607, LeaseMessage.ShardRenewal.class)
-        .addCarried(608, LeaseMessage.Withdraw.class)
-        .addCarried(609, LeaseMessage.RenewDetached.class)
-        .addCarried(610, LeaseMessage.ChangePool.class)
-        .addCarried(611, LeaseMessage.ListNames.class)
-        .addCarried(612, LeaseMessage.ListResources.class)
+        .addClientRequest(608, LeaseMessage.Withdraw.class)
+        .addClientRequest(609, LeaseMessage.RenewDetached.class)
+        .addClientRequest(610, LeaseMessage.ChangePool.class)
+        .addClientRequest(611, LeaseMessage.ListNames.class)
+        .addClientRequest(612, LeaseMessage.ListResources.class)
         .addCarried(613, LeaseMessage.Listing.class)
         .add(614, LeaseMessage.Listed.class)
         .add(615, LeaseMessage.ListedLease.class)
         .addCarried(616, LeaseMessage.Applied.class)
-        .addCarried(617, LeaseMessage.ReleaseDetached.class)
+        .addClientRequest(617, LeaseMessage.ReleaseDetached.class)
         .addCarried(618, LeaseItem.StoredLease.class)
         .addCarried(619, LeaseItem.PoolResource.class)
         .addCarried(620, LeaseItem.Silence.class)
         .addCarried(621, LeaseItem.TokenCounter.class)
         .add(622, LeaseMessage.Bid.class)
-        .addCarried(623, LeaseMessage.ListSingletons.class)
-        .addCarried(624, LeaseMessage.ListSlots.class)
-        .addCarried(625, LeaseMessage.Revoke.class)
+        .addClientRequest(624, LeaseMessage.ListSlots.class)
+        .addClientRequest(625, LeaseMessage.Revoke.class)
         .addCarried(626, LeaseItem.Withdrawn.class);
-    schema
-        .allowFromClients(
-            LeaseMessage.Renew.class,
-            LeaseMessage.Withdraw.class,
-            LeaseMessage.RenewDetached.class,
-            LeaseMessage.ReleaseDetached.class,
-            LeaseMessage.Revoke.class,
-            LeaseMessage.ChangePool.class,
-            LeaseMessage.ListNames.class,
-            LeaseMessage.ListResources.class,
-            LeaseMessage.ListSingletons.class,
-            LeaseMessage.ListSlots.class)
-        .allowFromClientsIf(
-            LeaseMessage.Acquire.class, (client, acquire) -> acquire.node().equals(client));
+    schema.allowFromClientsIf(
+        LeaseMessage.Acquire.class, (client, acquire) -> acquire.node().equals(client));
   }
 }

@@ -58,7 +58,7 @@ public final class LeaseClient {
     this.world = node.world();
     this.shards = shards;
     this.maxLeases = maxLeases;
-    renewer = new LeaseRenewer(world, shards, leases.values(), new RenewalOutcomes());
+    renewer = new LeaseRenewer(world, shards, leases.values(), this);
   }
 
   private long nextId() {
@@ -110,12 +110,11 @@ public final class LeaseClient {
   private void enqueue(LocalLease lease) {
     lease.id = nextId();
     lease.token = 0;
-    lease.callsInDoubt = 0;
+    lease.isInDoubt = true;
     leases.put(lease.id, lease);
     renewer.changed();
     LeaseSpec spec = lease.spec;
-    send(
-        lease,
+    LeaseMessage.Acquire request =
         new LeaseMessage.Acquire(
             lease.id,
             spec.detachedHolder().isPresent() ? lease.id : session,
@@ -125,51 +124,41 @@ public final class LeaseClient {
             !spec.maxWait().isZero(),
             spec.detachedHolder().orElseGet(() -> node.ring().self().id().toString()),
             node.ring().self(),
-            spec.bid()));
-  }
-
-  private void send(LocalLease lease, LeaseMessage.Acquire request) {
-    if (lease.state != State.WAITING) {
-      return;
-    }
+            spec.bid());
     long sentAt = world.clock();
-    lease.callsInDoubt++;
-    shards.call(
+    shards.callWhile(
         LeaseShards.IDS.get(lease.shard),
         request,
         LeaseShards.TIMEOUT,
-        result -> {
-          if (lease.state != State.WAITING) {
-            // The leader remembers only so many withdrawals that have overtaken their requests.
-            withdraw(lease.shard, new Withdraw(List.of(lease.id), false));
-            return;
-          }
-          if (result.fold(
-              response -> true, failure -> failure.kind() != Failure.Kind.OUTCOME_UNKNOWN)) {
-            lease.callsInDoubt--;
-          }
-          if (result instanceof Result.Failed<AcquireResponse> failed) {
-            onFailure(lease, request, failed.failure());
-          } else if (result instanceof Result.Ok<AcquireResponse> ok
-              && ok.value() instanceof LeaseMessage.Queued queued) {
-            onQueued(lease, queued, sentAt);
-          } else {
-            giveUp(lease, Result.ok(Optional.empty()));
-          }
-        });
+        () -> lease.state == State.WAITING && !lease.isOverdue,
+        result -> onResult(lease, result, sentAt));
   }
 
-  private void onFailure(LocalLease lease, LeaseMessage.Acquire request, Failure failure) {
-    Failure.Kind kind = failure.kind();
-    if (kind == Failure.Kind.NOT_HELD) {
-      requeue(lease);
-    } else if (kind != Failure.Kind.UNAVAILABLE && kind != Failure.Kind.OUTCOME_UNKNOWN) {
-      giveUp(lease, Result.failed(failure));
-    } else if (lease.isOverdue) {
-      giveUp(lease, Result.failed(Failure.Kind.UNAVAILABLE, failure.message()));
+  private void onResult(LocalLease lease, Result<AcquireResponse> result, long sentAt) {
+    if (lease.state != State.WAITING) {
+      // The leader remembers only so many withdrawals that have overtaken their requests.
+      withdraw(lease.shard, new Withdraw(List.of(lease.id), false));
+      return;
+    }
+    lease.isInDoubt = false;
+    if (result instanceof Result.Failed<AcquireResponse> failed) {
+      onFailure(lease, failed.failure());
+    } else if (result instanceof Result.Ok<AcquireResponse> ok
+        && ok.value() instanceof LeaseMessage.Queued queued) {
+      onQueued(lease, queued, sentAt);
     } else {
-      // A wait outlasts an outage, whereas a call ends at its timeout.
-      world.after(LeaseShards.RETRY_DELAY, () -> send(lease, request));
+      giveUp(lease, Result.ok(Optional.empty()));
+    }
+  }
+
+  private void onFailure(LocalLease lease, Failure failure) {
+    switch (failure.kind()) {
+      case NOT_HELD -> requeue(lease);
+      case OUTCOME_UNKNOWN -> {
+        lease.isInDoubt = true;
+        giveUp(lease, Result.failed(Failure.Kind.UNAVAILABLE, failure.message()));
+      }
+      default -> giveUp(lease, Result.failed(failure));
     }
   }
 
@@ -259,7 +248,7 @@ public final class LeaseClient {
   private static Withdraw withdrawal(List<LocalLease> ended) {
     return new Withdraw(
         ended.stream().map(lease -> lease.id).toList(),
-        ended.stream().anyMatch(lease -> lease.callsInDoubt > 0));
+        ended.stream().anyMatch(lease -> lease.isInDoubt));
   }
 
   private void withdraw(int shard, Withdraw withdrawal) {
@@ -332,38 +321,28 @@ public final class LeaseClient {
     shards.whenDelivered(STOP_TIMEOUT, done);
   }
 
-  private final class RenewalOutcomes implements LeaseRenewer.Outcomes {
-
-    @Override
-    public void renewed(LocalLease lease, long sentAt, long now) {
-      long until = sentAt + lease.validityNanos;
-      if (lease.hasLapsed(now)) {
-        lost(lease);
-      } else if (until - lease.validUntil > 0) {
-        lease.validUntil = until;
-        if (lease.state == State.WAITING && lease.isGranted()) {
-          deliverIfFresh(lease);
-        } else if (lease.holder.isPresent()) {
-          lease.holder.get().extended(until);
-        }
+  void onRenewed(LocalLease lease, long sentAt, long now) {
+    long until = sentAt + lease.validityNanos;
+    if (lease.hasLapsed(now)) {
+      onLost(lease);
+    } else if (until - lease.validUntil > 0) {
+      lease.validUntil = until;
+      if (lease.state == State.WAITING && lease.isGranted()) {
+        deliverIfFresh(lease);
+      } else if (lease.holder.isPresent()) {
+        lease.holder.get().extended(until);
       }
     }
+  }
 
-    @Override
-    public void granted(LeaseMessage.Granted granted) {
-      onGranted(granted);
-    }
-
-    /** A lost lease is not released here: its holder may need the remaining time to stop. */
-    @Override
-    public void lost(LocalLease lease) {
-      if (lease.state == State.WAITING) {
-        requeue(lease);
-      } else {
-        end(lease);
-        lost++;
-        lease.holder.ifPresent(LocalLease.Holder::lost);
-      }
+  /** A lost lease is not released here: its holder may need the remaining time to stop. */
+  void onLost(LocalLease lease) {
+    if (lease.state == State.WAITING) {
+      requeue(lease);
+    } else {
+      end(lease);
+      lost++;
+      lease.holder.ifPresent(LocalLease.Holder::lost);
     }
   }
 

@@ -54,7 +54,7 @@ final class LeaseExpiry {
   LeaseExpiry(ServiceContext context, LeaseTable table, Map<Silence, Long> known) {
     this.context = context;
     this.table = table;
-    termStart = context.world().now();
+    termStart = context.now();
     for (Silence silence : table.silences()) {
       long millis = Math.min(arcTime() - silence.since(), KringleLeases.MAX_TTL.toMillis());
       long start = termStart - MILLISECONDS.toNanos(Math.max(0, millis));
@@ -87,7 +87,7 @@ final class LeaseExpiry {
 
   /** Converts a past time of this node to the arc's clock, rounding up. */
   private long arcTime(long nanos) {
-    return Math.max(0, arcTime() - NANOSECONDS.toMillis(context.world().now() - nanos) + 1);
+    return Math.max(0, arcTime() - NANOSECONDS.toMillis(context.now() - nanos) + 1);
   }
 
   /** Restarts a lease's time to live. The caller must commit the table before confirming that. */
@@ -115,7 +115,7 @@ final class LeaseExpiry {
       return 0;
     }
     long ttl = MILLISECONDS.toNanos(lease.request().ttlMillis());
-    return lastRenewal(lease) + ttl - context.world().now();
+    return lastRenewal(lease) + ttl - context.now();
   }
 
   /**
@@ -126,7 +126,7 @@ final class LeaseExpiry {
     if (table.leases().isEmpty() || !table.silences().isEmpty()) {
       return 0;
     }
-    long now = context.world().now();
+    long now = context.now();
     long oldest = now;
     for (long renewal : renewedAt.values()) {
       oldest = earlier(oldest, renewal);
@@ -168,7 +168,7 @@ final class LeaseExpiry {
 
   /** Whatever has not been renewed in this term is silent at once, as the term may be short. */
   private long untilSilentAfter(long renewal) {
-    return renewal - termStart <= 0 ? 0 : renewal + SILENCE_NANOS - context.world().now();
+    return renewal - termStart <= 0 ? 0 : renewal + SILENCE_NANOS - context.now();
   }
 
   private boolean isRecorded(long subject) {

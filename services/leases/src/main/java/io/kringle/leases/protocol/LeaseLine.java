@@ -4,6 +4,7 @@ import io.kringle.common.Invariant;
 import io.kringle.leases.messages.LeaseItem.StoredLease;
 import io.kringle.leases.messages.LeaseMessage.Acquire;
 import io.kringle.leases.messages.LeaseMessage.Bid;
+import io.kringle.leases.messages.LeaseMessage.Kind;
 import java.util.List;
 import java.util.NavigableMap;
 import java.util.NavigableSet;
@@ -17,17 +18,6 @@ import java.util.TreeSet;
  * slots; they are not stored, because each {@link Bid} states how many there are.
  */
 final class LeaseLine {
-
-  /** The kinds have separate name spaces. */
-  enum Kind {
-    LEASE,
-    POOL,
-    SINGLETON;
-
-    static Kind of(Acquire request) {
-      return request.bid().isPresent() ? SINGLETON : request.isPool() ? POOL : LEASE;
-    }
-  }
 
   final String name;
   final Kind kind;

@@ -1,8 +1,8 @@
 package io.kringle.leases.protocol;
 
 import io.kringle.KringleLeases;
+import io.kringle.common.Alarm;
 import io.kringle.common.Result;
-import io.kringle.common.Timer;
 import io.kringle.leases.messages.LeaseMessage;
 import io.kringle.leases.messages.LeaseMessage.ShardRenewal;
 import io.kringle.leases.messages.LeaseMessage.ShardTokens;
@@ -11,6 +11,7 @@ import io.kringle.ring.World;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -35,7 +36,7 @@ final class LeaseRenewer {
   private final World world;
   private final ServiceClient shards;
   private final Collection<LocalLease> leases;
-  private final Outcomes outcomes;
+  private final LeaseClient client;
 
   /** The last known arc of each shard. A shard without one is renewed separately. */
   private final Map<Integer, Long> arcs = new HashMap<>();
@@ -43,19 +44,8 @@ final class LeaseRenewer {
   /** The leases by shard, kept between rounds while none changes. */
   private Optional<Map<Integer, ShardLeases>> unchanged = Optional.empty();
 
-  private Timer timer = Timer.NONE;
-  private Optional<Long> nextRound = Optional.empty();
+  private final Alarm nextRound;
   private long requests;
-
-  /** Receives what happened to leases. */
-  interface Outcomes {
-
-    void renewed(LocalLease lease, long sentAt, long now);
-
-    void granted(LeaseMessage.Granted granted);
-
-    void lost(LocalLease lease);
-  }
 
   /** A lease's token when a request was sent. A waiter may have another token by the response. */
   private record Sent(LocalLease lease, long token) {}
@@ -91,11 +81,12 @@ final class LeaseRenewer {
 
   /** Creates a renewer for a live view of the node's leases. */
   LeaseRenewer(
-      World world, ServiceClient shards, Collection<LocalLease> leases, Outcomes outcomes) {
+      World world, ServiceClient shards, Collection<LocalLease> leases, LeaseClient client) {
     this.world = world;
     this.shards = shards;
     this.leases = leases;
-    this.outcomes = outcomes;
+    this.client = client;
+    nextRound = new Alarm(world, this::round);
   }
 
   void located(int shard, long arc) {
@@ -118,16 +109,10 @@ final class LeaseRenewer {
         Math.max(
             MIN_INTERVAL.toNanos(),
             Math.min(MAX_INTERVAL.toNanos(), ttl.toNanos() / RENEWALS_PER_TTL));
-    long due = world.now() + interval;
-    if (nextRound.isEmpty() || nextRound.get() - due > 0) {
-      timer.cancel();
-      nextRound = Optional.of(due);
-      timer = world.after(Duration.ofNanos(interval), this::round);
-    }
+    nextRound.within(Duration.ofNanos(interval));
   }
 
   private void round() {
-    nextRound = Optional.empty();
     long now = world.clock();
     Map<Integer, ShardLeases> byShard =
         unchanged
@@ -149,7 +134,7 @@ final class LeaseRenewer {
 
   /** Ends the leases that have lapsed, and groups the others. */
   private Map<Integer, ShardLeases> collect(long now) {
-    leases.stream().filter(lease -> lease.hasLapsed(now)).toList().forEach(outcomes::lost);
+    leases.stream().filter(lease -> lease.hasLapsed(now)).toList().forEach(client::onLost);
     Map<Integer, List<Sent>> sent = new HashMap<>();
     for (LocalLease lease : leases) {
       if (lease.token != 0) {
@@ -168,9 +153,7 @@ final class LeaseRenewer {
   }
 
   private void send(int shard, ShardLeases leases) {
-    Map<Integer, ShardLeases> batch = new TreeMap<>();
-    batch.put(shard, leases);
-    send(batch);
+    send(new TreeMap<>(Collections.singletonMap(shard, leases)));
   }
 
   private void send(Map<Integer, ShardLeases> batch) {
@@ -212,13 +195,13 @@ final class LeaseRenewer {
         continue;
       }
       if (!lost.isEmpty() && lost.contains(each.token())) {
-        outcomes.lost(lease);
+        client.onLost(lease);
       } else {
-        outcomes.renewed(lease, sentAt, now);
+        client.onRenewed(lease, sentAt, now);
       }
     }
     leases.validUntil = sentAt + LeaseSpec.validity(leases.shortestTtl).toNanos();
-    result.granted().forEach(outcomes::granted);
+    result.granted().forEach(client::onGranted);
   }
 
   long requests() {

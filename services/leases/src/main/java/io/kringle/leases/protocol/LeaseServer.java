@@ -1,6 +1,6 @@
 package io.kringle.leases.protocol;
 
-import io.kringle.common.Result;
+import io.kringle.common.Callbacks;
 import io.kringle.leases.messages.LeaseItem;
 import io.kringle.leases.messages.LeaseItem.Silence;
 import io.kringle.leases.messages.LeaseItem.TokenCounter;
@@ -17,7 +17,6 @@ import io.kringle.replication.service.StoredItems;
 import io.kringle.ring.Id;
 import io.kringle.ring.Message;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
@@ -26,7 +25,7 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /** Serves the requests for the leases that this node grants, as the leader of their shards. */
-final class LeaseServer implements ShardLeader.Observer {
+final class LeaseServer {
 
   /** Longer than the election that follows a merge. */
   private static final Duration SILENCES_KEPT = Duration.ofSeconds(10);
@@ -46,13 +45,7 @@ final class LeaseServer implements ShardLeader.Observer {
     this.onLocalGranted = onLocalGranted;
     service =
         ReplicatedService.of(
-                CollectionKind.LEASES,
-                context ->
-                    new ShardLeader(
-                        context,
-                        recoveryDelay,
-                        knownSilences.getOrDefault(context.id(), Collections.emptyMap()),
-                        this))
+                CollectionKind.LEASES, context -> new ShardLeader(context, recoveryDelay, this))
             .command(LeaseMessage.Acquire.class, ShardLeader::acquire)
             .command(LeaseMessage.ReleaseDetached.class, ShardLeader::releaseDetached)
             .command(LeaseMessage.Revoke.class, ShardLeader::revoke)
@@ -60,18 +53,11 @@ final class LeaseServer implements ShardLeader.Observer {
             .idempotent(LeaseMessage.Withdraw.class, ShardLeader::withdraw)
             .idempotent(LeaseMessage.RenewDetached.class, ShardLeader::renewDetached)
             .async(LeaseMessage.Renew.class, this::renew)
-            .query(
-                LeaseMessage.ListNames.class,
-                (shard, query) -> Result.ok(shard.listings().names(query)))
+            .query(LeaseMessage.ListNames.class, (shard, query) -> shard.listings().names(query))
             .query(
                 LeaseMessage.ListResources.class,
-                (shard, query) -> Result.ok(shard.listings().resources(query)))
-            .query(
-                LeaseMessage.ListSingletons.class,
-                (shard, query) -> Result.ok(shard.listings().singletons(query)))
-            .query(
-                LeaseMessage.ListSlots.class,
-                (shard, query) -> Result.ok(shard.listings().slots(query.singleton())))
+                (shard, query) -> shard.listings().resources(query))
+            .query(LeaseMessage.ListSlots.class, (shard, query) -> shard.listings().slots(query))
             .only(LeaseShards.IDS, LeaseServer::hasClocks)
             .describedAs(
                 items -> "shard " + LeaseShards.IDS.indexOf(items.id()) + " of the lease table")
@@ -113,25 +99,18 @@ final class LeaseServer implements ShardLeader.Observer {
         renew.shards().stream()
             .filter(each -> service.term(idOf(each)).equals(Optional.of(term)))
             .toList();
-    List<Optional<ShardRenewal>> results = new ArrayList<>();
-    Runnable answerIfComplete =
-        () -> {
-          if (results.size() == here.size()) {
+    Callbacks.<ShardTokens, Optional<ShardRenewal>>gather(
+        here,
+        this::renew,
+        results ->
             open.respondNow(
                 new LeaseMessage.Renewed(
-                    term.arc(), results.stream().flatMap(Optional::stream).toList()));
-          }
-        };
-    answerIfComplete.run();
-    for (ShardTokens leases : here) {
-      Consumer<Optional<ShardRenewal>> done =
-          result -> {
-            results.add(result);
-            answerIfComplete.run();
-          };
-      if (!service.with(idOf(leases), leader -> leader.renew(leases, done))) {
-        done.accept(Optional.empty());
-      }
+                    term.arc(), results.stream().flatMap(Optional::stream).toList())));
+  }
+
+  private void renew(ShardTokens leases, Consumer<Optional<ShardRenewal>> done) {
+    if (!service.with(idOf(leases), leader -> leader.renew(leases, done))) {
+      done.accept(Optional.empty());
     }
   }
 
@@ -139,8 +118,8 @@ final class LeaseServer implements ShardLeader.Observer {
     return LeaseShards.IDS.get(leases.shard());
   }
 
-  @Override
-  public void granted(LeaseItem.StoredLease lease) {
+  /** Tells a waiter that its lease is committed. */
+  void granted(LeaseItem.StoredLease lease) {
     if (lease.node().id().equals(node.ring().self().id())) {
       onLocalGranted.accept(ShardLeader.notice(lease));
     } else {
@@ -148,17 +127,19 @@ final class LeaseServer implements ShardLeader.Observer {
     }
   }
 
-  @Override
-  public void expired(LeaseItem.StoredLease lease) {
+  void expired() {
     expired++;
   }
 
-  @Override
-  public void ended(Id collection, Map<Silence, Long> known) {
+  void ended(Id collection, Map<Silence, Long> known) {
     if (!known.isEmpty()) {
       knownSilences.put(collection, known);
       node.world().after(SILENCES_KEPT, () -> knownSilences.remove(collection, known));
     }
+  }
+
+  Map<Silence, Long> knownSilences(Id collection) {
+    return knownSilences.getOrDefault(collection, Collections.emptyMap());
   }
 
   long expiredCount() {

@@ -20,7 +20,6 @@ final class LeaseShards {
           .toList();
 
   static final Duration TIMEOUT = Duration.ofSeconds(5);
-  static final Duration RETRY_DELAY = Duration.ofMillis(100);
 
   private LeaseShards() {}
 

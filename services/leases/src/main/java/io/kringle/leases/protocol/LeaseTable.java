@@ -8,7 +8,7 @@ import io.kringle.leases.messages.LeaseItem.Silence;
 import io.kringle.leases.messages.LeaseItem.StoredLease;
 import io.kringle.leases.messages.LeaseItem.TokenCounter;
 import io.kringle.leases.messages.LeaseItem.Withdrawn;
-import io.kringle.leases.protocol.LeaseLine.Kind;
+import io.kringle.leases.messages.LeaseMessage.Kind;
 import io.kringle.replication.service.CollectionView;
 import io.kringle.ring.Message;
 import java.util.Collection;
@@ -97,7 +97,7 @@ final class LeaseTable {
   }
 
   LeaseLine line(StoredLease lease) {
-    return line(lease.request().name(), Kind.of(lease.request()));
+    return line(lease.request().name(), lease.request().kind());
   }
 
   /** Returns whether a lease can be renewed: it is neither revoked nor of an earlier epoch. */

@@ -38,8 +38,8 @@ public final class LocalLease {
   State state = State.WAITING;
   long id;
 
-  /** The number of calls under this id that have no known outcome, and so may still arrive. */
-  int callsInDoubt;
+  /** Whether the request with this id has no known outcome, and so may still arrive. */
+  boolean isInDoubt;
 
   /** Zero until the leader has issued a token. */
   long token;

@@ -4,11 +4,10 @@ import io.kringle.DurationText;
 import io.kringle.KringleLeases;
 import io.kringle.KringlePool;
 import io.kringle.Names;
+import io.kringle.common.Alarm;
 import io.kringle.common.Failure;
 import io.kringle.common.Result;
-import io.kringle.common.Timer;
 import io.kringle.leases.messages.LeaseItem.PoolResource;
-import io.kringle.leases.messages.LeaseItem.Silence;
 import io.kringle.leases.messages.LeaseItem.StoredLease;
 import io.kringle.leases.messages.LeaseMessage;
 import io.kringle.leases.messages.LeaseMessage.Acquire;
@@ -17,6 +16,7 @@ import io.kringle.leases.messages.LeaseMessage.Applied;
 import io.kringle.leases.messages.LeaseMessage.Bid;
 import io.kringle.leases.messages.LeaseMessage.ChangePool;
 import io.kringle.leases.messages.LeaseMessage.Granted;
+import io.kringle.leases.messages.LeaseMessage.Kind;
 import io.kringle.leases.messages.LeaseMessage.Queued;
 import io.kringle.leases.messages.LeaseMessage.ReleaseDetached;
 import io.kringle.leases.messages.LeaseMessage.RenewDetached;
@@ -24,17 +24,14 @@ import io.kringle.leases.messages.LeaseMessage.Revoke;
 import io.kringle.leases.messages.LeaseMessage.ShardRenewal;
 import io.kringle.leases.messages.LeaseMessage.ShardTokens;
 import io.kringle.leases.messages.LeaseMessage.Withdraw;
-import io.kringle.leases.protocol.LeaseLine.Kind;
 import io.kringle.replication.LeaderTerm;
 import io.kringle.replication.service.ServiceContext;
 import io.kringle.replication.service.ServiceState;
-import io.kringle.ring.Id;
 import io.kringle.ring.Message;
 import io.kringle.ring.UnknownFields;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
 
@@ -53,8 +50,12 @@ final class ShardLeader implements ServiceState {
 
   private static final long MIN_SWEEP_PAUSE_NANOS = Duration.ofMillis(20).toNanos();
 
+  /** The delay of the next sweep after a rejected one. */
+  private static final Duration SWEEP_DELAY = Duration.ofMillis(100);
+
   private final ServiceContext context;
-  private final Observer observer;
+  private final LeaseServer server;
+  private final Alarm sweep;
   private final LeaseTable table;
   private final LeaseExpiry expiry;
   private final long recoveryEnd;
@@ -62,30 +63,14 @@ final class ShardLeader implements ServiceState {
   /** The leases that the uncommitted edits grant. */
   private final List<StoredLease> granted = new ArrayList<>();
 
-  private Timer sweep = Timer.NONE;
-  private Optional<Long> sweepAt = Optional.empty();
-
-  /** Learns of committed events, and of the end of the term. */
-  interface Observer {
-
-    void granted(StoredLease lease);
-
-    void expired(StoredLease lease);
-
-    void ended(Id collection, Map<Silence, Long> knownSilences);
-  }
-
-  ShardLeader(
-      ServiceContext context,
-      Duration recoveryDelay,
-      Map<Silence, Long> knownSilences,
-      Observer observer) {
+  ShardLeader(ServiceContext context, Duration recoveryDelay, LeaseServer server) {
     this.context = context;
-    this.observer = observer;
+    this.server = server;
+    sweep = new Alarm(context, this::expire);
     table = new LeaseTable(context.items(), context.term().recoveries());
-    expiry = new LeaseExpiry(context, table, knownSilences);
-    recoveryEnd = context.world().now() + recoveryDelay.toNanos();
-    sweepWithin(0);
+    expiry = new LeaseExpiry(context, table, server.knownSilences(context.id()));
+    recoveryEnd = context.now() + recoveryDelay.toNanos();
+    sweep.within(Duration.ZERO);
   }
 
   LeaderTerm term() {
@@ -106,7 +91,7 @@ final class ShardLeader implements ServiceState {
     if (known.isPresent()) {
       return commit(confirm(known.get()), false);
     }
-    LeaseLine line = table.line(request.name(), Kind.of(request));
+    LeaseLine line = table.line(request.name(), request.kind());
     if (line.kind == Kind.POOL && line.resources.isEmpty()) {
       return Result.failed(
           Failure.Kind.REFUSED,
@@ -147,7 +132,7 @@ final class ShardLeader implements ServiceState {
 
   /** Renews a lease, and returns the response to commit. */
   private Queued confirm(StoredLease lease) {
-    expiry.renew(lease, context.world().now());
+    expiry.renew(lease, context.now());
     return new Queued(
         lease.token(), lease.resource(), lease.request().ttlMillis(), context.term().arc());
   }
@@ -156,7 +141,7 @@ final class ShardLeader implements ServiceState {
   void renew(ShardTokens leases, Consumer<Optional<ShardRenewal>> done) {
     List<Long> lost = new ArrayList<>();
     List<Granted> notices = new ArrayList<>();
-    Long now = context.world().now();
+    Long now = context.now();
     leases.held().forEach(token -> renew(token, now, lost));
     for (long token : leases.waiting()) {
       renew(token, now, lost)
@@ -166,10 +151,10 @@ final class ShardLeader implements ServiceState {
     }
     if (table.edits() > 0) {
       // A session's silence has ended, but perhaps not that of all its leases.
-      sweepWithin(0);
+      sweep.within(Duration.ZERO);
     }
     Optional<ShardRenewal> result =
-        commit(new Applied(), false).isOk()
+        commit().isOk()
             ? Optional.of(new ShardRenewal(leases.shard(), lost, notices))
             : Optional.empty();
     table.whenCommitted(() -> done.accept(result));
@@ -190,7 +175,7 @@ final class ShardLeader implements ServiceState {
     if (request.isInDoubt()) {
       table.put(table.withdrawn().plus(request.ids()));
     }
-    return commit(new Applied(), false);
+    return commit();
   }
 
   Result<Queued> renewDetached(RenewDetached request) {
@@ -203,12 +188,12 @@ final class ShardLeader implements ServiceState {
   }
 
   Result<Applied> releaseDetached(ReleaseDetached request) {
-    return detached(request.name(), request.token())
-        .then(
-            lease -> {
-              remove(lease);
-              return commit(new Applied(), false);
-            });
+    return detached(request.name(), request.token()).then(this::release);
+  }
+
+  private Result<Applied> release(StoredLease lease) {
+    remove(lease);
+    return commit();
   }
 
   Result<Applied> revoke(Revoke request) {
@@ -216,7 +201,7 @@ final class ShardLeader implements ServiceState {
         .then(
             lease -> {
               table.put(lease.revoked());
-              return commit(new Applied(), false);
+              return commit();
             });
   }
 
@@ -293,36 +278,30 @@ final class ShardLeader implements ServiceState {
             });
   }
 
+  private Result<Applied> commit() {
+    return commit(new Applied(), false);
+  }
+
   /** Proposes the edits, and returns the response unless they are rejected. */
   private <R extends Message> Result<R> commit(R response, boolean addsData) {
     List<StoredLease> committing = List.copyOf(granted);
     granted.clear();
     Result<R> result = table.commit(response, addsData);
     if (result.isOk() && !committing.isEmpty()) {
-      table.whenCommitted(() -> committing.forEach(observer::granted));
+      table.whenCommitted(() -> committing.forEach(server::granted));
     }
     if (hasDeadline()) {
-      sweepWithin(KringleLeases.MIN_TTL.toNanos());
+      sweep.within(KringleLeases.MIN_TTL);
     }
     return result;
   }
 
-  private void sweepWithin(long nanos) {
-    long due = context.world().now() + nanos;
-    if (sweepAt.filter(earlier -> earlier - due <= 0).isEmpty()) {
-      sweep.cancel();
-      sweepAt = Optional.of(due);
-      sweep = context.world().after(Duration.ofNanos(nanos), this::expire);
-    }
-  }
-
   /** Removes expired leases, grants free resources, and records silent sessions. */
   private void expire() {
-    sweepAt = Optional.empty();
     if (!context.isLeading()) {
       return;
     }
-    long untilRecovered = recoveryEnd - context.world().now();
+    long untilRecovered = recoveryEnd - context.now();
     if (table.counter().isRecovering() && untilRecovered <= 0) {
       table.put(table.counter().recovered());
     }
@@ -344,17 +323,17 @@ final class ShardLeader implements ServiceState {
       expiry.recordSilences(MAX_EDITS);
     }
     boolean isUnfinished = table.edits() >= MAX_EDITS;
-    if (!commit(new Applied(), false).isOk()) {
-      sweepWithin(LeaseShards.RETRY_DELAY.toNanos());
+    if (!commit().isOk()) {
+      sweep.within(SWEEP_DELAY);
       return;
     }
     table.whenCommitted(
-        () -> expired.stream().filter(StoredLease::isHeld).forEach(observer::expired));
+        () -> expired.stream().filter(StoredLease::isHeld).forEach(lease -> server.expired()));
     expiry.prune();
     long next = isUnfinished ? 0 : quiet > 0 ? quiet : expiry.untilNext();
     next = table.counter().isRecovering() ? Math.min(next, untilRecovered) : next;
     if (next != Long.MAX_VALUE) {
-      sweepWithin(Math.max(MIN_SWEEP_PAUSE_NANOS, next));
+      sweep.within(Duration.ofNanos(Math.max(MIN_SWEEP_PAUSE_NANOS, next)));
     }
   }
 
@@ -366,8 +345,7 @@ final class ShardLeader implements ServiceState {
   }
 
   private String describeRecovery() {
-    long seconds =
-        Duration.ofNanos(Math.max(0, recoveryEnd - context.world().now())).toSeconds() + 1;
+    long seconds = Duration.ofNanos(Math.max(0, recoveryEnd - context.now())).toSeconds() + 1;
     return ("key range %016x was recovered by force, and grants no lease for another %s"
             + " (leases.recovery-delay)")
         .formatted(context.term().arc(), DurationText.of(Duration.ofSeconds(seconds)));
@@ -397,7 +375,7 @@ final class ShardLeader implements ServiceState {
 
   @Override
   public void end() {
-    observer.ended(context.id(), expiry.starts());
+    server.ended(context.id(), expiry.starts());
   }
 
   void checkInvariants() {

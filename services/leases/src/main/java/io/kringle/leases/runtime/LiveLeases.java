@@ -13,6 +13,7 @@ import io.kringle.common.Failure;
 import io.kringle.common.Result;
 import io.kringle.leases.messages.LeaseFields;
 import io.kringle.leases.messages.LeaseMessage;
+import io.kringle.leases.messages.LeaseMessage.Kind;
 import io.kringle.leases.messages.LeaseMessage.Listed;
 import io.kringle.leases.protocol.LeaseSpec;
 import io.kringle.leases.protocol.LeasesLayer;
@@ -23,6 +24,8 @@ import io.kringle.node.spi.Handlers;
 import io.kringle.node.spi.MetricsSnapshot;
 import io.kringle.node.spi.NodeContext;
 import io.kringle.node.spi.ProtocolStack;
+import io.kringle.replication.service.LeaderRequest;
+import io.kringle.ring.Message;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -35,6 +38,7 @@ import java.util.function.BiConsumer;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Supplier;
 
 /** Implements {@link KringleLeases}, and carries this node's leases across its restarts. */
 final class LiveLeases implements KringleLeases, FeatureRuntime {
@@ -178,9 +182,9 @@ final class LiveLeases implements KringleLeases, FeatureRuntime {
         name,
         (stack, done) ->
             layer(stack)
-                .renew(
+                .call(
                     name,
-                    token,
+                    new LeaseMessage.RenewDetached(name, token),
                     result -> done.accept(result.map(got -> renewed(stack, name, token, got)))));
   }
 
@@ -200,32 +204,36 @@ final class LiveLeases implements KringleLeases, FeatureRuntime {
 
   @Override
   public KringleFuture<Void> release(String name, long token) {
-    return change(name, (layer, done) -> layer.release(name, token, done));
+    return releaseIn(Optional.empty(), name, token);
   }
 
   @Override
   public KringleFuture<Void> release(String name, long token, String ring) {
+    return releaseIn(Optional.of(ring), name, token);
+  }
+
+  private KringleFuture<Void> releaseIn(Optional<String> ring, String name, long token) {
     return this.<LeaseMessage.Applied>askIn(
-            Optional.of(ring), name, (stack, done) -> layer(stack).release(name, token, done))
+            ring, name, (stack, done) -> layer(stack).release(name, token, done))
         .thenRun(() -> {});
   }
 
   @Override
   public KringleFuture<Void> revoke(String name, long token) {
-    return change(name, (layer, done) -> layer.revoke(name, token, done));
+    return call(name, () -> new LeaseMessage.Revoke(name, token)).thenRun(() -> {});
   }
 
-  KringleFuture<Void> change(
-      String name, BiConsumer<LeasesLayer, Consumer<Result<LeaseMessage.Applied>>> operation) {
-    return ask(name, operation).thenRun(() -> {});
+  /** Sends a request to the shard of a name, unless the name or the request is invalid. */
+  <R extends Message> KringleFuture<R> call(String name, Supplier<LeaderRequest<R>> request) {
+    return calls.validating(
+        () -> {
+          LeaseFields.name("name", name);
+          LeaderRequest<R> valid = request.get();
+          return calls.ask((stack, done) -> layer(stack).call(name, valid, done));
+        });
   }
 
-  /** Validates a name, and runs an operation in a step of the node. */
-  <T> KringleFuture<T> ask(String name, BiConsumer<LeasesLayer, Consumer<Result<T>>> operation) {
-    return askIn(Optional.empty(), name, (stack, done) -> operation.accept(layer(stack), done));
-  }
-
-  /** Like {@link #ask}, but only in the given ring. */
+  /** Validates a name, and runs an operation in a step of the node if it is in the given ring. */
   private <T> KringleFuture<T> askIn(
       Optional<String> ring,
       String name,
@@ -252,10 +260,7 @@ final class LiveLeases implements KringleLeases, FeatureRuntime {
 
   @Override
   public KringleFuture<Optional<LeaseStatus>> status(String name) {
-    return this.<LeaseMessage.Listing>ask(
-            name,
-            (layer, done) ->
-                layer.query(name, new LeaseMessage.ListNames(false, name, "", 1), done))
+    return call(name, () -> new LeaseMessage.ListNames(Kind.LEASE, name, "", 1))
         .thenApply(
             page ->
                 page.rows().stream()
@@ -266,23 +271,22 @@ final class LiveLeases implements KringleLeases, FeatureRuntime {
 
   @Override
   public KringleFuture<List<LeaseStatus>> list(String prefix, String after, int limit) {
-    return names(false, prefix, after, limit)
+    return names(Kind.LEASE, prefix, after, limit)
         .thenApply(
             rows -> rows.stream().flatMap(row -> statusOf(row.name(), row).stream()).toList());
   }
 
   @Override
   public KringleFuture<List<String>> pools(String prefix, String after, int limit) {
-    return names(true, prefix, after, limit)
+    return names(Kind.POOL, prefix, after, limit)
         .thenApply(rows -> rows.stream().map(Listed::name).toList());
   }
 
-  private KringleFuture<List<Listed>> names(
-      boolean ofPools, String prefix, String after, int limit) {
+  KringleFuture<List<Listed>> names(Kind kind, String prefix, String after, int limit) {
     return calls.validating(
         () -> {
-          LeaseMessage.ListNames query = new LeaseMessage.ListNames(ofPools, prefix, after, limit);
-          return calls.ask((stack, done) -> layer(stack).list(query, limit, done));
+          LeaseMessage.ListNames query = new LeaseMessage.ListNames(kind, prefix, after, limit);
+          return calls.ask((stack, done) -> layer(stack).list(query, done));
         });
   }
 
@@ -303,7 +307,7 @@ final class LiveLeases implements KringleLeases, FeatureRuntime {
 
   @Override
   public KringlePool pool(String name) {
-    return new LivePool(this, calls, LeaseFields.name("pool", name));
+    return new LivePool(this, LeaseFields.name("pool", name));
   }
 
   @Override

@@ -5,9 +5,7 @@ import io.kringle.KringleFuture;
 import io.kringle.KringlePool;
 import io.kringle.Lease;
 import io.kringle.PoolStatus;
-import io.kringle.leases.messages.LeaseFields;
 import io.kringle.leases.messages.LeaseMessage;
-import io.kringle.node.spi.CallQueue;
 import java.time.Duration;
 import java.util.Optional;
 
@@ -15,7 +13,7 @@ import java.util.Optional;
  * The application's handle to one named pool of resources, such as IP addresses: adds and removes
  * resources, and leases each to at most one holder.
  */
-record LivePool(LiveLeases leases, CallQueue calls, String name) implements KringlePool {
+record LivePool(LiveLeases leases, String name) implements KringlePool {
 
   @Override
   public KringleFuture<Void> add(String resource) {
@@ -28,12 +26,9 @@ record LivePool(LiveLeases leases, CallQueue calls, String name) implements Krin
   }
 
   private KringleFuture<Void> change(String resource, boolean isAdded) {
-    return calls.validating(
-        () -> {
-          LeaseFields.name("resource", resource);
-          return leases.change(
-              name, (layer, done) -> layer.changePool(name, resource, isAdded, done));
-        });
+    return leases
+        .call(name, () -> new LeaseMessage.ChangePool(name, resource, isAdded))
+        .thenRun(() -> {});
   }
 
   @Override
@@ -53,13 +48,9 @@ record LivePool(LiveLeases leases, CallQueue calls, String name) implements Krin
 
   @Override
   public KringleFuture<PoolStatus> status(String after, int limit) {
-    return calls.validating(
-        () -> {
-          LeaseMessage.ListResources query = new LeaseMessage.ListResources(name, after, limit);
-          return leases
-              .<LeaseMessage.Listing>ask(name, (layer, done) -> layer.query(name, query, done))
-              .thenApply(this::statusOf);
-        });
+    return leases
+        .call(name, () -> new LeaseMessage.ListResources(name, after, limit))
+        .thenApply(this::statusOf);
   }
 
   private PoolStatus statusOf(LeaseMessage.Listing page) {

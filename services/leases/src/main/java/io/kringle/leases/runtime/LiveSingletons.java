@@ -79,18 +79,9 @@ final class LiveSingletons implements KringleSingletons {
 
   @Override
   public KringleFuture<List<SingletonStatus>> list(String prefix, String after, int limit) {
-    return context
-        .calls()
-        .validating(
-            () -> {
-              LeaseMessage.ListSingletons query =
-                  new LeaseMessage.ListSingletons(prefix, after, limit);
-              return context
-                  .calls()
-                  .<List<LeaseMessage.Listed>>ask(
-                      (stack, done) -> stack.layer(LeasesLayer.class).list(query, limit, done))
-                  .thenCompose(this::describe);
-            });
+    return leases
+        .names(LeaseMessage.Kind.SINGLETON, prefix, after, limit)
+        .thenCompose(this::describe);
   }
 
   /** Asks for one singleton at a time, so that the responses cannot fill a send queue. */
@@ -105,8 +96,7 @@ final class LiveSingletons implements KringleSingletons {
 
   private KringleFuture<SingletonStatus> status(String name) {
     return leases
-        .<LeaseMessage.Listing>ask(
-            name, (layer, done) -> layer.query(name, new LeaseMessage.ListSlots(name), done))
+        .call(name, () -> new LeaseMessage.ListSlots(name))
         .thenApply(
             page ->
                 new SingletonStatus(

@@ -39,7 +39,7 @@ final class IncomingChannels {
   private static final long RESEND_INTERVAL_NANOS = Duration.ofMillis(100).toNanos();
 
   private final World world;
-  private final PeerNetwork network;
+  private final PeerDialer dialer;
   private final PeersConfig config;
   private final PayloadHandler handler;
   private final Map<Id, Sender> senders = new LinkedHashMap<>();
@@ -54,9 +54,9 @@ final class IncomingChannels {
     long bytes;
   }
 
-  IncomingChannels(World world, PeerNetwork network, PeersConfig config, PayloadHandler handler) {
+  IncomingChannels(World world, PeerDialer dialer, PeersConfig config, PayloadHandler handler) {
     this.world = world;
-    this.network = network;
+    this.dialer = dialer;
     this.config = config;
     this.handler = handler;
   }
@@ -74,7 +74,7 @@ final class IncomingChannels {
       count++;
       channel.expire();
     }
-    network.send(
+    dialer.send(
         peer,
         channel == null || channel.closed
             ? new ChannelMessage.Reset(number)
@@ -111,7 +111,7 @@ final class IncomingChannels {
     Sender sender = senders.get(peer);
     Channel channel = sender == null ? null : sender.channels.get(number);
     if (channel == null || channel.closed || channel.token != token) {
-      network.send(peer, new ChannelMessage.Reset(number));
+      dialer.send(peer, new ChannelMessage.Reset(number));
       return null;
     }
     channel.lastHeard = world.now();
@@ -122,7 +122,7 @@ final class IncomingChannels {
   void stop() {
     stopped = true;
     for (Channel channel : all()) {
-      network.send(channel.peer, new ChannelMessage.Reset(channel.number));
+      dialer.send(channel.peer, new ChannelMessage.Reset(channel.number));
       channel.close();
     }
   }
@@ -217,9 +217,9 @@ final class IncomingChannels {
     void report(ChannelMessage.Poll poll) {
       if (poll.resend() && world.now() - lastResend >= RESEND_INTERVAL_NANOS) {
         lastResend = world.now();
-        outcomes.forEach(outcome -> network.send(peer, outcome));
+        outcomes.forEach(outcome -> dialer.send(peer, outcome));
       }
-      network.send(
+      dialer.send(
           peer,
           new ChannelMessage.Progress(
               number, poll.poll(), poll.sent(), handled + unhandled(), handled, isFull(1)));
@@ -259,9 +259,9 @@ final class IncomingChannels {
       }
       outcomes.add(result);
       charge(0, cost(result.payload()));
-      network.send(peer, result);
+      dialer.send(peer, result);
       if (outcome == Outcome.OK) {
-        network.used(peer);
+        dialer.used(peer);
       }
       dispatch();
     }
@@ -272,7 +272,7 @@ final class IncomingChannels {
       if (world.now() - lastHeard >= interval && world.links().isHeldUp(peer)) {
         // The sender's polls wait behind a large message, so it needs a sign of life too.
         lastHeard = world.now();
-        network.send(
+        dialer.send(
             peer,
             new ChannelMessage.Progress(number, 0, 0, handled + unhandled(), handled, isFull(1)));
       }

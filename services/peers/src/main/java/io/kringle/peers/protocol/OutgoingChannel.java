@@ -4,6 +4,7 @@ import static io.kringle.peers.messages.ChannelMessage.WINDOW;
 import static io.kringle.peers.messages.ChannelMessage.WINDOW_BYTES;
 
 import io.kringle.common.Bytes;
+import io.kringle.common.Callbacks;
 import io.kringle.common.Failure;
 import io.kringle.common.Failure.Kind;
 import io.kringle.common.Result;
@@ -36,7 +37,7 @@ public final class OutgoingChannel {
   private static final long KEEP_ALIVE_NANOS = Duration.ofSeconds(2).toNanos();
 
   private final World world;
-  private final PeerNetwork network;
+  private final PeerDialer dialer;
   private final PeersConfig config;
   private final ChannelCounters counters;
   private final Id peer;
@@ -72,13 +73,13 @@ public final class OutgoingChannel {
 
   OutgoingChannel(
       World world,
-      PeerNetwork network,
+      PeerDialer dialer,
       PeersConfig config,
       ChannelCounters counters,
       Id peer,
       long channel) {
     this.world = world;
-    this.network = network;
+    this.dialer = dialer;
     this.config = config;
     this.counters = counters;
     this.peer = peer;
@@ -98,23 +99,10 @@ public final class OutgoingChannel {
 
   /** Sends a request. It keeps its place in the channel after the timeout. */
   public void request(Bytes payload, Duration timeout, Consumer<Result<Bytes>> done) {
-    Deque<Consumer<Result<Bytes>>> caller = new ArrayDeque<>(List.of(done));
-    Consumer<Result<Bytes>> once =
-        result -> {
-          if (!caller.isEmpty()) {
-            caller.remove().accept(result);
-          }
-        };
-    String late = "node " + peer.brief() + " did not respond within " + timeout.toMillis() + " ms";
-    Timer deadline = world.after(timeout, () -> once.accept(Result.failed(Kind.TIMEOUT, late)));
-    enqueue(
-        new Pending(
-            true,
-            payload,
-            result -> {
-              deadline.cancel();
-              once.accept(result);
-            }));
+    String reason =
+        "node " + peer.brief() + " did not respond within " + timeout.toMillis() + " ms";
+    Failure late = Failure.of(Kind.TIMEOUT, reason);
+    enqueue(new Pending(true, payload, Callbacks.within(world, timeout, late, done)));
   }
 
   /** Closes the channel once all its payloads have an outcome. */
@@ -170,7 +158,7 @@ public final class OutgoingChannel {
   }
 
   private boolean transmit(long number, Pending pending) {
-    return network.send(
+    return dialer.send(
         peer,
         new ChannelMessage.Data(
             channel, token, number, confirmed, pending.request(), pending.payload()));
@@ -178,7 +166,7 @@ public final class OutgoingChannel {
 
   private void poll(boolean resend) {
     unreportedBytes = 0;
-    network.send(peer, new ChannelMessage.Poll(channel, token, ++polls, sent(), confirmed, resend));
+    dialer.send(peer, new ChannelMessage.Poll(channel, token, ++polls, sent(), confirmed, resend));
   }
 
   private void tick() {
@@ -189,11 +177,11 @@ public final class OutgoingChannel {
     Duration next = TICK;
     if (opening != null) {
       if (silence >= config.connectTimeout().toNanos()) {
-        fail(Kind.UNAVAILABLE, "cannot reach node " + peer + ": " + network.obstacle(peer));
+        fail(Kind.UNAVAILABLE, "cannot reach node " + peer + ": " + dialer.obstacle(peer));
         return;
       }
-      network.dial(peer);
-      if (!network.send(peer, new ChannelMessage.Open(channel))) {
+      dialer.dial(peer);
+      if (!dialer.send(peer, new ChannelMessage.Open(channel))) {
         next = DIAL_TICK;
       }
     } else if (silence >= config.channelTimeout().toNanos()) {
@@ -201,7 +189,7 @@ public final class OutgoingChannel {
       fail(Kind.UNAVAILABLE, "node " + peer.brief() + " has been silent for " + time);
       return;
     } else if (!inFlight.isEmpty() || !waiting.isEmpty() || silence >= KEEP_ALIVE_NANOS) {
-      network.dial(peer);
+      dialer.dial(peer);
       poll(false);
     }
     timer = world.after(next, this::tick);
@@ -241,7 +229,7 @@ public final class OutgoingChannel {
     if (unreportedBytes >= WINDOW_BYTES / 2) {
       poll(false);
     }
-    network.used(peer);
+    dialer.used(peer);
     pending.done().accept(result(handled, pending.request() ? "request" : "message"));
     flush();
   }
@@ -310,7 +298,7 @@ public final class OutgoingChannel {
   private void finish(Result<Boolean> result) {
     end = result;
     timer.cancel();
-    network.send(peer, new ChannelMessage.Close(channel, token));
+    dialer.send(peer, new ChannelMessage.Close(channel, token));
     endListeners.forEach(listener -> listener.accept(result));
     endListeners.clear();
   }

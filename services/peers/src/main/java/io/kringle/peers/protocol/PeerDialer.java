@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  * Finds and connects to peers by id: first at their remembered addresses, then by asking the ring.
  * It also dials remembered peers unasked, so that a peer that has lost track of this node is found.
  */
-final class PeerDialer implements PeerNetwork {
+final class PeerDialer {
   /** The number of messages and requests after which a peer is remembered. */
   static final int FREQUENT = 10;
 
@@ -93,8 +93,12 @@ final class PeerDialer implements PeerNetwork {
     return world.links().to(id).map(Links.Link::peer).orElse(contact(id).peer);
   }
 
-  @Override
-  public boolean send(Id peer, ChannelMessage message) {
+  /**
+   * Sends a message over an encrypted connection on which the peer has proved its id.
+   *
+   * @return false if the peer has not been found yet, or its send queue is full
+   */
+  boolean send(Id peer, ChannelMessage message) {
     Peer target = target(peer);
     return target != null && world.send(target, message);
   }
@@ -104,8 +108,8 @@ final class PeerDialer implements PeerNetwork {
         && (world.now() - contact.lastHeard < RECENT || world.links().to(id).isPresent());
   }
 
-  @Override
-  public void dial(Id id) {
+  /** Tries to connect to a peer, unless it is connected or was tried a moment ago. */
+  void dial(Id id) {
     Contact contact = contact(id);
     long now = world.now();
     if (isConnected(id, contact) || now - contact.nextDial < 0) {
@@ -180,13 +184,13 @@ final class PeerDialer implements PeerNetwork {
     }
   }
 
-  @Override
-  public String obstacle(Id peer) {
+  /** Describes why a peer could not be reached. */
+  String obstacle(Id peer) {
     return world.links().insecureReason(peer).orElse(contact(peer).obstacle);
   }
 
-  @Override
-  public void used(Id peer) {
+  /** Notes that a message or request was exchanged with a peer. */
+  void used(Id peer) {
     Contact contact = contact(peer);
     contact.uses = Math.min(contact.uses + 1, FREQUENT);
     if (directory.find(peer).isPresent()) {

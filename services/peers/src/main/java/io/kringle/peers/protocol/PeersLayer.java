@@ -17,6 +17,7 @@ import io.kringle.ring.Peer;
 import io.kringle.ring.World;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -31,7 +32,11 @@ public final class PeersLayer implements Layer {
   private final PeersConfig config;
   private PeerDirectory directory;
   private PeerDialer dialer;
-  private Channels channels;
+  private IncomingChannels incoming;
+  private final Map<Key, OutgoingChannel> outgoing = new LinkedHashMap<>();
+  private final ChannelCounters counters = new ChannelCounters();
+
+  private record Key(Id peer, long channel) {}
 
   /** Creates a layer that has no handlers and remembers nothing until {@link #attach}. */
   public PeersLayer(
@@ -45,19 +50,29 @@ public final class PeersLayer implements Layer {
         sender ->
             (request, payload, done) ->
                 world.after(Duration.ZERO, () -> done.accept(Outcome.NO_HANDLER, Bytes.EMPTY));
-    channels = new Channels(world, dialer, config, none);
+    incoming = new IncomingChannels(world, dialer, config, none);
   }
 
   /** Connects the application, and starts to dial remembered peers. Called in the first step. */
   public void attach(PeerDirectory remembered, PayloadHandler handler) {
     directory = remembered;
     dialer = new PeerDialer(world, lookup, config, directory);
-    channels = new Channels(world, dialer, config, handler);
+    incoming = new IncomingChannels(world, dialer, config, handler);
     dialer.startRedialling();
   }
 
   public void connect(Id peer, Consumer<Result<OutgoingChannel>> done) {
-    channels.connect(peer, done);
+    if (outgoing.size() >= PeersConfig.MAX_CHANNELS) {
+      String reason = outgoing.size() + " channels are already open; close some";
+      done.accept(Result.failed(Failure.Kind.OVERLOADED, reason));
+      return;
+    }
+    Key key = new Key(peer, world.random().nextLong());
+    OutgoingChannel channel =
+        new OutgoingChannel(world, dialer, config, counters, peer, key.channel());
+    outgoing.put(key, channel);
+    channel.onEnd(result -> outgoing.remove(key));
+    channel.open(done);
   }
 
   /** Pins a peer; fails if the maximum number of peers is pinned already. */
@@ -103,9 +118,29 @@ public final class PeersLayer implements Layer {
   public void received(Peer from, Message message) {
     if (message instanceof ChannelMessage ofChannel) {
       dialer.heard(from);
-      channels.received(from.id(), ofChannel);
+      dispatch(from.id(), ofChannel);
     } else if (message instanceof Introduction introduction) {
       dialer.introduced(from, introduction);
+    }
+  }
+
+  /** Handles a message from a peer that has proved its id. */
+  private void dispatch(Id from, ChannelMessage message) {
+    if (message instanceof ChannelMessage.Open) {
+      incoming.open(from, message.channel());
+    } else if (message instanceof ChannelMessage.Data data) {
+      incoming.data(from, data);
+    } else if (message instanceof ChannelMessage.Poll poll) {
+      incoming.poll(from, poll);
+    } else if (message instanceof ChannelMessage.Close close) {
+      incoming.close(from, close);
+    } else {
+      OutgoingChannel channel = outgoing.get(new Key(from, message.channel()));
+      if (channel != null) {
+        channel.received(message);
+      } else if (message instanceof ChannelMessage.Opened late) {
+        dialer.send(from, new ChannelMessage.Close(late.channel(), late.token()));
+      }
     }
   }
 
@@ -117,18 +152,26 @@ public final class PeersLayer implements Layer {
   @Override
   public void stop(Runnable done) {
     dialer.stop();
-    channels.stop();
+    incoming.stop();
+    for (OutgoingChannel channel : List.copyOf(outgoing.values())) {
+      channel.fail(Failure.Kind.CLOSED, "this node is stopping");
+    }
     done.run();
   }
 
   @Override
   public void metrics(MetricsSnapshot metrics) {
-    channels.metrics(metrics);
-    metrics.gauge("peers.remembered", directory.entries().size());
+    incoming.metrics(metrics);
+    metrics
+        .gauge("peers.channels.outgoing", outgoing.size())
+        .counter("peers.channels.failed", counters.failed)
+        .counter("peers.messages.sent", counters.sent)
+        .counter("peers.messages.resent", counters.resent)
+        .gauge("peers.remembered", directory.entries().size());
   }
 
   @Override
   public void checkInvariants() {
-    channels.checkInvariants();
+    incoming.checkInvariants();
   }
 }

@@ -16,23 +16,8 @@ import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 
 /** Implements {@link PeerChannel} by passing each call to the node's event loop. */
-final class LiveChannel implements PeerChannel {
-  private final CallQueue calls;
-  private final ProtocolStack owner;
-  private final OutgoingChannel channel;
-  private final String peer;
-
-  LiveChannel(CallQueue calls, ProtocolStack owner, OutgoingChannel channel, String peer) {
-    this.calls = calls;
-    this.owner = owner;
-    this.channel = channel;
-    this.peer = peer;
-  }
-
-  @Override
-  public String peer() {
-    return peer;
-  }
+record LiveChannel(CallQueue calls, ProtocolStack owner, OutgoingChannel channel, String peer)
+    implements PeerChannel {
 
   @Override
   public KringleFuture<Void> send(byte[] payload) {

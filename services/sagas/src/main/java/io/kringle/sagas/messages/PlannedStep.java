@@ -4,7 +4,7 @@ import io.kringle.Names;
 import io.kringle.TaskOptions;
 import io.kringle.common.Ranges;
 import io.kringle.ring.UnknownFields;
-import io.kringle.tasks.messages.TaskItem;
+import io.kringle.tasks.messages.QueueItem;
 import java.time.Duration;
 import java.util.Optional;
 
@@ -31,7 +31,7 @@ public record PlannedStep(
 
   /** The options of the task that runs a step or a compensation. */
   public record Attempts(
-      int max, long timeoutMillis, Optional<TaskItem.Retries> retries, UnknownFields unknown) {
+      int max, long timeoutMillis, Optional<QueueItem.Retries> retries, UnknownFields unknown) {
     public Attempts {
       unknown.checkSize();
       Ranges.within("the number of attempts", max, 1, TaskOptions.MAX_ATTEMPTS);
@@ -42,7 +42,7 @@ public record PlannedStep(
       return new Attempts(
           options.maxAttempts(),
           options.timeout().toMillis(),
-          options.retryPolicy().map(TaskItem.Retries::of),
+          options.retryPolicy().map(QueueItem.Retries::of),
           UnknownFields.NONE);
     }
 

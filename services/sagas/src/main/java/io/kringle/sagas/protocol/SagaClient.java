@@ -6,6 +6,7 @@ import io.kringle.SagaState;
 import io.kringle.SagaStatus;
 import io.kringle.TaskStatus;
 import io.kringle.common.Bytes;
+import io.kringle.common.Callbacks;
 import io.kringle.common.Failure;
 import io.kringle.common.Result;
 import io.kringle.replication.CollectionKind;
@@ -24,9 +25,7 @@ import io.kringle.tasks.messages.TaskMessage;
 import io.kringle.tasks.protocol.Tasks;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
 
@@ -36,8 +35,6 @@ import java.util.stream.IntStream;
  * callback runs once, in a later step.
  */
 public final class SagaClient {
-  /** The kind of the collections that hold sagas, one for each name. The number is persisted. */
-  static final CollectionKind KIND = CollectionKind.SAGAS;
 
   private final World world;
   private final ServiceClient client;
@@ -50,7 +47,7 @@ public final class SagaClient {
   }
 
   static Id collection(String name) {
-    return KIND.collection("saga/" + name);
+    return CollectionKind.SAGAS.collection("saga/" + name);
   }
 
   <R extends Message> void request(
@@ -94,11 +91,12 @@ public final class SagaClient {
         id,
         Optional.empty(),
         done,
-        view -> explain(view, reason -> done.accept(Result.ok(Optional.of(status(view, reason))))));
+        view -> explain(view, status -> done.accept(Result.ok(Optional.of(status)))));
   }
 
   /** Asks the task of an active saga where it runs or why it waits. */
-  private void explain(SagaView view, Consumer<String> done) {
+  private void explain(SagaView view, Consumer<SagaStatus> explained) {
+    Consumer<String> done = reason -> explained.accept(status(view, reason));
     SagaRecord saga = view.saga();
     if (view.task().isEmpty()) {
       done.accept(
@@ -113,11 +111,11 @@ public final class SagaClient {
         result ->
             done.accept(
                 result.fold(
-                    task -> task.map(found -> explain(saga, found)).orElse(""),
+                    task -> task.map(found -> reason(saga, found)).orElse(""),
                     failure -> "its task queue is unavailable: " + failure.message())));
   }
 
-  private static String explain(SagaRecord saga, TaskStatus task) {
+  private static String reason(SagaRecord saga, TaskStatus task) {
     String action =
         saga.plan().isEmpty()
             ? "saga '" + saga.name() + "'"
@@ -149,7 +147,7 @@ public final class SagaClient {
     return page.sagas().isEmpty()
         ? Result.failed(
             Failure.Kind.REFUSED, "there is no saga '" + name + "' with id '" + id + "'")
-        : Result.ok(status(page.sagas().get(0)));
+        : Result.ok(status(page.sagas().get(0), page.sagas().get(0).saga().progress().error()));
   }
 
   public void list(
@@ -158,21 +156,7 @@ public final class SagaClient {
   }
 
   private void explainAll(List<SagaView> page, Consumer<Result<List<SagaStatus>>> done) {
-    if (page.isEmpty()) {
-      done.accept(Result.ok(List.of()));
-    }
-    Map<Integer, SagaStatus> explained = new TreeMap<>();
-    for (int i = 0; i < page.size(); i++) {
-      int index = i;
-      explain(
-          page.get(index),
-          reason -> {
-            explained.put(index, status(page.get(index), reason));
-            if (explained.size() == page.size()) {
-              done.accept(Result.ok(List.copyOf(explained.values())));
-            }
-          });
-    }
+    Callbacks.gather(page, this::explain, (List<SagaStatus> all) -> done.accept(Result.ok(all)));
   }
 
   /** Retries or skips. The ticket keeps a delayed request from skipping a later compensation. */
@@ -183,10 +167,6 @@ public final class SagaClient {
         false,
         done,
         view -> change(name, new SagaMessage.ResolveSaga(view.saga().ticket(), skips), done));
-  }
-
-  private static SagaStatus status(SagaView view) {
-    return status(view, view.saga().progress().error());
   }
 
   private static SagaStatus status(SagaView view, String reason) {

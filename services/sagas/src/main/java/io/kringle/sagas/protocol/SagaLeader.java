@@ -1,6 +1,7 @@
 package io.kringle.sagas.protocol;
 
 import io.kringle.SagaState;
+import io.kringle.common.Alarm;
 import io.kringle.common.Bytes;
 import io.kringle.common.Failure;
 import io.kringle.common.Result;
@@ -42,7 +43,7 @@ final class SagaLeader implements ServiceState {
   /** Invariant: exactly the running and compensating sagas have a supervisor. */
   private final Map<String, TaskSupervisor> supervisors = new LinkedHashMap<>();
 
-  private boolean isExpiryScheduled;
+  private final Alarm expiry;
   private long supervisorBytes;
 
   /** Creates a leader; {@code finished} receives the state of each saga that finishes. */
@@ -52,6 +53,7 @@ final class SagaLeader implements ServiceState {
     this.tasks = tasks;
     this.config = config;
     this.finished = finished;
+    this.expiry = new Alarm(context, this::expire);
     this.table = new SagaTable(context.items(), config);
   }
 
@@ -188,16 +190,8 @@ final class SagaLeader implements ServiceState {
 
   private void expire() {
     table.removeExpired(now());
-    if (!isExpiryScheduled && !table.isEmpty()) {
-      isExpiryScheduled = true;
-      context
-          .world()
-          .after(
-              EXPIRY_INTERVAL,
-              () -> {
-                isExpiryScheduled = false;
-                expire();
-              });
+    if (!table.isEmpty()) {
+      expiry.within(EXPIRY_INTERVAL);
     }
   }
 

@@ -43,9 +43,6 @@ public final class Sagas implements Layer {
    */
   public static final String UNREADABLE = "unreadable-sagas";
 
-  /** The kind of the collections that hold the tasks of sagas. The number is persisted. */
-  private static final CollectionKind QUEUES = CollectionKind.SAGA_TASKS;
-
   /** An ended task matters only until its supervisor has seen it. */
   private static final int RETAINED_TASKS = 1_000;
 
@@ -63,13 +60,13 @@ public final class Sagas implements Layer {
     this.tasks =
         Tasks.isolated(
             node,
-            QUEUES,
+            CollectionKind.SAGA_TASKS,
             "sagas",
             new TasksConfig(
                 queues.workerLease(), queues.retention(), RETAINED_TASKS, queues.backoff()));
     this.leaders =
         ReplicatedService.of(
-                SagaClient.KIND,
+                CollectionKind.SAGAS,
                 context -> new SagaLeader(context, tasks, config, this::count).resume())
             .command(SagaMessage.StartSaga.class, SagaLeader::start)
             .command(SagaMessage.ResolveSaga.class, SagaLeader::resolve)

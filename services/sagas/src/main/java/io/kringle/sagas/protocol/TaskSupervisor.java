@@ -57,7 +57,7 @@ final class TaskSupervisor {
     this.tasks = tasks;
     this.saga = saga;
     this.failed = failed;
-    this.since = context.world().now();
+    this.since = context.now();
     this.task = saga.task();
   }
 
@@ -78,12 +78,12 @@ final class TaskSupervisor {
 
   private void checkAfter(Duration delay) {
     if (!isStopped) {
-      timer = context.world().after(delay, this::check);
+      timer = context.after(delay, this::check);
     }
   }
 
   private void checkLater() {
-    long interval = (context.world().now() - since) / INTERVALS_PER_WAIT;
+    long interval = (context.now() - since) / INTERVALS_PER_WAIT;
     checkAfter(
         Duration.ofNanos(
             Math.max(MIN_INTERVAL.toNanos(), Math.min(MAX_INTERVAL.toNanos(), interval))));

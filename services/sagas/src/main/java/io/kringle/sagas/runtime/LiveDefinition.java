@@ -15,7 +15,7 @@ import io.kringle.sagas.messages.SagaLimits;
 import io.kringle.sagas.messages.SagaQueues;
 import io.kringle.sagas.protocol.ActionInput;
 import io.kringle.sagas.protocol.Sagas;
-import io.kringle.tasks.runtime.TaskWorkers;
+import io.kringle.tasks.runtime.WorkerRuntime;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -34,7 +34,7 @@ final class LiveDefinition<T> implements SagaDefinition<T> {
   private final String saga;
   private final PayloadType<T> input;
   private final PayloadTypes types;
-  private final TaskWorkers workers;
+  private final WorkerRuntime workers;
   private final Map<String, Registered> registry;
 
   /** In order of declaration, so a compensation follows its step. */
@@ -80,7 +80,7 @@ final class LiveDefinition<T> implements SagaDefinition<T> {
       String saga,
       PayloadType<T> input,
       PayloadTypes types,
-      TaskWorkers workers,
+      WorkerRuntime workers,
       Map<String, Registered> registry) {
     this.saga = saga;
     this.input = input;

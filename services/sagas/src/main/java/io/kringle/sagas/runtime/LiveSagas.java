@@ -6,31 +6,25 @@ import io.kringle.KringleSaga;
 import io.kringle.KringleSagas;
 import io.kringle.MemberList;
 import io.kringle.SagaDefinition;
-import io.kringle.node.spi.FeatureRuntime;
 import io.kringle.node.spi.NodeContext;
-import io.kringle.node.spi.ProtocolStack;
 import io.kringle.sagas.messages.SagaLimits;
 import io.kringle.sagas.protocol.Sagas;
-import io.kringle.tasks.runtime.TaskWorkers;
+import io.kringle.tasks.runtime.WorkerRuntime;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 
 /** Implements {@link KringleSagas}, and keeps this node's definitions across restarts. */
-final class LiveSagas implements KringleSagas, FeatureRuntime {
+final class LiveSagas extends WorkerRuntime implements KringleSagas {
   private static final Duration LIST_TIMEOUT = Duration.ofSeconds(5);
 
-  private final NodeContext context;
-  private final TaskWorkers workers;
   private final Map<String, LiveDefinition.Registered> definitions = new ConcurrentHashMap<>();
 
   LiveSagas(NodeContext context) {
-    this.context = context;
-    this.workers = new TaskWorkers(context);
+    super(context);
   }
 
   @Override
@@ -42,7 +36,7 @@ final class LiveSagas implements KringleSagas, FeatureRuntime {
   public <T> SagaDefinition<T> define(String name, Class<T> type) {
     SagaLimits.checkName("name", name);
     return new LiveDefinition<>(
-        name, context.payloadTypes().of(type), context.payloadTypes(), workers, definitions);
+        name, context.payloadTypes().of(type), context.payloadTypes(), this, definitions);
   }
 
   @Override
@@ -70,25 +64,5 @@ final class LiveSagas implements KringleSagas, FeatureRuntime {
               + " is suspended and its name is unreadable; see 'kringle status'");
     }
     return ring.resources(Sagas.RESOURCE);
-  }
-
-  @Override
-  public void attach(ProtocolStack stack) {
-    workers.abandon();
-  }
-
-  @Override
-  public void restarted() {
-    workers.reopen();
-  }
-
-  @Override
-  public CompletionStage<Void> drain() {
-    return workers.drain();
-  }
-
-  @Override
-  public void close() {
-    workers.abandon();
   }
 }

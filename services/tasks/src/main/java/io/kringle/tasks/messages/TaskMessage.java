@@ -10,21 +10,16 @@ import io.kringle.replication.service.LeaderRequest;
 import io.kringle.ring.Id;
 import io.kringle.ring.Message;
 import io.kringle.ring.UnknownFields;
-import io.kringle.tasks.BulkAction;
 import java.util.List;
 import java.util.Optional;
 
-/** The requests to the leader of a queue partition, and its responses. */
+/** The requests that enqueue, run and inspect the tasks of a partition, and their responses. */
 public sealed interface TaskMessage extends Message {
   /** The maximum number of tasks in one message. */
   int MAX_TASKS = 512;
 
   /** The reason for waiting of a task that no worker requests. */
   String NO_WORKERS = "the queue has no workers";
-
-  /** The reason for rejecting a schedule whose task is not {@link NewTask#isRepeatable}. */
-  String NOT_REPEATABLE =
-      "the tasks of a schedule cannot have a delay, a start time, a unique key or a lane";
 
   /** A request that names the queue whose partition it is sent to. */
   interface OfQueue {
@@ -52,24 +47,6 @@ public sealed interface TaskMessage extends Message {
 
   /** No task was added, because the layout that the producer knows is replaced or being deleted. */
   record StaleLayout() implements TaskMessage, EnqueueResponse {}
-
-  /**
-   * Asks the first partition to create the queue. Answered by {@link CurrentLayout}, which is that
-   * of the existing queue if there is one.
-   */
-  record CreateQueue(String queue, int partitions)
-      implements TaskMessage, LeaderRequest<CurrentLayout>, OfQueue {
-    public CreateQueue {
-      Names.check(queue);
-      TaskItem.Layout.checkPartitions(partitions);
-    }
-  }
-
-  /** Asks the first partition for the layout of the queue. */
-  record GetLayout() implements TaskMessage, LeaderRequest<CurrentLayout> {}
-
-  /** The committed layout of a queue. */
-  record CurrentLayout(TaskItem.Layout layout) implements TaskMessage {}
 
   /** The tasks are committed. */
   record Enqueued(List<Accepted> tasks) implements TaskMessage, EnqueueResponse {
@@ -108,33 +85,27 @@ public sealed interface TaskMessage extends Message {
       List<Assignment> assignments, List<Long> revoked, boolean hasBacklog, int partitions)
       implements TaskMessage {
     public PollResponse {
-      TaskItem.Layout.checkPartitions(partitions);
+      QueueItem.Layout.checkPartitions(partitions);
       assignments = List.copyOf(assignments);
       revoked = List.copyOf(revoked);
     }
   }
 
-  /** Reports the results of attempts. */
+  /** Reports the results of attempts. Those of superseded attempts are ignored. */
   record ReportResults(String queue, List<AttemptResult> attempts)
-      implements TaskMessage, LeaderRequest<ResultsAck>, OfQueue {
+      implements TaskMessage, LeaderRequest<Ack>, OfQueue {
     public ReportResults {
       Names.check(queue);
       attempts = Ranges.atMost("attempts", MAX_TASKS, attempts);
     }
   }
 
-  /** Confirms that the results are committed. Results of superseded attempts were ignored. */
-  record ResultsAck() implements TaskMessage {}
-
-  /** Requests the state of one task. */
-  record FindTask(String id) implements TaskMessage, LeaderRequest<FindTaskResponse> {
+  /** Requests the state of one task. The page is empty if the partition does not know it. */
+  record FindTask(String id) implements TaskMessage, LeaderRequest<TaskPage> {
     public FindTask {
       TaskFields.id(id);
     }
   }
-
-  /** The state of a task; empty if the partition does not know it. */
-  record FindTaskResponse(Optional<TaskInfo> task) implements TaskMessage {}
 
   /** Cancels a task, or retries a dead one. */
   record CancelOrRetry(String id, boolean retries) implements TaskMessage, LeaderRequest<Ack> {
@@ -153,73 +124,6 @@ public sealed interface TaskMessage extends Message {
     }
   }
 
-  /** Requests the {@link JobStatus} of a partition. */
-  record GetJob() implements TaskMessage, LeaderRequest<JobStatus> {}
-
-  /**
-   * Starts a bulk job. Answered by {@link JobStatus}, which shows whether it has started.
-   *
-   * @param after the number of the latest job; the request is ignored if there is a later one
-   * @param id by which the caller recognizes its job
-   */
-  record StartJob(long after, long id, BulkAction action)
-      implements TaskMessage, LeaderRequest<JobStatus> {
-    public StartJob {
-      Ranges.number("after", after);
-    }
-  }
-
-  /**
-   * The latest bulk job of a partition.
-   *
-   * @param exists whether the partition belongs to a queue
-   * @param stalled why the job makes no progress; empty if it does
-   */
-  record JobStatus(TaskItem.Job job, boolean exists, Optional<String> stalled)
-      implements TaskMessage {}
-
-  /**
-   * Sent by the first partition to the others until {@link Ack} says that they are deleted.
-   *
-   * @param generation of the layout after the deletion
-   */
-  record DeletePartition(String queue, long generation)
-      implements TaskMessage, LeaderRequest<Ack>, OfQueue {
-    public DeletePartition {
-      Names.check(queue);
-      Ranges.number("generation", generation);
-    }
-  }
-
-  /** Requests the {@link TaskCounts} of a partition. */
-  record CountTasks() implements TaskMessage, LeaderRequest<TaskCounts> {}
-
-  /**
-   * The statistics of a partition.
-   *
-   * @param open the number of tasks without an outcome, including running tasks
-   * @param nodes the nodes that have workers
-   * @param oldest the milliseconds for which the oldest waiting task has been due
-   * @param isLimited whether the limits keep tasks from starting
-   * @param partitions the queue's number of partitions; 1 from all but the first partition
-   */
-  record TaskCounts(
-      long open,
-      long running,
-      long dead,
-      List<Id> nodes,
-      long oldest,
-      boolean isPaused,
-      Optional<TaskItem.Limits> limits,
-      boolean isLimited,
-      int partitions,
-      Optional<TaskItem.Retries> retries)
-      implements TaskMessage {
-    public TaskCounts {
-      nodes = List.copyOf(nodes);
-    }
-  }
-
   /** Requests a {@link TaskPage} of the tasks after an id, or from the start if it is empty. */
   record ListTasks(TaskFilter kind, String after, int max)
       implements TaskMessage, LeaderRequest<TaskPage> {
@@ -233,69 +137,6 @@ public sealed interface TaskMessage extends Message {
   record TaskPage(List<TaskInfo> tasks) implements TaskMessage {
     public TaskPage {
       tasks = List.copyOf(tasks);
-    }
-  }
-
-  /** Pauses or resumes a partition. */
-  record SetPaused(String queue, boolean isPaused)
-      implements TaskMessage, LeaderRequest<Ack>, OfQueue {
-    public SetPaused {
-      Names.check(queue);
-    }
-  }
-
-  /** Sets or removes the limits of a partition. */
-  record SetLimits(String queue, Optional<TaskItem.Limits> limits)
-      implements TaskMessage, LeaderRequest<Ack>, OfQueue {
-    public SetLimits {
-      Names.check(queue);
-    }
-  }
-
-  /** Sets or removes the retry policy of a partition. */
-  record SetRetries(String queue, Optional<TaskItem.Retries> retries)
-      implements TaskMessage, LeaderRequest<Ack>, OfQueue {
-    public SetRetries {
-      Names.check(queue);
-    }
-  }
-
-  /** Creates or replaces a schedule. */
-  record PutSchedule(
-      String queue, String name, String times, int missed, boolean overlaps, NewTask task)
-      implements TaskMessage, LeaderRequest<SchedulePage>, OfQueue {
-    public PutSchedule {
-      Names.check(queue);
-      TaskFields.schedule(name, times, missed);
-    }
-  }
-
-  /** Requests the schedule with this name. */
-  record FindSchedule(String name) implements TaskMessage, LeaderRequest<SchedulePage> {
-    public FindSchedule {
-      Names.check(name);
-    }
-  }
-
-  /** Requests a page of the schedules whose names follow this one; an empty page is the last. */
-  record ListSchedules(String after) implements TaskMessage, LeaderRequest<SchedulePage> {
-    public ListSchedules {
-      Ranges.length("the cursor", after, Names.MAX_BYTES);
-    }
-  }
-
-  /** One page of a list of schedules. */
-  record SchedulePage(List<ScheduleInfo> schedules) implements TaskMessage {
-    public SchedulePage {
-      schedules = List.copyOf(schedules);
-    }
-  }
-
-  /** Removes, pauses or resumes a schedule. */
-  record UpdateSchedule(String name, boolean ends, boolean isPaused)
-      implements TaskMessage, LeaderRequest<Ack> {
-    public UpdateSchedule {
-      Names.check(name);
     }
   }
 
@@ -318,7 +159,7 @@ public sealed interface TaskMessage extends Message {
       long expireAfter,
       long timeout,
       String lane,
-      Optional<TaskItem.Retries> retries,
+      Optional<QueueItem.Retries> retries,
       UnknownFields unknown) {
     public NewTask {
       TaskFields.body(body);
@@ -446,28 +287,6 @@ public sealed interface TaskMessage extends Message {
     /** Returns a copy for a list, which would be too large with bodies. */
     public TaskInfo withoutBody() {
       return new TaskInfo(id, state, attempt, attempts, reason, result, Optional.empty());
-    }
-  }
-
-  /**
-   * The status of a schedule.
-   *
-   * @param next the next occurrence in epoch milliseconds; 0 if there is none
-   * @param last the latest occurrence that got a task; 0 if there was none
-   * @param reason the reason why no task is being enqueued now
-   */
-  record ScheduleInfo(
-      String name,
-      String times,
-      boolean isPaused,
-      long next,
-      long last,
-      String lastTask,
-      long added,
-      long skipped,
-      String reason) {
-    public ScheduleInfo {
-      Names.check(name);
     }
   }
 }

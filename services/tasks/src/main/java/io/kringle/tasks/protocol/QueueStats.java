@@ -2,15 +2,12 @@ package io.kringle.tasks.protocol;
 
 import io.kringle.QueueLimits;
 import io.kringle.QueueStatus;
-import io.kringle.tasks.TasksStats;
-import io.kringle.tasks.messages.TaskItem;
+import io.kringle.tasks.messages.QueueItem;
+import io.kringle.tasks.messages.QueueMessage.TaskCounts;
 import io.kringle.tasks.messages.TaskMessage;
-import io.kringle.tasks.messages.TaskMessage.TaskCounts;
 import io.kringle.tasks.protocol.partition.PartitionLeader;
-import io.kringle.tasks.protocol.worker.AttemptCounts;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -44,7 +41,7 @@ final class QueueStats {
         partitions.stream()
             .flatMap(each -> each.retries().stream())
             .findFirst()
-            .map(TaskItem.Retries::toApi),
+            .map(QueueItem.Retries::toApi),
         reason(partitions, waiting, oldest, nodes));
   }
 
@@ -57,15 +54,22 @@ final class QueueStats {
     }
   }
 
-  static TasksStats stats(Collection<Partition> partitions, AttemptCounts attempts) {
+  static List<QueueStatus> queues(List<Partition> partitions) {
     Map<String, List<TaskCounts>> queues = new TreeMap<>();
-    Set<String> warnings = new TreeSet<>();
-    for (Partition leader : partitions) {
-      TaskCounts counts = leader.counts();
-      if (!leader.queue().isEmpty()) {
-        queues.computeIfAbsent(leader.queue(), none -> new ArrayList<>()).add(counts);
+    for (Partition each : partitions) {
+      if (!each.queue().isEmpty()) {
+        queues.computeIfAbsent(each.queue(), none -> new ArrayList<>()).add(each.counts());
       }
-      String queue = "queue '" + leader.queue() + "' has ";
+    }
+    return queues.entrySet().stream().map(each -> sum(each.getKey(), each.getValue())).toList();
+  }
+
+  /** Returns the conditions that deserve an operator's attention. */
+  static List<String> warnings(List<Partition> partitions) {
+    Set<String> warnings = new TreeSet<>();
+    for (Partition each : partitions) {
+      TaskCounts counts = each.counts();
+      String queue = "queue '" + each.queue() + "' has ";
       if (counts.dead() > 0) {
         warnings.add(
             queue + "dead tasks: see 'task list --state dead', then 'task retry' or 'task remove'");
@@ -74,11 +78,7 @@ final class QueueStats {
         warnings.add(queue + "due tasks but no workers");
       }
     }
-    return new TasksStats(
-        queues.entrySet().stream().map(each -> sum(each.getKey(), each.getValue())).toList(),
-        attempts.done(),
-        attempts.failed(),
-        warnings.stream().limit(MAX_WARNINGS).toList());
+    return warnings.stream().limit(MAX_WARNINGS).toList();
   }
 
   /** Returns the first limits found. Partitions can differ while the limits are being changed. */
@@ -86,7 +86,7 @@ final class QueueStats {
     return partitions.stream()
         .flatMap(each -> each.limits().stream())
         .findFirst()
-        .map(TaskItem.Limits::toApi)
+        .map(QueueItem.Limits::toApi)
         .orElse(QueueLimits.NONE);
   }
 

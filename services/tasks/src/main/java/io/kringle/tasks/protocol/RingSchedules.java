@@ -1,6 +1,5 @@
 package io.kringle.tasks.protocol;
 
-import io.kringle.Names;
 import io.kringle.Schedule;
 import io.kringle.ScheduleStatus;
 import io.kringle.TaskOptions;
@@ -8,7 +7,8 @@ import io.kringle.common.Bytes;
 import io.kringle.common.Failure;
 import io.kringle.common.Result;
 import io.kringle.replication.service.LeaderRequest;
-import io.kringle.replication.service.ServiceHost;
+import io.kringle.ring.Message;
+import io.kringle.tasks.messages.ScheduleMessage;
 import io.kringle.tasks.messages.TaskMessage;
 import io.kringle.tasks.protocol.origin.PartitionClient;
 import io.kringle.tasks.protocol.origin.Producer;
@@ -26,77 +26,51 @@ import java.util.function.Function;
  * Manages schedules, which enqueue recurring tasks: at most one per occurrence, and never early.
  * The first partition of a queue stores its schedules.
  *
- * <p>Methods are called within steps of the node. Each callback runs once, in a later step.
+ * <p>Methods are called within steps of the node, with valid names. Each callback runs once, in a
+ * later step.
  */
 public final class RingSchedules {
-  private final ServiceHost node;
   private final PartitionClient requests;
+  private final String queue;
 
-  RingSchedules(ServiceHost node, PartitionClient requests) {
-    this.node = node;
+  RingSchedules(PartitionClient requests, String queue) {
     this.requests = requests;
+    this.queue = queue;
   }
 
   /** Creates or replaces a schedule; {@code INVALID} if the times are malformed or never occur. */
   public void put(
-      String queue,
       String name,
       Schedule schedule,
       Bytes body,
       TaskOptions options,
       Consumer<Result<ScheduleStatus>> done) {
+    Optional<Failure> invalid = Producer.checkSize(body).or(() -> check(schedule, options));
+    if (invalid.isPresent()) {
+      requests.later(done, Result.failed(invalid.get()));
+      return;
+    }
+    TaskMessage.NewTask task = Producer.task(body, options);
     send(
-        queue,
-        request(queue, name, schedule, body, options),
+        new ScheduleMessage.PutSchedule(
+            queue, name, schedule.times(), schedule.missed(), schedule.overlaps(), task),
         page -> status(page.schedules().get(0)),
         done);
   }
 
-  private static Result<TaskMessage.PutSchedule> request(
-      String queue, String name, Schedule schedule, Bytes body, TaskOptions options) {
-    Optional<Failure> tooLarge = Producer.checkSize(body);
-    if (tooLarge.isPresent()) {
-      return Result.failed(tooLarge.get());
-    }
+  private static Optional<Failure> check(Schedule schedule, TaskOptions options) {
     boolean hasTime = options.at().isPresent() || !options.delay().equals(Duration.ZERO);
-    if (hasTime || options.unique().isPresent() || options.lane().isPresent()) {
-      return invalid(TaskMessage.NOT_REPEATABLE);
-    }
-    return checked(queue, name)
-        .then(good -> Recurrence.parse(schedule.times()))
-        .map(
-            good ->
-                new TaskMessage.PutSchedule(
-                    queue,
-                    name,
-                    schedule.times(),
-                    schedule.missed(),
-                    schedule.overlaps(),
-                    Producer.task(body, options)));
+    return hasTime || options.unique().isPresent() || options.lane().isPresent()
+        ? Optional.of(Failure.of(Failure.Kind.INVALID, ScheduleMessage.NOT_REPEATABLE))
+        : Recurrence.parse(schedule.times()).fold(valid -> Optional.empty(), Optional::of);
   }
 
-  private static <T> Result<T> invalid(String reason) {
-    return Result.failed(Failure.Kind.INVALID, reason);
+  private <R extends Message, T> void send(
+      LeaderRequest<R> request, Function<R, T> value, Consumer<Result<T>> done) {
+    requests.request(queue, 0, request, result -> done.accept(result.map(value)));
   }
 
-  private static Result<String> checked(String queue, String name) {
-    return Names.validate(queue)
-        .<Result<String>>map(reason -> invalid("the name of a queue " + reason))
-        .or(() -> Names.validate(name).map(reason -> invalid("the name of a schedule " + reason)))
-        .orElseGet(() -> Result.ok(name));
-  }
-
-  /** Sends a valid request to the first partition, or reports an invalid one in a later step. */
-  private <Q extends LeaderRequest<R>, R extends TaskMessage, T> void send(
-      String queue, Result<Q> request, Function<R, T> value, Consumer<Result<T>> done) {
-    if (request instanceof Result.Ok<Q> ok) {
-      requests.request(queue, 0, ok.value(), result -> done.accept(result.map(value)));
-    } else if (request instanceof Result.Failed<Q> failed) {
-      node.world().after(Duration.ZERO, () -> done.accept(Result.failed(failed.failure())));
-    }
-  }
-
-  private static ScheduleStatus status(TaskMessage.ScheduleInfo known) {
+  private static ScheduleStatus status(ScheduleMessage.ScheduleInfo known) {
     return new ScheduleStatus(
         known.name(),
         known.times(),
@@ -115,30 +89,27 @@ public final class RingSchedules {
     return millis == 0 ? Optional.empty() : Optional.of(Instant.ofEpochMilli(millis));
   }
 
-  public void find(String queue, String name, Consumer<Result<Optional<ScheduleStatus>>> done) {
+  public void find(String name, Consumer<Result<Optional<ScheduleStatus>>> done) {
     send(
-        queue,
-        checked(queue, name).map(TaskMessage.FindSchedule::new),
+        new ScheduleMessage.FindSchedule(name),
         page -> page.schedules().stream().findFirst().map(RingSchedules::status),
         done);
   }
 
   /** Lists the schedules of a queue, sorted by name. */
-  public void list(String queue, Consumer<Result<List<ScheduleStatus>>> done) {
-    list(queue, new ArrayList<>(), done);
+  public void list(Consumer<Result<List<ScheduleStatus>>> done) {
+    list(new ArrayList<>(), done);
   }
 
-  private void list(
-      String queue, List<ScheduleStatus> listed, Consumer<Result<List<ScheduleStatus>>> done) {
+  private void list(List<ScheduleStatus> listed, Consumer<Result<List<ScheduleStatus>>> done) {
     String after = listed.isEmpty() ? "" : listed.get(listed.size() - 1).name();
     send(
-        queue,
-        checked(queue, queue).map(valid -> new TaskMessage.ListSchedules(after)),
+        new ScheduleMessage.ListSchedules(after),
         page -> page.schedules().stream().map(RingSchedules::status).toList(),
         result -> {
           if (result instanceof Result.Ok<List<ScheduleStatus>> ok && !ok.value().isEmpty()) {
             listed.addAll(ok.value());
-            list(queue, listed, done);
+            list(listed, done);
           } else {
             done.accept(result.map(last -> List.copyOf(listed)));
           }
@@ -146,21 +117,12 @@ public final class RingSchedules {
   }
 
   /** Pauses or resumes a schedule; false if it does not exist. */
-  public void pause(String queue, String name, boolean pauses, Consumer<Result<Boolean>> done) {
-    update(queue, name, false, pauses, done);
+  public void pause(String name, boolean pauses, Consumer<Result<Boolean>> done) {
+    send(new ScheduleMessage.UpdateSchedule(name, false, pauses), TaskMessage.Ack::isApplied, done);
   }
 
   /** Removes a schedule; false if it does not exist. */
-  public void remove(String queue, String name, Consumer<Result<Boolean>> done) {
-    update(queue, name, true, false, done);
-  }
-
-  private void update(
-      String queue, String name, boolean ends, boolean pauses, Consumer<Result<Boolean>> done) {
-    send(
-        queue,
-        checked(queue, name).map(valid -> new TaskMessage.UpdateSchedule(name, ends, pauses)),
-        TaskMessage.Ack::isApplied,
-        done);
+  public void remove(String name, Consumer<Result<Boolean>> done) {
+    send(new ScheduleMessage.UpdateSchedule(name, true, false), TaskMessage.Ack::isApplied, done);
   }
 }

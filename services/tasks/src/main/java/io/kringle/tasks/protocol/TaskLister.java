@@ -33,14 +33,11 @@ final class TaskLister {
     this.done = done;
   }
 
-  /** Starts after the given task id, or at the beginning if the id is empty. */
-  void start(String after) {
-    int first = after.isEmpty() ? 0 : Partitions.ofTaskId(after);
+  /** Starts in a partition, after a task of it unless the id is empty. */
+  void start(int partition, String after) {
     requests.layout(
         queue,
-        result ->
-            result.proceed(
-                done, layout -> list(first, layout.partitions(), Partitions.localId(after))));
+        result -> result.proceed(done, layout -> list(partition, layout.partitions(), after)));
   }
 
   private void list(int partition, int partitions, String after) {

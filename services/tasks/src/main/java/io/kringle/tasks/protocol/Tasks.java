@@ -14,6 +14,9 @@ import io.kringle.TaskStatus;
 import io.kringle.common.Bytes;
 import io.kringle.common.Failure;
 import io.kringle.common.Result;
+import io.kringle.node.spi.HealthReport;
+import io.kringle.node.spi.Layer;
+import io.kringle.node.spi.MetricsSnapshot;
 import io.kringle.replication.CollectionKind;
 import io.kringle.replication.service.LeaderRequest;
 import io.kringle.replication.service.ReplicatedService;
@@ -22,8 +25,8 @@ import io.kringle.replication.service.ServiceHost;
 import io.kringle.tasks.BulkAction;
 import io.kringle.tasks.TaskPerformer;
 import io.kringle.tasks.TasksConfig;
-import io.kringle.tasks.TasksStats;
-import io.kringle.tasks.messages.TaskItem;
+import io.kringle.tasks.messages.QueueItem;
+import io.kringle.tasks.messages.QueueMessage;
 import io.kringle.tasks.messages.TaskMessage;
 import io.kringle.tasks.messages.TaskMessage.Ack;
 import io.kringle.tasks.protocol.origin.BulkCall;
@@ -37,10 +40,11 @@ import io.kringle.tasks.protocol.worker.QueueWorker;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.Function;
-import java.util.function.Supplier;
 
 /**
  * Implements task queues on one node: its producers, its workers, and the partitions that it leads.
@@ -49,9 +53,16 @@ import java.util.function.Supplier;
  * failed, unless it is cancelled or expires. Each attempt is committed before it starts, so an
  * attempt that crashes its process still counts.
  *
- * <p>Not thread-safe; called within steps of the node. Each callback runs once, in a later step.
+ * <p>Not thread-safe; called within steps of the node, with valid names of queues. Each callback
+ * runs once, in a later step.
  */
-public final class Tasks {
+public final class Tasks implements Layer {
+  /** The kind under which a node lists the queues of which it leads a partition. */
+  public static final String QUEUES = "queues";
+
+  /** The kind under which a node lists the queues that have a suspended partition there. */
+  public static final String SUSPENDED_QUEUES = "suspended-queues";
+
   private static final int MAX_LISTED_QUEUES = 200;
   private static final Duration STOP_TIMEOUT = Duration.ofSeconds(1);
   private static final Duration POLL_INTERVAL = Duration.ofMillis(5);
@@ -59,9 +70,8 @@ public final class Tasks {
   private final ServiceHost node;
   private final Producer producer;
   private final PartitionClient requests;
-  private final RingSchedules schedules;
 
-  private final AttemptCounts attempts = new AttemptCounts();
+  final AttemptCounts attempts = new AttemptCounts();
 
   /** The next worker session. Its upper half is the node's boot id. */
   private long sessions;
@@ -78,9 +88,8 @@ public final class Tasks {
   private Tasks(ServiceHost node, ServiceBuilder<PartitionLeader> service) {
     this.node = node;
     this.leaders = service.start(node);
-    this.requests = new PartitionClient(leaders.client());
-    this.producer = new Producer(node, requests);
-    this.schedules = new RingSchedules(node, requests);
+    this.requests = new PartitionClient(node.world(), leaders.client());
+    this.producer = new Producer(requests);
   }
 
   /**
@@ -107,16 +116,12 @@ public final class Tasks {
    * @param done true, also if the queue exists with this number; {@code REFUSED} if with another
    */
   public void create(String queue, int partitions, Consumer<Result<Boolean>> done) {
-    if (checkName(queue, done)) {
-      requests.request(
-          queue,
-          0,
-          new TaskMessage.CreateQueue(queue, partitions),
-          result ->
-              done.accept(
-                  result.then(
-                      current -> created(queue, partitions, current.layout().partitions()))));
-    }
+    requests.request(
+        queue,
+        0,
+        new QueueMessage.CreateQueue(queue, partitions),
+        result ->
+            done.accept(result.then(layout -> created(queue, partitions, layout.partitions()))));
   }
 
   private static Result<Boolean> created(String queue, int wanted, int actual) {
@@ -132,17 +137,12 @@ public final class Tasks {
    * Enqueues a task, and creates the queue on first use.
    *
    * @param done receives the task once it is committed; {@code UNAVAILABLE} or {@code OVERLOADED}
-   *     if it was not and will not be enqueued; {@code OUTCOME_UNKNOWN} if it may be; {@code
-   *     INVALID}; or {@code TOO_LARGE}
+   *     if it was not and will not be enqueued; {@code OUTCOME_UNKNOWN} if it may be; or {@code
+   *     TOO_LARGE}
    */
   public void enqueue(
       String queue, Bytes body, TaskOptions options, Consumer<Result<EnqueuedTask>> done) {
-    if (checkName(queue, done)) {
-      Producer.checkSize(body)
-          .ifPresentOrElse(
-              tooLarge -> later(done, Result.failed(tooLarge)),
-              () -> producer.add(queue, body, options, done));
-    }
+    producer.add(queue, body, options, done);
   }
 
   /** Enqueues tasks in order, with one result each; see {@link KringleQueue#enqueueAll}. */
@@ -150,22 +150,7 @@ public final class Tasks {
       String queue,
       List<TaskRequest<Bytes>> tasks,
       Consumer<Result<List<Result<EnqueuedTask>>>> done) {
-    if (checkName(queue, done)) {
-      producer.addAll(queue, tasks, done);
-    }
-  }
-
-  /** Returns whether the name is valid; otherwise fails the call in a later step. */
-  private <T> boolean checkName(String queue, Consumer<Result<T>> done) {
-    Optional<String> violation = Names.validate(queue);
-    violation.ifPresent(
-        reason ->
-            later(done, Result.failed(Failure.Kind.INVALID, "the name of a queue " + reason)));
-    return violation.isEmpty();
-  }
-
-  private <T> void later(Consumer<Result<T>> done, Result<T> result) {
-    node.world().after(Duration.ZERO, () -> done.accept(result));
+    producer.addAll(queue, tasks, done);
   }
 
   /** Starts a worker that stops when the result is closed, within a step. */
@@ -197,6 +182,7 @@ public final class Tasks {
    *
    * @param done called once, when the results are acknowledged or the timeout has expired
    */
+  @Override
   public void stop(Runnable done) {
     work.forEach(QueueWorker::stop);
     awaitEnd(node.world().now() + STOP_TIMEOUT.toNanos(), done);
@@ -216,7 +202,7 @@ public final class Tasks {
         queue,
         id,
         TaskMessage.FindTask::new,
-        found -> found.task().map(task -> TaskLister.status(id, task)),
+        page -> page.tasks().stream().findFirst().map(task -> TaskLister.status(id, task)),
         Optional.empty(),
         done);
   }
@@ -228,24 +214,22 @@ public final class Tasks {
       String after,
       int max,
       Consumer<Result<List<TaskStatus>>> done) {
-    if (!checkName(queue, done)) {
-      return;
-    }
-    if (!after.isEmpty() && Partitions.ofTaskId(after) < 0) {
-      later(done, Result.failed(Failure.Kind.INVALID, "malformed task id: " + after));
+    int first = after.isEmpty() ? 0 : Partitions.ofTaskId(after);
+    if (first < 0) {
+      requests.later(done, Result.failed(Failure.Kind.INVALID, "malformed task id: " + after));
     } else {
-      new TaskLister(requests, queue, kind, max, done).start(after);
+      new TaskLister(requests, queue, kind, max, done).start(first, Partitions.localId(after));
     }
   }
 
   /** Cancels an open task and notifies its worker; true also if it was cancelled already. */
   public void cancel(String queue, String id, Consumer<Result<Boolean>> done) {
-    cancelOrRetry(queue, id, false, done);
+    ask(queue, id, task -> new TaskMessage.CancelOrRetry(task, false), Ack::isApplied, false, done);
   }
 
   /** Enqueues a dead task again with fresh attempts; true also if the task is still open. */
   public void retry(String queue, String id, Consumer<Result<Boolean>> done) {
-    cancelOrRetry(queue, id, true, done);
+    ask(queue, id, task -> new TaskMessage.CancelOrRetry(task, true), Ack::isApplied, false, done);
   }
 
   /** Removes a dead task; false if there is no dead task with this id. */
@@ -259,20 +243,7 @@ public final class Tasks {
    * @param done the count; {@code OUTCOME_UNKNOWN} if the action may be incomplete
    */
   public void bulk(String queue, BulkAction action, Consumer<Result<Long>> done) {
-    if (checkName(queue, done)) {
-      new BulkCall(node, requests, queue, action, done).start();
-    }
-  }
-
-  private void cancelOrRetry(
-      String queue, String id, boolean retries, Consumer<Result<Boolean>> done) {
-    ask(
-        queue,
-        id,
-        inner -> new TaskMessage.CancelOrRetry(inner, retries),
-        Ack::isApplied,
-        false,
-        done);
+    new BulkCall(requests, queue, action, done).start();
   }
 
   /** Sends a request to a task's partition, or returns {@code none} if the id is malformed. */
@@ -284,11 +255,9 @@ public final class Tasks {
       T none,
       Consumer<Result<T>> done) {
     int partition = Partitions.ofTaskId(id);
-    if (!checkName(queue, done)) {
-      return;
-    }
+
     if (partition < 0) {
-      later(done, Result.ok(none));
+      requests.later(done, Result.ok(none));
     } else {
       requests.request(
           queue,
@@ -299,17 +268,15 @@ public final class Tasks {
   }
 
   public void status(String queue, Consumer<Result<QueueStatus>> done) {
-    if (checkName(queue, done)) {
-      requests.requestAll(
-          queue,
-          new TaskMessage.CountTasks(),
-          result -> done.accept(result.map(counts -> QueueStats.sum(queue, counts))));
-    }
+    requests.requestAll(
+        queue,
+        new QueueMessage.CountTasks(),
+        result -> done.accept(result.map(counts -> QueueStats.sum(queue, counts))));
   }
 
   /** Pauses or resumes a queue; true once all partitions have committed the change. */
   public void pause(String queue, boolean pauses, Consumer<Result<Boolean>> done) {
-    updateAll(queue, () -> new TaskMessage.SetPaused(queue, pauses), done);
+    updateAll(queue, new QueueMessage.SetPaused(queue, pauses), done);
   }
 
   /**
@@ -317,34 +284,52 @@ public final class Tasks {
    * tasks continue.
    */
   public void limit(String queue, QueueLimits limits, Consumer<Result<Boolean>> done) {
-    updateAll(queue, () -> new TaskMessage.SetLimits(queue, TaskItem.Limits.of(limits)), done);
+    updateAll(queue, new QueueMessage.SetLimits(queue, QueueItem.Limits.of(limits)), done);
   }
 
   /** Sets or removes the retry policy; true once all partitions have committed the change. */
   public void retryPolicy(
       String queue, Optional<RetryPolicy> policy, Consumer<Result<Boolean>> done) {
-    updateAll(
-        queue, () -> new TaskMessage.SetRetries(queue, policy.map(TaskItem.Retries::of)), done);
+    updateAll(queue, new QueueMessage.SetRetries(queue, policy.map(QueueItem.Retries::of)), done);
   }
 
-  private void updateAll(
-      String queue, Supplier<LeaderRequest<Ack>> request, Consumer<Result<Boolean>> done) {
-    if (checkName(queue, done)) {
-      requests.requestAll(queue, request.get(), result -> done.accept(result.map(acks -> true)));
+  private void updateAll(String queue, LeaderRequest<Ack> request, Consumer<Result<Boolean>> done) {
+    requests.requestAll(queue, request, result -> done.accept(result.map(acks -> true)));
+  }
+
+  public RingSchedules schedules(String queue) {
+    return new RingSchedules(requests, queue);
+  }
+
+  /** Returns the partitions that this node leads, summed per queue and sorted by name. */
+  public List<QueueStatus> queues() {
+    return QueueStats.queues(leaders.map(QueueStats.Partition::of));
+  }
+
+  @Override
+  public void health(HealthReport report) {
+    QueueStats.warnings(leaders.map(QueueStats.Partition::of)).forEach(report::warning);
+  }
+
+  @Override
+  public void metrics(MetricsSnapshot metrics) {
+    metrics
+        .counter("tasks.attempts.done", attempts.done())
+        .counter("tasks.attempts.failed", attempts.failed());
+  }
+
+  @Override
+  public Map<String, List<String>> resources() {
+    Map<String, List<String>> names = new TreeMap<>();
+    names.put(QUEUES, led());
+    if (!suspended().isEmpty()) {
+      names.put(SUSPENDED_QUEUES, suspended());
     }
-  }
-
-  public RingSchedules schedules() {
-    return schedules;
-  }
-
-  /** Returns the statistics of the partitions that this node leads. */
-  public TasksStats stats() {
-    return QueueStats.stats(leaders.map(QueueStats.Partition::of), attempts);
+    return names;
   }
 
   /** Returns the names of up to 200 queues of which this node leads a partition. */
-  public List<String> led() {
+  List<String> led() {
     return leaders.map(PartitionLeader::queue).stream()
         .filter(queue -> !queue.isEmpty())
         .distinct()
@@ -354,7 +339,7 @@ public final class Tasks {
   }
 
   /** Returns the queues that have a suspended partition here; its id if the name is unreadable. */
-  public List<String> suspended() {
+  private List<String> suspended() {
     return leaders.suspended().stream()
         .map(items -> new SuspendedPartition(items).queue().orElse(items.id().toString()))
         .distinct()
@@ -362,6 +347,7 @@ public final class Tasks {
         .toList();
   }
 
+  @Override
   public void checkInvariants() {
     leaders.loaded().forEach(PartitionLeader::checkInvariants);
   }

@@ -4,6 +4,7 @@ import io.kringle.EnqueuedTask;
 import io.kringle.KringleFuture;
 import io.kringle.KringleQueue;
 import io.kringle.KringleSchedules;
+import io.kringle.Names;
 import io.kringle.QueueLimits;
 import io.kringle.QueueStatus;
 import io.kringle.Registration;
@@ -21,17 +22,23 @@ import io.kringle.node.spi.CallQueue;
 import io.kringle.node.spi.admission.ResourcePool;
 import io.kringle.node.spi.json.PayloadType;
 import io.kringle.tasks.BulkAction;
+import io.kringle.tasks.protocol.Tasks;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.BiConsumer;
 import java.util.function.BiFunction;
+import java.util.function.Consumer;
 import java.util.stream.IntStream;
 
-/** Implements {@link KringleQueue}: serializes tasks, and passes each call to the tasks layer. */
+/**
+ * Implements {@link KringleQueue}: validates each call, serializes tasks, and passes the call to
+ * the tasks layer.
+ */
 record LiveQueue<T>(
-    LiveTasks tasks,
+    WorkerRuntime workers,
     CallQueue calls,
     String name,
     PayloadType<T> types,
@@ -40,7 +47,7 @@ record LiveQueue<T>(
 
   @Override
   public KringleQueue<T> needs(ResourceRequest... newNeeds) {
-    return new LiveQueue<>(tasks, calls, name, types, ResourcePool.sums(List.of(newNeeds)));
+    return new LiveQueue<>(workers, calls, name, types, ResourcePool.sums(List.of(newNeeds)));
   }
 
   @Override
@@ -51,9 +58,7 @@ record LiveQueue<T>(
             throw new IllegalArgumentException(
                 "partitions must be between 1 and " + MAX_PARTITIONS + ", was " + partitions);
           }
-          return calls
-              .<Boolean>ask((stack, done) -> TasksLayer.tasks(stack).create(name, partitions, done))
-              .thenAccept(done -> {});
+          return change((tasks, done) -> tasks.create(name, partitions, done));
         });
   }
 
@@ -63,9 +68,10 @@ record LiveQueue<T>(
         () -> {
           Bytes body = Bytes.of(types.write(Objects.requireNonNull(task, "the task is null")));
           Objects.requireNonNull(options, "the options are null");
+          checkName("queue", name);
           return calls.ask(
               "enqueue",
-              (stack, done) -> TasksLayer.tasks(stack).enqueue(name, body, options, done));
+              (stack, done) -> stack.layer(Tasks.class).enqueue(name, body, options, done));
         });
   }
 
@@ -87,8 +93,9 @@ record LiveQueue<T>(
         requests.stream()
             .map(each -> new TaskRequest<>(Bytes.of(types.write(each.task())), each.options()))
             .toList();
+    checkName("queue", name);
     return calls.ask(
-        "enqueue", (stack, done) -> TasksLayer.tasks(stack).enqueueAll(name, encoded, done));
+        "enqueue", (stack, done) -> stack.layer(Tasks.class).enqueueAll(name, encoded, done));
   }
 
   private static EnqueuedTask valueOf(Result<EnqueuedTask> result) {
@@ -114,14 +121,18 @@ record LiveQueue<T>(
     if (concurrency < 1) {
       throw new IllegalArgumentException("concurrency must be at least 1, was " + concurrency);
     }
-    return tasks.begin(
-        name, concurrency, resources, (body, context) -> handler.apply(types.read(body), context));
+    return workers.start(
+        name,
+        concurrency,
+        resources,
+        (stack, slots, performer) -> stack.layer(Tasks.class).serve(name, slots, performer),
+        (body, context) -> handler.apply(types.read(body), context));
   }
 
   @Override
   public KringleFuture<Optional<TaskStatus>> find(String id) {
     Objects.requireNonNull(id, "the id is null");
-    return calls.ask((stack, done) -> TasksLayer.tasks(stack).find(name, id, done));
+    return ask((tasks, done) -> tasks.find(name, id, done));
   }
 
   @Override
@@ -134,77 +145,63 @@ record LiveQueue<T>(
             throw new IllegalArgumentException(
                 "the page size must be between 1 and " + MAX_PAGE_SIZE + ", was " + max);
           }
-          return calls.ask(
-              (stack, done) -> TasksLayer.tasks(stack).list(name, kind, after, max, done));
+          return ask((tasks, done) -> tasks.list(name, kind, after, max, done));
         });
   }
 
   @Override
   public KringleFuture<QueueStatus> status() {
-    return tasks.status(name);
+    return ask((tasks, done) -> tasks.status(name, done));
   }
 
   @Override
   public KringleFuture<Void> pause() {
-    return pause(true);
+    return change((tasks, done) -> tasks.pause(name, true, done));
   }
 
   @Override
   public KringleFuture<Void> resume() {
-    return pause(false);
-  }
-
-  private KringleFuture<Void> pause(boolean pauses) {
-    return calls
-        .<Boolean>ask((stack, done) -> TasksLayer.tasks(stack).pause(name, pauses, done))
-        .thenAccept(done -> {});
+    return change((tasks, done) -> tasks.pause(name, false, done));
   }
 
   @Override
   public KringleFuture<Void> limit(QueueLimits limits) {
     Objects.requireNonNull(limits, "the limits are null");
-    return calls
-        .<Boolean>ask((stack, done) -> TasksLayer.tasks(stack).limit(name, limits, done))
-        .thenAccept(done -> {});
+    return change((tasks, done) -> tasks.limit(name, limits, done));
   }
 
   @Override
   public KringleFuture<Void> retryPolicy(RetryPolicy policy) {
-    return setRetryPolicy(Optional.of(Objects.requireNonNull(policy, "the policy is null")));
+    Objects.requireNonNull(policy, "the policy is null");
+    return change((tasks, done) -> tasks.retryPolicy(name, Optional.of(policy), done));
   }
 
   @Override
   public KringleFuture<Void> removeRetryPolicy() {
-    return setRetryPolicy(Optional.empty());
-  }
-
-  private KringleFuture<Void> setRetryPolicy(Optional<RetryPolicy> policy) {
-    return calls
-        .<Boolean>ask((stack, done) -> TasksLayer.tasks(stack).retryPolicy(name, policy, done))
-        .thenAccept(done -> {});
+    return change((tasks, done) -> tasks.retryPolicy(name, Optional.empty(), done));
   }
 
   @Override
   public KringleSchedules<T> schedules() {
-    return new LiveSchedules<>(calls, name, types);
+    return new LiveSchedules<>(this);
   }
 
   @Override
   public KringleFuture<Boolean> cancel(String id) {
     Objects.requireNonNull(id, "the id is null");
-    return calls.ask((stack, done) -> TasksLayer.tasks(stack).cancel(name, id, done));
+    return ask((tasks, done) -> tasks.cancel(name, id, done));
   }
 
   @Override
   public KringleFuture<Boolean> retry(String id) {
     Objects.requireNonNull(id, "the id is null");
-    return calls.ask((stack, done) -> TasksLayer.tasks(stack).retry(name, id, done));
+    return ask((tasks, done) -> tasks.retry(name, id, done));
   }
 
   @Override
   public KringleFuture<Boolean> removeDead(String id) {
     Objects.requireNonNull(id, "the id is null");
-    return calls.ask((stack, done) -> TasksLayer.tasks(stack).removeDead(name, id, done));
+    return ask((tasks, done) -> tasks.removeDead(name, id, done));
   }
 
   @Override
@@ -228,6 +225,26 @@ record LiveQueue<T>(
   }
 
   private KringleFuture<Long> bulk(BulkAction action) {
-    return calls.ask((stack, done) -> TasksLayer.tasks(stack).bulk(name, action, done));
+    return ask((tasks, done) -> tasks.bulk(name, action, done));
+  }
+
+  private KringleFuture<Void> change(BiConsumer<Tasks, Consumer<Result<Boolean>>> operation) {
+    return ask(operation).thenRun(() -> {});
+  }
+
+  /** Runs an operation in a step of the node, unless the name of this queue is invalid. */
+  <R> KringleFuture<R> ask(BiConsumer<Tasks, Consumer<Result<R>>> operation) {
+    return calls.validating(
+        () -> {
+          checkName("queue", name);
+          return calls.ask((stack, done) -> operation.accept(stack.layer(Tasks.class), done));
+        });
+  }
+
+  static void checkName(String of, String name) {
+    Optional<String> violation = Names.validate(name);
+    if (violation.isPresent()) {
+      throw new IllegalArgumentException("the name of a " + of + " " + violation.get());
+    }
   }
 }

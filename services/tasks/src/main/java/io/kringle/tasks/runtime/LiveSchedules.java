@@ -6,64 +6,66 @@ import io.kringle.Schedule;
 import io.kringle.ScheduleStatus;
 import io.kringle.TaskOptions;
 import io.kringle.common.Bytes;
-import io.kringle.node.spi.CallQueue;
-import io.kringle.node.spi.json.PayloadType;
+import io.kringle.common.Result;
+import io.kringle.tasks.protocol.RingSchedules;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 
 /** Implements the public API for the recurring tasks of one queue. */
-record LiveSchedules<T>(CallQueue calls, String queue, PayloadType<T> types)
-    implements KringleSchedules<T> {
+record LiveSchedules<T>(LiveQueue<T> queue) implements KringleSchedules<T> {
 
   @Override
   public KringleFuture<ScheduleStatus> put(
       String name, Schedule schedule, T task, TaskOptions options) {
-    return calls.validating(
-        () -> {
-          Objects.requireNonNull(name, "the name is null");
-          Objects.requireNonNull(schedule, "the schedule is null");
-          Objects.requireNonNull(options, "the options are null");
-          Bytes body = Bytes.of(types.write(Objects.requireNonNull(task, "the task is null")));
-          return calls.ask(
-              (stack, done) ->
-                  TasksLayer.tasks(stack)
-                      .schedules()
-                      .put(queue, name, schedule, body, options, done));
-        });
+    Objects.requireNonNull(schedule, "the schedule is null");
+    Objects.requireNonNull(options, "the options are null");
+    Objects.requireNonNull(task, "the task is null");
+    return queue
+        .calls()
+        .validating(
+            () -> {
+              Bytes body = Bytes.of(queue.types().write(task));
+              return ask(name, (all, done) -> all.put(name, schedule, body, options, done));
+            });
   }
 
   @Override
   public KringleFuture<Optional<ScheduleStatus>> find(String name) {
-    Objects.requireNonNull(name, "the name is null");
-    return calls.ask((stack, done) -> TasksLayer.tasks(stack).schedules().find(queue, name, done));
+    return ask(name, (all, done) -> all.find(name, done));
   }
 
   @Override
   public KringleFuture<List<ScheduleStatus>> list() {
-    return calls.ask((stack, done) -> TasksLayer.tasks(stack).schedules().list(queue, done));
+    return queue.ask((tasks, done) -> tasks.schedules(queue.name()).list(done));
   }
 
   @Override
   public KringleFuture<Boolean> pause(String name) {
-    return pause(name, true);
+    return ask(name, (all, done) -> all.pause(name, true, done));
   }
 
   @Override
   public KringleFuture<Boolean> resume(String name) {
-    return pause(name, false);
-  }
-
-  private KringleFuture<Boolean> pause(String name, boolean pauses) {
-    Objects.requireNonNull(name, "the name is null");
-    return calls.ask(
-        (stack, done) -> TasksLayer.tasks(stack).schedules().pause(queue, name, pauses, done));
+    return ask(name, (all, done) -> all.pause(name, false, done));
   }
 
   @Override
   public KringleFuture<Boolean> remove(String name) {
-    Objects.requireNonNull(name, "the name is null");
-    return calls.ask(
-        (stack, done) -> TasksLayer.tasks(stack).schedules().remove(queue, name, done));
+    return ask(name, (all, done) -> all.remove(name, done));
+  }
+
+  private <R> KringleFuture<R> ask(
+      String name, BiConsumer<RingSchedules, Consumer<Result<R>>> operation) {
+    return queue
+        .calls()
+        .validating(
+            () -> {
+              LiveQueue.checkName("schedule", Objects.requireNonNull(name, "the name is null"));
+              return queue.ask(
+                  (tasks, done) -> operation.accept(tasks.schedules(queue.name()), done));
+            });
   }
 }

@@ -1,19 +1,15 @@
 package io.kringle.tasks.runtime;
 
-import io.kringle.Kringle;
 import io.kringle.KringleFuture;
 import io.kringle.KringleQueue;
 import io.kringle.KringleTasks;
+import io.kringle.MemberList;
 import io.kringle.QueueLimits;
 import io.kringle.QueueStatus;
-import io.kringle.Registration;
-import io.kringle.ResourceRequest;
-import io.kringle.node.spi.CallQueue;
-import io.kringle.node.spi.FeatureRuntime;
 import io.kringle.node.spi.MetricsSnapshot;
 import io.kringle.node.spi.NodeContext;
 import io.kringle.node.spi.ProtocolStack;
-import io.kringle.node.spi.json.PayloadTypes;
+import io.kringle.tasks.protocol.Tasks;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -26,20 +22,13 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /** The application's entry point to the durable task queues on a running node. */
-final class LiveTasks implements KringleTasks, FeatureRuntime {
+final class LiveTasks extends WorkerRuntime implements KringleTasks {
   private static final Duration LIST_TIMEOUT = Duration.ofSeconds(5);
 
-  private final CallQueue calls;
-  private final TaskWorkers workers;
-  private final Kringle node;
   private final QueueMeters meters;
-  private final PayloadTypes types;
 
   LiveTasks(NodeContext context) {
-    calls = context.calls();
-    workers = new TaskWorkers(context);
-    node = context.node();
-    types = context.payloadTypes();
+    super(context);
     meters = new QueueMeters(context.meters());
   }
 
@@ -50,33 +39,32 @@ final class LiveTasks implements KringleTasks, FeatureRuntime {
 
   @Override
   public void metrics(ProtocolStack stack, MetricsSnapshot metrics) {
-    meters.update(TasksLayer.tasks(stack).stats().queues());
+    meters.update(stack.layer(Tasks.class).queues());
   }
 
   @Override
   public <T> KringleQueue<T> queue(String name, Class<T> type) {
-    return new LiveQueue<>(
-        this, calls, Objects.requireNonNull(name, "the name is null"), types.of(type), List.of());
+    Objects.requireNonNull(name, "the name is null");
+    return new LiveQueue<>(this, context.calls(), name, context.payloadTypes().of(type), List.of());
   }
 
   @Override
   public KringleFuture<List<QueueStatus>> queues() {
-    return node.members()
-        .list(LIST_TIMEOUT)
-        .thenCompose(
-            ring -> {
-              CompletionStage<List<QueueStatus>> all = CompletableFuture.completedFuture(List.of());
-              List<String> suspended = ring.resources(TasksLayer.SUSPENDED_QUEUES);
-              Set<String> queues = new TreeSet<>(ring.resources(TasksLayer.QUEUES));
-              queues.addAll(suspended);
-              for (String queue : queues) {
-                all =
-                    suspended.contains(queue)
-                        ? all.thenApply(some -> with(some, suspendedStatus(queue)))
-                        : all.thenCombine(status(queue), LiveTasks::with);
-              }
-              return all;
-            });
+    return context.node().members().list(LIST_TIMEOUT).thenCompose(this::statuses);
+  }
+
+  private CompletionStage<List<QueueStatus>> statuses(MemberList ring) {
+    CompletionStage<List<QueueStatus>> all = CompletableFuture.completedFuture(List.of());
+    List<String> suspended = ring.resources(Tasks.SUSPENDED_QUEUES);
+    Set<String> queues = new TreeSet<>(ring.resources(Tasks.QUEUES));
+    queues.addAll(suspended);
+    for (String queue : queues) {
+      all =
+          suspended.contains(queue)
+              ? all.thenApply(some -> with(some, suspendedStatus(queue)))
+              : all.thenCombine(queue(queue, byte[].class).status(), LiveTasks::with);
+    }
+    return all;
   }
 
   private static QueueStatus suspendedStatus(String queue) {
@@ -89,39 +77,5 @@ final class LiveTasks implements KringleTasks, FeatureRuntime {
     List<QueueStatus> all = new ArrayList<>(some);
     all.add(another);
     return all;
-  }
-
-  KringleFuture<QueueStatus> status(String queue) {
-    return calls.ask((stack, done) -> TasksLayer.tasks(stack).status(queue, done));
-  }
-
-  Registration begin(
-      String queue, int concurrency, List<ResourceRequest> needs, AttemptHandler handler) {
-    return workers.start(
-        queue,
-        concurrency,
-        needs,
-        (stack, slots, performer) -> TasksLayer.tasks(stack).serve(queue, slots, performer),
-        handler);
-  }
-
-  @Override
-  public void attach(ProtocolStack stack) {
-    workers.abandon();
-  }
-
-  @Override
-  public void close() {
-    workers.abandon();
-  }
-
-  @Override
-  public void restarted() {
-    workers.reopen();
-  }
-
-  @Override
-  public CompletionStage<Void> drain() {
-    return workers.drain();
   }
 }

@@ -4,16 +4,17 @@ import io.kringle.KringleClock;
 import io.kringle.KringleQueue;
 import io.kringle.NonRetryableException;
 import io.kringle.Registration;
+import io.kringle.ResourceRequest;
 import io.kringle.RetryAfterException;
 import io.kringle.common.Bytes;
 import io.kringle.node.spi.ApiFailures;
 import io.kringle.node.spi.CallQueue;
-import io.kringle.node.spi.Handlers;
 import io.kringle.node.spi.NodeContext;
 import io.kringle.node.spi.ProtocolStack;
 import io.kringle.node.spi.json.PayloadTypes;
 import io.kringle.tasks.TaskPerformer;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -37,8 +38,8 @@ final class LiveWorker implements Registration {
   private final String queue;
   private final int concurrency;
   private final TaskAdmission resources;
-  private final WorkerSource source;
-  private final AttemptHandler handler;
+  private final WorkerRuntime.Source source;
+  private final WorkerRuntime.Handler handler;
   private final Executor threads;
   private final Executor cancellations;
   private final Consumer<Throwable> logFailure;
@@ -59,12 +60,11 @@ final class LiveWorker implements Registration {
 
   LiveWorker(
       NodeContext context,
-      Handlers handlers,
       String queue,
       int concurrency,
-      TaskAdmission resources,
-      WorkerSource source,
-      AttemptHandler handler,
+      List<ResourceRequest> needs,
+      WorkerRuntime.Source source,
+      WorkerRuntime.Handler handler,
       Consumer<LiveWorker> over) {
     this.calls = context.calls();
     this.clock = context.loopClock();
@@ -72,12 +72,12 @@ final class LiveWorker implements Registration {
     this.types = context.payloadTypes();
     this.queue = queue;
     this.concurrency = concurrency;
-    this.resources = resources;
+    this.resources = new TaskAdmission(context.admission(), clock, queue, needs);
     this.handler = handler;
     String name = "queue '" + queue + "'";
-    this.threads = handlers.concurrent(name, concurrency);
-    this.cancellations = call -> handlers.run(name, call);
-    this.logFailure = thrown -> handlers.failed("a task of " + name, thrown);
+    this.threads = context.handlers().concurrent(name, concurrency);
+    this.cancellations = call -> context.handlers().run(name, call);
+    this.logFailure = thrown -> context.handlers().failed("a task of " + name, thrown);
     this.over = over;
   }
 

@@ -31,8 +31,7 @@ public final class TasksFeature implements Feature {
 
   @Override
   public Layer layer(LayerContext context) {
-    TasksConfig config = context.settings().get(TasksConfig.class);
-    return new TasksLayer(new Tasks(context.services(), config));
+    return new Tasks(context.services(), context.settings().get(TasksConfig.class));
   }
 
   @Override

@@ -18,8 +18,8 @@ class TaskWireNumbersTest {
           TaskMessage.Assignment.class,
           TaskMessage.AttemptResult.class,
           TaskMessage.TaskInfo.class,
-          TaskMessage.ScheduleInfo.class,
-          TaskItem.Starts.class);
+          ScheduleMessage.ScheduleInfo.class,
+          QueueItem.Starts.class);
 
   @Test
   void everyMessageHasWireNumberInTaskRange() {
@@ -27,7 +27,11 @@ class TaskWireNumbersTest {
     TaskWireNumbers.register(schema);
     Set<Class<?>> expected = new LinkedHashSet<>(PARTS);
     expected.addAll(List.of(TaskMessage.class.getPermittedSubclasses()));
+    expected.addAll(List.of(QueueMessage.class.getPermittedSubclasses()));
+    expected.addAll(List.of(ScheduleMessage.class.getPermittedSubclasses()));
     expected.addAll(List.of(TaskItem.class.getPermittedSubclasses()));
+    expected.addAll(List.of(QueueItem.class.getPermittedSubclasses()));
+
     assertThat(new LinkedHashSet<Class<?>>(schema.types().values())).isEqualTo(expected);
     assertThat(schema.types().keySet()).allMatch(number -> number >= 350 && number < 450);
   }

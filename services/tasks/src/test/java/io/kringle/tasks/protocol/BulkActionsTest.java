@@ -17,6 +17,7 @@ import io.kringle.tasks.BulkAction;
 import io.kringle.tasks.TaskPerformer;
 import io.kringle.tasks.TaskPerformer.Outcome;
 import io.kringle.tasks.TaskPerformer.Run;
+import io.kringle.tasks.messages.QueueItem;
 import io.kringle.tasks.messages.TaskItem;
 import io.kringle.tasks.protocol.worker.QueueWorker;
 import java.time.Duration;
@@ -147,7 +148,7 @@ class BulkActionsTest {
 
     assertThat(bulkUnderFaults(BulkAction.PURGE)).isEqualTo(2_500);
     assertThat(storedTypes())
-        .containsOnly(TaskItem.Metadata.class, TaskItem.Job.class, Receipt.class);
+        .containsOnly(QueueItem.Metadata.class, QueueItem.Job.class, Receipt.class);
 
     assertThat(add(10, BulkActionsTest::mixed)).allMatch(EnqueuedTask::isNew);
     fixture.cluster.run(Duration.ofSeconds(1)); // Late duplicates of the purge arrive.
@@ -169,7 +170,7 @@ class BulkActionsTest {
     fixture.awaitRuns(2);
 
     Cluster.Answer<Long> purge = start(BulkAction.PURGE);
-    fixture.cluster.run(() -> storedTypes().contains(TaskItem.Job.class), QueueFixture.LONG);
+    fixture.cluster.run(() -> storedTypes().contains(QueueItem.Job.class), QueueFixture.LONG);
     // The next task of its lane has priority 0, and so appears before the cursor.
     worker.outcomes.get(0).accept(new Outcome.Done(Optional.empty()));
     fixture.enqueue("new", TaskOptions.DEFAULT.lane("c"));
@@ -203,7 +204,7 @@ class BulkActionsTest {
     assertThat(bulkUnderFaults(BulkAction.REMOVE_DEAD)).isEqualTo(699);
     assertThat(status().dead()).isZero();
     assertThat(storedTypes())
-        .containsOnly(TaskItem.Metadata.class, TaskItem.Job.class, Receipt.class);
+        .containsOnly(QueueItem.Metadata.class, QueueItem.Job.class, Receipt.class);
   }
 
   @Test
@@ -228,14 +229,9 @@ class BulkActionsTest {
     this.<ScheduleStatus>call(
         done ->
             tasks()
-                .schedules()
+                .schedules(QUEUE)
                 .put(
-                    QUEUE,
-                    "s",
-                    Schedule.every("1s"),
-                    Bytes.utf8("scheduled"),
-                    TaskOptions.DEFAULT,
-                    done));
+                    "s", Schedule.every("1s"), Bytes.utf8("scheduled"), TaskOptions.DEFAULT, done));
     ManualWorker worker = new ManualWorker();
     fixture.node(1).work(2, worker);
     fixture.awaitRuns(2);
@@ -245,7 +241,7 @@ class BulkActionsTest {
     fixture.cluster.run(Duration.ofSeconds(5));
     assertThat(fixture.revoked).hasSize(2);
     assertThat(storedTypes())
-        .containsOnly(TaskItem.Metadata.class, TaskItem.Job.class, Receipt.class);
+        .containsOnly(QueueItem.Metadata.class, QueueItem.Job.class, Receipt.class);
     assertThat(fixture.cluster.nodes).allSatisfy(node -> assertThat(node.tasks.led()).isEmpty());
     assertThat(bulk(BulkAction.DELETE)).isZero();
 
@@ -267,7 +263,7 @@ class BulkActionsTest {
     create(3);
     add(3_000, BulkActionsTest::mixed);
     start(BulkAction.DELETE);
-    fixture.cluster.run(() -> storedTypes().contains(TaskItem.Job.class), QueueFixture.LONG);
+    fixture.cluster.run(() -> storedTypes().contains(QueueItem.Job.class), QueueFixture.LONG);
     fixture.cluster.nodes.forEach(Cluster.Node::kill);
     fixture.cluster.nodes.forEach(Cluster.Node::start);
     assertThat(storedTypes()).contains(TaskItem.OpenTask.class);
@@ -280,6 +276,6 @@ class BulkActionsTest {
     fixture.cluster.collections.findAll();
     fixture.cluster.run(Duration.ofSeconds(1));
 
-    assertThat(storedTypes()).containsOnly(TaskItem.Metadata.class, TaskItem.Job.class);
+    assertThat(storedTypes()).containsOnly(QueueItem.Metadata.class, QueueItem.Job.class);
   }
 }

@@ -12,13 +12,13 @@ import io.kringle.common.Failure;
 import io.kringle.common.Result;
 import io.kringle.ring.Message;
 import io.kringle.ring.UnknownFields;
-import io.kringle.tasks.messages.TaskItem;
+import io.kringle.tasks.messages.QueueItem;
+import io.kringle.tasks.messages.QueueMessage;
+import io.kringle.tasks.messages.ScheduleMessage;
 import io.kringle.tasks.messages.TaskMessage;
 import io.kringle.tasks.protocol.origin.Producer;
 import io.kringle.tasks.protocol.support.Partitions;
 import java.util.List;
-import java.util.Optional;
-import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -38,7 +38,7 @@ class InvalidRequestsTest {
   })
   void limitsThatTheApiRefusesCannotBeDecoded(int running, int starts, long period) {
     assertThatIllegalArgumentException()
-        .isThrownBy(() -> new TaskItem.Limits(running, starts, period, UnknownFields.NONE));
+        .isThrownBy(() -> new QueueItem.Limits(running, starts, period, UnknownFields.NONE));
   }
 
   @Test
@@ -47,13 +47,14 @@ class InvalidRequestsTest {
     assertThatIllegalArgumentException()
         .isThrownBy(() -> Producer.task(large, TaskOptions.DEFAULT));
     assertThatIllegalArgumentException()
-        .isThrownBy(() -> new TaskItem.Retries(1, 1, 1, 0, new UnknownFields(List.of(large))));
+        .isThrownBy(() -> new QueueItem.Retries(1, 1, 1, 0, new UnknownFields(List.of(large))));
   }
 
   @Test
   void aPartitionRejectsTheNameOfAnotherQueue() {
     assertRejected(
-        new TaskMessage.SetLimits("other", TaskItem.Limits.of(QueueLimits.NONE.withMaxRunning(1))));
+        new QueueMessage.SetLimits(
+            "other", QueueItem.Limits.of(QueueLimits.NONE.withMaxRunning(1))));
     QueueStatus status =
         cluster.await(node.<QueueStatus>call(done -> node.tasks.status(Cluster.QUEUE, done)));
     assertThat(status.limits()).isEqualTo(QueueLimits.NONE);
@@ -62,29 +63,11 @@ class InvalidRequestsTest {
   @Test
   void aScheduleRejectsATaskWithALane() {
     TaskMessage.NewTask task = Producer.task(Bytes.EMPTY, TaskOptions.DEFAULT.lane("lane"));
-    assertRejected(new TaskMessage.PutSchedule(Cluster.QUEUE, "name", "every 1s", 1, false, task));
+    assertRejected(
+        new ScheduleMessage.PutSchedule(Cluster.QUEUE, "name", "every 1s", 1, false, task));
   }
 
-  @Test
-  void theApiReportsAnInvalidNameInsteadOfThrowingInTheNode() {
-    List<Consumer<Consumer<Result<Boolean>>>> calls =
-        List.of(
-            done -> node.tasks.pause("", true, done),
-            done -> node.tasks.limit("", QueueLimits.NONE, done),
-            done -> node.tasks.retryPolicy("", Optional.empty(), done),
-            done -> node.tasks.schedules().pause(Cluster.QUEUE, "", true, done),
-            done -> node.tasks.schedules().remove(Cluster.QUEUE, "", done));
-    for (Consumer<Consumer<Result<Boolean>>> call : calls) {
-      Cluster.Answer<Boolean> answer = node.call(call);
-      cluster.run(answer::isThere, QueueFixture.LONG);
-      assertThat(answer.result())
-          .isInstanceOfSatisfying(
-              Result.Failed.class,
-              failed -> assertThat(failed.failure().kind()).isEqualTo(Failure.Kind.INVALID));
-    }
-  }
-
-  private void assertRejected(TaskMessage request) {
+  private void assertRejected(Message request) {
     Cluster.Answer<Message> answer =
         node.call(
             done ->

@@ -66,9 +66,7 @@ final class LeaderMemoryTest {
   private Result<ScheduleStatus> schedule(String into, String name, Schedule times, String body) {
     return attempt(
         done ->
-            tasks()
-                .schedules()
-                .put(into, name, times, Bytes.utf8(body), TaskOptions.DEFAULT, done));
+            tasks().schedules(into).put(name, times, Bytes.utf8(body), TaskOptions.DEFAULT, done));
   }
 
   private void restart(long limit) {

@@ -73,8 +73,8 @@ final class SchedulesTest {
                 done ->
                     node()
                         .tasks
-                        .schedules()
-                        .put(Cluster.QUEUE, "report", schedule, Bytes.utf8(body), options, done));
+                        .schedules(Cluster.QUEUE)
+                        .put("report", schedule, Bytes.utf8(body), options, done));
     cluster.run(answer::isThere, MINUTE);
     return answer.result();
   }
@@ -92,7 +92,7 @@ final class SchedulesTest {
         .await(
             node()
                 .<Optional<ScheduleStatus>>call(
-                    done -> node().tasks.schedules().find(Cluster.QUEUE, "report", done)))
+                    done -> node().tasks.schedules(Cluster.QUEUE).find("report", done)))
         .orElseThrow();
   }
 
@@ -139,7 +139,7 @@ final class SchedulesTest {
       cluster.await(
           node()
               .<Boolean>call(
-                  done -> node().tasks.schedules().pause(Cluster.QUEUE, "report", pauses, done)));
+                  done -> node().tasks.schedules(Cluster.QUEUE).pause("report", pauses, done)));
     }
     cluster.collections.moveSome();
     cluster.run(MINUTE.multipliedBy(3));
@@ -328,43 +328,39 @@ final class SchedulesTest {
   void aScheduleIsPausedResumedAndRemoved() {
     work();
     put(Schedule.every("10s"));
-    assertThat(manage((queues, done) -> queues.pause(Cluster.QUEUE, "report", true, done)))
-        .isTrue();
+    assertThat(manage((queues, done) -> queues.pause("report", true, done))).isTrue();
     cluster.run(MINUTE);
     assertThat(runs).isEmpty();
     assertThat(find().isPaused()).isTrue();
-    assertThat(manage((queues, done) -> queues.pause(Cluster.QUEUE, "report", false, done)))
-        .isTrue();
+    assertThat(manage((queues, done) -> queues.pause("report", false, done))).isTrue();
     cluster.run(Duration.ofSeconds(25));
     assertThat(runs).hasSize(2);
-    assertThat(manage((queues, done) -> queues.remove(Cluster.QUEUE, "report", done))).isTrue();
-    assertThat(manage((queues, done) -> queues.remove(Cluster.QUEUE, "report", done))).isFalse();
+    assertThat(manage((queues, done) -> queues.remove("report", done))).isTrue();
+    assertThat(manage((queues, done) -> queues.remove("report", done))).isFalse();
     cluster.run(MINUTE);
     assertThat(runs).hasSize(2);
     assertThat(
             cluster.await(
                 node()
                     .<List<ScheduleStatus>>call(
-                        done -> node().tasks.schedules().list(Cluster.QUEUE, done))))
+                        done -> node().tasks.schedules(Cluster.QUEUE).list(done))))
         .isEmpty();
   }
 
   private boolean manage(BiConsumer<RingSchedules, Consumer<Result<Boolean>>> how) {
-    return cluster.await(node().<Boolean>call(done -> how.accept(node().tasks.schedules(), done)));
+    return cluster.await(
+        node().<Boolean>call(done -> how.accept(node().tasks.schedules(Cluster.QUEUE), done)));
   }
 
   @Test
   void aRemovalThatIsRepeatedAfterALeaderChangeStillFindsItsSchedule() {
     Cluster.Node node = cluster.nodes.get(0);
-    RingSchedules schedules = node.tasks.schedules();
+    RingSchedules schedules = node.tasks.schedules(Cluster.QUEUE);
     for (int round = 0; round < 40; round++) {
       cluster.await(
           node.<ScheduleStatus>call(
-              done ->
-                  schedules.put(
-                      Cluster.QUEUE, "report", Schedule.every(HOUR), Bytes.EMPTY, options, done)));
-      Cluster.Answer<Boolean> removed =
-          node.call(done -> schedules.remove(Cluster.QUEUE, "report", done));
+              done -> schedules.put("report", Schedule.every(HOUR), Bytes.EMPTY, options, done)));
+      Cluster.Answer<Boolean> removed = node.call(done -> schedules.remove("report", done));
       // The removal is proposed, but not yet committed.
       cluster.run(Duration.ofMillis(2));
       cluster.collections.moveSome();

@@ -5,7 +5,7 @@ import io.kringle.common.Bytes;
 import io.kringle.replication.service.LeaderRequest;
 import io.kringle.ring.Id;
 import io.kringle.ring.Peer;
-import io.kringle.tasks.messages.TaskItem;
+import io.kringle.tasks.messages.QueueItem;
 import io.kringle.tasks.messages.TaskMessage;
 import io.kringle.tasks.messages.TaskMessage.EnqueueResponse;
 import io.kringle.tasks.protocol.origin.Producer;
@@ -23,7 +23,7 @@ final class TasksContractTest extends ServiceContract<EnqueueResponse> {
   protected LeaderRequest<EnqueueResponse> command(Peer sender) {
     return new TaskMessage.Enqueue(
         "mail",
-        TaskItem.Layout.DEFAULT.generation(),
+        QueueItem.Layout.DEFAULT.generation(),
         List.of(Producer.task(Bytes.utf8("hello"), TaskOptions.DEFAULT)));
   }
 

@@ -273,8 +273,8 @@ final class TasksTest {
         1, 2, run -> run.attempt() < 3 ? QueueFixture.fail(run) : QueueFixture.succeed(run));
     fixture.enqueue("a", TaskOptions.DEFAULT);
     fixture.cluster.run(Duration.ofSeconds(10));
-    assertThat(fixture.node(1).tasks.stats().done()).isEqualTo(1);
-    assertThat(fixture.node(1).tasks.stats().failed()).isEqualTo(2);
+    assertThat(fixture.node(1).tasks.attempts.done()).isEqualTo(1);
+    assertThat(fixture.node(1).tasks.attempts.failed()).isEqualTo(2);
   }
 
   @Test

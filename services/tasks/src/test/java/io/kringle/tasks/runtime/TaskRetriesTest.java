@@ -4,8 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
 import io.kringle.Kringle;
+import io.kringle.KringleException;
 import io.kringle.KringleQueue;
 import io.kringle.NonRetryableException;
+import io.kringle.QueueLimits;
 import io.kringle.RetryAfterException;
 import io.kringle.RetryPolicy;
 import io.kringle.Schedule;
@@ -13,6 +15,7 @@ import io.kringle.TaskContext;
 import io.kringle.TaskOptions;
 import io.kringle.TaskState;
 import io.kringle.TaskStatus;
+import io.kringle.node.spi.ApiFailures;
 import io.kringle.testing.SimulatedRing;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -58,6 +61,25 @@ final class TaskRetriesTest {
         IntStream.range(0, 4).filter(i -> ring.node(i).id().equals(id)).findFirst().orElseThrow();
     worker = (leader + 1) % 4;
     queue = ring.node(worker).tasks().queue("bake", String.class);
+  }
+
+  @Test
+  void theApiReportsAnInvalidNameInsteadOfThrowingInTheNode() {
+    KringleQueue<String> unnamed = ring.node(0).tasks().queue("", String.class);
+    List<CompletionStage<?>> calls =
+        List.of(
+            unnamed.enqueue("task"),
+            unnamed.status(),
+            unnamed.pause(),
+            unnamed.limit(QueueLimits.NONE),
+            unnamed.removeRetryPolicy(),
+            unnamed.schedules().list(),
+            queue.schedules().pause(""),
+            queue.schedules().remove(""));
+    for (CompletionStage<?> call : calls) {
+      Throwable failure = get(call.handle((value, thrown) -> thrown));
+      assertThat(ApiFailures.of(failure).kind()).isEqualTo(KringleException.Kind.INVALID);
+    }
   }
 
   @AfterEach

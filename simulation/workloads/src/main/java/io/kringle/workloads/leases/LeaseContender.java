@@ -1,6 +1,7 @@
 package io.kringle.workloads.leases;
 
 import io.kringle.common.Result;
+import io.kringle.leases.messages.LeaseMessage;
 import io.kringle.leases.protocol.LeaseSpec;
 import io.kringle.leases.protocol.LeasesLayer;
 import io.kringle.leases.protocol.LocalLease;
@@ -63,7 +64,10 @@ final class LeaseContender {
   private void acquire() {
     String name = random.pick(NAMES);
     if (name.equals(POOL) && random.chance(0.3)) {
-      layer.changePool(POOL, random.pick(RESOURCES), random.chance(0.7), result -> {});
+      layer.call(
+          POOL,
+          new LeaseMessage.ChangePool(POOL, random.pick(RESOURCES), random.chance(0.7)),
+          result -> {});
     }
     Optional<String> detached = Optional.of("a client").filter(holder -> random.chance(0.25));
     LeaseSpec spec =
@@ -97,7 +101,10 @@ final class LeaseContender {
             : random.between(Duration.ofMillis(100), Duration.ofSeconds(15));
     boolean isRevoked = random.chance(0.1);
     if (isRevoked) {
-      layer.revoke(spec.name(), belief.token(), result -> checker.revoked());
+      layer.call(
+          spec.name(),
+          new LeaseMessage.Revoke(spec.name(), belief.token()),
+          result -> checker.revoked());
     }
     node.after(time, () -> finish(belief, isRevoked));
   }
@@ -107,9 +114,9 @@ final class LeaseContender {
     LeaseSpec spec = belief.lease.spec();
     if (belief.isValid()) {
       long validUntil = layer.clock().getAsLong() + LeaseSpec.validity(spec.ttl()).toNanos();
-      layer.renew(
+      layer.call(
           spec.name(),
-          belief.token(),
+          new LeaseMessage.RenewDetached(spec.name(), belief.token()),
           result -> {
             if (result.isOk()) {
               belief.extended(validUntil);

@@ -111,12 +111,13 @@ final class ReclaimCheck {
     }
     List<String> unread = NAMES.stream().filter(name -> !readable.contains(name)).toList();
     for (String name : unread) {
-      LeaseMessage.ListNames query = new LeaseMessage.ListNames(false, name, "", 1);
+      LeaseMessage.ListNames query =
+          new LeaseMessage.ListNames(LeaseMessage.Kind.LEASE, name, "", 1);
       Consumer<Result<LeaseMessage.Listing>> done = page -> page.map(rows -> readable.add(name));
       context
           .random()
           .some(ring.awake(), 1)
-          .forEach(at -> inStep(at, layer -> layer.query(name, query, done)));
+          .forEach(at -> inStep(at, layer -> layer.call(name, query, done)));
     }
     return unread.stream().findFirst().map(name -> name + " cannot be read");
   }

@@ -14,7 +14,6 @@ import io.kringle.tasks.TaskPerformer;
 import io.kringle.tasks.TaskPerformer.Outcome;
 import io.kringle.tasks.TaskPerformer.Run;
 import io.kringle.tasks.protocol.Tasks;
-import io.kringle.tasks.runtime.TasksLayer;
 import io.kringle.testkit.Simulation;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -58,7 +57,7 @@ final class BacklogCheck {
   }
 
   private Tasks anyQueues() {
-    return ring.anyAwakeNode().layer(TasksLayer.class).tasks();
+    return ring.anyAwakeNode().layer(Tasks.class);
   }
 
   private Optional<String> order() {
@@ -141,7 +140,7 @@ final class BacklogCheck {
     private final StackNode node = ring.anyAwakeNode();
 
     void start(String queue) {
-      node.layer(TasksLayer.class).tasks().work(queue, 1, this);
+      node.layer(Tasks.class).work(queue, 1, this);
     }
 
     void await(int count) {

@@ -2,7 +2,6 @@ package io.kringle.workloads.tasks;
 
 import io.kringle.calls.messages.ServiceResponse;
 import io.kringle.calls.protocol.IdempotencyStore;
-import io.kringle.calls.runtime.CallsLayer;
 import io.kringle.common.Bytes;
 import io.kringle.common.Result;
 import io.kringle.sim.SeededRandom;
@@ -51,8 +50,7 @@ final class IdempotencyChecker {
   }
 
   private void call(StackNode node, String key, String name, String request) {
-    node.layer(CallsLayer.class)
-        .replies()
+    node.layer(IdempotencyStore.class)
         .once(
             key,
             name,

@@ -8,8 +8,8 @@ import io.kringle.ring.Id;
 import io.kringle.ring.Message;
 import io.kringle.ring.UnknownFields;
 import io.kringle.sim.ForwardingCollections;
+import io.kringle.tasks.messages.ScheduleMessage;
 import io.kringle.tasks.messages.TaskItem;
-import io.kringle.tasks.messages.TaskMessage;
 import java.lang.reflect.RecordComponent;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -65,7 +65,7 @@ final class MixedVersionChecker extends ForwardingCollections {
 
   @Override
   protected void pass(Receiver handler, Id collection, Message request, Consumer<Message> answer) {
-    isDefining = request instanceof TaskMessage.PutSchedule;
+    isDefining = request instanceof ScheduleMessage.PutSchedule;
     super.pass(handler, collection, request, answer);
     isDefining = false;
   }

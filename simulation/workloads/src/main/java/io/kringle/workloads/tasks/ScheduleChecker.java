@@ -9,7 +9,7 @@ import io.kringle.common.Result;
 import io.kringle.sim.stack.StackNode;
 import io.kringle.tasks.TaskPerformer.Run;
 import io.kringle.tasks.protocol.RingSchedules;
-import io.kringle.tasks.runtime.TasksLayer;
+import io.kringle.tasks.protocol.Tasks;
 import io.kringle.testkit.Simulation;
 import java.time.Duration;
 import java.time.Instant;
@@ -62,11 +62,9 @@ final class ScheduleChecker {
 
   private void put(StackNode node, String name, Schedule schedule) {
     if (!defined.contains(name)) {
-      node.layer(TasksLayer.class)
-          .tasks()
-          .schedules()
+      node.layer(Tasks.class)
+          .schedules(queue)
           .put(
-              queue,
               name,
               schedule,
               Bytes.utf8(BODY_PREFIX + name),
@@ -97,8 +95,8 @@ final class ScheduleChecker {
 
   /** Polls the frequent schedule, and returns a violation if it has stalled. */
   Optional<String> stopped(StackNode node) {
-    RingSchedules schedules = node.layer(TasksLayer.class).tasks().schedules();
-    schedules.find(queue, OFTEN, result -> statusReceived(node, result));
+    RingSchedules schedules = node.layer(Tasks.class).schedules(queue);
+    schedules.find(OFTEN, result -> statusReceived(node, result));
     boolean goesOn = defined.contains(OFTEN) && simulation.now() - lastAdded < MAX_PAUSE.toNanos();
     return goesOn
         ? Optional.empty()
@@ -111,8 +109,7 @@ final class ScheduleChecker {
     if (status.isPresent() && !status.get().last().equals(last)) {
       last = status.get().last();
       lastAdded = simulation.now();
-      node.layer(TasksLayer.class)
-          .tasks()
+      node.layer(Tasks.class)
           .find(
               queue,
               status.get().lastTask().orElseThrow(),

@@ -26,7 +26,6 @@ import io.kringle.tasks.TaskPerformer;
 import io.kringle.tasks.TaskPerformer.Outcome;
 import io.kringle.tasks.TaskPerformer.Run;
 import io.kringle.tasks.protocol.Tasks;
-import io.kringle.tasks.runtime.TasksLayer;
 import io.kringle.testkit.Simulation;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -170,7 +169,7 @@ final class TasksRun {
   }
 
   private Tasks anyQueues() {
-    return ring.anyAwakeNode().layer(TasksLayer.class).tasks();
+    return ring.anyAwakeNode().layer(Tasks.class);
   }
 
   private Optional<String> createQueue() {
@@ -234,8 +233,7 @@ final class TasksRun {
     for (SimulatedProcess<StackNode> process : hosts) {
       StackNode node = process.runningNode();
       if (working.add(node)) {
-        node.layer(TasksLayer.class)
-            .tasks()
+        node.layer(Tasks.class)
             .work(QUEUE, random.between(1, MAX_CONCURRENCY), new Worker(process, node));
       }
     }
@@ -250,8 +248,7 @@ final class TasksRun {
   /** Sets the limits, until all leaders have acknowledged them. */
   private void limit(StackNode node) {
     if (!isLimited && !limits.equals(QueueLimits.NONE)) {
-      node.layer(TasksLayer.class)
-          .tasks()
+      node.layer(Tasks.class)
           .limit(QUEUE, limits, (Result<Boolean> result) -> result.map(this::limited));
     }
   }
@@ -295,8 +292,7 @@ final class TasksRun {
 
   private void addAt(StackNode node) {
     TaskChecker.Added task = checker.add(options());
-    node.layer(TasksLayer.class)
-        .tasks()
+    node.layer(Tasks.class)
         .enqueue(
             QUEUE,
             Bytes.utf8(task.body),

@@ -11,7 +11,7 @@ import io.kringle.sim.stack.StackNode;
 import io.kringle.tasks.TaskPerformer;
 import io.kringle.tasks.TaskPerformer.Outcome;
 import io.kringle.tasks.TaskPerformer.Run;
-import io.kringle.tasks.runtime.TasksLayer;
+import io.kringle.tasks.protocol.Tasks;
 import io.kringle.testkit.Simulation;
 import java.time.Duration;
 import java.util.HashMap;
@@ -71,7 +71,7 @@ final class TenantFloodCheck implements TaskPerformer {
     add(1, SMALL, Duration.ZERO);
     List<Long> terms = BacklogCheck.terms(ring);
     due.replaceAll((id, before) -> simulation.now());
-    worker.layer(TasksLayer.class).tasks().work(QUEUE, TASKS, this);
+    worker.layer(Tasks.class).work(QUEUE, TASKS, this);
     for (int i = 0; i < TIMERS; i++) {
       add(1, "large", random.between(Duration.ofMillis(1), MAX_DELAY));
     }
@@ -102,8 +102,7 @@ final class TenantFloodCheck implements TaskPerformer {
     unanswered += count;
     for (int i = 0; i < count; i++) {
       origin
-          .layer(TasksLayer.class)
-          .tasks()
+          .layer(Tasks.class)
           .enqueue(QUEUE, Bytes.utf8(tenant), options, result -> added(result, delay));
     }
     simulation.runUntil(() -> unanswered == 0, TIMEOUT);

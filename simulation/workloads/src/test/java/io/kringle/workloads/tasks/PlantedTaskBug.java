@@ -13,6 +13,8 @@ import io.kringle.ring.UnknownFields;
 import io.kringle.ring.World;
 import io.kringle.sim.ForwardingCollections;
 import io.kringle.sim.WorldFilter;
+import io.kringle.tasks.messages.QueueItem;
+import io.kringle.tasks.messages.QueueMessage;
 import io.kringle.tasks.messages.TaskItem;
 import io.kringle.tasks.messages.TaskMessage;
 import java.time.Duration;
@@ -183,8 +185,8 @@ enum PlantedTaskBug {
       return altering(
           collections,
           request ->
-              request instanceof TaskMessage.SetRetries set
-                  ? new TaskMessage.SetRetries(set.queue(), Optional.empty())
+              request instanceof QueueMessage.SetRetries set
+                  ? new QueueMessage.SetRetries(set.queue(), Optional.empty())
                   : request);
     }
   },
@@ -427,7 +429,7 @@ enum PlantedTaskBug {
   }
 
   private static TaskMessage.NewTask with(
-      TaskMessage.NewTask task, String tenant, long delay, Optional<TaskItem.Retries> retries) {
+      TaskMessage.NewTask task, String tenant, long delay, Optional<QueueItem.Retries> retries) {
     return new TaskMessage.NewTask(
         task.body(),
         task.unique(),

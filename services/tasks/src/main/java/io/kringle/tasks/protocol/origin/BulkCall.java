@@ -2,24 +2,20 @@ package io.kringle.tasks.protocol.origin;
 
 import io.kringle.common.Failure;
 import io.kringle.common.Result;
-import io.kringle.replication.service.ServiceHost;
 import io.kringle.tasks.BulkAction;
-import io.kringle.tasks.messages.TaskItem;
-import io.kringle.tasks.messages.TaskMessage;
-import java.time.Duration;
+import io.kringle.tasks.messages.QueueItem;
+import io.kringle.tasks.messages.QueueMessage;
 import java.util.function.Consumer;
 
 /**
- * Runs a queue-wide job, such as a purge, in one partition after another, polling each to its end.
- * A deletion is sent to the first partition only, which passes it on.
+ * Runs a queue-wide job, such as a purge, in one partition after another, and waits for the end of
+ * each. A deletion is sent to the first partition only, which passes it on.
  *
  * <p>A job starts only directly after the job whose number the request names. So a request that is
  * duplicated or delayed cannot remove tasks that were added after the call returned.
  */
 public final class BulkCall {
-  private static final long MAX_POLL_MILLIS = 128;
 
-  private final ServiceHost node;
   private final PartitionClient requests;
   private final String queue;
   private final BulkAction action;
@@ -27,7 +23,6 @@ public final class BulkCall {
   private final long id;
   private int partitions = 1;
   private int partition;
-  private long pollMillis;
 
   private long total;
 
@@ -38,48 +33,38 @@ public final class BulkCall {
   private boolean mayHaveEffect;
 
   public BulkCall(
-      ServiceHost node,
-      PartitionClient requests,
-      String queue,
-      BulkAction action,
-      Consumer<Result<Long>> done) {
-    this.node = node;
+      PartitionClient requests, String queue, BulkAction action, Consumer<Result<Long>> done) {
     this.requests = requests;
     this.queue = queue;
     this.action = action;
     this.done = done;
-    this.id = node.world().random().nextLong();
+    this.id = requests.world().random().nextLong();
   }
 
   public void start() {
     requests.layout(queue, result -> result.proceed(done, this::start));
   }
 
-  private void start(TaskItem.Layout layout) {
+  private void start(QueueItem.Layout layout) {
     partitions = action == BulkAction.DELETE ? 1 : layout.partitions();
 
     poll();
   }
 
   private void poll() {
-    requests.request(queue, partition, new TaskMessage.GetJob(), this::onResponse);
+    requests.request(queue, partition, new QueueMessage.GetJob(), this::onResponse);
   }
 
-  private void pollLater() {
-    pollMillis = Math.min(MAX_POLL_MILLIS, 2 * pollMillis + 1);
-    node.world().after(Duration.ofMillis(pollMillis), this::poll);
-  }
-
-  private void onResponse(Result<TaskMessage.JobStatus> result) {
-    if (result instanceof Result.Ok<TaskMessage.JobStatus> ok) {
+  private void onResponse(Result<QueueMessage.JobStatus> result) {
+    if (result instanceof Result.Ok<QueueMessage.JobStatus> ok) {
       proceed(ok.value());
-    } else if (result instanceof Result.Failed<TaskMessage.JobStatus> failed) {
+    } else if (result instanceof Result.Failed<QueueMessage.JobStatus> failed) {
       fail(failed.failure().message());
     }
   }
 
-  private void proceed(TaskMessage.JobStatus status) {
-    TaskItem.Job job = status.job();
+  private void proceed(QueueMessage.JobStatus status) {
+    QueueItem.Job job = status.job();
     boolean isOwn = job.number() > 0 && job.id() == id;
     if (isOwn) {
       count = job.count();
@@ -89,12 +74,12 @@ public final class BulkCall {
       nextPartition();
     } else if (!job.isDone() && status.stalled().isEmpty()) {
 
-      pollLater();
+      poll();
     } else if (isOwn) {
       fail(status.stalled().orElseThrow());
     } else {
       mayHaveEffect = true;
-      TaskMessage.StartJob start = new TaskMessage.StartJob(job.number(), id, action);
+      QueueMessage.StartJob start = new QueueMessage.StartJob(job.number(), id, action);
       requests.request(queue, partition, start, this::onResponse);
     }
   }
@@ -102,7 +87,6 @@ public final class BulkCall {
   private void nextPartition() {
     total += Math.max(0, count);
     count = -1;
-    pollMillis = 0;
 
     if (++partition < partitions) {
       poll();

@@ -1,11 +1,9 @@
 package io.kringle.tasks.protocol.origin;
 
 import io.kringle.EnqueuedTask;
+import io.kringle.common.Alarm;
 import io.kringle.common.Failure;
 import io.kringle.common.Result;
-import io.kringle.replication.service.ServiceClient;
-import io.kringle.replication.service.ServiceHost;
-import io.kringle.ring.Id;
 import io.kringle.tasks.messages.TaskMessage;
 import io.kringle.tasks.messages.TaskMessage.EnqueueResponse;
 import io.kringle.tasks.protocol.origin.QueueProducer.Pending;
@@ -25,38 +23,27 @@ final class EnqueueBatcher {
   /** The maximum size of the tasks in one request, unless a single task is larger. */
   private static final int MAX_BYTES = 256 * 1024;
 
-  private final ServiceHost node;
   private final QueueProducer producer;
   private final String queue;
   private final int partition;
-  private final Id collection;
-  private final ServiceClient client;
+  private final PartitionClient requests;
   private final Deque<Pending> waiting = new ArrayDeque<>();
 
   private boolean isInFlight;
-  private boolean isDue;
+  private final Alarm batch;
 
-  EnqueueBatcher(
-      ServiceHost node, ServiceClient client, QueueProducer producer, String queue, int partition) {
-    this.node = node;
+  EnqueueBatcher(PartitionClient requests, QueueProducer producer, String queue, int partition) {
     this.producer = producer;
     this.queue = queue;
     this.partition = partition;
-    this.collection = Partitions.collection(queue, partition);
-    this.client = client;
+    this.requests = requests;
+    this.batch = new Alarm(requests.world(), this::send);
   }
 
   void add(Pending task) {
     waiting.add(task);
-    if (!isInFlight && !isDue) {
-      isDue = true;
-      node.world()
-          .after(
-              Duration.ZERO,
-              () -> {
-                isDue = false;
-                send();
-              });
+    if (!isInFlight) {
+      batch.within(Duration.ZERO);
     }
   }
 
@@ -85,7 +72,7 @@ final class EnqueueBatcher {
         new TaskMessage.Enqueue(
             queue, producer.generation(), tasks.stream().map(Pending::task).toList());
 
-    client.call(collection, request, result -> onResponse(tasks, result));
+    requests.request(queue, partition, request, result -> onResponse(tasks, result));
   }
 
   /** Counts the names too: they take space in the request and in the change that it causes. */

@@ -1,23 +1,25 @@
 package io.kringle.tasks.protocol.origin;
 
-import io.kringle.common.Failure;
+import io.kringle.common.Callbacks;
 import io.kringle.common.Result;
 import io.kringle.replication.service.LeaderRequest;
 import io.kringle.replication.service.ServiceClient;
 import io.kringle.ring.Message;
-import io.kringle.tasks.messages.TaskItem;
-import io.kringle.tasks.messages.TaskMessage;
+import io.kringle.ring.World;
+import io.kringle.tasks.messages.QueueItem;
+import io.kringle.tasks.messages.QueueMessage;
 import io.kringle.tasks.protocol.support.Partitions;
-import java.util.ArrayList;
+import java.time.Duration;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.stream.IntStream;
 
 /** Sends requests to the leaders of one or all partitions of a queue. */
-public final class PartitionClient {
-  final ServiceClient client;
+public record PartitionClient(World world, ServiceClient client) {
 
-  public PartitionClient(ServiceClient client) {
-    this.client = client;
+  /** Completes a call that needs no request, in a later step like any other. */
+  public <T> void later(Consumer<Result<T>> done, Result<T> result) {
+    world.after(Duration.ZERO, () -> done.accept(result));
   }
 
   public <R extends Message> void request(
@@ -25,12 +27,8 @@ public final class PartitionClient {
     client.call(Partitions.collection(queue, partition), request, done);
   }
 
-  public void layout(String queue, Consumer<Result<TaskItem.Layout>> done) {
-    request(
-        queue,
-        0,
-        new TaskMessage.GetLayout(),
-        result -> done.accept(result.map(TaskMessage.CurrentLayout::layout)));
+  public void layout(String queue, Consumer<Result<QueueItem.Layout>> done) {
+    request(queue, 0, new QueueMessage.GetLayout(), done);
   }
 
   /**
@@ -55,18 +53,15 @@ public final class PartitionClient {
       LeaderRequest<R> request,
       R first,
       Consumer<Result<List<R>>> done) {
-    List<R> replies = new ArrayList<>();
-    List<Failure> failures = new ArrayList<>();
-    Consumer<Result<R>> collect =
-        result -> {
-          result.fold(replies::add, failures::add);
-          if (replies.size() + failures.size() == partitions) {
-            done.accept(failures.isEmpty() ? Result.ok(replies) : Result.failed(failures.get(0)));
+    Callbacks.<Integer, Result<R>>gather(
+        IntStream.range(0, partitions).boxed().toList(),
+        (partition, reply) -> {
+          if (partition == 0) {
+            reply.accept(Result.ok(first));
+          } else {
+            request(queue, partition, request, reply);
           }
-        };
-    collect.accept(Result.ok(first));
-    for (int partition = 1; partition < partitions; partition++) {
-      request(queue, partition, request, collect);
-    }
+        },
+        replies -> done.accept(Result.all(replies)));
   }
 }

@@ -5,19 +5,17 @@ import io.kringle.KringleQueue;
 import io.kringle.TaskOptions;
 import io.kringle.TaskRequest;
 import io.kringle.common.Bytes;
+import io.kringle.common.Callbacks;
 import io.kringle.common.Failure;
 import io.kringle.common.Result;
-import io.kringle.replication.service.ServiceHost;
 import io.kringle.ring.UnknownFields;
-import io.kringle.tasks.messages.TaskItem;
+import io.kringle.tasks.messages.QueueItem;
 import io.kringle.tasks.messages.TaskMessage;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.SortedMap;
-import java.util.TreeMap;
 import java.util.function.Consumer;
 
 /**
@@ -31,17 +29,15 @@ public final class Producer {
   /** Partitions count whole milliseconds, and no task may start a fraction of one early. */
   private static final Duration ROUNDING_UP = Duration.ofMillis(1).minusNanos(1);
 
-  private final ServiceHost node;
   private final PartitionClient requests;
   private final Map<String, QueueProducer> producers = new HashMap<>();
   private int inFlight;
 
-  public Producer(ServiceHost node, PartitionClient requests) {
-    this.node = node;
+  public Producer(PartitionClient requests) {
     this.requests = requests;
   }
 
-  /** Adds a task; the caller has checked the name and the size. */
+  /** Adds a task; the caller has checked the name. */
   public void add(
       String queue, Bytes body, TaskOptions options, Consumer<Result<EnqueuedTask>> done) {
     if (hasCapacity(1, done)) {
@@ -54,34 +50,14 @@ public final class Producer {
       String queue,
       List<TaskRequest<Bytes>> tasks,
       Consumer<Result<List<Result<EnqueuedTask>>>> done) {
-    if (!hasCapacity(tasks.size(), done)) {
-      return;
-    }
-    SortedMap<Integer, Result<EnqueuedTask>> results = new TreeMap<>();
-    Runnable complete = () -> done.accept(Result.ok(List.copyOf(results.values())));
-    Submission submission = new Submission();
-    for (int i = 0; i < tasks.size(); i++) {
-      int index = i;
-      Bytes body = tasks.get(i).task();
-      Optional<Failure> tooLarge = checkSize(body);
-      if (tooLarge.isPresent()) {
-        results.put(index, Result.failed(tooLarge.get()));
-        continue;
-      }
-      submit(
-          queue,
-          body,
-          tasks.get(i).options(),
-          submission,
-          result -> {
-            results.put(index, result);
-            if (results.size() == tasks.size()) {
-              complete.run();
-            }
-          });
-    }
-    if (results.size() == tasks.size()) {
-      node.world().after(Duration.ZERO, complete);
+    if (tasks.isEmpty()) {
+      requests.later(done, Result.ok(List.of()));
+    } else if (hasCapacity(tasks.size(), done)) {
+      Submission submission = new Submission();
+      Callbacks.<TaskRequest<Bytes>, Result<EnqueuedTask>>gather(
+          tasks,
+          (each, added) -> submit(queue, each.task(), each.options(), submission, added),
+          results -> done.accept(Result.ok(results)));
     }
   }
 
@@ -102,11 +78,8 @@ public final class Producer {
     if (inFlight + count <= MAX_IN_FLIGHT) {
       return true;
     }
-    Result<T> overloaded =
-        Result.failed(
-            Failure.Kind.OVERLOADED,
-            MAX_IN_FLIGHT + " tasks are already being enqueued by this node; retry later");
-    node.world().after(Duration.ZERO, () -> done.accept(overloaded));
+    String reason = MAX_IN_FLIGHT + " tasks are already being enqueued by this node; retry later";
+    requests.later(done, Result.failed(Failure.Kind.OVERLOADED, reason));
     return false;
   }
 
@@ -116,6 +89,11 @@ public final class Producer {
       TaskOptions options,
       Submission submission,
       Consumer<Result<EnqueuedTask>> done) {
+    Optional<Failure> tooLarge = checkSize(body);
+    if (tooLarge.isPresent()) {
+      requests.later(done, Result.failed(tooLarge.get()));
+      return;
+    }
     inFlight++;
     TaskMessage.NewTask task = task(body, options);
     Consumer<Result<EnqueuedTask>> ended =
@@ -127,7 +105,7 @@ public final class Producer {
       producers.values().removeIf(QueueProducer::isIdle);
     }
     producers
-        .computeIfAbsent(queue, none -> new QueueProducer(node, requests, queue))
+        .computeIfAbsent(queue, none -> new QueueProducer(requests, queue))
         .add(new QueueProducer.Pending(task, submission, ended));
   }
 
@@ -143,7 +121,7 @@ public final class Producer {
         options.expireAfter().map(time -> Math.max(1, time.toMillis())).orElse(0L),
         options.timeout().toMillis(),
         options.lane().orElse(""),
-        options.retryPolicy().map(TaskItem.Retries::of),
+        options.retryPolicy().map(QueueItem.Retries::of),
         UnknownFields.NONE);
   }
 }

@@ -3,8 +3,7 @@ package io.kringle.tasks.protocol.origin;
 import io.kringle.EnqueuedTask;
 import io.kringle.common.Failure;
 import io.kringle.common.Result;
-import io.kringle.replication.service.ServiceHost;
-import io.kringle.tasks.messages.TaskItem;
+import io.kringle.tasks.messages.QueueItem;
 import io.kringle.tasks.messages.TaskMessage;
 import io.kringle.tasks.protocol.support.Partitions;
 import java.util.ArrayList;
@@ -24,13 +23,12 @@ final class QueueProducer {
   /** A batch of this size is worth a request of its own to the next partition. */
   private static final int BATCH_SIZE = 32;
 
-  private final ServiceHost node;
   private final PartitionClient requests;
   private final String queue;
   private final List<EnqueueBatcher> partitions = new ArrayList<>();
   private final List<Pending> rejected = new ArrayList<>();
   private final List<Pending> held = new ArrayList<>();
-  private TaskItem.Layout layout = TaskItem.Layout.DEFAULT;
+  private QueueItem.Layout layout = QueueItem.Layout.DEFAULT;
   private boolean isRefreshing;
   private int turn;
 
@@ -38,8 +36,7 @@ final class QueueProducer {
   record Pending(
       TaskMessage.NewTask task, Submission submission, Consumer<Result<EnqueuedTask>> done) {}
 
-  QueueProducer(ServiceHost node, PartitionClient requests, String queue) {
-    this.node = node;
+  QueueProducer(PartitionClient requests, String queue) {
     this.requests = requests;
     this.queue = queue;
   }
@@ -68,7 +65,7 @@ final class QueueProducer {
 
   private EnqueueBatcher partition(int number) {
     while (partitions.size() <= number) {
-      partitions.add(new EnqueueBatcher(node, requests.client, this, queue, partitions.size()));
+      partitions.add(new EnqueueBatcher(requests, this, queue, partitions.size()));
     }
     return partitions.get(number);
   }
@@ -96,22 +93,22 @@ final class QueueProducer {
     }
   }
 
-  private Result<TaskItem.Layout> newer(TaskItem.Layout read) {
+  private Result<QueueItem.Layout> newer(QueueItem.Layout read) {
     return read.generation() > layout.generation()
         ? Result.ok(read)
         : Result.failed(Failure.Kind.UNAVAILABLE, "queue '" + queue + "' is being deleted");
   }
 
-  private void refreshed(Result<TaskItem.Layout> result) {
+  private void refreshed(Result<QueueItem.Layout> result) {
     List<Pending> tasks = new ArrayList<>(rejected);
     tasks.addAll(held);
     rejected.clear();
     held.clear();
     isRefreshing = false;
-    if (result instanceof Result.Ok<TaskItem.Layout> ok) {
+    if (result instanceof Result.Ok<QueueItem.Layout> ok) {
       layout = ok.value();
       tasks.forEach(this::add);
-    } else if (result instanceof Result.Failed<TaskItem.Layout> failed) {
+    } else if (result instanceof Result.Failed<QueueItem.Layout> failed) {
       // Whatever became of the read, these tasks were certainly not added.
       Failure failure = Failure.of(Failure.Kind.UNAVAILABLE, failed.failure().message());
       tasks.forEach(task -> task.done().accept(Result.failed(failure)));

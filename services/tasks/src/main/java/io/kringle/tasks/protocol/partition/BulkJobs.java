@@ -3,11 +3,15 @@ package io.kringle.tasks.protocol.partition;
 import io.kringle.common.Failure;
 import io.kringle.common.Result;
 import io.kringle.replication.service.CollectionView;
+import io.kringle.replication.service.OpenRequest;
+import io.kringle.ring.Message;
 import io.kringle.tasks.BulkAction;
-import io.kringle.tasks.messages.TaskItem;
+import io.kringle.tasks.messages.QueueItem;
+import io.kringle.tasks.messages.QueueMessage;
 import io.kringle.tasks.messages.TaskMessage;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.function.Supplier;
 
 /**
  * Runs a queue partition's bulk jobs, such as purges, one at a time. A job is a sequence of bounded
@@ -32,7 +36,7 @@ final class BulkJobs {
   /** The work of one job in one term. */
   interface Batches {
     /** Proposes the next change with the job's progress. After a failure, the call is retried. */
-    Optional<Failure> next(TaskItem.Job job);
+    Optional<Failure> next(QueueItem.Job job);
 
     /** Returns whether work that this job waits for has responded since the last call. */
     default boolean isProgressingElsewhere() {
@@ -53,14 +57,14 @@ final class BulkJobs {
     resume();
   }
 
-  Result<TaskMessage.JobStatus> start(TaskMessage.StartJob request) {
-    TaskItem.Job last = partition.job();
+  Result<QueueMessage.JobStatus> start(QueueMessage.StartJob request) {
+    QueueItem.Job last = partition.job();
     boolean isNext = request.after() == last.number() && exists();
     Optional<Failure> refused = Optional.empty();
     if (isNext && partition.isDeleting()) {
       return Result.failed(partition.busy());
     } else if (isNext && (last.isDone() || stalled().isPresent())) {
-      TaskItem.Metadata metadata = partition.metadata();
+      QueueItem.Metadata metadata = partition.metadata();
       refused =
           begin(
               request.id(),
@@ -73,11 +77,11 @@ final class BulkJobs {
   }
 
   /** Deletes a partition other than the first. The generation makes the request idempotent. */
-  Result<TaskMessage.Ack> deletePartition(TaskMessage.DeletePartition request) {
-    TaskItem.Metadata metadata = partition.metadata();
+  void deletePartition(QueueMessage.DeletePartition request, OpenRequest<TaskMessage.Ack> open) {
+    QueueItem.Metadata metadata = partition.metadata();
     Optional<String> problem = stalled();
     if (metadata.layout().generation() < request.generation() && !partition.isDeleting()) {
-      TaskItem.Layout fence = new TaskItem.Layout(request.generation(), 1);
+      QueueItem.Layout fence = new QueueItem.Layout(request.generation(), 1);
       problem =
           begin(
                   0,
@@ -85,12 +89,33 @@ final class BulkJobs {
                   metadata.plusOpen(-metadata.open()).named(request.queue()).withLayout(fence))
               .map(Failure::message);
     }
-    return PartitionState.unless(
-        problem.map(reason -> Failure.of(Failure.Kind.UNAVAILABLE, reason)),
-        new TaskMessage.Ack(!partition.isDeleting()));
+    if (problem.isPresent()) {
+      open.complete(Result.failed(Failure.Kind.UNAVAILABLE, problem.get()));
+    } else {
+      respond(
+          open,
+          partition.isRunning(BulkAction.DELETE),
+          () -> new TaskMessage.Ack(!partition.isDeleting()));
+    }
   }
 
-  private Optional<Failure> begin(long id, BulkAction action, TaskItem.Metadata metadata) {
+  void awaitEnd(OpenRequest<QueueMessage.JobStatus> open) {
+    respond(open, !partition.job().isDone() && stalled().isEmpty(), this::status);
+  }
+
+  /** Responds now, or else at the end of the job. A long job also responds in between. */
+  private <R extends Message> void respond(
+      OpenRequest<R> open, boolean waits, Supplier<R> response) {
+    Runnable respond = () -> open.respond(response.get());
+    if (waits) {
+      open.hold(this, respond);
+      open.expireAfter(OpenRequest.MAX_WAIT, respond);
+    } else {
+      respond.run();
+    }
+  }
+
+  private Optional<Failure> begin(long id, BulkAction action, QueueItem.Metadata metadata) {
     long cutoff = action == BulkAction.PURGE ? partition.sequence() : partition.now();
     CollectionView.WriteBatch draft = partition.items.batch();
     record(draft, partition.job().next(id, action, cutoff));
@@ -103,7 +128,7 @@ final class BulkJobs {
 
   private void resume() {
     partition.reloadJob();
-    TaskItem.Job job = partition.job();
+    QueueItem.Job job = partition.job();
     if (job.isDone()) {
       return;
     }
@@ -115,14 +140,14 @@ final class BulkJobs {
               case DELETE -> new DeletionJob(partition);
             });
     refusal = Optional.empty();
-    progressedAt = partition.context.world().now();
+    progressedAt = partition.context.now();
     schedule(Duration.ZERO);
   }
 
   private void schedule(Duration delay) {
     if (!isScheduled) {
       isScheduled = true;
-      partition.items.whenCommitted(() -> partition.context.world().after(delay, this::step));
+      partition.items.whenCommitted(() -> partition.context.after(delay, this::step));
     }
   }
 
@@ -132,7 +157,10 @@ final class BulkJobs {
     refusal = batches.orElseThrow().next(partition.job());
     partition.reloadJob();
     if (refusal.isEmpty() || batches.orElseThrow().isProgressingElsewhere()) {
-      progressedAt = partition.context.world().now();
+      progressedAt = partition.context.now();
+    }
+    if (partition.job().isDone()) {
+      partition.context.wake(this);
     }
     if (!partition.job().isDone()) {
       schedule(refusal.isEmpty() ? Duration.ZERO : RETRY_DELAY);
@@ -145,8 +173,8 @@ final class BulkJobs {
     progressed.run();
   }
 
-  TaskMessage.JobStatus status() {
-    return new TaskMessage.JobStatus(partition.job(), exists(), stalled());
+  private QueueMessage.JobStatus status() {
+    return new QueueMessage.JobStatus(partition.job(), exists(), stalled());
   }
 
   private boolean exists() {
@@ -154,12 +182,12 @@ final class BulkJobs {
   }
 
   private Optional<String> stalled() {
-    boolean isLate = partition.context.world().now() - progressedAt > STALL_TIMEOUT.toNanos();
+    boolean isLate = partition.context.now() - progressedAt > STALL_TIMEOUT.toNanos();
     return refusal.filter(any -> isLate).map(Failure::message);
   }
 
   /** Adds the state of a job to a change. */
-  static void record(CollectionView.WriteBatch draft, TaskItem.Job job) {
+  static void record(CollectionView.WriteBatch draft, QueueItem.Job job) {
     draft.put(PartitionKeys.JOB, job);
   }
 }

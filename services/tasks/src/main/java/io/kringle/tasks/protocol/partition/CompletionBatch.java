@@ -5,6 +5,7 @@ import io.kringle.TaskState;
 import io.kringle.common.Bytes;
 import io.kringle.common.Failure;
 import io.kringle.replication.service.CollectionView;
+import io.kringle.tasks.messages.QueueItem;
 import io.kringle.tasks.messages.TaskItem;
 import io.kringle.tasks.messages.TaskItem.OpenTask;
 import io.kringle.tasks.messages.TaskMessage;
@@ -140,11 +141,11 @@ final class CompletionBatch {
             .task()
             .retries()
             .or(partition.metadata()::retries)
-            .map(TaskItem.Retries::toApi)
+            .map(QueueItem.Retries::toApi)
             .orElseGet(partition.config.backoff()::policy);
     long max = policy.delayAfter(attempt.claim().attempt()).toMillis();
     long spread = (long) (max * policy.jitter());
-    return max - spread + partition.context.world().random().nextLong(spread + 1);
+    return max - spread + partition.context.random().nextLong(spread + 1);
   }
 
   /** Cancels or expires a task, wherever it is. Returns false if the task is not open. */

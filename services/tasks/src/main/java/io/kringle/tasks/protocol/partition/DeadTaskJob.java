@@ -2,7 +2,7 @@ package io.kringle.tasks.protocol.partition;
 
 import io.kringle.common.Failure;
 import io.kringle.tasks.BulkAction;
-import io.kringle.tasks.messages.TaskItem;
+import io.kringle.tasks.messages.QueueItem;
 import java.util.List;
 import java.util.Optional;
 
@@ -17,13 +17,13 @@ final class DeadTaskJob implements BulkJobs.Batches {
   private final List<String> ids;
   private int position;
 
-  DeadTaskJob(TaskCompleter completer, TaskItem.Job job) {
+  DeadTaskJob(TaskCompleter completer, QueueItem.Job job) {
     this.completer = completer;
     this.ids = completer.dead().idsUntil(job.cutoff());
   }
 
   @Override
-  public Optional<Failure> next(TaskItem.Job job) {
+  public Optional<Failure> next(QueueItem.Job job) {
     CompletionBatch batch = completer.newBatch();
     int end = position;
     int count = 0;

@@ -4,10 +4,10 @@ import io.kringle.common.Failure;
 import io.kringle.common.Result;
 import io.kringle.replication.service.CollectionView;
 import io.kringle.replication.service.StoredItems;
-import io.kringle.tasks.messages.TaskItem;
+import io.kringle.tasks.messages.QueueItem;
+import io.kringle.tasks.messages.QueueMessage;
 import io.kringle.tasks.messages.TaskMessage;
 import io.kringle.tasks.protocol.support.Partitions;
-import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 
@@ -24,10 +24,8 @@ final class DeletionJob implements BulkJobs.Batches {
   private static final int PAGE_BYTES = 128 * 1024;
   private static final int MAX_BATCH_PAGES = 8;
 
-  private static final Duration POLL_DELAY = Duration.ofMillis(20);
-
   private final PartitionState partition;
-  private final TaskItem.Layout layout;
+  private final QueueItem.Layout layout;
   private final boolean isFirst;
   private String cursor = "";
   private boolean isEmpty;
@@ -49,7 +47,7 @@ final class DeletionJob implements BulkJobs.Batches {
   }
 
   @Override
-  public Optional<Failure> next(TaskItem.Job job) {
+  public Optional<Failure> next(QueueItem.Job job) {
     if (!hasAsked) {
       hasAsked = true;
       for (int number = 1; number < layout.partitions(); number++) {
@@ -105,9 +103,9 @@ final class DeletionJob implements BulkJobs.Batches {
 
   private void ask(int number) {
     String queue = partition.metadata().queue();
-    partition.context.call(
+    partition.context.poll(
         Partitions.collection(queue, number),
-        new TaskMessage.DeletePartition(queue, layout.generation() + 1),
+        new QueueMessage.DeletePartition(queue, layout.generation() + 1),
         result -> onResponse(number, result));
   }
 
@@ -120,6 +118,6 @@ final class DeletionJob implements BulkJobs.Batches {
       }
     }
     lastFailure = result.fold(any -> lastFailure, failure -> ": " + failure.message());
-    partition.context.world().after(POLL_DELAY, () -> ask(number));
+    ask(number);
   }
 }

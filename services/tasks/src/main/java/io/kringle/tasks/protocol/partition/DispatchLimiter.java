@@ -1,6 +1,7 @@
 package io.kringle.tasks.protocol.partition;
 
 import io.kringle.replication.service.CollectionView;
+import io.kringle.tasks.messages.QueueItem;
 import io.kringle.tasks.messages.TaskItem;
 import java.util.ArrayList;
 import java.util.List;
@@ -23,23 +24,23 @@ final class DispatchLimiter {
   private final int maxRunning;
   private final int maxStarts;
   private final long period;
-  private final TaskItem.StartLog stored;
-  private final List<TaskItem.Starts> log;
+  private final QueueItem.StartLog stored;
+  private final List<QueueItem.Starts> log;
 
   DispatchLimiter(PartitionState partition) {
-    Optional<TaskItem.Limits> limits = partition.metadata().limits();
+    Optional<QueueItem.Limits> limits = partition.metadata().limits();
     this.partition = partition;
     this.now = partition.now();
-    this.maxRunning = limits.map(TaskItem.Limits::maxRunning).orElse(Integer.MAX_VALUE);
-    this.maxStarts = limits.map(TaskItem.Limits::maxStarts).orElse(Integer.MAX_VALUE);
-    this.period = limits.map(TaskItem.Limits::periodMillis).orElse(0L);
+    this.maxRunning = limits.map(QueueItem.Limits::maxRunning).orElse(Integer.MAX_VALUE);
+    this.maxStarts = limits.map(QueueItem.Limits::maxStarts).orElse(Integer.MAX_VALUE);
+    this.period = limits.map(QueueItem.Limits::periodMillis).orElse(0L);
     this.stored =
         hasRate()
             ? partition
                 .items
-                .find(TaskItem.StartLog.class, PartitionKeys.START_LOG)
-                .orElse(TaskItem.StartLog.EMPTY)
-            : TaskItem.StartLog.EMPTY;
+                .find(QueueItem.StartLog.class, PartitionKeys.START_LOG)
+                .orElse(QueueItem.StartLog.EMPTY)
+            : QueueItem.StartLog.EMPTY;
     this.log = new ArrayList<>(stored.entries());
     log.removeIf(entry -> entry.last() + period < now);
   }
@@ -52,7 +53,7 @@ final class DispatchLimiter {
     if (!partition.hasMemoryForAttempts()) {
       return 0;
     }
-    int started = log.stream().mapToInt(TaskItem.Starts::count).sum();
+    int started = log.stream().mapToInt(QueueItem.Starts::count).sum();
     return Math.max(0, Math.min(maxRunning - partition.attempts.size(), maxStarts - started));
   }
 
@@ -73,10 +74,10 @@ final class DispatchLimiter {
     }
     int newest = log.size() - 1;
     if (newest >= 0 && now - log.get(newest).first() <= period / BUCKETS) {
-      TaskItem.Starts entry = log.get(newest);
-      log.set(newest, new TaskItem.Starts(entry.first(), now, entry.count() + count));
+      QueueItem.Starts entry = log.get(newest);
+      log.set(newest, new QueueItem.Starts(entry.first(), now, entry.count() + count));
     } else {
-      log.add(new TaskItem.Starts(now, now, count));
+      log.add(new QueueItem.Starts(now, now, count));
     }
     draft.put(PartitionKeys.START_LOG, stored.with(log));
   }
@@ -84,9 +85,9 @@ final class DispatchLimiter {
   /** Removes the start of an attempt that its worker returned without running it. */
   void refund(TaskItem.Claim claim, CollectionView.WriteBatch draft) {
     for (int i = 0; i < log.size(); i++) {
-      TaskItem.Starts entry = log.get(i);
+      QueueItem.Starts entry = log.get(i);
       if (entry.first() <= claim.startedAt() && claim.startedAt() <= entry.last()) {
-        log.set(i, new TaskItem.Starts(entry.first(), entry.last(), entry.count() - 1));
+        log.set(i, new QueueItem.Starts(entry.first(), entry.last(), entry.count() - 1));
         log.removeIf(each -> each.count() == 0);
         draft.put(PartitionKeys.START_LOG, stored.with(log));
         return;

@@ -2,7 +2,7 @@ package io.kringle.tasks.protocol.partition;
 
 import io.kringle.common.BoundedMap;
 import io.kringle.ring.Id;
-import io.kringle.tasks.messages.TaskItem;
+import io.kringle.tasks.messages.QueueItem;
 import java.util.Map;
 
 /**
@@ -21,7 +21,7 @@ public final class PartitionClocks {
   private final Map<Id, Clock> latest = new BoundedMap<>(MAX_CLOCKS);
 
   /** Returns the clock for a new term of a partition with this stored metadata. */
-  Clock begin(Id collection, TaskItem.Metadata stored, long arcTime) {
+  Clock begin(Id collection, QueueItem.Metadata stored, long arcTime) {
     Clock before = latest.remove(collection);
     long reached = before != null && before.stored.equals(stored) ? before.reached : stored.time();
     Clock clock = new Clock(stored, reached, arcTime);
@@ -32,10 +32,10 @@ public final class PartitionClocks {
   /** The time of one partition in one term, in milliseconds. */
   static final class Clock {
     private final long ahead;
-    private TaskItem.Metadata stored;
+    private QueueItem.Metadata stored;
     private long reached;
 
-    private Clock(TaskItem.Metadata stored, long reached, long arcTime) {
+    private Clock(QueueItem.Metadata stored, long reached, long arcTime) {
       this.stored = stored;
       this.reached = reached;
       this.ahead = Math.max(stored.ahead(), reached - arcTime);
@@ -47,15 +47,15 @@ public final class PartitionClocks {
     }
 
     /** Returns the metadata with the current time and offset. */
-    TaskItem.Metadata stamp(TaskItem.Metadata metadata, long arcTime) {
+    QueueItem.Metadata stamp(QueueItem.Metadata metadata, long arcTime) {
       return metadata.at(now(arcTime), ahead);
     }
 
-    TaskItem.Metadata stored() {
+    QueueItem.Metadata stored() {
       return stored;
     }
 
-    void store(TaskItem.Metadata metadata) {
+    void store(QueueItem.Metadata metadata) {
       stored = metadata;
     }
   }

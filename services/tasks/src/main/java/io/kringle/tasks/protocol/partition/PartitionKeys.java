@@ -1,6 +1,8 @@
 package io.kringle.tasks.protocol.partition;
 
 import io.kringle.ring.Id;
+import io.kringle.ring.Message;
+import io.kringle.tasks.messages.TaskItem;
 import io.kringle.tasks.messages.TaskMessage;
 import java.util.HexFormat;
 import java.util.Optional;
@@ -77,6 +79,19 @@ final class PartitionKeys {
   static boolean isPosition(String text) {
     return text.length() == QUEUE_NAME_LENGTH + DUE + SEQUENCE
         && text.chars().allMatch(HexFormat::isHexDigit);
+  }
+
+  /**
+   * Decides whether an item is restored from a backup. A claim is not, because its node belongs to
+   * the original ring. Nor is a task with a malformed position, on which the partition's leader
+   * would fail whenever it looks for work.
+   */
+  static boolean isRestored(String key, Message item) {
+    if (key.startsWith(TASK) && !isPosition(key.substring(1))) {
+      return false;
+    }
+    return !key.startsWith(CLAIM)
+        && !(item instanceof TaskItem.OpenTask task && !isPosition(task.id()));
   }
 
   static String tenantQueue(String position) {

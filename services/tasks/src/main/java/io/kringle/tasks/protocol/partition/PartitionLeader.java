@@ -1,8 +1,8 @@
 package io.kringle.tasks.protocol.partition;
 
+import io.kringle.common.Alarm;
 import io.kringle.common.Failure;
 import io.kringle.common.Result;
-import io.kringle.common.Timer;
 import io.kringle.replication.CollectionKind;
 import io.kringle.replication.service.CollectionView;
 import io.kringle.replication.service.LeaderRequest;
@@ -13,7 +13,9 @@ import io.kringle.replication.service.ServiceState;
 import io.kringle.ring.Message;
 import io.kringle.tasks.BulkAction;
 import io.kringle.tasks.TasksConfig;
-import io.kringle.tasks.messages.TaskItem;
+import io.kringle.tasks.messages.QueueItem;
+import io.kringle.tasks.messages.QueueMessage;
+import io.kringle.tasks.messages.ScheduleMessage;
 import io.kringle.tasks.messages.TaskMessage;
 import io.kringle.tasks.protocol.support.Partitions;
 import java.time.Duration;
@@ -33,9 +35,9 @@ public final class PartitionLeader implements ServiceState {
           TaskMessage.PollRequest.class,
           TaskMessage.ReportResults.class,
           TaskMessage.CancelOrRetry.class,
-          TaskMessage.SetPaused.class,
-          TaskMessage.SetLimits.class,
-          TaskMessage.CreateQueue.class);
+          QueueMessage.SetPaused.class,
+          QueueMessage.SetLimits.class,
+          QueueMessage.CreateQueue.class);
 
   private static final Duration TICK_INTERVAL = Duration.ofMillis(100);
 
@@ -55,14 +57,14 @@ public final class PartitionLeader implements ServiceState {
   private final TaskQueries queries;
   private final BulkJobs jobs;
 
-  private boolean isTickScheduled;
+  private final Alarm nextTick;
 
-  /** The timer that dispatches before the next tick. */
-  private Timer alarm = () -> {};
-
-  private long alarmAt = Long.MAX_VALUE;
+  /** Dispatches before the next tick. Each dispatch sets it again. */
+  private final Alarm nextDispatch;
 
   private PartitionLeader(ServiceContext context, TasksConfig config, PartitionClocks clocks) {
+    this.nextTick = new Alarm(context, this::tick);
+    this.nextDispatch = new Alarm(context, this::dispatch);
     this.partition = new PartitionState(context, config, clocks);
     this.dispatcher = new TaskDispatcher(partition);
     this.completer = new TaskCompleter(partition);
@@ -87,41 +89,40 @@ public final class PartitionLeader implements ServiceState {
             TaskMessage.CancelOrRetry.class,
             (leader, change) -> leader.completer.cancelOrRetry(change))
         .command(TaskMessage.RemoveDead.class, (leader, dead) -> leader.completer.removeDead(dead))
-        .command(TaskMessage.CreateQueue.class, PartitionLeader::create)
+        .command(QueueMessage.CreateQueue.class, PartitionLeader::create)
         .command(
-            TaskMessage.SetPaused.class,
+            QueueMessage.SetPaused.class,
             (leader, set) -> leader.configure(set.queue(), old -> old.withPaused(set.isPaused())))
         .command(
-            TaskMessage.SetLimits.class,
+            QueueMessage.SetLimits.class,
             (leader, set) -> leader.configure(set.queue(), old -> old.withLimits(set.limits())))
         .command(
-            TaskMessage.SetRetries.class,
+            QueueMessage.SetRetries.class,
             (leader, set) -> leader.configure(set.queue(), old -> old.withRetries(set.retries())))
-        .command(TaskMessage.PutSchedule.class, (leader, put) -> leader.schedules.put(put))
-        .command(TaskMessage.UpdateSchedule.class, (leader, set) -> leader.schedules.update(set))
-        .idempotent(TaskMessage.StartJob.class, (leader, start) -> leader.jobs.start(start))
-        .idempotent(
-            TaskMessage.DeletePartition.class,
-            (leader, delete) -> leader.jobs.deletePartition(delete))
-        .query(TaskMessage.GetJob.class, (leader, get) -> Result.ok(leader.jobs.status()))
-        .query(
-            TaskMessage.FindSchedule.class,
-            (leader, find) -> Result.ok(leader.schedules.find(find)))
-        .query(
-            TaskMessage.ListSchedules.class,
-            (leader, list) -> Result.ok(leader.schedules.list(list)))
+        .command(ScheduleMessage.PutSchedule.class, (leader, put) -> leader.schedules.put(put))
+        .command(
+            ScheduleMessage.UpdateSchedule.class, (leader, set) -> leader.schedules.update(set))
+        .idempotent(QueueMessage.StartJob.class, (leader, start) -> leader.jobs.start(start))
+        .longPoll(
+            QueueMessage.DeletePartition.class,
+            (leader, delete, open) -> leader.jobs.deletePartition(delete, open))
+        .longPoll(QueueMessage.GetJob.class, (leader, get, open) -> leader.jobs.awaitEnd(open))
+        .query(ScheduleMessage.FindSchedule.class, (leader, find) -> leader.schedules.find(find))
+        .query(ScheduleMessage.ListSchedules.class, (leader, list) -> leader.schedules.list(list))
         .query(
             TaskMessage.FindTask.class,
-            (leader, find) ->
-                Result.ok(new TaskMessage.FindTaskResponse(leader.queries.find(find.id()))))
-        .query(
-            TaskMessage.ListTasks.class,
-            (leader, list) -> Result.ok(new TaskMessage.TaskPage(leader.queries.list(list))))
-        .query(TaskMessage.GetLayout.class, (leader, get) -> leader.layout())
-        .query(TaskMessage.CountTasks.class, (leader, count) -> Result.ok(leader.counts()))
+            (leader, find) -> page(leader.queries.find(find.id()).stream().toList()))
+        .query(TaskMessage.ListTasks.class, (leader, list) -> page(leader.queries.list(list)))
+        .query(QueueMessage.GetLayout.class, (leader, get) -> leader.layout())
+        .query(QueueMessage.CountTasks.class, (leader, count) -> Result.ok(leader.counts()))
         .describedAs(items -> new SuspendedPartition(items).describe())
         .keepOnDelete((items, recoveries) -> new SuspendedPartition(items).remainder())
-        .onRestore((key, item) -> Optional.of(item).filter(any -> RestoredItems.isKept(key, item)));
+        .onRestore(
+            (key, item) -> Optional.of(item).filter(any -> PartitionKeys.isRestored(key, item)));
+  }
+
+  private static Result<TaskMessage.TaskPage> page(List<TaskMessage.TaskInfo> tasks) {
+    return Result.ok(new TaskMessage.TaskPage(tasks));
   }
 
   @Override
@@ -156,7 +157,7 @@ public final class PartitionLeader implements ServiceState {
   /** Any open task counts: its delay, back-off, expiry and age all go by the arc's clock. */
   @Override
   public boolean hasDeadline() {
-    TaskItem.Metadata metadata = partition.metadata();
+    QueueItem.Metadata metadata = partition.metadata();
     return metadata.open() > 0
         || schedules.hasPeriod()
         || metadata
@@ -193,45 +194,44 @@ public final class PartitionLeader implements ServiceState {
     }
     return partition.isDeleting()
         && (request instanceof TaskMessage.RemoveDead
-            || request instanceof TaskMessage.PutSchedule
-            || request instanceof TaskMessage.UpdateSchedule
-            || request instanceof TaskMessage.SetPaused
-            || request instanceof TaskMessage.SetLimits
-            || request instanceof TaskMessage.SetRetries
-            || request instanceof TaskMessage.CreateQueue);
+            || request instanceof ScheduleMessage.PutSchedule
+            || request instanceof ScheduleMessage.UpdateSchedule
+            || request instanceof QueueMessage.SetPaused
+            || request instanceof QueueMessage.SetLimits
+            || request instanceof QueueMessage.SetRetries
+            || request instanceof QueueMessage.CreateQueue);
   }
 
-  private Result<TaskMessage.CurrentLayout> create(TaskMessage.CreateQueue request) {
+  private Result<QueueItem.Layout> create(QueueMessage.CreateQueue request) {
     if (!queue().isEmpty()) {
       return layout();
     }
-    TaskItem.Layout layout = partition.metadata().layout().next(request.partitions());
-    return change(
-        partition.metadata().named(request.queue()).withLayout(layout),
-        new TaskMessage.CurrentLayout(layout));
+    QueueItem.Layout layout = partition.metadata().layout().next(request.partitions());
+    return change(partition.metadata().named(request.queue()).withLayout(layout), layout);
   }
 
-  private Result<TaskMessage.CurrentLayout> layout() {
-    return Result.ok(new TaskMessage.CurrentLayout(partition.metadata().layout()));
+  private Result<QueueItem.Layout> layout() {
+    return Result.ok(partition.metadata().layout());
   }
 
   /**
    * A request that changes nothing, such as resuming an unknown queue, does not create the queue.
    */
-  private Result<TaskMessage.Ack> configure(String queue, UnaryOperator<TaskItem.Metadata> update) {
-    TaskItem.Metadata changed = update.apply(partition.metadata());
+  private Result<TaskMessage.Ack> configure(
+      String queue, UnaryOperator<QueueItem.Metadata> update) {
+    QueueItem.Metadata changed = update.apply(partition.metadata());
     return queue().isEmpty() && changed.equals(partition.metadata())
         ? Result.ok(DONE)
         : change(changed.named(queue), DONE);
   }
 
-  private <R extends Message> Result<R> change(TaskItem.Metadata metadata, R response) {
+  private <R extends Message> Result<R> change(QueueItem.Metadata metadata, R response) {
     CollectionView.WriteBatch draft = partition.items.batch();
     draft.respondWith(response);
     return PartitionState.unless(partition.change(draft, metadata), response);
   }
 
-  public TaskMessage.TaskCounts counts() {
+  public QueueMessage.TaskCounts counts() {
     return queries.counts();
   }
 
@@ -247,7 +247,7 @@ public final class PartitionLeader implements ServiceState {
     boolean mayBegin = !partition.isSuspended();
     if (mayBegin && !dispatcher.dispatch(completer::expired)) {
       // Polls stay open until then, or workers would poll again without a pause.
-      dispatchAfter(RETRY_DELAY);
+      nextDispatch.within(RETRY_DELAY);
       return;
     }
     dispatcher.replyToRemaining();
@@ -255,23 +255,8 @@ public final class PartitionLeader implements ServiceState {
       DispatchLimiter limiter = new DispatchLimiter(partition);
       (limiter.available() > 0 ? partition.fairQueue.untilDue() : limiter.untilRefill())
           .filter(millis -> millis >= 0 && millis < TICK_INTERVAL.toMillis())
-          .ifPresent(millis -> dispatchAfter(Duration.ofMillis(Math.max(1, millis))));
+          .ifPresent(millis -> nextDispatch.within(Duration.ofMillis(Math.max(1, millis))));
     }
-  }
-
-  /** Keeps only the earliest alarm, because each dispatch sets the next one. */
-  private void dispatchAfter(Duration delay) {
-    long at = partition.context.world().now() + delay.toNanos();
-    if (at < alarmAt) {
-      alarm.cancel();
-      alarmAt = at;
-      alarm = partition.context.world().after(delay, this::onAlarm);
-    }
-  }
-
-  private void onAlarm() {
-    alarmAt = Long.MAX_VALUE;
-    dispatch();
   }
 
   private boolean isInUse() {
@@ -280,8 +265,7 @@ public final class PartitionLeader implements ServiceState {
 
   /** Ticks only while the partition has workers or schedules. */
   private void scheduleTick() {
-    if (!isTickScheduled && isInUse()) {
-      isTickScheduled = true;
+    if (!nextTick.isSet() && isInUse()) {
       Duration longest = dispatcher.hasWorkers() ? TICK_INTERVAL : IDLE_TICK_INTERVAL;
       // A schedule that is already due could not be committed, so retry after a delay.
       long untilDue =
@@ -289,15 +273,11 @@ public final class PartitionLeader implements ServiceState {
               .untilDue()
               .map(due -> due > 0 ? due : RETRY_DELAY.toMillis())
               .orElse(Long.MAX_VALUE);
-      partition
-          .context
-          .world()
-          .after(Duration.ofMillis(Math.min(longest.toMillis(), untilDue)), this::tick);
+      nextTick.within(Duration.ofMillis(Math.min(longest.toMillis(), untilDue)));
     }
   }
 
   private void tick() {
-    isTickScheduled = false;
 
     if (!partition.isDeleting()) {
       partition.persistClock();

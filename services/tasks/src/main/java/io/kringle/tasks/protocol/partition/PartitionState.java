@@ -6,6 +6,7 @@ import io.kringle.replication.service.CollectionView;
 import io.kringle.replication.service.ServiceContext;
 import io.kringle.tasks.BulkAction;
 import io.kringle.tasks.TasksConfig;
+import io.kringle.tasks.messages.QueueItem;
 import io.kringle.tasks.messages.TaskItem;
 import io.kringle.tasks.messages.TaskMessage;
 import io.kringle.tasks.protocol.support.Partitions;
@@ -46,13 +47,13 @@ final class PartitionState implements TenantQueue.Source {
   /** Counts the changes that requeue an existing task; a {@link PurgeJob} watches it. */
   long requeues;
 
-  private TaskItem.Job job = TaskItem.Job.NONE;
+  private QueueItem.Job job = QueueItem.Job.NONE;
 
   /** Stays set after the deletion: this state is discarded then. */
   private boolean isDeleting;
 
   private long sequence;
-  private TaskItem.Metadata metadata;
+  private QueueItem.Metadata metadata;
 
   private final PartitionClocks.Clock clock;
 
@@ -87,7 +88,9 @@ final class PartitionState implements TenantQueue.Source {
         .forEach(
             claim -> taskAt(claim.position()).ifPresent(task -> begun(new Attempt(task, claim))));
     this.metadata =
-        items.find(TaskItem.Metadata.class, PartitionKeys.METADATA).orElse(TaskItem.Metadata.NONE);
+        items
+            .find(QueueItem.Metadata.class, PartitionKeys.METADATA)
+            .orElse(QueueItem.Metadata.NONE);
     discoverQueues();
     this.sequence = metadata.sequence();
     this.clock = clocks.begin(context.id(), metadata, context.time());
@@ -130,7 +133,7 @@ final class PartitionState implements TenantQueue.Source {
 
   @Override
   public long untilDue(String position) {
-    long now = PartitionKeys.isByDate(position) ? context.world().wallClock() : now();
+    long now = PartitionKeys.isByDate(position) ? wallClock() : now();
     return PartitionKeys.due(position) - now;
   }
 
@@ -139,7 +142,7 @@ final class PartitionState implements TenantQueue.Source {
     return fairQueue.size();
   }
 
-  TaskItem.Metadata metadata() {
+  QueueItem.Metadata metadata() {
     return metadata;
   }
 
@@ -149,8 +152,8 @@ final class PartitionState implements TenantQueue.Source {
   }
 
   /** Proposes a batch with new metadata. Returns the failure if the leader rejects it. */
-  Optional<Failure> change(CollectionView.WriteBatch draft, TaskItem.Metadata changed) {
-    TaskItem.Metadata next = clock.stamp(changed.withSequence(sequence), context.time());
+  Optional<Failure> change(CollectionView.WriteBatch draft, QueueItem.Metadata changed) {
+    QueueItem.Metadata next = clock.stamp(changed.withSequence(sequence), context.time());
     if (!next.equals(clock.stored())) {
       draft.put(PartitionKeys.METADATA, next);
     }
@@ -170,6 +173,10 @@ final class PartitionState implements TenantQueue.Source {
   /** Returns the partition's time in milliseconds. */
   long now() {
     return clock.now(context.time());
+  }
+
+  long wallClock() {
+    return context.host().world().wallClock();
   }
 
   /** Persists that the arc's clock went back, so that the next leader knows. */
@@ -311,12 +318,12 @@ final class PartitionState implements TenantQueue.Source {
     discoverQueues();
   }
 
-  TaskItem.Job job() {
+  QueueItem.Job job() {
     return job;
   }
 
   void reloadJob() {
-    job = items.find(TaskItem.Job.class, PartitionKeys.JOB).orElse(TaskItem.Job.NONE);
+    job = items.find(QueueItem.Job.class, PartitionKeys.JOB).orElse(QueueItem.Job.NONE);
     if (!isDeleting && isRunning(BulkAction.DELETE)) {
       isDeleting = true;
       // Workers learn from their next response that these attempts are revoked.

@@ -2,6 +2,7 @@ package io.kringle.tasks.protocol.partition;
 
 import io.kringle.common.Failure;
 import io.kringle.replication.service.CollectionView;
+import io.kringle.tasks.messages.QueueItem;
 import io.kringle.tasks.messages.TaskItem;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -29,14 +30,14 @@ final class PurgeJob implements BulkJobs.Batches {
 
   private long requeuesAtStart;
 
-  PurgeJob(PartitionState partition, TaskItem.Job job) {
+  PurgeJob(PartitionState partition, QueueItem.Job job) {
     this.partition = partition;
     this.cutoff = job.cutoff();
     this.requeuesAtStart = partition.requeues;
   }
 
   @Override
-  public Optional<Failure> next(TaskItem.Job job) {
+  public Optional<Failure> next(QueueItem.Job job) {
     Batch batch = new Batch();
     boolean isAtEnd = batch.fill();
     boolean isDone = isAtEnd && partition.requeues == requeuesAtStart;

@@ -8,6 +8,7 @@ import io.kringle.replication.service.CollectionView.WriteBatch;
 import io.kringle.ring.Id;
 import io.kringle.ring.Message;
 import io.kringle.ring.UnknownFields;
+import io.kringle.tasks.messages.ScheduleMessage;
 import io.kringle.tasks.messages.TaskItem.OpenTask;
 import io.kringle.tasks.messages.TaskItem.ScheduleBody;
 import io.kringle.tasks.messages.TaskItem.ScheduleState;
@@ -112,7 +113,7 @@ final class ScheduleRunner {
   }
 
   private long now(Recurrence times) {
-    return times.isByDate() ? partition.context.world().wallClock() : partition.now();
+    return times.isByDate() ? partition.wallClock() : partition.now();
   }
 
   Optional<Long> untilDue() {
@@ -132,7 +133,7 @@ final class ScheduleRunner {
             .filter(known -> known.item().next() <= now(known.times()))
             .toList();
     long byArc = partition.now();
-    long byDate = partition.context.world().wallClock();
+    long byDate = partition.wallClock();
     Comparator<Entry> mostOverdueFirst =
         Comparator.comparingLong(
             known -> known.item().next() - (known.times().isByDate() ? byDate : byArc));
@@ -256,7 +257,7 @@ final class ScheduleRunner {
       OpenTask added = OpenTask.fresh(position, task, expires);
       fresh.put(position, added);
       draft.put(PartitionKeys.TASK + position, added);
-      last = times.isByDate() ? time : partition.context.world().wallClock();
+      last = times.isByDate() ? time : partition.wallClock();
       lastTask = position;
       caughtUp = isMissed() ? caughtUp + 1 : 0;
       time = times.next(time);
@@ -285,9 +286,9 @@ final class ScheduleRunner {
   }
 
   /** Creates or replaces a schedule. Unchanged times keep their position. */
-  Result<TaskMessage.SchedulePage> put(TaskMessage.PutSchedule request) {
+  Result<ScheduleMessage.SchedulePage> put(ScheduleMessage.PutSchedule request) {
     if (!request.task().isRepeatable()) {
-      return Result.failed(Failure.Kind.INVALID, TaskMessage.NOT_REPEATABLE);
+      return Result.failed(Failure.Kind.INVALID, ScheduleMessage.NOT_REPEATABLE);
     }
     partition.named(request.queue());
     if (!(Recurrence.parse(request.times()) instanceof Result.Ok<Recurrence> read)) {
@@ -331,10 +332,10 @@ final class ScheduleRunner {
       draft.put(bodyKey(item.name()), new ScheduleBody(request.task().body()));
       draft.markAddsData();
     }
-    return change(draft, item, times, new TaskMessage.SchedulePage(List.of(info(item, times))));
+    return change(draft, item, times, new ScheduleMessage.SchedulePage(List.of(info(item, times))));
   }
 
-  Result<TaskMessage.Ack> update(TaskMessage.UpdateSchedule request) {
+  Result<TaskMessage.Ack> update(ScheduleMessage.UpdateSchedule request) {
     Entry known = byName.get(request.name());
     TaskMessage.Ack response = new TaskMessage.Ack(known != null);
     if (known == null) {
@@ -368,26 +369,27 @@ final class ScheduleRunner {
     return PartitionState.unless(refusal, response);
   }
 
-  TaskMessage.SchedulePage find(TaskMessage.FindSchedule request) {
+  Result<ScheduleMessage.SchedulePage> find(ScheduleMessage.FindSchedule request) {
     return page(Stream.ofNullable(byName.get(request.name())));
   }
 
-  TaskMessage.SchedulePage list(TaskMessage.ListSchedules request) {
+  Result<ScheduleMessage.SchedulePage> list(ScheduleMessage.ListSchedules request) {
     return page(byName.tailMap(request.after(), false).values().stream().limit(PAGE_SIZE));
   }
 
-  private TaskMessage.SchedulePage page(Stream<Entry> schedules) {
-    return new TaskMessage.SchedulePage(
-        schedules.map(known -> info(known.item(), known.times())).toList());
+  private Result<ScheduleMessage.SchedulePage> page(Stream<Entry> schedules) {
+    return Result.ok(
+        new ScheduleMessage.SchedulePage(
+            schedules.map(known -> info(known.item(), known.times())).toList()));
   }
 
-  private TaskMessage.ScheduleInfo info(ScheduleState item, Recurrence times) {
+  private ScheduleMessage.ScheduleInfo info(ScheduleState item, Recurrence times) {
     long wait = item.next() - now(times);
-    return new TaskMessage.ScheduleInfo(
+    return new ScheduleMessage.ScheduleInfo(
         item.name(),
         item.times(),
         item.isPaused(),
-        item.next() == 0 ? 0 : partition.context.world().wallClock() + wait,
+        item.next() == 0 ? 0 : partition.wallClock() + wait,
         item.last(),
         item.lastTask(),
         item.added(),

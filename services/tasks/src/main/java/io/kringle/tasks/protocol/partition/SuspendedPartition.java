@@ -3,7 +3,7 @@ package io.kringle.tasks.protocol.partition;
 import io.kringle.Names;
 import io.kringle.replication.service.StoredItems;
 import io.kringle.ring.Message;
-import io.kringle.tasks.messages.TaskItem;
+import io.kringle.tasks.messages.QueueItem;
 import io.kringle.tasks.protocol.support.Partitions;
 import java.util.Collections;
 import java.util.Map;
@@ -11,13 +11,15 @@ import java.util.Optional;
 
 /** Reads what is still readable of a partition whose leader has failed. */
 public record SuspendedPartition(StoredItems items) {
-  private Optional<TaskItem.Metadata> metadata() {
-    return items.get(PartitionKeys.METADATA).flatMap(item -> item.salvage(TaskItem.Metadata.class));
+  private Optional<QueueItem.Metadata> metadata() {
+    return items
+        .get(PartitionKeys.METADATA)
+        .flatMap(item -> item.salvage(QueueItem.Metadata.class));
   }
 
   /** Returns the name of the queue, if it is known. */
   public Optional<String> queue() {
-    return metadata().map(TaskItem.Metadata::queue).filter(Names::isName);
+    return metadata().map(QueueItem.Metadata::queue).filter(Names::isName);
   }
 
   /** Names the partition for the operator. */

@@ -59,12 +59,12 @@ final class TaskCompleter {
   }
 
   /** Records a worker's results. After a rejection, the worker reports all of them again. */
-  Result<TaskMessage.ResultsAck> onResults(TaskMessage.ReportResults request) {
+  Result<TaskMessage.Ack> onResults(TaskMessage.ReportResults request) {
     Optional<Failure> refusal =
         partition.isDeleting()
             ? Optional.empty()
             : proposeAll(request.attempts(), CompletionBatch::record);
-    return PartitionState.unless(refusal, new TaskMessage.ResultsAck());
+    return PartitionState.unless(refusal, new TaskMessage.Ack(true));
   }
 
   /** Fails the attempts of lost workers. If that is rejected, the next tick finds them again. */

@@ -134,7 +134,7 @@ final class TaskDispatcher {
 
   private Worker worker(Id node, long session) {
     Worker worker = workers.computeIfAbsent(session, none -> new Worker(node, session));
-    worker.lastSeen = partition.context.world().now();
+    worker.lastSeen = partition.context.now();
     return worker;
   }
 
@@ -296,7 +296,7 @@ final class TaskDispatcher {
 
   private TaskItem.Claim claim(
       CollectionView.Found<TaskItem.OpenTask> task, Worker worker, DispatchLimiter limiter) {
-    long token = partition.context.world().random().nextLong();
+    long token = partition.context.random().nextLong();
     return new TaskItem.Claim(
         task.key(),
         token,
@@ -345,7 +345,7 @@ final class TaskDispatcher {
 
   /** Returns the attempts of workers that are gone. */
   List<PartitionState.Running> tick() {
-    long now = partition.context.world().now();
+    long now = partition.context.now();
     Set<Long> silent = new HashSet<>();
 
     Map<Id, Worker> latest = new HashMap<>();

@@ -4,6 +4,7 @@ import io.kringle.KringleQueue;
 import io.kringle.TaskState;
 import io.kringle.common.Bytes;
 import io.kringle.replication.service.CollectionView;
+import io.kringle.tasks.messages.QueueMessage;
 import io.kringle.tasks.messages.TaskItem;
 import io.kringle.tasks.messages.TaskMessage;
 import io.kringle.tasks.protocol.support.Partitions;
@@ -31,8 +32,8 @@ final class TaskQueries {
     this.completer = completer;
   }
 
-  TaskMessage.TaskCounts counts() {
-    return new TaskMessage.TaskCounts(
+  QueueMessage.TaskCounts counts() {
+    return new QueueMessage.TaskCounts(
         partition.metadata().open(),
         partition.attempts.size(),
         completer.dead().size(),

@@ -1,6 +1,7 @@
 package io.kringle.tasks.protocol.worker;
 
 import io.kringle.TaskOptions;
+import io.kringle.common.Alarm;
 import io.kringle.common.Result;
 import io.kringle.common.Timer;
 import io.kringle.replication.service.ServiceHost;
@@ -23,8 +24,6 @@ import java.util.Optional;
  * revoked. The leader thus resends no attempt that is here, and a duplicate starts only once.
  */
 final class PartitionPoller {
-
-  private static final Duration RETRY_DELAY = Duration.ofMillis(100);
 
   private static final Duration RESULT_BATCH_DELAY = Duration.ofMillis(1);
 
@@ -57,16 +56,13 @@ final class PartitionPoller {
   private int returning;
 
   private boolean hasBacklog;
-  private boolean isBackingOff;
   private boolean isFinishing;
   private boolean isStopped;
 
   /** The number of held attempts without an outcome. */
   private int running;
 
-  private boolean isDue;
-  private boolean isWaiting;
-  private Timer due = () -> {};
+  private final Alarm report;
   private Timer again = () -> {};
 
   PartitionPoller(ServiceHost node, QueueWorker work, int partition, long session) {
@@ -75,10 +71,11 @@ final class PartitionPoller {
     this.partition = partition;
     this.collection = Partitions.collection(work.queue, partition);
     this.session = session;
+    this.report = new Alarm(node.world(), this::report);
   }
 
   boolean isReady() {
-    return pollsInFlight == 0 && returning == 0 && !isBackingOff;
+    return pollsInFlight == 0 && returning == 0;
   }
 
   boolean hasBacklog() {
@@ -127,7 +124,7 @@ final class PartitionPoller {
     TaskMessage.PollRequest request =
         new TaskMessage.PollRequest(
             work.queue, node.ring().self().id(), session, slots, waits, List.copyOf(held.keySet()));
-    work.client.call(collection, request, result -> onPollResponse(slots, result));
+    work.client.poll(collection, request, result -> onPollResponse(slots, result));
   }
 
   private void onPollResponse(int slots, Result<TaskMessage.PollResponse> result) {
@@ -148,20 +145,18 @@ final class PartitionPoller {
     } else {
       // An unreachable partition must not keep slots from the others.
       hasBacklog = false;
-      isBackingOff = true;
     }
     pollsInFlight--;
     offeredSlots -= slots;
     work.poll();
     if (pollsInFlight == 0) {
       again.cancel();
-      again = node.world().after(isBackingOff ? RETRY_DELAY : HEARTBEAT_INTERVAL, this::heartbeat);
+      again = node.world().after(HEARTBEAT_INTERVAL, this::heartbeat);
     }
   }
 
   /** A worker without free slots renews its claims, and learns which of them were revoked. */
   private void heartbeat() {
-    isBackingOff = false;
     work.poll();
     if (pollsInFlight == 0 && (work.uses(partition) || !held.isEmpty())) {
       ask(0, false);
@@ -217,29 +212,13 @@ final class PartitionPoller {
     returning += outcome instanceof TaskPerformer.Outcome.Returned ? 1 : 0;
     finished.add(finished(task, outcome, micros));
     running--;
-    finishSoon();
+    // The report waits briefly while other attempts run, so that results are batched.
+    report.within(running > 0 ? RESULT_BATCH_DELAY : Duration.ZERO);
   }
 
-  /** Delays the report briefly while other attempts run, so that results are batched. */
-  private void finishSoon() {
-    if (running == 0 && isWaiting) {
-      due.cancel();
-      isDue = false;
-    }
-    if (!isDue) {
-      isDue = true;
-      isWaiting = running > 0;
-      due =
-          node.world()
-              .after(
-                  isWaiting ? RESULT_BATCH_DELAY : Duration.ZERO,
-                  () -> {
-                    isDue = false;
-                    isWaiting = false;
-                    finish();
-                    work.poll();
-                  });
-    }
+  private void report() {
+    finish();
+    work.poll();
   }
 
   private static TaskMessage.AttemptResult finished(
@@ -273,23 +252,15 @@ final class PartitionPoller {
     List<TaskMessage.AttemptResult> results = List.copyOf(finished.subList(0, count));
     finished = new ArrayList<>(finished.subList(count, finished.size()));
     isFinishing = true;
-    work.client.deliver(
-        collection,
-        new TaskMessage.ReportResults(work.queue, results),
-        result -> onResultsAck(results, result));
+    // No failure may drop results, or their attempts would run again.
+    work.client.callUntilOk(
+        collection, new TaskMessage.ReportResults(work.queue, results), () -> onCommitted(results));
   }
 
-  private void onResultsAck(List<TaskMessage.AttemptResult> results, Result<?> result) {
+  private void onCommitted(List<TaskMessage.AttemptResult> results) {
     isFinishing = false;
-    if (result.isOk()) {
-      results.forEach(each -> held.remove(each.token()));
-      returning -= (int) results.stream().filter(TaskMessage.AttemptResult::isReturned).count();
-      finish();
-      work.poll();
-    } else {
-      // Even a definite failure must not drop results, or their attempts would run again.
-      finished.addAll(0, results);
-      node.world().after(RETRY_DELAY, this::finish);
-    }
+    results.forEach(each -> held.remove(each.token()));
+    returning -= (int) results.stream().filter(TaskMessage.AttemptResult::isReturned).count();
+    report();
   }
 }

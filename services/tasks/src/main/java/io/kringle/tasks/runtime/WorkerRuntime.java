@@ -2,44 +2,54 @@ package io.kringle.tasks.runtime;
 
 import io.kringle.Registration;
 import io.kringle.ResourceRequest;
-import io.kringle.node.spi.Handlers;
+import io.kringle.TaskContext;
+import io.kringle.node.spi.FeatureRuntime;
 import io.kringle.node.spi.NodeContext;
+import io.kringle.node.spi.ProtocolStack;
+import io.kringle.tasks.TaskPerformer;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * Runs the application's task handlers and tracks their workers across the restarts of a node.
+ * The runtime of a feature that runs tasks. It tracks the workers across the restarts of a node.
  * Thread-safe.
  */
-public final class TaskWorkers {
-  private final NodeContext context;
-  private final Handlers handlers;
+public abstract class WorkerRuntime implements FeatureRuntime {
+  protected final NodeContext context;
 
   /** A closed worker stays here until its last task has ended. */
   private final Set<LiveWorker> work = ConcurrentHashMap.newKeySet();
 
   private volatile boolean isStopping;
 
-  public TaskWorkers(NodeContext context) {
+  /** Connects a worker to its queue, until the node stops or restarts. */
+  @FunctionalInterface
+  public interface Source {
+    /** Starts to pass tasks to the performer. Called, like the result's close, in a step. */
+    Registration open(ProtocolStack stack, int concurrency, TaskPerformer performer);
+  }
+
+  /** Runs one attempt of a task on a handler thread. */
+  @FunctionalInterface
+  public interface Handler {
+    /** Returns the result, if any. An exception or a failed stage fails the attempt. */
+    CompletionStage<Optional<?>> run(byte[] body, TaskContext context);
+  }
+
+  protected WorkerRuntime(NodeContext context) {
     this.context = context;
-    this.handlers = context.handlers();
   }
 
   /** Starts a worker, with a lower concurrency if the node's capacity fits fewer tasks. */
   public Registration start(
-      String queue,
-      int concurrency,
-      List<ResourceRequest> needs,
-      WorkerSource source,
-      AttemptHandler handler) {
+      String queue, int concurrency, List<ResourceRequest> needs, Source source, Handler handler) {
     int fitting = Math.min(concurrency, context.admission().fitting(needs));
-    TaskAdmission resources =
-        new TaskAdmission(context.admission(), context.loopClock(), queue, needs);
     LiveWorker begun =
-        new LiveWorker(context, handlers, queue, fitting, resources, source, handler, work::remove);
+        new LiveWorker(context, queue, fitting, needs, source, handler, work::remove);
     work.add(begun);
     if (isStopping) {
       begun.close();
@@ -49,16 +59,24 @@ public final class TaskWorkers {
   }
 
   /** Interrupts the handlers: the node instance that would take their results is gone. */
-  public void abandon() {
+  @Override
+  public void attach(ProtocolStack stack) {
+    close();
+  }
+
+  @Override
+  public void close() {
     work.forEach(LiveWorker::abandon);
   }
 
   /** Resumes polling after a restart of the node. */
-  public void reopen() {
+  @Override
+  public void restarted() {
     work.forEach(LiveWorker::open);
   }
 
   /** Starts no more tasks. Tasks that wait for a thread return to their queues. */
+  @Override
   public CompletionStage<Void> drain() {
     isStopping = true;
     return CompletableFuture.allOf(
