@@ -1,13 +1,10 @@
 package io.kringle.cli.sim;
 
+import io.kringle.sim.Report;
 import io.kringle.sim.eclipse.AttackStrategy;
 import io.kringle.sim.eclipse.AttackerIdStrategy;
-import io.kringle.sim.eclipse.EclipseFigures;
-import io.kringle.sim.eclipse.EclipseOutcome;
 import io.kringle.sim.eclipse.EclipsePlan;
-import io.kringle.sim.eclipse.EclipseReport;
 import io.kringle.sim.eclipse.EclipseSimulation;
-import io.kringle.sim.eclipse.NewcomerFigures;
 import io.kringle.sim.eclipse.PublicRingParameters;
 import java.io.IOException;
 import java.util.Optional;
@@ -27,9 +24,6 @@ import picocli.CommandLine.Option;
     },
     mixinStandardHelpOptions = true)
 final class SimEclipseCommand extends SimulationCommand<EclipsePlan> {
-  private static final int DEFAULT_NODES = 2_000;
-  private static final double DEFAULT_HOSTILE = 0.25;
-  private static final int DEFAULT_LOOKUPS = 10_000;
 
   @Mixin private final NetworkOptions network = new NetworkOptions();
 
@@ -37,14 +31,14 @@ final class SimEclipseCommand extends SimulationCommand<EclipsePlan> {
       names = "--nodes",
       paramLabel = "N",
       description = "The number of nodes, 20 to 20000. Default: ${DEFAULT-VALUE}.")
-  private int nodes = DEFAULT_NODES;
+  private int nodes = 2_000;
 
   @Option(
       names = "--hostile",
       paramLabel = "SHARE",
       description =
           "The fraction of the nodes that are hostile, up to 0.9. Default: ${DEFAULT-VALUE}.")
-  private double hostile = DEFAULT_HOSTILE;
+  private double hostile = 0.25;
 
   @Option(
       names = "--ids",
@@ -110,7 +104,7 @@ final class SimEclipseCommand extends SimulationCommand<EclipsePlan> {
       names = "--lookups",
       paramLabel = "L",
       description = "The number of lookups. Default: ${DEFAULT-VALUE}.")
-  private int lookups = DEFAULT_LOOKUPS;
+  private int lookups = 10_000;
 
   @Override
   EclipsePlan prepare() {
@@ -121,76 +115,38 @@ final class SimEclipseCommand extends SimulationCommand<EclipsePlan> {
   }
 
   @Override
-  boolean run(EclipsePlan plan, SimReport report) throws IOException {
-    EclipseReport result = new EclipseReport(plan, simulate(plan, false), simulate(plan, true));
+  boolean run(EclipsePlan plan, Report report) throws IOException {
+    Report undefended = simulate(plan, false).describe();
+    EclipseSimulation defended = simulate(plan, true);
     report
-        .add("nodes", nodes, "")
+        .add("nodes", nodes)
         .add("hostile", hostile, "fraction of the nodes that are hostile")
-        .add("ids", ids.toString(), "")
-        .add("conduct", conduct.toString(), "")
-        .add("newcomers", newcomers, "")
-        .add("public", plan.publicRing().isPresent(), "")
-        .add("seed", plan.seed(), "");
+        .add("ids", ids.toString())
+        .add("conduct", conduct.toString())
+        .add("newcomers", newcomers)
+        .add("public", plan.publicRing().isPresent())
+        .add("seed", plan.seed());
     plan.publicRing()
-        .ifPresent(
-            ring -> report.add("power", ring.power(), "").add("networks", ring.networks(), ""));
+        .ifPresent(ring -> report.add("power", ring.power()).add("networks", ring.networks()));
     report
-        .add(
-            "undefended",
-            describe(result.undefended()),
-            "results without secure routing: lookups trust every node")
+        .add("undefended", undefended, "results without secure routing: lookups trust every node")
         .add(
             "defended",
-            describe(result.defended()),
+            defended.describe(),
             "results with secure routing: lookups trust no single node")
         .add(
             "target_met",
-            result.meetsTarget(),
+            defended.meetsTarget(),
             "whether at least 99.9 % of the lookups with secure routing reached the key's owner")
         .wallTime();
-    return result.meetsTarget();
+    return defended.meetsTarget();
   }
 
-  private static EclipseOutcome simulate(EclipsePlan plan, boolean isDefended) throws IOException {
+  private static EclipseSimulation simulate(EclipsePlan plan, boolean isDefended)
+      throws IOException {
     EclipseSimulation simulation = new EclipseSimulation(plan, isDefended);
     phase("joined", plan.nodes(), simulation::form);
     phase("looked up", plan.lookups(), simulation::lookUp);
-    return simulation.outcome();
-  }
-
-  private static SimReport describe(EclipseOutcome outcome) {
-    EclipseFigures crowded = outcome.crowded();
-    NewcomerFigures joiners = outcome.newcomers();
-    return new SimReport()
-        .add("lookups", outcome.honest().begun(), "lookups of keys that honest nodes own")
-        .add(
-            "reached",
-            outcome.honest().reached(),
-            "lookups that reached the node that owns the key")
-        .add(
-            "crowded_lookups",
-            crowded.begun(),
-            "lookups of keys that attackers surrounded with their own node ids")
-        .add("crowded_reached", crowded.reached(), "")
-        .add(
-            "crowded_owned_by_hostile",
-            crowded.ownedByHostile(),
-            "fraction of the attacked keys that a hostile node owns")
-        .add("newcomers_joined", joiners.joined(), "")
-        .add(
-            "newcomers_at_home",
-            joiners.atHome(),
-            "nodes that joined during the attack and found their true ring neighbours")
-        .add(
-            "newcomers_lookups",
-            joiners.lookups().begun(),
-            "lookups of keys owned by nodes that joined during the attack")
-        .add("newcomers_reached", joiners.lookups().reached(), "")
-        .add("ms_p50", outcome.honest().millis().p50(), "lookup latency")
-        .add("ms_p99", outcome.honest().millis().p99(), "")
-        .add("messages_per_lookup", outcome.messagesPerLookup(), "")
-        .add("messages_per_node_s", outcome.messagesPerNodeSecond(), "without lookups")
-        .traffic(outcome.messages(), outcome.virtualSeconds())
-        .traceHash(outcome.traceHash());
+    return simulation;
   }
 }

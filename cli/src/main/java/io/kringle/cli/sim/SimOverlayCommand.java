@@ -1,15 +1,15 @@
 package io.kringle.cli.sim;
 
 import io.kringle.cli.support.DurationConverter;
-import io.kringle.sim.overlay.LookupFigures;
+import io.kringle.sim.Report;
 import io.kringle.sim.overlay.NodeLifetimes;
 import io.kringle.sim.overlay.OverlayPlan;
-import io.kringle.sim.overlay.OverlayReport;
 import io.kringle.sim.overlay.OverlaySimulation;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -115,7 +115,7 @@ final class SimOverlayCommand extends SimulationCommand<OverlaySimulation> {
   }
 
   @Override
-  boolean run(OverlaySimulation simulation, SimReport report) {
+  boolean run(OverlaySimulation simulation, Report report) {
     phase("joined", nodes, simulation::form);
     PrintWriter err = spec.commandLine().getErr();
     if (tracedLookup != null) {
@@ -124,45 +124,10 @@ final class SimOverlayCommand extends SimulationCommand<OverlaySimulation> {
       simulation.traceNode(tracedNode, err::println);
     }
     phase("looked up", lookups, simulation::lookUp);
-    OverlayReport result = simulation.report();
-    LookupFigures figures = result.lookups();
-    SimReport byType = new SimReport();
-    result.messagesByType().forEach((type, rate) -> byType.add(type, rate, ""));
-    report
-        .add("nodes", result.nodes(), "")
-        .add("lookups", figures.begun(), "")
-        .add("lost", figures.lost(), "lookups that did not arrive within 30 s")
-        .add(
-            "misdelivered",
-            figures.misdelivered(),
-            "lookups that arrived at a node other than the key's owner")
-        .add("issuer_died", figures.orphaned(), "lookups lost because their sender died")
-        .add("hops_mean", figures.hops().mean(), "hops per lookup")
-        .add("hops_p99", (int) figures.hops().p99(), "")
-        .add("hops_max", (int) figures.hops().max(), "")
-        .add(
-            "stretch",
-            figures.stretch(),
-            "lookup latency divided by the latency of a direct message")
-        .add("stretch_p50", figures.ratios().p50(), "")
-        .add("stretch_p90", figures.ratios().p90(), "")
-        .add("maintenance_msgs_per_node_s", result.maintenancePerNodeSecond(), "")
-        .add("join_ms_p50", result.joins().p50(), "time that a new node needs to join the ring")
-        .add("join_ms_p99", result.joins().p99(), "")
-        .add("joins_failed", result.joinsFailed(), "join attempts that were retried")
-        .traffic(result.messages(), result.virtualSeconds())
-        .wallTime()
-        .peakHeap()
-        .traceHash(result.traceHash())
-        .add("astray", figures.astray(), "the first lost or misdelivered lookups")
-        .add("messages_by_type", byType, "messages that each node sends per second");
-    if (!figures.areFlawless()) {
-      print(
-          "To trace a failed lookup: "
-              + commandLine()
-              + " --trace-lookup "
-              + figures.astray().get(0));
+    List<Integer> astray = simulation.describe(report);
+    if (!astray.isEmpty()) {
+      print("To trace a failed lookup: " + commandLine() + " --trace-lookup " + astray.get(0));
     }
-    return figures.areFlawless();
+    return astray.isEmpty();
   }
 }

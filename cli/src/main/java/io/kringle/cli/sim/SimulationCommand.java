@@ -1,8 +1,10 @@
 package io.kringle.cli.sim;
 
 import io.kringle.cli.support.CommandFailure;
+import io.kringle.cli.support.CommandJson;
 import io.kringle.cli.support.Exit;
 import io.kringle.cli.support.Progress;
+import io.kringle.sim.Report;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -16,7 +18,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
 /**
- * The base of the commands that run a simulation and print a {@link SimReport}.
+ * The base of the commands that run a simulation and print a {@link Report}.
  *
  * @param <S> the validated input of the simulation
  */
@@ -37,15 +39,19 @@ abstract class SimulationCommand<S> implements Callable<Integer> {
   abstract S prepare() throws IOException;
 
   /** Runs the simulation, fills in the report, and returns whether all checks passed. */
-  abstract boolean run(S prepared, SimReport report) throws IOException;
+  abstract boolean run(S prepared, Report report) throws IOException;
 
   @Override
   public final Integer call() {
     try {
       S prepared = validated();
-      SimReport report = new SimReport();
+      Report report = new Report();
       boolean passed = run(prepared, report);
-      (json ? List.of(report.json().toString()) : report.lines()).forEach(this::print);
+      if (json) {
+        print(CommandJson.MAPPER.valueToTree(report.values()).toString());
+      } else {
+        report.lines().forEach(this::print);
+      }
       return passed ? Exit.DONE : Exit.FAILED;
     } catch (IOException unreadable) {
       throw CommandFailure.usage("cannot read " + unreadable.getMessage());

@@ -5,6 +5,7 @@ import io.kringle.cli.support.Exit;
 import io.kringle.cli.support.Progress;
 import io.kringle.ring.Codec;
 import io.kringle.sim.CountLimits;
+import io.kringle.sim.Report;
 import io.kringle.sim.WorldFilter;
 import io.kringle.sim.faults.FaultKind;
 import io.kringle.sim.overlay.MessageTrace;
@@ -179,7 +180,7 @@ final class WorkloadCommand extends SimulationCommand<RunConfig> {
   }
 
   @Override
-  boolean run(RunConfig config, SimReport report) {
+  boolean run(RunConfig config, Report report) {
     SeedRuns runs = runSeeds(config);
     Stream.concat(Stream.of(Figure.RUNS, Figure.VIOLATIONS), workload.figures().stream())
         .forEach(
@@ -201,8 +202,8 @@ final class WorkloadCommand extends SimulationCommand<RunConfig> {
                             ? commandLine()
                             : commandLine("--seeds", seed + ".." + seed))));
     if (json) {
-      report.add("first_failing_seed", failed.isEmpty() ? null : failed.get(0).seed(), "");
-      report.add("failed", failed, "");
+      report.add("first_failing_seed", failed.isEmpty() ? null : failed.get(0).seed());
+      report.add("failed", failed);
     } else {
       failed.forEach(
           each ->

@@ -41,6 +41,10 @@ public interface NodeUnderTest extends Inbound {
   /** Returns the node's view of the ring. */
   RingView ring();
 
+  default Id id() {
+    return ring().self().id();
+  }
+
   /** Throws an {@link IllegalStateException} if an invariant is broken. */
   void checkInvariants();
 }

@@ -2,7 +2,6 @@ package io.kringle.sim;
 
 import io.kringle.ring.Arc;
 import io.kringle.ring.Endpoint;
-import io.kringle.ring.Peer;
 import io.kringle.ring.RingView;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -203,10 +202,5 @@ public final class SimulatedCluster<N extends NodeUnderTest> {
         .flatMap(process -> process.node().stream())
         .map(NodeUnderTest::ring)
         .toList();
-  }
-
-  /** Returns the nodes that are in the ring. */
-  public List<Peer> peers() {
-    return active().stream().map(SimulatedProcess::self).toList();
   }
 }

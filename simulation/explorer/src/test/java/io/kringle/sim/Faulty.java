@@ -4,6 +4,7 @@ import io.kringle.common.Timer;
 import io.kringle.ring.Id;
 import io.kringle.ring.Message;
 import io.kringle.ring.Peer;
+import io.kringle.ring.World;
 import io.kringle.ring.membership.RingMessage;
 import io.kringle.routing.messages.RoutingMessage;
 import io.kringle.testkit.ForwardingWorld;
@@ -20,13 +21,17 @@ public final class Faulty {
 
   /** A bug: a message is never sent. */
   public static WorldFilter unsent(BiPredicate<Peer, Message> which) {
-    return (self, world, node) ->
-        new ForwardingWorld(world) {
-          @Override
-          public boolean send(Peer to, Message message) {
-            return which.test(to, message) || super.send(to, message);
-          }
-        };
+    return (self, world, node) -> unsent(world, which);
+  }
+
+  /** Plants that bug in one world. */
+  public static World unsent(World world, BiPredicate<Peer, Message> which) {
+    return new ForwardingWorld(world) {
+      @Override
+      public boolean send(Peer to, Message message) {
+        return which.test(to, message) || super.send(to, message);
+      }
+    };
   }
 
   /** A bug: what is to happen after such a delay never does. */

@@ -11,55 +11,39 @@ import java.util.Locale;
  */
 public enum AttackStrategy {
   /** Drops lookups, and does not respond. */
-  DROP {
-    @Override
-    List<Peer> named(Id key, ColludingNodes colluders) {
-      return List.of();
-    }
-  },
+  DROP,
 
   /**
    * Claims to be near every node, to get into all routing tables. Forwards lookups to the colluder
    * nearest to the key, and names only colluders.
    */
-  MISROUTE {
-    @Override
-    List<Peer> named(Id key, ColludingNodes colluders) {
-      return colluders.nearest(key, NAMED);
-    }
-  },
+  MISROUTE,
 
   /** Like {@link #MISROUTE}, but also names the honest nodes that are farther than the colluder. */
-  HIDE {
-    @Override
-    List<Peer> named(Id key, ColludingNodes colluders) {
-      return colluders.nearestWithoutOwner(key, NAMED);
-    }
-  },
+  HIDE,
 
   /** Like {@link #MISROUTE}, but names the nearest honest nodes at false addresses. */
-  INVENT {
-    @Override
-    List<Peer> named(Id key, ColludingNodes colluders) {
-      return colluders.nearestAtFalseAddresses(key, NAMED);
-    }
-  },
+  INVENT,
 
   /** Each hostile node uses one of the other strategies. */
-  MIXED {
-    @Override
-    List<Peer> named(Id key, ColludingNodes colluders) {
-      throw new IllegalStateException(
-          "the attack MIXED cannot be run directly: each hostile node must first be given one"
-              + " specific attack");
-    }
-  };
+  MIXED;
 
   /** The size of a leaf set. */
-  private static final int NAMED = 16;
+  static final int NAMED = 16;
 
   /** Returns the response to a search for the nodes nearest to a key; empty for no response. */
-  abstract List<Peer> named(Id key, ColludingNodes colluders);
+  List<Peer> named(Id key, ColludingNodes colluders) {
+    return switch (this) {
+      case DROP -> List.of();
+      case MISROUTE -> colluders.nearest(key, NAMED);
+      case HIDE -> colluders.nearestWithoutOwner(key, NAMED);
+      case INVENT -> colluders.nearestAtFalseAddresses(key, NAMED);
+      case MIXED ->
+          throw new IllegalStateException(
+              "the attack MIXED cannot be run directly: each hostile node must first be given one"
+                  + " specific attack");
+    };
+  }
 
   /** Returns the strategy of the hostile node with this index. */
   AttackStrategy of(int number) {

@@ -6,6 +6,7 @@ import io.kringle.ring.Inbound;
 import io.kringle.ring.Message;
 import io.kringle.ring.Peer;
 import io.kringle.ring.World;
+import io.kringle.ring.membership.RingMessage;
 import io.kringle.ring.membership.RingMessage.JoinRefused;
 import io.kringle.ring.membership.RingMessage.JoinReply;
 import io.kringle.routing.messages.RoutingMessage;
@@ -24,11 +25,11 @@ import java.util.function.Function;
  * sabotages key lookups once the attack starts.
  */
 final class HostileNode implements Inbound {
+
   private final World world;
   private final OverlayNode node;
   private final AttackStrategy strategy;
   private final ColludingNodes colluders;
-  private final HostileJoinHandler welcome;
   private final Id ringId;
   private final boolean isPressing;
   private boolean isHostile;
@@ -45,8 +46,6 @@ final class HostileNode implements Inbound {
       boolean isPressing) {
     this.isPressing = isPressing;
     this.world = world;
-    this.welcome =
-        new HostileJoinHandler(world, colluders, ringId, strategy == AttackStrategy.DROP);
     this.ringId = ringId;
     this.node = node;
     this.strategy = strategy;
@@ -75,8 +74,20 @@ final class HostileNode implements Inbound {
       answer(from, request.key(), named -> new NearestReply(request.sequence(), named));
     } else if (message instanceof SignedNearestRequest request) {
       answer(from, request.key(), named -> signed(request.sequence(), named));
-    } else if (!welcome.takes(from, message)) {
+    } else if (message instanceof RingMessage.JoinRequest request
+        && colluders.isNewcomer(request.joiner())) {
+      mislead(request.joiner(), neighbours -> new JoinReply(ringId, neighbours, List.of()));
+    } else if (!(message instanceof RingMessage && colluders.isNewcomer(from))) {
       node.received(from, message);
+    } else if (message instanceof RingMessage.Probe) {
+      mislead(from, neighbours -> new RingMessage.ProbeReply(true, neighbours, ""));
+    }
+  }
+
+  /** Presents other attackers as the neighbours of a node that joins during the attack. */
+  private void mislead(Peer newcomer, Function<List<Peer>, Message> reply) {
+    if (strategy != AttackStrategy.DROP) {
+      world.send(newcomer, reply.apply(colluders.nearest(newcomer.id(), AttackStrategy.NAMED)));
     }
   }
 

@@ -32,8 +32,9 @@ final class Newcomers {
     joined.add(node);
   }
 
-  boolean isEmpty() {
-    return joined.isEmpty();
+  /** Returns the number of newcomers that consider themselves joined. */
+  int count() {
+    return joined.size();
   }
 
   OverlayNode any(RandomGenerator random) {
@@ -62,9 +63,5 @@ final class Newcomers {
       }
     }
     return true;
-  }
-
-  NewcomerFigures figures(int begun, EclipseFigures lookups) {
-    return new NewcomerFigures(begun, joined.size(), atHome(), lookups);
   }
 }

@@ -8,6 +8,7 @@ import io.kringle.sim.SeededRandom;
 import io.kringle.sim.SimulatedCluster;
 import io.kringle.sim.SimulatedProcess;
 import io.kringle.sim.faults.RandomFaults;
+import io.kringle.sim.overlay.LookupHistory;
 import io.kringle.sim.overlay.OverlayNode;
 import io.kringle.sim.workload.Figure;
 import io.kringle.sim.workload.Measurements;
@@ -16,6 +17,8 @@ import io.kringle.sim.workload.RunResult;
 import io.kringle.sim.workload.WorkloadOption;
 import io.kringle.testkit.Simulation;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 
@@ -76,8 +79,7 @@ final class ExploreRun {
   private final RunContext context;
   private final Simulation simulation;
   private final SeededRandom random;
-  private final LookupChecker lookups = new LookupChecker();
-  private final OverlayNodeFactory overlay;
+  private final LookupHistory lookups;
   private final SimulatedCluster<OverlayNode> ring;
   private final int nodes;
   private final RunConfig config;
@@ -93,7 +95,8 @@ final class ExploreRun {
         config.get(NODES) == WorkloadOption.RANDOM
             ? random.between(NODES.min(), NODES.max())
             : config.get(NODES);
-    overlay = new OverlayNodeFactory(codec, random, lookups);
+    lookups = new LookupHistory(simulation);
+    OverlayNodeFactory overlay = new OverlayNodeFactory(codec, random, lookups);
     ring = new SimulatedCluster<>(context, overlay, Math.max(2 * nodes, NODES.max()));
   }
 
@@ -133,9 +136,7 @@ final class ExploreRun {
   private Optional<String> injectFaults() {
     simulation.run(random.between(Duration.ofMillis(1), MAX_REST));
     new RandomFaults<>(context, ring, config.faults())
-        .run(
-            Duration.ofMinutes(config.get(MINUTES)),
-            node -> overlay.startLookup(node, random.id()));
+        .run(Duration.ofMinutes(config.get(MINUTES)), node -> startLookup(node, random.id()));
     return Optional.empty();
   }
 
@@ -164,16 +165,35 @@ final class ExploreRun {
   }
 
   private Optional<String> lookUp() {
-    int first = lookups.begun();
+    List<LookupHistory.Entry> started = new ArrayList<>();
     for (int i = 0; i < LOOKUPS; i++) {
-      overlay.startLookup(random.pick(ring.active()), key());
+      started.add(startLookup(random.pick(ring.active()), key()));
       simulation.run(LOOKUP_INTERVAL);
     }
-    simulation.runUntil(() -> lookups.haveArrived(first), MAX_LOOKUP);
+    simulation.runUntil(
+        () -> started.stream().noneMatch(each -> each.arrivals().isEmpty()), MAX_LOOKUP);
     simulation.run(LOOKUP_INTERVAL);
     return ring.disagreement()
         .map(reason -> "the nodes stopped agreeing on one ring during the lookups: " + reason)
-        .or(() -> lookups.firstViolation(first, ring.peers()));
+        .or(() -> started.stream().flatMap(each -> violation(each).stream()).findFirst());
+  }
+
+  /** Takes the owner from the reference model: the nearest node, and the higher id in a tie. */
+  private LookupHistory.Entry startLookup(SimulatedProcess<OverlayNode> from, Id key) {
+    Id owner =
+        ring.active().stream()
+            .map(process -> process.self().id())
+            .min(Comparator.comparing(key::distanceTo).thenComparing(Comparator.reverseOrder()))
+            .orElseThrow();
+    return lookups.start(from.runningNode(), key, owner);
+  }
+
+  private static Optional<String> violation(LookupHistory.Entry lookup) {
+    return lookup.arrivals().size() == 1 && lookup.misdeliveredTo().isEmpty()
+        ? Optional.empty()
+        : Optional.of(
+            "the lookup of key %s from %s arrived at %s, but must arrive exactly once, at the key's owner %s"
+                .formatted(lookup.key(), lookup.origin(), lookup.arrivals(), lookup.owner()));
   }
 
   /** Returns a random key, or a key at the boundary of two arcs. */

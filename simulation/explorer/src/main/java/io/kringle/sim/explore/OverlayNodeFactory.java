@@ -1,38 +1,27 @@
 package io.kringle.sim.explore;
 
 import io.kringle.ring.Codec;
-import io.kringle.ring.Id;
 import io.kringle.ring.Peer;
 import io.kringle.ring.World;
 import io.kringle.ring.membership.RememberedPeers;
+import io.kringle.routing.secure.SecureRoutingConfig;
 import io.kringle.sim.NodeFactory;
 import io.kringle.sim.SeededRandom;
 import io.kringle.sim.SimulatedProcess;
+import io.kringle.sim.overlay.LookupHistory;
 import io.kringle.sim.overlay.OverlayNode;
 import io.kringle.storage.memory.SimulatedDisk;
 import java.util.List;
 
 /** Creates simulated nodes that have only the ring and routing layers. */
-final class OverlayNodeFactory implements NodeFactory<OverlayNode> {
-  private final Codec codec;
-  private final SeededRandom random;
-  private final LookupChecker lookups;
-
-  OverlayNodeFactory(Codec codec, SeededRandom random, LookupChecker lookups) {
-    this.codec = codec;
-    this.random = random;
-    this.lookups = lookups;
-  }
+record OverlayNodeFactory(Codec codec, SeededRandom random, LookupHistory lookups)
+    implements NodeFactory<OverlayNode> {
 
   @Override
   public OverlayNode assemble(
       World world, Peer self, RememberedPeers remembered, SimulatedDisk disk) {
     return new OverlayNode(
-        world,
-        codec,
-        self,
-        remembered,
-        (delivery, lookup, responder) -> lookups.arrived(self, lookup));
+        world, codec, self, remembered, SecureRoutingConfig.NONE, lookups.handlerAt(self));
   }
 
   @Override
@@ -54,10 +43,5 @@ final class OverlayNodeFactory implements NodeFactory<OverlayNode> {
   @Override
   public boolean needsAllProcesses() {
     return false;
-  }
-
-  /** Starts a lookup at an active node. */
-  void startLookup(SimulatedProcess<OverlayNode> from, Id key) {
-    lookups.startLookup(from.runningNode(), key);
   }
 }

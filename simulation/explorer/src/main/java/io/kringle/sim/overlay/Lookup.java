@@ -13,4 +13,9 @@ public record Lookup(int number) implements Message {
   public static final Duration MAX_DURATION = Duration.ofSeconds(30);
 
   static final int WIRE_NUMBER = 1_000;
+
+  /** Returns whether a lookup with this latency has arrived in time. */
+  public static boolean isInTime(Duration latency) {
+    return latency.compareTo(MAX_DURATION) <= 0;
+  }
 }

@@ -32,20 +32,10 @@ public final class OverlayNode implements NodeUnderTest {
 
   /** Creates a node that knows no peers. */
   public OverlayNode(World world, Codec codec, Peer self, DeliveryHandler<Lookup> arrived) {
-    this(world, codec, self, new RememberedPeers(), arrived);
+    this(world, codec, self, new RememberedPeers(), SecureRoutingConfig.NONE, arrived);
   }
 
-  /** Creates a node with remembered peers, which it keeps up to date. */
-  public OverlayNode(
-      World world,
-      Codec codec,
-      Peer self,
-      RememberedPeers remembered,
-      DeliveryHandler<Lookup> arrived) {
-    this(world, codec, self, remembered, SecureRoutingConfig.NONE, arrived);
-  }
-
-  /** Creates a node with remembered peers and secure routing. */
+  /** Creates a node with secure routing, and remembered peers that it keeps up to date. */
   public OverlayNode(
       World world,
       Codec codec,
@@ -91,14 +81,6 @@ public final class OverlayNode implements NodeUnderTest {
   @Override
   public RingView ring() {
     return ring;
-  }
-
-  public Id id() {
-    return ring.self().id();
-  }
-
-  Endpoint endpoint() {
-    return ring.self().endpoint();
   }
 
   /** Routes a lookup to the owner of a key. The node must be in a ring. */

@@ -2,29 +2,24 @@ package io.kringle.sim.overlay;
 
 import io.kringle.codec.KryoCodec;
 import io.kringle.ring.Codec;
-import io.kringle.ring.Endpoint;
 import io.kringle.ring.Id;
-import io.kringle.ring.Message;
 import io.kringle.ring.Peer;
 import io.kringle.routing.Delivery;
 import io.kringle.routing.messages.RoutingMessage;
 import io.kringle.sim.Distribution;
-import io.kringle.sim.LargeRings;
-import io.kringle.testkit.Latencies;
+import io.kringle.sim.LargeRing;
+import io.kringle.sim.Report;
 import io.kringle.testkit.Simulation;
 import java.io.IOException;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
-import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
-import java.util.function.UnaryOperator;
 
 /**
  * Simulates the ring and routing layers of many nodes. The nodes join one by one, settle, and then
@@ -34,23 +29,22 @@ import java.util.function.UnaryOperator;
  * id starts at that moment. Alternatively a {@link ChurnScheduleParser} says when nodes join and
  * vanish.
  *
- * <p>Call {@link #form}, {@link #lookUp} and {@link #report} in this order.
+ * <p>Call {@link #form}, {@link #lookUp} and {@link #describe} in this order.
  */
 public final class OverlaySimulation {
   private static final Duration SETTLING = Duration.ofMinutes(3);
 
   private final OverlayPlan plan;
   private final Codec codec = new KryoCodec(OverlayNode.schema());
-  private final UnaryOperator<Message> wire;
   private final Simulation simulation;
-  private final SplittableRandom random;
-  private final Population population;
-  private final LookupLog log = new LookupLog();
+  private final LargeRing<OverlayNode> ring;
+  private final LookupLog log;
   private final Map<String, Long> byType = new TreeMap<>();
   private final List<ChurnScheduleParser.Event> churn;
   private final Map<String, OverlayNode> byName = new HashMap<>();
-  private List<Double> joinMillis = new ArrayList<>();
-  private int started;
+
+  /** The joins during the lookups or, if no node joined then, before. */
+  private List<Double> joinMillis = List.of();
 
   private boolean looking;
 
@@ -59,6 +53,8 @@ public final class OverlaySimulation {
 
   private double nodeSeconds;
   private long countedAt;
+
+  /** The messages per node and second that carry no lookup, including acknowledgements. */
   private double maintenance;
 
   /**
@@ -68,23 +64,13 @@ public final class OverlaySimulation {
    */
   public OverlaySimulation(OverlayPlan plan) throws IOException {
     this.plan = plan;
-    wire = LargeRings.wire(codec, plan::nodes);
     this.churn =
         plan.churn().isPresent()
             ? ChurnScheduleParser.read(plan.churn().get(), plan.nodes(), plan.duration())
             : List.of();
-    Latencies latencies = LargeRings.latencies(plan.latencies(), plan.seed());
-    simulation = new Simulation(plan.seed(), latencies, this::inTransit);
-    random = new SplittableRandom(plan.seed());
-    population = new Population(random);
-  }
-
-  private Message inTransit(Message message) {
-
-    if (looking) {
-      byType.merge(message.getClass().getSimpleName(), 1L, Long::sum);
-    }
-    return wire.apply(message);
+    ring = new LargeRing<>(plan.seed(), plan.latencies(), codec);
+    simulation = ring.simulation();
+    log = new LookupLog(simulation);
   }
 
   /**
@@ -93,20 +79,12 @@ public final class OverlaySimulation {
    * @throws IllegalStateException if a node fails to join
    */
   public void form(LongConsumer progress) {
-    LargeRings.form(
-        simulation, plan.nodes(), i -> start(String.valueOf(i)), population::size, progress);
-    simulation.run(SETTLING);
+    ring.form(plan.nodes(), i -> start(String.valueOf(i)), SETTLING, progress);
   }
 
   private void start(String name) {
-    Id id = Id.random(random);
-    Peer peer = new Peer(id, new Endpoint("node-" + started++, 7400), 1);
+    Peer peer = ring.newPeer();
     count(1);
-    enter(peer, name, simulation.now());
-  }
-
-  private void enter(Peer peer, String name, long begun) {
-    List<Endpoint> seeds = population.contactPoints();
     simulation.start(
         peer,
         world -> {
@@ -117,36 +95,27 @@ public final class OverlaySimulation {
                   peer,
                   (delivery, lookup, responder) -> arrived(peer, delivery, lookup));
           byName.put(name, node);
-          population.enter(node, seeds, () -> joined(node, begun));
-          return node;
+          return ring.enter(node, () -> endLater(node));
         });
-  }
-
-  private void joined(OverlayNode node, long begun) {
-
-    joinMillis.add((simulation.now() - begun) / 1e6);
-    if (looking) {
-      endLater(node);
-    }
   }
 
   private void endLater(OverlayNode node) {
     plan.session()
-        .map(mean -> plan.sessions().draw(mean, random))
+        .filter(mean -> looking)
+        .map(mean -> plan.sessions().draw(mean, ring.random()))
         .ifPresent(session -> simulation.at(session, () -> end(node)));
   }
 
   private void end(OverlayNode node) {
     if (looking) {
       vanish(node);
-      start("successor " + started);
+      start("successor");
     }
   }
 
   private void vanish(OverlayNode node) {
     count(-1);
-    simulation.vanish(node.id());
-    population.remove(node);
+    ring.vanish(node);
   }
 
   private void follow(ChurnScheduleParser.Event event) {
@@ -172,29 +141,31 @@ public final class OverlaySimulation {
     simulation.network().lose(plan.loss());
     count(0);
     looking = true;
-    List<Double> joinsBefore = joinMillis;
-    joinMillis = new ArrayList<>();
-    population.all().forEach(this::endLater);
+    ring.onSend(message -> byType.merge(message.getClass().getSimpleName(), 1L, Long::sum));
+    int joinsBefore = ring.joinMillis().size();
+    ring.members().forEach(this::endLater);
     churn.forEach(event -> simulation.at(event.at(), () -> follow(event)));
     long before = simulation.messages();
     long start = simulation.now();
     double gap = plan.duration().toNanos() / (double) Math.max(1, plan.lookups());
     for (int i = 0; i < plan.lookups(); i++) {
       passUntil(start + (long) (i * gap));
-      if (population.size() > 0) {
-        OverlayNode by = population.any();
-        log.begin(i, by.id(), simulation.now());
-        by.startLookup(Id.random(random), new Lookup(i));
+      if (ring.size() > 0) {
+        OverlayNode by = ring.any();
+        log.begin(i, by.id());
+        by.startLookup(Id.random(ring.random()), new Lookup(i));
       }
       progress.accept(i + 1L);
     }
     passUntil(start + plan.duration().toNanos());
     count(0);
     looking = false;
+    ring.onSend(message -> {});
     long lookups = byType.getOrDefault(RoutingMessage.Hop.class.getSimpleName(), 0L);
     maintenance = (simulation.messages() - before - lookups) / nodeSeconds;
-    joinMillis = joinMillis.isEmpty() ? joinsBefore : joinMillis;
+    int first = ring.joinMillis().size() > joinsBefore ? joinsBefore : 0;
     simulation.runUntil(() -> !log.hasOpen(), Lookup.MAX_DURATION);
+    joinMillis = ring.joinMillis().stream().skip(first).toList();
   }
 
   private void passUntil(long time) {
@@ -202,10 +173,10 @@ public final class OverlaySimulation {
   }
 
   private void arrived(Peer at, Delivery delivery, Lookup lookup) {
-    if (!at.id().equals(population.owner(delivery.key()))) {
+    if (!at.id().equals(ring.owner(delivery.key()).id())) {
       log.misdelivered(lookup.number());
     }
-    log.arrived(lookup.number(), at.id(), delivery.hops(), simulation.now(), simulation::direct);
+    log.arrived(lookup.number(), at.id(), delivery.hops());
   }
 
   /** Prints every later message that carries the lookup with this number. */
@@ -218,18 +189,23 @@ public final class OverlaySimulation {
     simulation.watch(new MessageTrace(codec, OptionalInt.empty(), Optional.of(host), lines));
   }
 
-  public OverlayReport report() {
-    Map<String, Double> rates = new TreeMap<>();
-    byType.forEach((type, count) -> rates.put(type, count / nodeSeconds));
-    return new OverlayReport(
-        plan.nodes(),
-        log.figures(population::contains),
-        Distribution.of(joinMillis),
-        population.refusals().size(),
-        maintenance,
-        rates,
-        simulation.messages(),
-        simulation.now() / 1e9,
-        simulation.traceHash());
+  /** Adds the figures to a report, and returns the first lookups that were lost or misdelivered. */
+  public List<Integer> describe(Report report) {
+    log.describe(ring::contains, report.add("nodes", plan.nodes()));
+    Distribution joins = Distribution.of(joinMillis);
+    Report rates = new Report();
+    byType.forEach((type, count) -> rates.add(type, count / nodeSeconds));
+    report
+        .add("maintenance_msgs_per_node_s", maintenance)
+        .add("join_ms_p50", joins.p50(), "time that a new node needs to join the ring")
+        .add("join_ms_p99", joins.p99())
+        .add("joins_failed", ring.refusals().size(), "join attempts that were retried")
+        .traffic(simulation)
+        .wallTime()
+        .peakHeap()
+        .traceHash(simulation.traceHash())
+        .add("astray", log.astray(), "the first lost or misdelivered lookups")
+        .add("messages_by_type", rates, "messages that each node sends per second");
+    return log.astray();
   }
 }

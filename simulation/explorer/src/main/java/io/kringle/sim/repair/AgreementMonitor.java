@@ -20,7 +20,7 @@ final class AgreementMonitor {
   private final Simulation simulation;
   private final Supplier<Optional<String>> disagreement;
   private final LongConsumer progress;
-  private final long begun;
+  private long begun;
   private Optional<Duration> agreedAfter = Optional.empty();
   private String lastDisagreement = "";
 
@@ -30,11 +30,11 @@ final class AgreementMonitor {
     this.simulation = simulation;
     this.disagreement = disagreement;
     this.progress = progress;
-    this.begun = simulation.now();
   }
 
   /** Polls until the agreement is stable, within the given minimum and maximum time. */
   void watch(Duration min, Duration max) {
+    begun = simulation.now();
     poll();
     while (passed().compareTo(max) < 0 && (passed().compareTo(min) < 0 || !isSettled())) {
       simulation.run(POLL_INTERVAL);

@@ -2,6 +2,7 @@ package io.kringle.sim.eclipse;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.kringle.sim.Report;
 import java.io.IOException;
 import java.util.Optional;
 import org.junit.jupiter.api.Tag;
@@ -12,32 +13,32 @@ import org.junit.jupiter.api.Test;
 class EclipseSimulationTest {
   private static final int LOOKUPS = 300;
 
-  private static EclipseOutcome run(
-      AttackerIdStrategy ids, AttackStrategy conduct, boolean isDefended) throws IOException {
+  private static Report run(AttackerIdStrategy ids, AttackStrategy conduct, boolean isDefended)
+      throws IOException {
     EclipsePlan plan =
         new EclipsePlan(200, 0.25, ids, conduct, 0, LOOKUPS, Optional.empty(), 1, Optional.empty());
     return run(plan, isDefended);
   }
 
-  private static EclipseOutcome run(EclipsePlan plan, boolean isDefended) throws IOException {
+  private static Report run(EclipsePlan plan, boolean isDefended) throws IOException {
     EclipseSimulation simulation = new EclipseSimulation(plan, isDefended);
     simulation.form(joined -> {});
     simulation.lookUp(begun -> {});
-    return simulation.outcome();
+    return simulation.describe();
   }
 
   @Test
   void plainRoutingLosesManyLookupsUnderAttack() throws IOException {
-    EclipseOutcome outcome = run(AttackerIdStrategy.ADMITTED, AttackStrategy.MISROUTE, false);
-    assertThat(outcome.honest().begun()).isEqualTo(LOOKUPS);
-    assertThat(outcome.honest().share()).isLessThan(0.9);
+    Report outcome = run(AttackerIdStrategy.ADMITTED, AttackStrategy.MISROUTE, false);
+    assertThat(outcome.number("lookups")).isEqualTo(LOOKUPS);
+    assertThat(outcome.number("reached")).isLessThan(0.9 * LOOKUPS);
   }
 
   @Test
   void secureRoutingDeliversAllLookupsUnderAttack() throws IOException {
-    EclipseOutcome outcome = run(AttackerIdStrategy.ADMITTED, AttackStrategy.MIXED, true);
-    assertThat(outcome.honest().begun()).isEqualTo(LOOKUPS);
-    assertThat(outcome.honest().reached()).isEqualTo(LOOKUPS);
+    Report outcome = run(AttackerIdStrategy.ADMITTED, AttackStrategy.MIXED, true);
+    assertThat(outcome.number("lookups")).isEqualTo(LOOKUPS);
+    assertThat(outcome.number("reached")).isEqualTo(LOOKUPS);
   }
 
   /**
@@ -56,20 +57,21 @@ class EclipseSimulationTest {
             Optional.of(new PublicRingParameters(5, 3)),
             1,
             Optional.empty());
-    EclipseOutcome defended = run(plan, true);
-    assertThat(defended.newcomers().atHome()).isEqualTo(5);
-    assertThat(defended.newcomers().lookups().share()).isEqualTo(1);
-    assertThat(defended.honest().share()).isEqualTo(1);
-    assertThat(defended.crowded().share()).isEqualTo(1);
-    assertThat(defended.crowded().ownedByHostile()).isBetween(0.6, 0.95);
+    Report defended = run(plan, true);
+    assertThat(defended.number("newcomers_at_home")).isEqualTo(5);
+    assertThat(defended.number("newcomers_reached"))
+        .isEqualTo(defended.number("newcomers_lookups"));
+    assertThat(defended.number("reached")).isEqualTo(defended.number("lookups"));
+    assertThat(defended.number("crowded_reached")).isEqualTo(defended.number("crowded_lookups"));
+    assertThat(defended.number("crowded_owned_by_hostile")).isBetween(0.6, 0.95);
   }
 
   /** No search helps there: the hostile nodes do own the key. Other keys are safe. */
   @Test
   void attackersThatChooseIdsCaptureOnlyTargetedKey() throws IOException {
-    EclipseOutcome outcome = run(AttackerIdStrategy.CHOSEN, AttackStrategy.MISROUTE, true);
-    assertThat(outcome.crowded().begun()).isEqualTo(LOOKUPS / 10);
-    assertThat(outcome.crowded().reached()).isZero();
-    assertThat(outcome.honest().reached()).isEqualTo(outcome.honest().begun());
+    Report outcome = run(AttackerIdStrategy.CHOSEN, AttackStrategy.MISROUTE, true);
+    assertThat(outcome.number("crowded_lookups")).isEqualTo(LOOKUPS / 10.0);
+    assertThat(outcome.number("crowded_reached")).isZero();
+    assertThat(outcome.number("reached")).isEqualTo(outcome.number("lookups"));
   }
 }

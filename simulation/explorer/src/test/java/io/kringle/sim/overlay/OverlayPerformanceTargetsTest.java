@@ -2,10 +2,10 @@ package io.kringle.sim.overlay;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.kringle.sim.Report;
 import io.kringle.testkit.TestSize;
 import java.io.IOException;
 import java.time.Duration;
-import java.util.HexFormat;
 import java.util.Optional;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -21,7 +21,7 @@ class OverlayPerformanceTargetsTest {
   private static final Duration TEN_MINUTES = Duration.ofMinutes(10);
   private static final Duration HALF_AN_HOUR = Duration.ofMinutes(30);
 
-  private static OverlayReport run(
+  private static Report run(
       int nodes, int lookups, Duration duration, double loss, Optional<Duration> session)
       throws IOException {
     OverlaySimulation simulation =
@@ -38,40 +38,42 @@ class OverlayPerformanceTargetsTest {
                 Optional.empty()));
     simulation.form(joined -> {});
     simulation.lookUp(begun -> {});
-    return simulation.report();
+    Report report = new Report();
+    simulation.describe(report);
+    return report;
   }
 
   @Test
   void withoutChurnRoutesAreShortAndNoLookupIsLost() throws IOException {
-    OverlayReport report = run(1_000, 5_000, Duration.ofMinutes(1), 0, Optional.empty());
-    assertThat(report.lookups().areFlawless()).isTrue();
-    assertThat(report.lookups().hops().mean()).isLessThan(2.1);
-    assertThat(report.lookups().hops().max()).isLessThanOrEqualTo(4);
-    assertThat(report.lookups().stretch()).isLessThan(1.45);
-    assertThat(report.joinsFailed()).isZero();
+    Report report = run(1_000, 5_000, Duration.ofMinutes(1), 0, Optional.empty());
+    assertThat(report.number("lost") + report.number("misdelivered")).isZero();
+    assertThat(report.number("hops_mean")).isLessThan(2.1);
+    assertThat(report.number("hops_max")).isLessThanOrEqualTo(4);
+    assertThat(report.number("stretch")).isLessThan(1.45);
+    assertThat(report.number("joins_failed")).isZero();
   }
 
   @Test
   void withSessionsOfAnHourMaintenanceIsCheapAndNothingIsLost() throws IOException {
-    OverlayReport report = run(400, 5_000, HALF_AN_HOUR, 0, Optional.of(Duration.ofHours(1)));
-    assertThat(report.lookups().areFlawless()).isTrue();
-    assertThat(report.lookups().stretch()).isLessThan(1.7);
-    assertThat(report.maintenancePerNodeSecond()).isLessThan(0.35);
+    Report report = run(400, 5_000, HALF_AN_HOUR, 0, Optional.of(Duration.ofHours(1)));
+    assertThat(report.number("lost") + report.number("misdelivered")).isZero();
+    assertThat(report.number("stretch")).isLessThan(1.7);
+    assertThat(report.number("maintenance_msgs_per_node_s")).isLessThan(0.35);
   }
 
   @Test
   void withLossOfOneMessageInTwentyNothingIsLost() throws IOException {
-    OverlayReport report =
+    Report report =
         run(TestSize.of(150, 400), 5_000, TEN_MINUTES, 0.05, Optional.of(Duration.ofHours(1)));
-    assertThat(report.lookups().areFlawless()).isTrue();
+    assertThat(report.number("lost") + report.number("misdelivered")).isZero();
   }
 
   @Test
   void fiveMinuteSessionsLoseAtMostOneLookup() throws IOException {
-    OverlayReport report =
+    Report report =
         run(TestSize.of(120, 300), 10_000, TEN_MINUTES, 0, Optional.of(Duration.ofMinutes(5)));
-    assertThat(report.lookups().lost()).isLessThanOrEqualTo(1);
-    assertThat(report.lookups().misdelivered()).isLessThanOrEqualTo(1);
+    assertThat(report.number("lost")).isLessThanOrEqualTo(1);
+    assertThat(report.number("misdelivered")).isLessThanOrEqualTo(1);
   }
 
   /**
@@ -80,8 +82,7 @@ class OverlayPerformanceTargetsTest {
    */
   @Test
   void traceHashMatchesGoldenValue() throws IOException {
-    OverlayReport report =
-        run(60, 500, Duration.ofMinutes(5), 0.01, Optional.of(Duration.ofMinutes(10)));
-    assertThat(HexFormat.of().toHexDigits(report.traceHash())).isEqualTo("3f27912d5a680665");
+    Report report = run(60, 500, Duration.ofMinutes(5), 0.01, Optional.of(Duration.ofMinutes(10)));
+    assertThat(report.values().get("trace_hash")).isEqualTo("3f27912d5a680665");
   }
 }

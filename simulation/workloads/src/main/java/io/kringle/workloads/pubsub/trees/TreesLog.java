@@ -6,6 +6,7 @@ import io.kringle.ring.Id;
 import io.kringle.ring.Message;
 import io.kringle.ring.Peer;
 import io.kringle.sim.Distribution;
+import io.kringle.sim.Report;
 import io.kringle.testkit.Simulation;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -85,27 +86,33 @@ final class TreesLog implements Simulation.Watcher {
     copies.merge(new Sender(from.id(), new Published(topic, sequence)), 1, Integer::sum);
   }
 
-  int published() {
-    return accepted.size();
-  }
-
   int delivered() {
     return deliveries.size();
   }
 
-  long repeated() {
-    return repeated;
-  }
-
-  Distribution deliveries() {
-    return Distribution.of(deliveries);
-  }
-
-  Distribution direct() {
-    return Distribution.of(direct);
-  }
-
-  Distribution copies() {
-    return Distribution.of(copies.values());
+  /** Adds the figures to a report. {@code expected} is the number of deliveries without a loss. */
+  void describe(long expected, Report report) {
+    Distribution millis = Distribution.of(deliveries);
+    double directMillis = Distribution.of(direct).mean();
+    report
+        .add("published", accepted.size())
+        .add("delivered", delivered())
+        .add("missing", expected - delivered())
+        .add("repeated", repeated, "deliveries that were duplicated or reordered")
+        .add("delivery_ms_mean", millis.mean(), "latency from the topic's leader to a subscriber")
+        .add("delivery_ms_p50", millis.p50())
+        .add("delivery_ms_p99", millis.p99())
+        .add(
+            "direct_ms_mean",
+            directMillis,
+            "latency of a direct message from the leader to a subscriber")
+        .add(
+            "stretch",
+            directMillis == 0 ? 0 : millis.mean() / directMillis,
+            "mean delivery latency divided by that of a direct message")
+        .add(
+            "copies_max",
+            (int) Distribution.of(copies.values()).max(),
+            "most copies of one message that a single node sent");
   }
 }

@@ -1,18 +1,32 @@
 package io.kringle.workloads.pubsub.trees;
 
+import io.kringle.codec.KryoCodec;
 import io.kringle.common.Bytes;
 import io.kringle.common.Result;
+import io.kringle.node.Schemas;
+import io.kringle.node.config.StackConfig;
+import io.kringle.pubsub.TopicOperations;
 import io.kringle.pubsub.TopicOperations.Subscription;
 import io.kringle.pubsub.TopicsStats;
 import io.kringle.pubsub.runtime.TopicsLayer;
+import io.kringle.replication.ArcStorage;
+import io.kringle.ring.Codec;
 import io.kringle.ring.Id;
+import io.kringle.ring.Peer;
+import io.kringle.ring.World;
+import io.kringle.ring.membership.RememberedPeers;
 import io.kringle.sim.Distribution;
+import io.kringle.sim.LargeRing;
+import io.kringle.sim.Report;
+import io.kringle.sim.WorldFilter;
 import io.kringle.sim.stack.StackNode;
+import io.kringle.storage.SimulatedDisk;
 import io.kringle.testkit.Simulation;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.function.LongConsumer;
 import java.util.stream.IntStream;
@@ -21,18 +35,23 @@ import java.util.stream.IntStream;
  * Measures the multicast trees of topics in a large, fault-free ring: the latency relative to the
  * direct path, the copies that a node sends, and the number of trees per node.
  *
- * <p>Call {@link #form}, {@link #subscribe}, {@link #publish} and {@link #report} in this order.
+ * <p>Call {@link #form}, {@link #subscribe}, {@link #publish} and {@link #describe} in this order.
  */
 public final class TreesSimulation {
+  private static final Duration POLL_INTERVAL = Duration.ofSeconds(5);
   private static final Duration SUBSCRIBING = Duration.ofSeconds(30);
   private static final Duration MAX_CONFIRMING = Duration.ofSeconds(30);
   private static final Duration ROUND_INTERVAL = Duration.ofSeconds(1);
   private static final Duration MAX_DELIVERY = Duration.ofSeconds(30);
   private static final Bytes MESSAGE = Bytes.utf8("one message of a topic");
+  private static final double MAX_STRETCH = 1.7;
+  private static final int MAX_COPIES = 16;
+  private static final double MAX_TREES = 5;
 
   private final TreesPlan plan;
   private final SplittableRandom random;
-  private final TreesRing ring;
+  private final Codec codec = new KryoCodec(Schemas.all());
+  private final LargeRing<StackNode> ring;
   private final Simulation simulation;
   private final TreesLog log;
   private int confirmed;
@@ -43,13 +62,8 @@ public final class TreesSimulation {
    * @throws IOException if the latencies cannot be read
    */
   public TreesSimulation(TreesPlan plan) throws IOException {
-    this(plan, new TreesRing(plan));
-  }
-
-  /** Creates a simulation on a ring that may have formed already. */
-  TreesSimulation(TreesPlan plan, TreesRing ring) {
     this.plan = plan;
-    this.ring = ring;
+    ring = new LargeRing<>(plan.seed(), plan.latencies(), codec);
     random = new SplittableRandom(~plan.seed());
     simulation = ring.simulation();
     log = new TreesLog(simulation);
@@ -60,13 +74,60 @@ public final class TreesSimulation {
     return plan;
   }
 
+  /** Returns the virtual time since the start. */
+  Duration elapsed() {
+    return Duration.ofNanos(simulation.now());
+  }
+
   /**
    * Joins the nodes until each leads its arc, and reports their number to {@code progress}.
    *
    * @throws IllegalStateException if the ring does not form
    */
   public void form(LongConsumer progress) {
-    ring.form(progress);
+    ring.grow(plan.nodes(), number -> start(ring.newPeer()), progress);
+    long end = simulation.now() + LargeRing.MAX_FORMING.toNanos();
+    for (Optional<String> reason = unformed(); reason.isPresent(); reason = unformed()) {
+      if (simulation.now() >= end) {
+        throw new IllegalStateException(reason.get());
+      }
+      simulation.run(POLL_INTERVAL);
+      progress.accept(ring.size());
+    }
+  }
+
+  private void start(Peer peer) {
+    simulation.start(peer, world -> ring.enter(newNode(world, peer), () -> {}));
+  }
+
+  private StackNode newNode(World world, Peer peer) {
+    ArcStorage storage = new SimulatedDisk().open(world);
+    return new StackNode(
+        world, codec, peer, StackConfig.DEFAULT, new RememberedPeers(), storage, WorldFilter.NONE);
+  }
+
+  private Optional<String> unformed() {
+    if (!ring.refusals().isEmpty()) {
+      return Optional.of("a node failed to join: " + ring.refusals().get(0));
+    }
+    if (ring.size() < plan.nodes()) {
+      return Optional.of(
+          plan.nodes() - ring.size() + " simulated nodes have not joined the ring yet");
+    }
+    long idle = ring.members().stream().filter(node -> !leads(node, node.id())).count();
+    return idle == 0
+        ? Optional.empty()
+        : Optional.of(idle + " nodes are not yet the leader of their own arc (key range)");
+  }
+
+  private static boolean leads(StackNode node, Id key) {
+    return node.arcs().stream()
+        .filter(arc -> arc.arc().contains(key))
+        .anyMatch(arc -> arc.leader().filter(node.id()::equals).isPresent());
+  }
+
+  private static TopicOperations topicsOf(StackNode node) {
+    return node.layer(TopicsLayer.class).topics();
   }
 
   /**
@@ -95,22 +156,18 @@ public final class TreesSimulation {
   }
 
   private void subscribe(String topic) {
-    StackNode root = ring.root(topic);
-    root.layer(TopicsLayer.class)
-        .topics()
-        .subscribe(topic, log.witness(), (Result<Subscription> done) -> {});
+    StackNode root = ring.owner(Id.ofKey(topic));
+    if (!leads(root, Id.ofKey(topic))) {
+      throw new IllegalStateException(root.ring().self() + " does not lead " + topic);
+    }
+    topicsOf(root).subscribe(topic, log.witness(), (Result<Subscription> done) -> {});
     for (StackNode node : someNodes()) {
       simulation.at(
           Duration.ofNanos(random.nextLong(SUBSCRIBING.toNanos())),
-          () -> subscribe(topic, root, node));
+          () ->
+              topicsOf(node)
+                  .subscribe(topic, log.subscriber(root.id(), node.id()), this::subscribed));
     }
-  }
-
-  private void subscribe(String topic, StackNode root, StackNode node) {
-    Id self = TreesRing.id(node);
-    node.layer(TopicsLayer.class)
-        .topics()
-        .subscribe(topic, log.subscriber(TreesRing.id(root), self), this::subscribed);
   }
 
   private void subscribed(Result<Subscription> done) {
@@ -119,7 +176,7 @@ public final class TreesSimulation {
 
   /** Draws the subscribers of a topic with a partial Fisher-Yates shuffle. */
   private List<StackNode> someNodes() {
-    List<StackNode> nodes = new ArrayList<>(ring.nodes());
+    List<StackNode> nodes = new ArrayList<>(ring.members());
     for (int i = 0; i < plan.subscribers(); i++) {
       int other = i + random.nextInt(nodes.size() - i);
       StackNode chosen = nodes.get(other);
@@ -134,12 +191,12 @@ public final class TreesSimulation {
    * {@code progress}.
    */
   public void publish(LongConsumer progress) {
-    List<StackNode> nodes = ring.nodes();
+    List<StackNode> nodes = ring.members();
     Duration gap = ROUND_INTERVAL.dividedBy(plan.topics());
     for (int round = 0; round < plan.messages(); round++) {
       for (String topic : topics()) {
         StackNode publisher = nodes.get(random.nextInt(nodes.size()));
-        publisher.layer(TopicsLayer.class).topics().publish(topic, MESSAGE, done -> {});
+        topicsOf(publisher).publish(topic, MESSAGE, done -> {});
         simulation.run(gap);
       }
       progress.accept(log.delivered());
@@ -148,21 +205,42 @@ public final class TreesSimulation {
     progress.accept(log.delivered());
   }
 
-  public TreesReport report() {
+  /** Adds the figures to a report, and returns whether they meet the targets. */
+  public boolean describe(Report report) {
     List<TopicsStats> stats =
-        ring.nodes().stream().map(node -> node.layer(TopicsLayer.class).topics().stats()).toList();
-    return new TreesReport(
-        plan,
-        log.published(),
-        log.delivered(),
-        log.repeated(),
-        log.deliveries(),
-        log.direct(),
-        log.copies(),
-        Distribution.of(stats.stream().map(TopicsStats::depth).toList()),
-        Distribution.of(stats.stream().map(TopicsStats::topics).toList()),
-        simulation.messages(),
-        simulation.now() / 1e9,
-        simulation.traceHash());
+        ring.members().stream()
+            .map(node -> node.layer(TopicsLayer.class).topics().stats())
+            .toList();
+    // A node counts as a subscriber, a forwarder or a root.
+    Distribution trees = Distribution.of(stats.stream().map(TopicsStats::topics).toList());
+    report
+        .add("nodes", plan.nodes())
+        .add("topics", plan.topics())
+        .add("subscribers", plan.subscribers(), "per topic");
+    log.describe(plan.deliveries(), report);
+    report
+        .add("tree_depth_max", stats.stream().mapToInt(TopicsStats::depth).max().orElse(0))
+        .add("trees_per_node_mean", trees.mean())
+        .add("trees_per_node_max", (int) trees.max())
+        .add(
+            "trees_ratio",
+            trees.mean() == 0 ? 0 : trees.max() / trees.mean(),
+            "topics relayed by the busiest node, divided by the mean per node");
+    boolean isMet = meetsTargets(report);
+    report
+        .add("targets_met", isMet)
+        .traffic(simulation)
+        .wallTime()
+        .peakHeap()
+        .traceHash(simulation.traceHash());
+    return isMet;
+  }
+
+  static boolean meetsTargets(Report report) {
+    return report.number("missing") == 0
+        && report.number("repeated") == 0
+        && report.number("stretch") <= MAX_STRETCH
+        && report.number("copies_max") <= MAX_COPIES
+        && report.number("trees_ratio") <= MAX_TREES;
   }
 }

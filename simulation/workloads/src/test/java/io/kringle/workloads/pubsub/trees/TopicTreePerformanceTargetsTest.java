@@ -2,11 +2,10 @@ package io.kringle.workloads.pubsub.trees;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.kringle.sim.Distribution;
+import io.kringle.sim.Report;
 import io.kringle.testkit.TestSize;
 import java.io.IOException;
 import java.time.Duration;
-import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -29,65 +28,60 @@ class TopicTreePerformanceTargetsTest {
    * A ring whose nodes come fifty a second, and lead their arcs within a minute: with four seeds
    * that took 22 to 46 seconds.
    */
-  private static TreesReport run(int nodes, int topics, int subscribers) throws IOException {
+  private static Report run(int nodes, int topics, int subscribers) throws IOException {
     TreesPlan plan = new TreesPlan(nodes, topics, subscribers, 1, 1, Optional.empty());
-    TreesRing ring = new TreesRing(plan);
-    ring.form(joined -> {});
-    assertThat(Duration.ofNanos(ring.simulation().now())).isLessThan(Duration.ofMinutes(1));
-    TreesSimulation simulation = new TreesSimulation(plan, ring);
+    TreesSimulation simulation = new TreesSimulation(plan);
+    simulation.form(joined -> {});
+    assertThat(simulation.elapsed()).isLessThan(Duration.ofMinutes(1));
     simulation.subscribe(confirmed -> {});
     simulation.publish(delivered -> {});
-    return simulation.report();
+    Report report = new Report();
+    simulation.describe(report);
+    return report;
   }
 
   @Test
   void ringWideTopicLatencyIsUnderTwiceDirectLatency() throws IOException {
-    TreesReport report = run(NODES, TREES, NODES);
-    assertThat(report.published()).isEqualTo(TREES);
-    assertThat(report.missing()).isZero();
-    assertThat(report.repeated()).isZero();
-    assertThat(report.copies().max()).isBetween(2.0, 16.0);
-    assertThat(report.depths().max()).isLessThanOrEqualTo(6);
-    assertThat(report.stretch()).isBetween(1.0, 1.9);
-    assertThat(report.treesRatio()).isEqualTo(1.0);
+    Report report = run(NODES, TREES, NODES);
+    assertThat(report.number("published")).isEqualTo(TREES);
+    assertThat(report.number("missing")).isZero();
+    assertThat(report.number("repeated")).isZero();
+    assertThat(report.number("copies_max")).isBetween(2.0, 16.0);
+    assertThat(report.number("tree_depth_max")).isLessThanOrEqualTo(6);
+    assertThat(report.number("stretch")).isBetween(1.0, 1.9);
+    assertThat(report.number("trees_ratio")).isEqualTo(1.0);
   }
 
   @Test
   void manyTopicsShareTheNodesEvenly() throws IOException {
     int topics = TestSize.of(40, 100);
-    TreesReport report = run(topics * 3 / 2, topics, 20);
-    assertThat(report.published()).isEqualTo(topics);
-    assertThat(report.missing()).isZero();
-    assertThat(report.copies().max()).isBetween(2.0, 16.0);
-    assertThat(report.trees().mean()).isGreaterThan(5);
-    assertThat(report.treesRatio()).isBetween(1.0, 5.0);
-    assertThat(report.meetsTargets()).isTrue();
+    Report report = run(topics * 3 / 2, topics, 20);
+    assertThat(report.number("published")).isEqualTo(topics);
+    assertThat(report.number("missing")).isZero();
+    assertThat(report.number("copies_max")).isBetween(2.0, 16.0);
+    assertThat(report.number("trees_per_node_mean")).isGreaterThan(5);
+    assertThat(report.number("trees_ratio")).isBetween(1.0, 5.0);
+    assertThat(report.values()).containsEntry("targets_met", true);
   }
 
   @Test
   void reportFailsIfAnyTargetIsMissed() {
-    assertThat(report(2, 0, 170, 16, 50).meetsTargets()).isTrue();
-    assertThat(report(1, 0, 170, 16, 50).meetsTargets()).as("a message is missing").isFalse();
-    assertThat(report(2, 1, 170, 16, 50).meetsTargets()).as("one came twice").isFalse();
-    assertThat(report(2, 0, 171, 16, 50).meetsTargets()).as("they are slow").isFalse();
-    assertThat(report(2, 0, 170, 17, 50).meetsTargets()).as("too many copies").isFalse();
-    assertThat(report(2, 0, 170, 16, 51).meetsTargets()).as("a node in many trees").isFalse();
+    assertThat(meetsTargets(0, 0, 1.7, 16, 5.0)).isTrue();
+    assertThat(meetsTargets(1, 0, 1.7, 16, 5.0)).as("a message is missing").isFalse();
+    assertThat(meetsTargets(0, 1, 1.7, 16, 5.0)).as("one came twice").isFalse();
+    assertThat(meetsTargets(0, 0, 1.71, 16, 5.0)).as("they are slow").isFalse();
+    assertThat(meetsTargets(0, 0, 1.7, 17, 5.0)).as("too many copies").isFalse();
+    assertThat(meetsTargets(0, 0, 1.7, 16, 5.1)).as("a node in many trees").isFalse();
   }
 
-  private static TreesReport report(
-      long delivered, long repeated, double millis, int copies, int trees) {
-    return new TreesReport(
-        new TreesPlan(10, 1, 2, 1, 1, Optional.empty()),
-        1,
-        delivered,
-        repeated,
-        Distribution.of(List.of(millis)),
-        Distribution.of(List.of(100)),
-        Distribution.of(List.of(copies)),
-        Distribution.of(List.of(1)),
-        new Distribution(10, 10, 10, 10, trees),
-        0,
-        0,
-        0);
+  private static boolean meetsTargets(
+      int missing, int repeated, double stretch, int copies, double treesRatio) {
+    return TreesSimulation.meetsTargets(
+        new Report()
+            .add("missing", missing)
+            .add("repeated", repeated)
+            .add("stretch", stretch)
+            .add("copies_max", copies)
+            .add("trees_ratio", treesRatio));
   }
 }
