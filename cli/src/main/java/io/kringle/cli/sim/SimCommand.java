@@ -1,6 +1,6 @@
 package io.kringle.cli.sim;
 
-import io.kringle.sim.workload.Workload;
+import io.kringle.workloads.Workloads;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
@@ -29,10 +29,10 @@ public final class SimCommand implements Runnable {
   @SuppressWarnings("NullAway.Init") // Justification: picocli injects the field before run().
   SimCommand() {}
 
-  /** Adds a subcommand to {@code sim} for each workload on the class path. */
+  /** Adds a subcommand to {@code sim} for each workload. */
   public static void addWorkloads(CommandLine sim) {
-    Workload.all()
-        .forEach(workload -> sim.addSubcommand(workload.name(), WorkloadCommand.of(workload)));
+    Workloads.ALL.forEach(
+        workload -> sim.addSubcommand(workload.name(), WorkloadCommand.of(workload)));
   }
 
   @Override

@@ -3,7 +3,7 @@ package io.kringle.cli.sim;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kringle.node.spi.Features;
-import io.kringle.sim.lifecycle.Activity;
+import io.kringle.workloads.Workloads;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -12,8 +12,8 @@ final class LifecycleCoverageTest {
   @Test
   void workloadCoversEveryFeatureThatStoresData() {
     List<String> activities =
-        Activity.Provider.all().stream()
-            .map(provider -> provider.getClass().getEnclosingClass().getSimpleName())
+        Workloads.ACTIVITIES.stream()
+            .map(provider -> provider.factory().getClass().getNestHost().getSimpleName())
             .toList();
 
     assertThat(Features.all())

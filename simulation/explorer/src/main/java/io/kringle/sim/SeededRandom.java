@@ -4,6 +4,7 @@ import io.kringle.ring.Id;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.SplittableRandom;
 
 /** The deterministic source of random choices for one simulation run. */
@@ -57,6 +58,11 @@ public final class SeededRandom {
   /** Returns a random element of a non-empty list. */
   public <T> T pick(List<T> list) {
     return list.get(random.nextInt(list.size()));
+  }
+
+  /** Returns a random element, unless the list is empty. */
+  public <T> Optional<T> any(List<T> list) {
+    return list.isEmpty() ? Optional.empty() : Optional.of(pick(list));
   }
 
   /** Returns up to {@code count} distinct elements in random order. */

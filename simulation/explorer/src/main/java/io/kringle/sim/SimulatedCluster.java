@@ -34,6 +34,7 @@ public final class SimulatedCluster<N extends NodeUnderTest> {
   private final List<SimulatedProcess<N>> processes = new ArrayList<>();
   private final List<SimulatedProcess<N>> clients = new ArrayList<>();
   private boolean faultless = true;
+  private boolean haveFaultsEnded;
 
   /** Creates an empty cluster that grows to at most {@code max} processes. */
   public SimulatedCluster(RunContext context, NodeFactory<N> factory, int max) {
@@ -115,9 +116,14 @@ public final class SimulatedCluster<N extends NodeUnderTest> {
         .toList();
   }
 
+  /** Returns a random one of the {@link #callers}, if there is one. */
+  public Optional<SimulatedProcess<N>> anyCaller() {
+    return context.random().any(callers());
+  }
+
   /** Returns the node of a random one of the {@link #callers}. There must be one. */
   public N anyAwakeNode() {
-    return context.random().pick(callers()).runningNode();
+    return anyCaller().orElseThrow().runningNode();
   }
 
   /** Returns the number of failed join attempts. */
@@ -155,16 +161,28 @@ public final class SimulatedCluster<N extends NodeUnderTest> {
    * instead, now and whenever one stops later.
    */
   public void faultsEnd() {
+    haveFaultsEnded = true;
     if (factory.needsAllProcesses()) {
-      startAll();
+      context.every(START_INTERVAL, () -> processes.forEach(SimulatedProcess::startIfDown));
     } else {
       processes.stream().filter(this::isFounder).forEach(SimulatedProcess::startIfDown);
     }
   }
 
-  private void startAll() {
-    processes.forEach(SimulatedProcess::startIfDown);
-    context.after(START_INTERVAL, this::startAll);
+  public boolean haveFaultsEnded() {
+    return haveFaultsEnded;
+  }
+
+  /** Runs a task at random times with this mean interval, until the faults end. */
+  public void repeatUntilFaultsEnd(Duration mean, Runnable task) {
+    context.after(
+        context.random().about(mean),
+        () -> {
+          if (!haveFaultsEnded) {
+            task.run();
+            repeatUntilFaultsEnd(mean, task);
+          }
+        });
   }
 
   /** Checks that, without faults, a newly active node is the only owner of its arc. */

@@ -250,7 +250,7 @@ public final class SimulatedProcess<N extends NodeUnderTest> {
   public void pause(Duration duration) {
     if (isUp()) {
       context.simulation().pause(self.id(), duration);
-      awakeFrom = Math.max(awakeFrom, context.simulation().now() + duration.toNanos());
+      awakeFrom = Math.max(awakeFrom, context.now() + duration.toNanos());
     }
   }
 
@@ -319,7 +319,7 @@ public final class SimulatedProcess<N extends NodeUnderTest> {
 
   /** Returns whether the process is running and not paused. */
   public boolean isAwake() {
-    return isUp() && context.simulation().now() > awakeFrom;
+    return isUp() && context.now() > awakeFrom;
   }
 
   /** Returns whether the process is stopping or draining. */
@@ -375,7 +375,7 @@ public final class SimulatedProcess<N extends NodeUnderTest> {
       if (steps % stepsPerCheck == 0) {
         node.checkInvariants();
       }
-      long now = context.simulation().now();
+      long now = context.now();
       stepsNow = now == checkedAt ? stepsNow + 1 : 1;
       checkedAt = now;
       if (stepsNow > MAX_STEPS_PER_INSTANT) {

@@ -2,8 +2,6 @@ package io.kringle.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.kringle.sim.workload.Figure;
-import io.kringle.sim.workload.Measurements;
 import io.kringle.sim.workload.RunConfig;
 import io.kringle.sim.workload.RunResult;
 import io.kringle.sim.workload.SeedRuns;

@@ -8,7 +8,7 @@ import io.kringle.sim.WorldFilter;
 import io.kringle.sim.faults.FaultKind;
 import io.kringle.sim.workload.RunConfig;
 import io.kringle.workloads.ForgetfulMerge.Forgotten;
-import io.kringle.workloads.leases.LeasesWorkload;
+import io.kringle.workloads.leases.LeasesRun;
 import java.util.EnumSet;
 import java.util.Optional;
 import org.junit.jupiter.api.Tag;
@@ -38,6 +38,6 @@ class LostFenceTest {
 
   private static Optional<String> violation(long seed, WorldFilter filter) {
     RunConfig config = RunConfig.of(seed, EnumSet.allOf(FaultKind.class)).with(filter);
-    return new LeasesWorkload().run(config).violation();
+    return LeasesRun.WORKLOAD.run(config).violation();
   }
 }

@@ -3,6 +3,7 @@ package io.kringle.sim.explore;
 import io.kringle.codec.KryoCodec;
 import io.kringle.ring.Codec;
 import io.kringle.ring.Id;
+import io.kringle.sim.Figure;
 import io.kringle.sim.RunContext;
 import io.kringle.sim.SeededRandom;
 import io.kringle.sim.SimulatedCluster;
@@ -10,10 +11,9 @@ import io.kringle.sim.SimulatedProcess;
 import io.kringle.sim.faults.RandomFaults;
 import io.kringle.sim.overlay.LookupHistory;
 import io.kringle.sim.overlay.OverlayNode;
-import io.kringle.sim.workload.Figure;
-import io.kringle.sim.workload.Measurements;
 import io.kringle.sim.workload.RunConfig;
 import io.kringle.sim.workload.RunResult;
+import io.kringle.sim.workload.Workload;
 import io.kringle.sim.workload.WorkloadOption;
 import io.kringle.testkit.Simulation;
 import java.time.Duration;
@@ -35,7 +35,7 @@ import java.util.Optional;
  *   <li>Lookups: each arrives only at the owner of its key, and the ring does not change.
  * </ol>
  */
-final class ExploreRun {
+public final class ExploreRun {
   static final WorkloadOption NODES =
       new WorkloadOption("--nodes", "The initial number of nodes", 3, 50, WorkloadOption.RANDOM);
   static final WorkloadOption MINUTES =
@@ -63,6 +63,15 @@ final class ExploreRun {
               "virtual_s",
               "total simulated time of all runs",
               all -> VIRTUAL_MILLIS.of(all) / 1e3));
+
+  public static final Workload WORKLOAD =
+      new Workload(
+          "explore",
+          "Inject random faults into a small ring. Check that all live nodes then agree on one"
+              + " ring and find every key.",
+          List.of(NODES, MINUTES),
+          FIGURES,
+          config -> new ExploreRun(config).run());
 
   static final Duration MAX_AGREEMENT = Duration.ofMinutes(2);
 
@@ -107,14 +116,12 @@ final class ExploreRun {
 
   RunResult run() {
     context.log("the ring starts with " + nodes + " nodes");
-    Optional<String> violation =
-        context.check(() -> grow().or(this::injectFaults).or(this::agree).or(this::lookUp));
-    Measurements measured = new Measurements();
-    measured.add(VIRTUAL_MILLIS, Duration.ofNanos(simulation.now()).toMillis());
-    if (violation.isEmpty()) {
-      measured.latency(AGREEMENT, agreement.toNanos());
+    context.check(() -> grow().or(this::injectFaults).or(this::agree).or(this::lookUp));
+    context.measured().add(VIRTUAL_MILLIS, Duration.ofNanos(simulation.now()).toMillis());
+    if (context.violation().isEmpty()) {
+      context.measured().latency(AGREEMENT, agreement.toNanos());
     }
-    return RunResult.of(context, violation, measured);
+    return RunResult.of(context);
   }
 
   private Optional<String> grow() {

@@ -59,7 +59,7 @@ public final class RandomFaults<N extends NodeUnderTest> {
    *     traffic
    */
   public void run(Duration duration, Consumer<SimulatedProcess<N>> use) {
-    end = context.simulation().now() + duration.toNanos();
+    end = context.now() + duration.toNanos();
     ring.faultsBegin();
     context.log(
         "fault injection begins, with one fault every " + mean.toMillis() + " ms on average");
@@ -73,7 +73,7 @@ public final class RandomFaults<N extends NodeUnderTest> {
   }
 
   private Duration left() {
-    return Duration.ofNanos(Math.max(0, end - context.simulation().now()));
+    return Duration.ofNanos(Math.max(0, end - context.now()));
   }
 
   private void next() {
@@ -93,10 +93,7 @@ public final class RandomFaults<N extends NodeUnderTest> {
       context.after(
           USE_INTERVAL,
           () -> {
-            List<SimulatedProcess<N>> awake = ring.awake();
-            if (!awake.isEmpty()) {
-              use.accept(random.pick(awake));
-            }
+            random.any(ring.awake()).ifPresent(use);
             use(use);
           });
     }

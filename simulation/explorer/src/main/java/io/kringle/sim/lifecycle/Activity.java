@@ -1,10 +1,7 @@
 package io.kringle.sim.lifecycle;
 
-import io.kringle.sim.workload.Figure;
-import java.util.Comparator;
-import java.util.List;
+import io.kringle.sim.Figure;
 import java.util.Optional;
-import java.util.ServiceLoader;
 import java.util.function.Function;
 
 /**
@@ -14,33 +11,8 @@ import java.util.function.Function;
  */
 public interface Activity {
 
-  /** Adds a feature to the simulation. {@link ServiceLoader} finds the subclasses. */
-  abstract class Provider {
-    private final Figure figure;
-    private final Function<LifecycleContext, Activity> factory;
-
-    /** Creates a provider whose figure shows in the report how much its activity has done. */
-    protected Provider(Figure figure, Function<LifecycleContext, Activity> factory) {
-      this.figure = figure;
-      this.factory = factory;
-    }
-
-    /** Returns the providers on the class path, in a fixed order. */
-    public static List<Provider> all() {
-      return ServiceLoader.load(Provider.class).stream()
-          .map(ServiceLoader.Provider::get)
-          .sorted(Comparator.comparing(provider -> provider.figure.key()))
-          .toList();
-    }
-
-    final Figure figure() {
-      return figure;
-    }
-
-    final Activity create(LifecycleContext context) {
-      return factory.apply(context);
-    }
-  }
+  /** Adds a feature to the simulation. The figure shows how much its activity has done. */
+  record Provider(Figure figure, Function<LifecycleContext, Activity> factory) {}
 
   /** Equips a new process, before its node joins the ring. */
   default void install(Application node) {}
@@ -54,10 +26,8 @@ public interface Activity {
   /** Checks at the end that all acknowledged data is there, and returns what is pending. */
   Optional<String> audit(Application node);
 
-  /** Returns the first broken promise, besides those passed to {@link LifecycleContext#fail}. */
-  default Optional<String> violation() {
-    return Optional.empty();
-  }
+  /** Checks the promises that must always hold, and fails the run if one is broken. */
+  default void check() {}
 
   /** Called when {@code status} says that any one node can be lost. */
   default void statusIsOk() {}

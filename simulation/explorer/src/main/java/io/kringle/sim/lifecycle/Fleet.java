@@ -35,9 +35,8 @@ final class Fleet {
     machines.add(starting);
     SimulatedRingBuilder<Kringle> builder =
         SimulatedRing.builder().nodes(1).inlineHandlers().beforeJoin(this::created);
-    ring =
-        (hasDisks ? builder : builder.withoutDataDirectories()).startIn(context.run().simulation());
-    supervise();
+    ring = (hasDisks ? builder : builder.withoutDataDirectories()).startIn(context.simulation());
+    context.every(SUPERVISION_INTERVAL, this::supervise);
   }
 
   private void created(Kringle node) {
@@ -58,11 +57,10 @@ final class Fleet {
       if (machine.isUp()) {
         machine.restartNanos = context.now() + 2 * SUPERVISION_INTERVAL.toNanos();
       } else if (machine.isEnabled && context.now() >= machine.restartNanos) {
-        context.run().log("the supervisor restarts " + machine);
+        context.log("the supervisor restarts " + machine);
         start(machine);
       }
     }
-    context.run().after(SUPERVISION_INTERVAL, this::supervise);
   }
 
   SimulatedRing<Kringle> ring() {

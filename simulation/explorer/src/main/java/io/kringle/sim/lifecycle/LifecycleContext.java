@@ -4,51 +4,27 @@ import io.kringle.KringleException;
 import io.kringle.node.spi.ApiFailures;
 import io.kringle.ring.Id;
 import io.kringle.sim.RunContext;
-import io.kringle.sim.SeededRandom;
-import io.kringle.sim.workload.Measurements;
 import java.util.NavigableMap;
-import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 
-/** What the activities and the operator of one lifecycle simulation share. */
-public final class LifecycleContext {
-  private final RunContext run;
-  private final Measurements measured = new Measurements();
+/** The state that the activities and the operator of one lifecycle simulation share. */
+public final class LifecycleContext extends RunContext {
 
   /** The number of members from each time on. */
   private final NavigableMap<Long, Integer> sizes = new TreeMap<>();
 
-  private Optional<String> violation = Optional.empty();
-
   LifecycleContext(RunContext run) {
-    this.run = run;
+    super(run.simulation(), run.codec(), run.filter());
     sizes.put(Long.MIN_VALUE, 0);
-  }
-
-  public RunContext run() {
-    return run;
-  }
-
-  public SeededRandom random() {
-    return run.random();
-  }
-
-  public Measurements measured() {
-    return measured;
-  }
-
-  /** Returns the true time in nanoseconds. */
-  public long now() {
-    return run.simulation().now();
   }
 
   /** Returns whether two processes run, and the network connects them. */
   public boolean areConnected(Application one, Application other) {
     return one.isRunning()
         && other.isRunning()
-        && run.simulation()
+        && simulation()
             .network()
             .passes(Id.ofHex(one.kringle().id()), Id.ofHex(other.kringle().id()));
   }
@@ -95,14 +71,5 @@ public final class LifecycleContext {
                   fail("a callback threw " + ApiFailures.cause(thrown));
                   return false;
                 });
-  }
-
-  /** Fails the run, unless it has already failed. */
-  public void fail(String reason) {
-    violation = violation.or(() -> Optional.of(reason));
-  }
-
-  Optional<String> violation() {
-    return violation;
   }
 }

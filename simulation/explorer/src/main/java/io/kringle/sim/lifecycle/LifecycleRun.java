@@ -1,13 +1,13 @@
 package io.kringle.sim.lifecycle;
 
-import io.kringle.codec.KryoCodec;
-import io.kringle.node.Schemas;
+import io.kringle.sim.Figure;
 import io.kringle.sim.SeededRandom;
-import io.kringle.sim.workload.Figure;
 import io.kringle.sim.workload.RunConfig;
 import io.kringle.sim.workload.RunResult;
+import io.kringle.sim.workload.Workload;
 import io.kringle.sim.workload.WorkloadOption;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
@@ -15,7 +15,7 @@ import java.util.Optional;
  * Runs one seed: installs a ring with default settings, carries out some procedures under traffic
  * and faults, and then audits all data.
  */
-final class LifecycleRun {
+public final class LifecycleRun {
   static final WorkloadOption NODES =
       new WorkloadOption(
           "--nodes", "The initial number of members", Operator.REPLICAS, 12, WorkloadOption.RANDOM);
@@ -45,9 +45,10 @@ final class LifecycleRun {
 
   LifecycleRun(RunConfig config, List<Activity.Provider> providers) {
     this.config = config;
-    context = new LifecycleContext(config.newContext(new KryoCodec(Schemas.all())));
+    context = new LifecycleContext(config.newContext());
     random = context.random();
-    List<Activity> activities = providers.stream().map(each -> each.create(context)).toList();
+    List<Activity> activities =
+        providers.stream().map(each -> each.factory().apply(context)).toList();
     fleet =
         new Fleet(
             context,
@@ -59,10 +60,28 @@ final class LifecycleRun {
     operator = new Operator(context, fleet, terminal, traffic, faults);
   }
 
+  /** Returns the workload that checks these activities; see {@link Activity}. */
+  public static Workload workload(List<Activity.Provider> providers) {
+    List<Figure> figures =
+        new ArrayList<>(List.of(COMPLETED, Operator.DESTROYED, UnplannedFaults.FAULTS));
+    providers.forEach(provider -> figures.add(provider.figure()));
+    figures.add(Figure.MESSAGES);
+    return new Workload(
+        "lifecycle",
+        "Run all features while an operator restarts, replaces, scales, rebalances, backs up and"
+            + " restores the ring, and waits only for readiness and status. Check that nothing"
+            + " acknowledged is lost, that there is one ring, that no lease has two holders, that"
+            + " no version is issued twice, and that any one node can be lost whenever status says"
+            + " ok. Of the faults, it injects crash, disk-loss, pause, drift, loss, duplication,"
+            + " reordering, partition and slow-disk.",
+        List.of(NODES, PROCEDURES),
+        figures,
+        config -> new LifecycleRun(config, providers).run());
+  }
+
   RunResult run() {
-    Optional<String> violation =
-        context.run().check(this::execute).map(reason -> reason + "\n" + terminal.summary());
-    return RunResult.of(context.run(), violation, context.measured());
+    context.check(this::execute);
+    return RunResult.of(context).withDetails(terminal.summary());
   }
 
   private Optional<String> execute() {
@@ -112,7 +131,7 @@ final class LifecycleRun {
           case MERGE -> backups::merge;
         };
     steps.run();
-    context.measured().add(COMPLETED, 1);
+    context.count(COMPLETED);
   }
 
   private void closeRing() {
@@ -133,7 +152,7 @@ final class LifecycleRun {
     operator.awaitStatus();
     fleet.all().forEach(operator::awaitReady);
     terminal.await("the members to form one ring", fleet.ring()::isWhole);
-    traffic.activities().forEach(activity -> activity.violation().ifPresent(context::fail));
+    traffic.activities().forEach(Activity::check);
     closeRing();
   }
 }

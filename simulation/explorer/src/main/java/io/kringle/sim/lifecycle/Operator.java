@@ -2,9 +2,9 @@ package io.kringle.sim.lifecycle;
 
 import io.kringle.Kringle;
 import io.kringle.RingHealth;
+import io.kringle.sim.Figure;
 import io.kringle.sim.SeededRandom;
 import io.kringle.sim.faults.FaultKind;
-import io.kringle.sim.workload.Figure;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -107,7 +107,7 @@ final class Operator {
   /** Destroys a node and its disk. {@code status} must have said ok at this moment. */
   void destroy(SimulatedMachine machine) {
     terminal.note("destroy " + machine + " and its disk");
-    context.measured().add(DESTROYED, 1);
+    context.count(DESTROYED);
     fleet.kill(machine, random.chance(0.5));
     erase(machine);
   }

@@ -57,7 +57,7 @@ final class OperatorTerminal {
   /** Records a step of a procedure. */
   void note(String step) {
     lastStepNanos = context.now();
-    context.run().log("operator: " + step);
+    context.log("operator: " + step);
     history.add(String.format(Locale.ROOT, "%10.3f s  %s", context.now() / 1e9, step));
   }
 
@@ -87,7 +87,6 @@ final class OperatorTerminal {
   private boolean runUntil(BooleanSupplier condition, Duration limit) {
     boolean holds =
         context
-            .run()
             .simulation()
             .runUntil(() -> context.violation().isPresent() || condition.getAsBoolean(), limit);
     if (context.violation().isPresent()) {

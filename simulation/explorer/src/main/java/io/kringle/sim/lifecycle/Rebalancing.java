@@ -65,11 +65,9 @@ record Rebalancing(
   private void interrupt(SimulatedMachine machine) {
     FaultKind kind = context.random().pick(List.of(FaultKind.PARTITION, FaultKind.CRASH));
     FaultKind possible = fleet.hasDisks() ? kind : FaultKind.PARTITION;
-    context
-        .run()
-        .after(
-            context.random().between(MIN_FAULT_DELAY, MAX_FAULT_DELAY),
-            () -> faults.inject(possible, machine));
+    context.after(
+        context.random().between(MIN_FAULT_DELAY, MAX_FAULT_DELAY),
+        () -> faults.inject(possible, machine));
   }
 
   private Optional<Boolean> attempt(SimulatedMachine machine, Move move) {

@@ -75,8 +75,8 @@ final class Traffic {
       context.onSuccess(
           process.kringle().describe(), node -> node.ringId().ifPresent(id -> isIn(process, id)));
     }
-    activities.forEach(activity -> activity.violation().ifPresent(context::fail));
-    context.run().after(interval(), this::watch);
+    activities.forEach(Activity::check);
+    context.after(interval(), this::watch);
   }
 
   private void isIn(Application process, String ring) {
@@ -92,6 +92,6 @@ final class Traffic {
     if (isBusy && !running.isEmpty()) {
       activity.act(context.random().pick(running));
     }
-    context.run().after(context.random().about(interval()), () -> repeat(activity));
+    context.after(context.random().about(interval()), () -> repeat(activity));
   }
 }

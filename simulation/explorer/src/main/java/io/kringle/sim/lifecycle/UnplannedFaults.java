@@ -1,9 +1,9 @@
 package io.kringle.sim.lifecycle;
 
 import io.kringle.Kringle;
+import io.kringle.sim.Figure;
 import io.kringle.sim.SeededRandom;
 import io.kringle.sim.faults.FaultKind;
-import io.kringle.sim.workload.Figure;
 import io.kringle.storage.memory.SimulatedDisk;
 import io.kringle.testing.SimulatedRing;
 import java.time.Duration;
@@ -83,7 +83,7 @@ final class UnplannedFaults {
     if (!possible.isEmpty() && !running.isEmpty()) {
       inject(random.pick(possible), random.pick(running));
     }
-    context.run().after(random.about(MEAN_INTERVAL), this::repeat);
+    context.after(random.about(MEAN_INTERVAL), this::repeat);
   }
 
   /** Injects a fault, unless it is not allowed now or another is active. */
@@ -98,8 +98,8 @@ final class UnplannedFaults {
       return;
     }
     Duration lasts = random.between(SHORTEST, LONGEST);
-    context.run().log("fault: %s of %s for %d ms".formatted(kind.word(), victim, lasts.toMillis()));
-    context.measured().add(FAULTS, 1);
+    context.log("fault: %s of %s for %d ms".formatted(kind.word(), victim, lasts.toMillis()));
+    context.count(FAULTS);
     isActive = true;
     switch (kind) {
       case CRASH -> fleet.crash(victim, lasts);
@@ -108,7 +108,7 @@ final class UnplannedFaults {
       case PARTITION -> ring.partition(List.of(victim.number), others(victim));
       default -> throw new IllegalArgumentException(kind + " is no fault of one node");
     }
-    context.run().after(lasts, () -> end(victim));
+    context.after(lasts, () -> end(victim));
   }
 
   private List<Integer> others(SimulatedMachine victim) {

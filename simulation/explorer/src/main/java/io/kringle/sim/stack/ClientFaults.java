@@ -34,7 +34,7 @@ final class ClientFaults {
         Stream.of(FaultKind.CRASH, FaultKind.CRASH, FaultKind.LEAVE, FaultKind.PAUSE)
             .filter(allowed::contains)
             .toList();
-    end = context.simulation().now() + duration.toNanos();
+    end = context.now() + duration.toNanos();
   }
 
   /** Schedules the faults. Without clients, it draws no random number. */
@@ -45,7 +45,7 @@ final class ClientFaults {
   }
 
   private void inject() {
-    long left = end - context.simulation().now();
+    long left = end - context.now();
     if (left <= 0) {
       return;
     }

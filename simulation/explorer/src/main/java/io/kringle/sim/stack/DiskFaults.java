@@ -13,20 +13,12 @@ import java.util.Locale;
 import java.util.SplittableRandom;
 
 /** Injects disk faults into a simulation: slow disks, full disks and flipped bits. */
-final class DiskFaults {
+record DiskFaults(RunContext context, SimulatedCluster<StackNode> ring) {
   private static final Duration FASTEST = Duration.ofMillis(5);
   private static final Duration SLOWEST = Duration.ofSeconds(1);
   private static final Duration MIN_DURATION = Duration.ofMillis(200);
   private static final Duration MAX_DURATION = Duration.ofSeconds(30);
   private static final int MAX_VICTIMS = 4;
-
-  private final RunContext context;
-  private final SimulatedCluster<StackNode> ring;
-
-  DiskFaults(RunContext context, SimulatedCluster<StackNode> ring) {
-    this.context = context;
-    this.ring = ring;
-  }
 
   List<Fault> kinds() {
     return List.of(

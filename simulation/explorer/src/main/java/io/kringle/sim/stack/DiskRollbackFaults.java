@@ -13,9 +13,10 @@ import java.util.SplittableRandom;
 /**
  * Makes simulated disks lose committed data. An earlier copy is restored, the last batches are lost
  * as without {@code fsync}, or the log is unreadable from some position on. The limits of {@link
- * StackNodeFactory} always hold.
+ * StackNodeFactory} always hold, and pending steps are dropped when the faults end.
  */
-final class DiskRollbackFaults {
+record DiskRollbackFaults(
+    RunContext context, SimulatedCluster<StackNode> ring, StackNodeFactory stack) {
   private static final Duration YOUNGEST_COPY = Duration.ofSeconds(1);
   private static final Duration OLDEST_COPY = Duration.ofSeconds(20);
   private static final Duration TRIE_INTERVAL = Duration.ofSeconds(1);
@@ -24,17 +25,6 @@ final class DiskRollbackFaults {
   private static final Duration MIN_LAG = Duration.ofMillis(500);
   private static final Duration MAX_LAG = Duration.ofSeconds(5);
   private static final int MAX_BATCHES = 32;
-
-  private final RunContext context;
-  private final SimulatedCluster<StackNode> ring;
-  private final StackNodeFactory stack;
-  private boolean over;
-
-  DiskRollbackFaults(RunContext context, SimulatedCluster<StackNode> ring, StackNodeFactory stack) {
-    this.context = context;
-    this.ring = ring;
-    this.stack = stack;
-  }
 
   /** Returns the faults. Repeated entries are more likely. */
   List<Fault> kinds() {
@@ -45,11 +35,6 @@ final class DiskRollbackFaults {
         new Fault(FaultKind.DISK_ROLLBACK, this::copyBesideALaggard),
         new Fault(FaultKind.DISK_ROLLBACK, this::copyBesideALaggard),
         new Fault(FaultKind.LOG_ROT, this::rotLog));
-  }
-
-  /** Cancels the pending steps of all faults. */
-  void end() {
-    over = true;
   }
 
   private List<SimulatedProcess<StackNode>> one() {
@@ -65,7 +50,7 @@ final class DiskRollbackFaults {
   }
 
   private void putBackWhenSafe(SimulatedProcess<StackNode> victim, DirectoryCopy copy) {
-    if (!putBack(victim, copy) && !over && copy.self().equals(victim.self())) {
+    if (!putBack(victim, copy) && !ring.haveFaultsEnded() && copy.self().equals(victim.self())) {
       context.after(TRIE_INTERVAL, () -> putBackWhenSafe(victim, copy));
     }
   }
@@ -102,7 +87,7 @@ final class DiskRollbackFaults {
       List<SimulatedProcess<StackNode>> fellows,
       SimulatedProcess<StackNode> victim,
       DirectoryCopy copy) {
-    if (over) {
+    if (ring.haveFaultsEnded()) {
       return;
     }
     SimulatedProcess<StackNode> laggard = fellows.get(0);
@@ -135,7 +120,9 @@ final class DiskRollbackFaults {
 
   /** Restores the copy if that is safe, and returns whether it did. */
   private boolean putBack(SimulatedProcess<StackNode> victim, DirectoryCopy copy) {
-    if (over || !mayForget(victim) || !stack.mayPutBack(victim, copy, ring.processes())) {
+    if (ring.haveFaultsEnded()
+        || !mayForget(victim)
+        || !stack.mayPutBack(victim, copy, ring.processes())) {
       return false;
     }
     context.log(

@@ -18,19 +18,12 @@ import java.util.Optional;
 import java.util.function.Predicate;
 
 /** Checks the availability and the consistency of the replicas of all nodes in a simulation. */
-final class ReplicaChecker {
-  private final SimulatedCluster<StackNode> ring;
-  private final SimulatedNetwork network;
+record ReplicaChecker(SimulatedCluster<StackNode> ring, SimulatedNetwork network) {
 
   private record Replica(Peer at, StackNode node, ArcStatus status) {
     boolean isLeading() {
       return status.leader().filter(at.id()::equals).isPresent();
     }
-  }
-
-  ReplicaChecker(SimulatedCluster<StackNode> ring, SimulatedNetwork network) {
-    this.ring = ring;
-    this.network = network;
   }
 
   private static List<Replica> of(List<SimulatedProcess<StackNode>> processes) {

@@ -33,7 +33,7 @@ final class SimulatedOperator {
   }
 
   void begin() {
-    context.after(INTERVAL, this::poll);
+    context.after(INTERVAL, () -> context.every(COMMAND_INTERVAL, this::poll));
   }
 
   /** Visits the nodes that report a blocked arc in turn; all but the best replica refuse. */
@@ -50,7 +50,6 @@ final class SimulatedOperator {
     if (!commands.isEmpty()) {
       commands.get(issued++ % commands.size()).run();
     }
-    context.after(COMMAND_INTERVAL, this::poll);
   }
 
   private void report(SimulatedProcess<StackNode> at, UnavailableArc arc, Result<Recovery> result) {

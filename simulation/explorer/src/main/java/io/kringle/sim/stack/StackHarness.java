@@ -3,12 +3,12 @@ package io.kringle.sim.stack;
 import io.kringle.sim.RunContext;
 import io.kringle.sim.SimulatedCluster;
 import io.kringle.sim.SimulatedProcess;
-import io.kringle.sim.faults.FaultKind;
 import io.kringle.sim.faults.RandomFaults;
+import io.kringle.sim.workload.RunConfig;
+import io.kringle.sim.workload.RunResult;
 import io.kringle.testkit.Simulation;
 import java.time.Duration;
 import java.util.Optional;
-import java.util.Set;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 
@@ -19,6 +19,7 @@ public final class StackHarness {
   /** Longer than failure detection takes. */
   private static final Duration STABLE_PERIOD = Duration.ofSeconds(10);
 
+  private final RunConfig config;
   private final RunContext context;
   private final Simulation simulation;
   private final StackNodeFactory stack;
@@ -27,18 +28,18 @@ public final class StackHarness {
   private final Duration pollInterval;
 
   /**
-   * Creates a ring without nodes.
+   * Creates a ring without nodes. Joins can double its configured size.
    *
-   * @param nodes the initial size; joins can double it
    * @param pollInterval the time between two checks of a condition
    */
   public StackHarness(
-      RunContext context, StackNodeFactory stack, int nodes, Duration pollInterval) {
+      RunConfig config, RunContext context, StackNodeFactory stack, Duration pollInterval) {
+    this.config = config;
     this.context = context;
     this.simulation = context.simulation();
     this.pollInterval = pollInterval;
     this.stack = stack;
-    ring = new SimulatedCluster<>(context, stack, 2 * nodes);
+    ring = new SimulatedCluster<>(context, stack, 2 * config.nodes());
     replicas = new ReplicaChecker(ring, simulation.network());
   }
 
@@ -52,19 +53,18 @@ public final class StackHarness {
     return replicas.areWithinReach();
   }
 
-  /**
-   * Runs the phases of a workload, and returns their violation. If there is one, logs the replicas.
-   */
-  public Optional<String> check(Supplier<Optional<String>> phases) {
-    Optional<String> violation = context.check(phases);
-    if (violation.isPresent()) {
-      replicas.describe().forEach(context.log()::add);
+  /** Runs the phases of a workload, and logs the replicas if the run fails. */
+  public RunResult run(Supplier<Optional<String>> phases) {
+    context.check(phases);
+    if (context.violation().isPresent()) {
+      replicas.describe().forEach(context::log);
     }
-    return violation;
+    return RunResult.of(context);
   }
 
   /** Forms the ring without faults, and returns a violation if that fails. */
-  public Optional<String> grow(int nodes) {
+  public Optional<String> grow() {
+    int nodes = config.nodes();
     ring.createRing();
     for (int i = 1; i < nodes; i++) {
       ring.add();
@@ -76,8 +76,8 @@ public final class StackHarness {
   }
 
   /** Starts client nodes without faults, and returns a violation if they do not connect. */
-  public Optional<String> addClients(int count) {
-    for (int i = 0; i < count; i++) {
+  public Optional<String> addClients() {
+    for (int i = 0; i < config.clientNodes(); i++) {
       ring.addClient();
     }
     return within(MAX_GROWTH, this::absentClient);
@@ -91,21 +91,15 @@ public final class StackHarness {
         .map(client -> client + " is not connected to the ring");
   }
 
-  /** Injects faults for the given time, and then starts a {@link SimulatedOperator}. */
-  public void injectFaults(Set<FaultKind> faults, Duration duration) {
-    RandomFaults<StackNode> all = new RandomFaults<>(context, ring, faults);
+  /** Injects the configured faults, and then starts a {@link SimulatedOperator}. */
+  public void injectFaults() {
+    RandomFaults<StackNode> all = new RandomFaults<>(context, ring, config.faults());
     DiskFaults disks = new DiskFaults(context, ring);
-    DiskRollbackFaults forgetful = new DiskRollbackFaults(context, ring, stack);
     all.add(disks.kinds());
-    all.add(forgetful.kinds());
-    all.add(new SuspensionFaults(context, ring).kinds());
-    all.add(new RestartFaults(context, ring).kinds());
-    if (stack.hasZones()) {
-      all.add(new ZoneFaults(context, ring, stack).kinds());
-    }
-    new ClientFaults(context, ring.clients(), faults, duration).begin();
-    all.run(duration, node -> {});
-    forgetful.end();
+    all.add(new DiskRollbackFaults(context, ring, stack).kinds());
+    all.add(new MachineFaults(context, ring, stack).kinds());
+    new ClientFaults(context, ring.clients(), config.faults(), config.duration()).begin();
+    all.run(config.duration(), node -> {});
     disks.restore();
     new SimulatedOperator(context, ring).begin();
   }

@@ -16,7 +16,6 @@ import io.kringle.ring.Codec;
 import io.kringle.ring.Endpoint;
 import io.kringle.ring.Id;
 import io.kringle.ring.Message;
-import io.kringle.ring.OtherRing;
 import io.kringle.ring.Peer;
 import io.kringle.ring.RingView;
 import io.kringle.ring.World;
@@ -149,16 +148,6 @@ public final class StackNode implements NodeUnderTest {
   @Override
   public void contactFailed(Endpoint endpoint, String reason) {
     stack.contactFailed(endpoint, reason);
-  }
-
-  @Override
-  public void contactRefused(Endpoint endpoint, String reason) {
-    stack.contactRefused(endpoint, reason);
-  }
-
-  @Override
-  public void otherRing(Endpoint endpoint, OtherRing ring, String reason) {
-    stack.otherRing(endpoint, ring, reason);
   }
 
   @Override

@@ -37,7 +37,7 @@ public final class StackNodeFactory implements NodeFactory<StackNode> {
   private final Codec codec;
   private final StackConfig config;
   private final WorldFilter filter;
-  private final Consumer<StackNode> observer;
+  private Consumer<StackNode> observer = node -> {};
   private final Map<Endpoint, StackNode> latest = new HashMap<>();
 
   /** The number of zones; 0 if each node is in its own. */
@@ -46,16 +46,16 @@ public final class StackNodeFactory implements NodeFactory<StackNode> {
   /** The configurations known to nodes that have since lost their disks. */
   private final List<ArcStatus> outlived = new ArrayList<>();
 
-  /**
-   * Creates a factory. The filter wraps each storage, and the observer sees each node before it
-   * starts.
-   */
-  public StackNodeFactory(
-      Codec codec, StackConfig config, WorldFilter filter, Consumer<StackNode> observer) {
+  /** Creates a factory whose filter wraps each storage and all item collections. */
+  public StackNodeFactory(Codec codec, StackConfig config, WorldFilter filter) {
     this.codec = codec;
     this.config = config;
     this.filter = filter;
-    this.observer = observer;
+  }
+
+  /** Sets the observer that sees each node before it starts. */
+  public void onAssembled(Consumer<StackNode> next) {
+    observer = next;
   }
 
   /** Deals the nodes that start from now on into this many zones, by their addresses. */

@@ -1,10 +1,10 @@
 package io.kringle.sim.workload;
 
+import io.kringle.codec.KryoCodec;
+import io.kringle.node.Schemas;
 import io.kringle.ring.Codec;
 import io.kringle.sim.CountLimits;
 import io.kringle.sim.RunContext;
-import io.kringle.sim.SeededRandom;
-import io.kringle.sim.SimulationLog;
 import io.kringle.sim.WorldFilter;
 import io.kringle.sim.faults.FaultKind;
 import io.kringle.testkit.Simulation;
@@ -76,16 +76,19 @@ public record RunConfig(
     return Duration.ofSeconds(get(WorkloadOption.SECONDS));
   }
 
-  /** Creates the context of the run, on a {@linkplain RunContext#newSimulation default network}. */
-  public RunContext newContext(Codec codec) {
+  /**
+   * Creates the context of a run of complete nodes, on a {@linkplain RunContext#newSimulation
+   * default network}.
+   */
+  public RunContext newContext() {
+    Codec codec = new KryoCodec(Schemas.all());
     return newContext(codec, RunContext.newSimulation(seed, codec));
   }
 
   /** Creates the context of the run on the given simulation. */
   public RunContext newContext(Codec codec, Simulation simulation) {
     tracer.ifPresent(factory -> simulation.watch(factory.apply(codec)));
-    return new RunContext(
-        simulation, new SeededRandom(seed), filter, new SimulationLog(simulation));
+    return new RunContext(simulation, codec, filter);
   }
 
   RunConfig withSeed(long other) {

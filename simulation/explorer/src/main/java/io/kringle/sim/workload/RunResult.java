@@ -1,5 +1,7 @@
 package io.kringle.sim.workload;
 
+import io.kringle.sim.Figure;
+import io.kringle.sim.Measurements;
 import io.kringle.sim.RunContext;
 import io.kringle.testkit.Simulation;
 import io.kringle.testkit.history.Operation;
@@ -25,16 +27,15 @@ public record RunResult(
     List<String> log,
     List<Operation> history) {
   /** Returns the result of a finished run that has no history. */
-  public static RunResult of(
-      RunContext context, Optional<String> violation, Measurements measurements) {
+  public static RunResult of(RunContext context) {
     Simulation simulation = context.simulation();
-    measurements.add(Figure.MESSAGES, simulation.messages());
+    context.measured().add(Figure.MESSAGES, simulation.messages());
     return new RunResult(
         simulation.seed(),
-        violation,
-        measurements,
+        context.violation(),
+        context.measured(),
         simulation.traceHash(),
-        context.log().lines(),
+        context.logLines(),
         List.of());
   }
 
@@ -45,5 +46,16 @@ public record RunResult(
   /** Returns a copy that has the violation of a further check, if this result has none. */
   public RunResult and(Supplier<Optional<String>> check) {
     return new RunResult(seed, violation.or(check), measurements, traceHash, log, history);
+  }
+
+  /** Returns a copy whose violation, if it has one, is followed by more lines. */
+  public RunResult withDetails(String lines) {
+    return new RunResult(
+        seed,
+        violation.map(reason -> reason + "\n" + lines),
+        measurements,
+        traceHash,
+        log,
+        history);
   }
 }

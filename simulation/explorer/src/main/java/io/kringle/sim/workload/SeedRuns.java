@@ -1,5 +1,7 @@
 package io.kringle.sim.workload;
 
+import io.kringle.sim.Figure;
+import io.kringle.sim.Measurements;
 import java.util.Collections;
 import java.util.SortedMap;
 import java.util.TreeMap;

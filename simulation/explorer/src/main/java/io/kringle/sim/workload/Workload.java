@@ -1,41 +1,41 @@
 package io.kringle.sim.workload;
 
-import java.util.Comparator;
+import io.kringle.sim.Figure;
 import java.util.List;
-import java.util.ServiceLoader;
+import java.util.function.Function;
 
 /**
- * A randomized test that runs once per seed on a simulated ring under faults. Each implementation
- * that {@link ServiceLoader} finds becomes a subcommand of {@code kringle sim}.
+ * A randomized test that runs once per seed on a simulated ring under faults. It is a subcommand of
+ * {@code kringle sim}.
  *
- * <p>Seeds run concurrently on one instance, so an implementation must be stateless.
+ * @param name the name of the subcommand
+ * @param description the help text of the subcommand
+ * @param options the options that a run reads from its configuration
+ * @param figures the figures of the report, in the order in which they are printed
+ * @param recordsHistory whether the results have a {@linkplain RunResult#history() history}
+ * @param runner runs one seed. Seeds run concurrently, and a result must depend on nothing but the
+ *     configuration
  */
-public interface Workload {
-  /** Returns all workloads on the class path, ordered by name. */
-  static List<Workload> all() {
-    return ServiceLoader.load(Workload.class).stream()
-        .map(ServiceLoader.Provider::get)
-        .sorted(Comparator.comparing(Workload::name))
-        .toList();
+public record Workload(
+    String name,
+    String description,
+    List<WorkloadOption> options,
+    List<Figure> figures,
+    boolean recordsHistory,
+    Function<RunConfig, RunResult> runner) {
+
+  /** Creates a workload that records no history. */
+  public Workload(
+      String name,
+      String description,
+      List<WorkloadOption> options,
+      List<Figure> figures,
+      Function<RunConfig, RunResult> runner) {
+    this(name, description, options, figures, false, runner);
   }
 
-  /** Returns the name of the subcommand. */
-  String name();
-
-  /** Returns the help text of the subcommand. */
-  String description();
-
-  /** Returns the options that {@link #run} reads from its configuration. */
-  List<WorkloadOption> options();
-
-  /** Returns the figures of the report, in the order in which they are printed. */
-  List<Figure> figures();
-
-  /** Returns whether the results have a {@linkplain RunResult#history() history}. */
-  default boolean recordsHistory() {
-    return false;
+  /** Runs one seed. */
+  public RunResult run(RunConfig config) {
+    return runner.apply(config);
   }
-
-  /** Runs one seed. The result must depend on nothing but the configuration. */
-  RunResult run(RunConfig config);
 }

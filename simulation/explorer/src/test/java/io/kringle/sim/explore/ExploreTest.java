@@ -5,9 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.kringle.ring.membership.RingConfig;
 import io.kringle.ring.membership.RingMessage;
 import io.kringle.sim.Faulty;
+import io.kringle.sim.Figure;
 import io.kringle.sim.WorldFilter;
 import io.kringle.sim.faults.FaultKind;
-import io.kringle.sim.workload.Figure;
 import io.kringle.sim.workload.RunConfig;
 import io.kringle.sim.workload.RunResult;
 import io.kringle.sim.workload.SeedRuns;
@@ -30,7 +30,7 @@ class ExploreTest {
   @Test
   void ringConvergesAfterAllKindsOfFaults() {
     int seeds = TestSize.of(10, 30);
-    SeedRuns report = SeedRuns.run(new ExploreWorkload()::run, config(1), seeds, 2, result -> {});
+    SeedRuns report = SeedRuns.run(ExploreRun.WORKLOAD::run, config(1), seeds, 2, result -> {});
     assertThat(report.violations()).isEmpty();
     assertThat(report.measurements().count(Figure.RUNS)).isEqualTo(seeds);
     assertThat(ExploreRun.SLOWEST_AGREEMENT.of(report.measurements())).isBetween(0.0, 120.0);
@@ -59,7 +59,7 @@ class ExploreTest {
 
   private static long traceHash(long first, int threads) {
     RunConfig config = config(first).with(ExploreRun.NODES, 8);
-    return SeedRuns.run(new ExploreWorkload()::run, config, 4, threads, result -> {}).traceHash();
+    return SeedRuns.run(ExploreRun.WORKLOAD::run, config, 4, threads, result -> {}).traceHash();
   }
 
   @Test

@@ -7,12 +7,12 @@ import io.kringle.KringleBlobs;
 import io.kringle.blobs.messages.BlobId;
 import io.kringle.blobs.runtime.MemoryEngine;
 import io.kringle.blobs.runtime.MemoryEngine.Disk;
+import io.kringle.sim.Figure;
 import io.kringle.sim.lifecycle.Acknowledged;
 import io.kringle.sim.lifecycle.Activity;
 import io.kringle.sim.lifecycle.Application;
 import io.kringle.sim.lifecycle.LifecycleContext;
 import io.kringle.sim.lifecycle.Volume;
-import io.kringle.sim.workload.Figure;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -31,7 +31,7 @@ import java.util.function.Predicate;
  * make the copies that it promises, a blob must always have a copy, and it must have two whenever
  * {@code status} says ok. The name of a blob is also its content.
  */
-final class BlobsActivity implements Activity {
+public final class BlobsActivity implements Activity {
   private static final Figure FIGURE = Figure.total("blobs", "acknowledged blobs");
   private static final int COPIES = 3;
   private static final Duration TRANSFER_TIME = Duration.ofMillis(200);
@@ -40,6 +40,8 @@ final class BlobsActivity implements Activity {
   private static final int PERMANENT = 6;
 
   private static final int MAX_BLOBS = 12;
+
+  public static final Provider PROVIDER = new Provider(FIGURE, BlobsActivity::new);
 
   private final LifecycleContext context;
   private final Acknowledged blobs;
@@ -115,7 +117,7 @@ final class BlobsActivity implements Activity {
               .formatted(name, COPIES, members, copies, info.copies()));
     }
     blobs.add(name);
-    context.measured().add(FIGURE, 1);
+    context.count(FIGURE);
   }
 
   private long copies(Predicate<Disk> hasCopy) {
@@ -131,8 +133,10 @@ final class BlobsActivity implements Activity {
   }
 
   @Override
-  public Optional<String> violation() {
-    return anyWithFewerThan(1).map("no disk has a copy of the acknowledged '%s'"::formatted);
+  public void check() {
+    anyWithFewerThan(1)
+        .map("no disk has a copy of the acknowledged '%s'"::formatted)
+        .ifPresent(context::fail);
   }
 
   @Override
@@ -206,13 +210,5 @@ final class BlobsActivity implements Activity {
   public Optional<String> audit(Application node) {
     blobs.unconfirmed().forEach(name -> read(node, name, () -> blobs.confirm(name)));
     return blobs.pending();
-  }
-
-  /** Adds blobs to {@code kringle sim lifecycle}. */
-  public static final class Provider extends Activity.Provider {
-    /** Called by {@link java.util.ServiceLoader}. */
-    public Provider() {
-      super(FIGURE, BlobsActivity::new);
-    }
   }
 }

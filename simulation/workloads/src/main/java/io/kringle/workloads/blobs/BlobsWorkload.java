@@ -5,15 +5,13 @@ import static io.kringle.sim.workload.OptionUnit.KILOBYTES_PER_SECOND;
 import static io.kringle.sim.workload.OptionUnit.THOUSANDTHS;
 import static io.kringle.sim.workload.WorkloadOption.RANDOM;
 
-import io.kringle.sim.workload.Figure;
-import io.kringle.sim.workload.RunConfig;
-import io.kringle.sim.workload.RunResult;
+import io.kringle.sim.Figure;
 import io.kringle.sim.workload.Workload;
 import io.kringle.sim.workload.WorkloadOption;
 import java.util.List;
 
 /** Measures and checks the distribution of blobs on a simulated network with limited bandwidth. */
-public final class BlobsWorkload implements Workload {
+public final class BlobsWorkload {
   static final WorkloadOption NODES =
       new WorkloadOption("--nodes", "The number of nodes that download", 1, 5_000, 24);
   static final WorkloadOption SIZE =
@@ -70,47 +68,29 @@ public final class BlobsWorkload implements Workload {
   /** Measurements are integers, so fractional figures are recorded in this many parts. */
   static final double PARTS = 1e4;
 
-  /** Called by {@link java.util.ServiceLoader}. */
-  public BlobsWorkload() {}
+  public static final Workload WORKLOAD =
+      new Workload(
+          "blobs",
+          "Send blobs from their sources to all nodes over links of limited capacity. Check that"
+              + " only verified pieces are served, and that each download ends once. With --size,"
+              + " the only faults are --churn and --poison. Without it, each seed chooses small"
+              + " blobs, tight limits, slow nodes and the faults crash, poison and bit-rot.",
+          List.of(NODES, SIZE, RATE, CHURN, POISON, BLOBS, MAX_SIZE),
+          List.of(
+              COMPLETED,
+              STALLED,
+              fractional(TIME_RATIO),
+              fractional(SOURCE_COPIES),
+              fractional(SECONDS),
+              PIECES,
+              DUPLICATES,
+              CORRUPT,
+              Figure.MESSAGES),
+          config -> new BlobsRun(config).run());
 
-  @Override
-  public String name() {
-    return "blobs";
-  }
-
-  @Override
-  public String description() {
-    return "Send blobs from their sources to all nodes over links of limited capacity. Check that"
-        + " only verified pieces are served, and that each download ends once. With --size, the"
-        + " only faults are --churn and --poison. Without it, each seed chooses small blobs, tight"
-        + " limits, slow nodes and the faults crash, poison and bit-rot.";
-  }
-
-  @Override
-  public List<WorkloadOption> options() {
-    return List.of(NODES, SIZE, RATE, CHURN, POISON, BLOBS, MAX_SIZE);
-  }
-
-  @Override
-  public List<Figure> figures() {
-    return List.of(
-        COMPLETED,
-        STALLED,
-        fractional(TIME_RATIO),
-        fractional(SOURCE_COPIES),
-        fractional(SECONDS),
-        PIECES,
-        DUPLICATES,
-        CORRUPT,
-        Figure.MESSAGES);
-  }
+  private BlobsWorkload() {}
 
   private static Figure fractional(Figure parts) {
     return new Figure(parts.key(), parts.description(), measured -> parts.of(measured) / PARTS);
-  }
-
-  @Override
-  public RunResult run(RunConfig config) {
-    return new BlobsRun(config).run();
   }
 }

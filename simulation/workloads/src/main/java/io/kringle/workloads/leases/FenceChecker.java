@@ -1,12 +1,10 @@
 package io.kringle.workloads.leases;
 
+import io.kringle.sim.Figure;
 import io.kringle.sim.RunContext;
-import io.kringle.sim.workload.Figure;
-import io.kringle.sim.workload.Measurements;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 
 /**
@@ -21,10 +19,8 @@ final class FenceChecker {
   static final Figure FENCED = Figure.total("fenced", "guarded writes that were rejected");
 
   private final RunContext context;
-  private final Measurements measured;
   private final Map<String, Set<Acceptance>> accepted = new HashMap<>();
   private final Map<String, Long> newestSent = new HashMap<>();
-  private Optional<String> violation = Optional.empty();
 
   /**
    * A write that passed the fence, and either created a version or found it and changed nothing.
@@ -42,9 +38,8 @@ final class FenceChecker {
     }
   }
 
-  FenceChecker(RunContext context, Measurements measured) {
+  FenceChecker(RunContext context) {
     this.context = context;
-    this.measured = measured;
   }
 
   void sent(String key, long token) {
@@ -55,7 +50,7 @@ final class FenceChecker {
     Acceptance next = new Acceptance(token, version, isWritten);
     Set<Acceptance> known = accepted.computeIfAbsent(key, any -> new LinkedHashSet<>());
     if (known.add(next)) {
-      measured.add(GUARDED, 1);
+      context.count(GUARDED);
       for (Acceptance other : known) {
         checkOrder(key, other, next);
         checkOrder(key, next, other);
@@ -65,29 +60,18 @@ final class FenceChecker {
 
   private void checkOrder(String key, Acceptance first, Acceptance second) {
     if (first.contradicts(second)) {
-      fail(
+      context.fail(
           "a write to '%s' with an old fencing token follows a newer one: %s, and then %s"
               .formatted(key, first, second));
     }
   }
 
   void fenced(String key, long token) {
-    measured.add(FENCED, 1);
+    context.count(FENCED);
     if (token >= newestSent.getOrDefault(key, 0L)) {
-      fail(
+      context.fail(
           "a write to '%s' with fencing token %d was rejected, although no newer token was sent"
               .formatted(key, token));
     }
-  }
-
-  private void fail(String reason) {
-    if (violation.isEmpty()) {
-      context.log(reason);
-      violation = Optional.of(reason);
-    }
-  }
-
-  Optional<String> violation() {
-    return violation;
   }
 }

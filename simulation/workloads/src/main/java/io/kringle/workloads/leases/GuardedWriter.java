@@ -18,28 +18,17 @@ import java.util.function.BooleanSupplier;
  * Simulates a lease holder that writes to the store with its fencing token. The writer never checks
  * its lease, and goes on long after losing it, like a thread that was paused after each check. Each
  * value is the token that wrote it.
+ *
+ * @param isStopped true once arcs may be recovered, which can lose acknowledged writes and their
+ *     fences
  */
-final class GuardedWriter {
+record GuardedWriter(
+    StackNode node, SeededRandom random, FenceChecker checker, BooleanSupplier isStopped) {
 
   private static final int KEYS = 2;
   private static final int WRITES = 12;
   private static final Duration MEAN_PAUSE = Duration.ofSeconds(2);
   private static final Duration TIMEOUT = Duration.ofSeconds(5);
-
-  private final StackNode node;
-  private final SeededRandom random;
-  private final FenceChecker checker;
-
-  /** True once arcs may be recovered, which can lose acknowledged writes and their fences. */
-  private final BooleanSupplier isStopped;
-
-  GuardedWriter(
-      StackNode node, SeededRandom random, FenceChecker checker, BooleanSupplier isStopped) {
-    this.node = node;
-    this.random = random;
-    this.checker = checker;
-    this.isStopped = isStopped;
-  }
 
   /** Schedules the writes of one lease. */
   void start(String resource, long token) {

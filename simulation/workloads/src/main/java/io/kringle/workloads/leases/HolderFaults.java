@@ -37,12 +37,12 @@ final class HolderFaults {
     this.context = context;
     this.ring = ring;
     isAllowed = config.faults().containsAll(List.of(FaultKind.PAUSE, FaultKind.PARTITION));
-    end = context.simulation().now() + config.duration().toNanos();
+    end = context.now() + config.duration().toNanos();
   }
 
   /** Sometimes strands a new holder, and returns whether it does. */
   boolean maybeStrand(SimulatedProcess<StackNode> holder, Duration ttl) {
-    long now = context.simulation().now();
+    long now = context.now();
     // After a first, short pause a renewal is due, so one is in flight when the long pause starts.
     Duration firstPause = ttl.dividedBy(5);
     Duration start = firstPause.plusNanos(1_000);

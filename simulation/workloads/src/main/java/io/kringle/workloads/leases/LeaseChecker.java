@@ -1,15 +1,20 @@
 package io.kringle.workloads.leases;
 
+import io.kringle.common.Result;
 import io.kringle.leases.protocol.LeaseSpec;
+import io.kringle.leases.protocol.LeasesLayer;
+import io.kringle.leases.protocol.LocalLease;
+import io.kringle.sim.Figure;
 import io.kringle.sim.RunContext;
-import io.kringle.sim.workload.Figure;
-import io.kringle.sim.workload.Measurements;
+import io.kringle.sim.SimulatedProcess;
+import io.kringle.sim.stack.StackNode;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Consumer;
 
 /**
  * Checks in a simulation that no lease has two holders at once, and that fencing tokens increase. A
@@ -44,12 +49,10 @@ final class LeaseChecker {
   private static final long IN_LINE_NANOS = Duration.ofSeconds(2).toNanos();
 
   private final RunContext context;
-  private final Measurements measured;
   private final boolean isFaultless;
   private final Map<String, Holder> latest = new HashMap<>();
   private final List<Wait> waits = new ArrayList<>();
   private long calls;
-  private Optional<String> violation = Optional.empty();
 
   /** The holder of one lease. */
   interface Holder {
@@ -62,25 +65,35 @@ final class LeaseChecker {
   /** A call that has not completed, and its true start time. */
   record Wait(long number, LeaseSpec spec, long since) {}
 
-  LeaseChecker(RunContext context, Measurements measured, boolean isFaultless) {
+  LeaseChecker(RunContext context, boolean isFaultless) {
     this.context = context;
-    this.measured = measured;
     this.isFaultless = isFaultless;
   }
 
   Wait requested(LeaseSpec spec) {
-    Wait wait = new Wait(calls++, spec, context.simulation().now());
+    Wait wait = new Wait(calls++, spec, context.now());
     waits.add(wait);
     return wait;
   }
 
-  void notGranted(Wait wait) {
-    waits.remove(wait);
+  /**
+   * Sends a request in a step of its node, and checks the grant. The result is empty without one.
+   */
+  void acquire(SimulatedProcess<StackNode> process, Wait wait, Consumer<Optional<Belief>> done) {
+    Consumer<Result<Optional<LocalLease>>> check =
+        result -> {
+          waits.remove(wait);
+          Optional<LocalLease> lease =
+              result.fold(granted -> granted, failure -> Optional.<LocalLease>empty());
+          Optional<Belief> belief = lease.map(granted -> new Belief(process, granted));
+          belief.ifPresent(holder -> granted(wait, holder));
+          done.accept(belief);
+        };
+    process.runningNode().layer(LeasesLayer.class).client().acquire(wait.spec(), check);
   }
 
-  void granted(Wait wait, Belief belief) {
-    waits.remove(wait);
-    measured.add(GRANTS, 1);
+  private void granted(Wait wait, Belief belief) {
+    context.count(GRANTS);
     String name = wait.spec().name();
     String resource = belief.lease.granted().resource();
     String what = wait.spec().isPool() ? resource + " of " + name : name;
@@ -93,7 +106,7 @@ final class LeaseChecker {
                 other ->
                     other.spec().name().equals(name)
                         && wait.since() - other.since() > IN_LINE_NANOS)) {
-      fail("%s is granted to %s, ahead of an earlier waiter".formatted(what, belief));
+      context.fail("%s is granted to %s, ahead of an earlier waiter".formatted(what, belief));
     }
   }
 
@@ -102,30 +115,18 @@ final class LeaseChecker {
     context.log(what + " is granted to " + belief);
     Holder previous = latest.put(what, belief);
     if (previous != null && previous.isValid()) {
-      fail("%s has two holders: %s and %s".formatted(what, previous, belief));
+      context.fail("%s has two holders: %s and %s".formatted(what, previous, belief));
     } else if (previous != null && previous.token() >= belief.token()) {
-      fail("the fencing token of %s does not rise: %s after %s".formatted(what, belief, previous));
+      context.fail(
+          "the fencing token of %s does not rise: %s after %s".formatted(what, belief, previous));
     }
   }
 
   /** Records that a holder finds its lease gone when it wants to release it. */
   void lost(Belief belief, boolean mayBeRevoked) {
-    measured.add(LOST, 1);
+    context.count(LOST);
     if (isFaultless && !mayBeRevoked) {
-      fail(belief + " lost its lease without any fault");
+      context.fail(belief + " lost its lease without any fault");
     }
-  }
-
-  void revoked() {
-    measured.add(REVOKED, 1);
-  }
-
-  void fail(String reason) {
-    context.log(reason);
-    violation = violation.or(() -> Optional.of(reason));
-  }
-
-  Optional<String> violation() {
-    return violation;
   }
 }

@@ -1,10 +1,9 @@
 package io.kringle.workloads.leases;
 
-import io.kringle.common.Result;
 import io.kringle.leases.messages.LeaseMessage;
-import io.kringle.leases.protocol.LeaseSpec;
+import  io.kringle.leases.protocol.LeaseSpec;
 import io.kringle.leases.protocol.LeasesLayer;
-import io.kringle.leases.protocol.LocalLease;
+import io.kringle.sim.RunContext;
 import io.kringle.sim.SeededRandom;
 import io.kringle.sim.SimulatedProcess;
 import io.kringle.sim.stack.StackNode;
@@ -31,6 +30,7 @@ final class LeaseContender {
   private final SimulatedProcess<StackNode> process;
   private final StackNode node;
   private final LeasesLayer layer;
+  private final RunContext context;
   private final SeededRandom random;
   private final LeaseChecker checker;
   private final HolderFaults faults;
@@ -39,13 +39,14 @@ final class LeaseContender {
 
   LeaseContender(
       SimulatedProcess<StackNode> process,
-      SeededRandom random,
+      RunContext context,
       LeaseChecker checker,
       FenceChecker fences,
       HolderFaults faults,
       BooleanSupplier isStopped) {
     this.process = process;
-    this.random = random;
+    this.context = context;
+    random = context.random();
     this.checker = checker;
     this.faults = faults;
     this.isStopped = isStopped;
@@ -72,25 +73,12 @@ final class LeaseContender {
     Optional<String> detached = Optional.of("a client").filter(holder -> random.chance(0.25));
     LeaseSpec spec =
         new LeaseSpec(name, name.equals(POOL), random.pick(TTLS), random.pick(WAITS), detached);
-    LeaseChecker.Wait wait = checker.requested(spec);
-    layer
-        .client()
-        .acquire(
-            spec,
-            result -> {
-              if (result instanceof Result.Ok<Optional<LocalLease>> ok && ok.value().isPresent()) {
-                Belief belief = new Belief(process, ok.value().get());
-                checker.granted(wait, belief);
-                writer.start(belief.lease.granted().resource(), belief.token());
-                hold(belief);
-              } else {
-                checker.notGranted(wait);
-                rest();
-              }
-            });
+    checker.acquire(
+        process, checker.requested(spec), belief -> belief.ifPresentOrElse(this::hold, this::rest));
   }
 
   private void hold(Belief belief) {
+    writer.start(belief.lease.granted().resource(), belief.token());
     LeaseSpec spec = belief.lease.spec();
     if (spec.detachedHolder().isPresent()) {
       renew(belief);
@@ -101,10 +89,7 @@ final class LeaseContender {
             : random.between(Duration.ofMillis(100), Duration.ofSeconds(15));
     boolean isRevoked = random.chance(0.1);
     if (isRevoked) {
-      layer.call(
-          spec.name(),
-          new LeaseMessage.Revoke(spec.name(), belief.token()),
-          result -> checker.revoked());
+      layer.call(spec.name(), new LeaseMessage.Revoke(spec.name(), belief.token()), result -> context.count(LeaseChecker.REVOKED));
     }
     node.after(time, () -> finish(belief, isRevoked));
   }

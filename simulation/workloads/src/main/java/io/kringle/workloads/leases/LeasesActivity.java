@@ -14,12 +14,14 @@ import java.util.Set;
  * Competes for leases in a lifecycle simulation. No lease may have two holders, its tokens must
  * rise even across a restore, and it must be available at the end.
  */
-final class LeasesActivity implements Activity {
+public final class LeasesActivity implements Activity {
   private static final List<String> NAMES = List.of("north", "south", "west");
   private static final Duration TIME_TO_LIVE = Duration.ofSeconds(15);
   private static final Duration WAIT = Duration.ofSeconds(5);
   private static final Duration MIN_HOLD = Duration.ofSeconds(1);
   private static final Duration MAX_HOLD = Duration.ofSeconds(40);
+
+  public static final Provider PROVIDER = new Provider(LeaseChecker.GRANTS, LeasesActivity::new);
 
   private final LifecycleContext context;
   private final LeaseChecker checker;
@@ -44,7 +46,7 @@ final class LeasesActivity implements Activity {
 
   private LeasesActivity(LifecycleContext context) {
     this.context = context;
-    checker = new LeaseChecker(context.run(), context.measured(), false);
+    checker = new LeaseChecker(context, false);
   }
 
   @Override
@@ -65,7 +67,7 @@ final class LeasesActivity implements Activity {
           // A paused node may learn of its lease when that has long passed on.
           if (lease.isValid()) {
             checker.follows("the lease " + name, new Held(node, lease));
-            context.measured().add(LeaseChecker.GRANTS, 1);
+            context.count(LeaseChecker.GRANTS);
             granted.run();
           }
           var unused = node.kringle().clock().after(hold, lease::close);
@@ -82,18 +84,5 @@ final class LeasesActivity implements Activity {
     List.copyOf(ungranted)
         .forEach(name -> acquire(node, name, MIN_HOLD, () -> ungranted.remove(name)));
     return ungranted.stream().findFirst().map(name -> "the lease " + name + " cannot be acquired");
-  }
-
-  @Override
-  public Optional<String> violation() {
-    return checker.violation();
-  }
-
-  /** Adds leases to {@code kringle sim lifecycle}. */
-  public static final class Provider extends Activity.Provider {
-    /** Called by {@link java.util.ServiceLoader}. */
-    public Provider() {
-      super(LeaseChecker.GRANTS, LeasesActivity::new);
-    }
   }
 }

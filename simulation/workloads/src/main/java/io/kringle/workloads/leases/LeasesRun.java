@@ -1,10 +1,7 @@
 package io.kringle.workloads.leases;
 
-import io.kringle.codec.KryoCodec;
 import io.kringle.leases.LeasesConfig;
-import io.kringle.node.Schemas;
 import io.kringle.node.config.StackConfig;
-import io.kringle.ring.Codec;
 import io.kringle.sim.RunContext;
 import io.kringle.sim.SimulatedCluster;
 import io.kringle.sim.SimulatedProcess;
@@ -12,11 +9,13 @@ import io.kringle.sim.stack.StackHarness;
 import io.kringle.sim.stack.StackNode;
 import io.kringle.sim.stack.StackNodeFactory;
 import io.kringle.sim.stack.StackSettings;
-import io.kringle.sim.workload.Measurements;
 import io.kringle.sim.workload.RunConfig;
 import io.kringle.sim.workload.RunResult;
+import io.kringle.sim.workload.Workload;
+import io.kringle.sim.workload.WorkloadOption;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
@@ -32,7 +31,18 @@ import java.util.Optional;
  *   <li>All instances of the singleton must run; {@link SingletonCheck} counts them throughout.
  * </ol>
  */
-final class LeasesRun {
+public final class LeasesRun {
+
+  public static final Workload WORKLOAD =
+      new Workload(
+          "leases",
+          "Compete for leases, pool resources and singleton slots under random faults. Check that"
+              + " no two holders overlap in true time, that tokens rise, that no guarded write"
+              + " follows a newer one, that waiters are served in order, that a dead holder's lease"
+              + " passes on in time, and that a singleton never has too many instances.",
+          List.of(WorkloadOption.NODES, WorkloadOption.SECONDS),
+          LeaseChecker.FIGURES,
+          config -> new LeasesRun(config).run());
 
   private static final Duration MAX_HEALING = Duration.ofMinutes(2);
   private static final Duration POLL_INTERVAL = Duration.ofMillis(250);
@@ -43,7 +53,6 @@ final class LeasesRun {
   private final StackSettings settings;
   private final StackHarness harness;
   private final SimulatedCluster<StackNode> ring;
-  private final Measurements measured = new Measurements();
   private final LeaseChecker checker;
   private final FenceChecker fences;
   private final ReclaimCheck orphans;
@@ -52,41 +61,37 @@ final class LeasesRun {
   /** The instance of each process that has a contender, by process number. */
   private final Map<Integer, StackNode> contending = new HashMap<>();
 
-  private boolean haveFaultsEnded;
-
   LeasesRun(RunConfig config) {
     this.config = config;
-    Codec codec = new KryoCodec(Schemas.all());
-    context = config.newContext(codec);
+    context = config.newContext();
     settings = StackSettings.draw(context.random());
     // The delay after a recovery covers the longest ttl of the run.
     int maxPerNode = settings.stack().features().get(LeasesConfig.class).maxPerNode();
     StackConfig stack =
         settings.stack().withFeature(new LeasesConfig(maxPerNode, ReclaimCheck.TTL));
-    StackNodeFactory nodes = new StackNodeFactory(codec, stack, config.filter(), node -> {});
-    harness = new StackHarness(context, nodes, config.nodes(), POLL_INTERVAL);
+    StackNodeFactory nodes = new StackNodeFactory(context.codec(), stack, config.filter());
+    harness = new StackHarness(config, context, nodes, POLL_INTERVAL);
     ring = harness.ring();
-    checker = new LeaseChecker(context, measured, config.faults().isEmpty());
-    fences = new FenceChecker(context, measured);
-    orphans = new ReclaimCheck(context, ring, checker, measured);
-    singletons = new SingletonCheck(context, checker, measured, () -> haveFaultsEnded);
+    checker = new LeaseChecker(context, config.faults().isEmpty());
+    fences = new FenceChecker(context);
+    orphans = new ReclaimCheck(context, ring, checker);
+    singletons = new SingletonCheck(context, ring, checker);
   }
 
   RunResult run() {
-    return RunResult.of(context, harness.check(this::execute), measured);
+    return harness.run(this::execute);
   }
 
   private Optional<String> execute() {
     context.log(settings.toString());
-    Optional<String> late = harness.grow(config.nodes()).or(this::contendUnderFaults);
-    return checker.violation().or(fences::violation).or(() -> late);
+    return harness.grow().or(this::contendUnderFaults);
   }
 
   private Optional<String> contendUnderFaults() {
-    startContenders(new HolderFaults(context, ring, config));
+    HolderFaults faults = new HolderFaults(context, ring, config);
+    context.every(POLL_INTERVAL, () -> startContenders(faults));
     acquireOrphans();
-    harness.injectFaults(config.faults(), config.duration());
-    haveFaultsEnded = true;
+    harness.injectFaults();
     orphans.killHalf();
     return harness
         .within(MAX_HEALING, () -> absent().or(ring::disagreement).or(orphans::unreadable))
@@ -105,17 +110,14 @@ final class LeasesRun {
     for (SimulatedProcess<StackNode> process : ring.active()) {
       StackNode node = process.runningNode();
       if (!node.equals(contending.put(process.number(), node))) {
-        new LeaseContender(
-                process, context.random(), checker, fences, faults, () -> haveFaultsEnded)
-            .rest();
+        new LeaseContender(process, context, checker, fences, faults, ring::haveFaultsEnded).rest();
         singletons.offer(process);
       }
     }
-    context.after(POLL_INTERVAL, () -> startContenders(faults));
   }
 
   private void acquireOrphans() {
-    if (!haveFaultsEnded) {
+    if (!ring.haveFaultsEnded()) {
       orphans.acquireAll();
       context.after(ORPHAN_INTERVAL, this::acquireOrphans);
     }

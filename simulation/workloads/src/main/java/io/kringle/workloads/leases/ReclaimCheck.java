@@ -4,12 +4,10 @@ import io.kringle.common.Result;
 import io.kringle.leases.messages.LeaseMessage;
 import io.kringle.leases.protocol.LeaseSpec;
 import io.kringle.leases.protocol.LeasesLayer;
-import io.kringle.leases.protocol.LocalLease;
 import io.kringle.sim.RunContext;
 import io.kringle.sim.SimulatedCluster;
 import io.kringle.sim.SimulatedProcess;
 import io.kringle.sim.stack.StackNode;
-import io.kringle.sim.workload.Measurements;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -40,7 +38,6 @@ final class ReclaimCheck {
   private final RunContext context;
   private final SimulatedCluster<StackNode> ring;
   private final LeaseChecker checker;
-  private final Measurements measured;
   private final List<Belief> holders = new ArrayList<>();
 
   /** Whether the node of each unfinished attempt to acquire is still running. */
@@ -48,15 +45,10 @@ final class ReclaimCheck {
 
   private final Set<String> readable = new LinkedHashSet<>();
 
-  ReclaimCheck(
-      RunContext context,
-      SimulatedCluster<StackNode> ring,
-      LeaseChecker checker,
-      Measurements measured) {
+  ReclaimCheck(RunContext context, SimulatedCluster<StackNode> ring, LeaseChecker checker) {
     this.context = context;
     this.ring = ring;
     this.checker = checker;
-    this.measured = measured;
   }
 
   /** Lets random nodes acquire those leases that are free. */
@@ -73,24 +65,16 @@ final class ReclaimCheck {
     LeaseChecker.Wait call = checker.requested(spec);
     StackNode node = process.runningNode();
     unfinished.put(call, () -> process.runs(node));
-    inStep(
-        process,
-        layer ->
-            layer
-                .client()
-                .acquire(
-                    spec,
-                    result -> {
-                      unfinished.remove(call);
-                      if (result instanceof Result.Ok<Optional<LocalLease>> ok
-                          && ok.value().isPresent()) {
-                        Belief belief = new Belief(process, ok.value().get());
-                        checker.granted(call, belief);
-                        granted.accept(belief);
-                      } else {
-                        checker.notGranted(call);
-                      }
-                    }));
+    node.after(
+        Duration.ZERO,
+        () ->
+            checker.acquire(
+                process,
+                call,
+                belief -> {
+                  unfinished.remove(call);
+                  belief.ifPresent(granted);
+                }));
   }
 
   private static void inStep(SimulatedProcess<StackNode> process, Consumer<LeasesLayer> task) {
@@ -124,7 +108,7 @@ final class ReclaimCheck {
 
   /** Kills the remaining holders, and times the succession. */
   Optional<String> violation() {
-    long healed = context.simulation().now();
+    long healed = context.now();
     context.log(
         "the faults have ended and the lease holders are dead; measuring how soon their leases are"
             + " granted again");
@@ -134,11 +118,7 @@ final class ReclaimCheck {
     for (SimulatedProcess<StackNode> process :
         context.random().some(ring.awake().stream().filter(p -> !p.isLeaving()).toList(), 2)) {
       for (String name : NAMES) {
-        acquire(
-            process,
-            name,
-            MAX_WAIT,
-            next -> grantedAt.putIfAbsent(name, context.simulation().now()));
+        acquire(process, name, MAX_WAIT, next -> grantedAt.putIfAbsent(name, context.now()));
       }
     }
     for (int i = 1; i <= 3; i++) {
@@ -146,10 +126,10 @@ final class ReclaimCheck {
     }
     context.simulation().runUntil(() -> grantedAt.size() == NAMES.size(), MAX_WAIT);
     for (String name : NAMES) {
-      long waited = grantedAt.getOrDefault(name, context.simulation().now()) - healed;
+      long waited = grantedAt.getOrDefault(name, context.now()) - healed;
       Duration late = Duration.ofNanos(waited).minus(TTL);
-      measured.add(LeaseChecker.RECLAIMED, 1);
-      measured.max(LeaseChecker.MAX_RECLAIM_DELAY, Math.max(0, late.toMillis()));
+      context.count(LeaseChecker.RECLAIMED);
+      context.measured().max(LeaseChecker.MAX_RECLAIM_DELAY, Math.max(0, late.toMillis()));
       if (late.compareTo(GRACE) > 0) {
         return Optional.of(
             "the lease %s of a dead holder was still not granted %d ms after it should have expired in the healed ring"

@@ -6,14 +6,13 @@ import io.kringle.leases.protocol.LeasesLayer;
 import io.kringle.leases.protocol.LocalLease;
 import io.kringle.leases.protocol.SingletonCandidate;
 import io.kringle.sim.RunContext;
+import io.kringle.sim.SimulatedCluster;
 import io.kringle.sim.SimulatedProcess;
 import io.kringle.sim.stack.StackNode;
-import io.kringle.sim.workload.Measurements;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.BooleanSupplier;
 
 /**
  * Checks in a simulation that a background job (a singleton) runs the configured number of
@@ -29,19 +28,13 @@ final class SingletonCheck {
 
   private final RunContext context;
   private final LeaseChecker checker;
-  private final Measurements measured;
-  private final BooleanSupplier haveFaultsEnded;
+  private final SimulatedCluster<StackNode> ring;
   private final List<Belief> instances = new ArrayList<>();
 
-  SingletonCheck(
-      RunContext context,
-      LeaseChecker checker,
-      Measurements measured,
-      BooleanSupplier haveFaultsEnded) {
+  SingletonCheck(RunContext context, SimulatedCluster<StackNode> ring, LeaseChecker checker) {
     this.context = context;
     this.checker = checker;
-    this.measured = measured;
-    this.haveFaultsEnded = haveFaultsEnded;
+    this.ring = ring;
   }
 
   /** Offers the current instance of a node. */
@@ -85,9 +78,9 @@ final class SingletonCheck {
       Belief instance = new Belief(process, lease);
       running++;
       instances.add(instance);
-      measured.add(LeaseChecker.INSTANCES, 1);
+      context.count(LeaseChecker.INSTANCES);
       if (SingletonCheck.this.running() > COUNT) {
-        checker.fail(
+        context.fail(
             "the singleton job has more running instances than its limit of %d: %s"
                 .formatted(COUNT, instances));
       }
@@ -96,8 +89,7 @@ final class SingletonCheck {
     }
 
     private void watch(Belief instance) {
-      boolean fails =
-          !haveFaultsEnded.getAsBoolean() && context.random().chance(FAILURE_PROBABILITY);
+      boolean fails = !ring.haveFaultsEnded() && context.random().chance(FAILURE_PROBABILITY);
       if (instance.isValid() && !fails) {
         node.after(CHECK_INTERVAL, () -> watch(instance));
         return;

@@ -1,6 +1,5 @@
 package io.kringle.workloads.pubsub;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.kringle.BroadcastReach;
 import io.kringle.common.Bytes;
@@ -9,7 +8,6 @@ import io.kringle.pubsub.protocol.Broadcasts.Received;
 import io.kringle.pubsub.runtime.TopicsLayer;
 import io.kringle.sim.RunContext;
 import io.kringle.sim.SimulatedCluster;
-import io.kringle.sim.SimulatedProcess;
 import io.kringle.sim.stack.StackNode;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -34,15 +32,12 @@ final class BroadcastChecker {
   private static final double IS_FLOOD = 0.2;
 
   private final RunContext context;
-  private final TopicsChecker checker;
   private final Map<String, Set<StackNode>> heard = new HashMap<>();
   private final List<Sent> sent = new ArrayList<>();
   private int floods;
-  private boolean stopped;
 
-  BroadcastChecker(RunContext context, TopicsChecker checker) {
+  BroadcastChecker(RunContext context) {
     this.context = context;
-    this.checker = checker;
   }
 
   private static final class Sent {
@@ -59,32 +54,17 @@ final class BroadcastChecker {
   }
 
   private void heard(StackNode node, Received message) {
-    String text = new String(message.payload().array(), UTF_8);
+    String text = message.payload().toUtf8();
     if (!heard.computeIfAbsent(text, any -> new HashSet<>()).add(node)) {
-      checker.violation("a node received the broadcast '" + text + "' twice");
+      context.fail("a node received the broadcast '" + text + "' twice");
     }
   }
 
   void begin(SimulatedCluster<StackNode> ring) {
-    context.after(
-        context.random().about(MEAN),
-        () -> {
-          if (!stopped) {
-            turn(ring.callers());
-            begin(ring);
-          }
-        });
+    ring.repeatUntilFaultsEnd(MEAN, () -> ring.anyCaller().ifPresent(at -> turn(at.runningNode())));
   }
 
-  void stop() {
-    stopped = true;
-  }
-
-  private void turn(List<SimulatedProcess<StackNode>> awake) {
-    if (awake.isEmpty()) {
-      return;
-    }
-    StackNode from = context.random().pick(awake).runningNode();
+  private void turn(StackNode from) {
     if (context.random().chance(IS_FLOOD)) {
       Bytes payload = Bytes.utf8("flood " + ++floods);
       from.layer(TopicsLayer.class)
@@ -105,7 +85,7 @@ final class BroadcastChecker {
             timeout,
             result -> {
               if (one.answer.isPresent()) {
-                checker.violation(
+                context.fail(
                     "the sender of the broadcast '"
                         + one.text
                         + "' got two responses instead of one");
@@ -113,10 +93,6 @@ final class BroadcastChecker {
               one.answer = Optional.of(result);
             });
     return one;
-  }
-
-  int count() {
-    return sent.size();
   }
 
   private int hearers(Sent one) {
@@ -159,7 +135,7 @@ final class BroadcastChecker {
     for (Sent one : sent) {
       int reported = reach(one).map(BroadcastReach::nodes).orElse(0);
       if (reported > hearers(one)) {
-        checker.violation(
+        context.fail(
             "the broadcast '%s' reached only %d nodes, but its sender was told that it reached %d"
                 .formatted(one.text, hearers(one), reported));
       }

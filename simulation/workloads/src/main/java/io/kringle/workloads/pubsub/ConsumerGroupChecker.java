@@ -1,6 +1,5 @@
 package io.kringle.workloads.pubsub;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.kringle.common.Result;
 import io.kringle.pubsub.GroupName;
@@ -41,9 +40,9 @@ final class ConsumerGroupChecker {
     return name;
   }
 
-  void confirmed() {
+  void confirmed(long now) {
     if (since.isEmpty()) {
-      since = OptionalLong.of(checker.now());
+      since = OptionalLong.of(now);
     }
   }
 
@@ -70,7 +69,7 @@ final class ConsumerGroupChecker {
     List<TopicOperations.Event> found =
         page.fold(some -> some, failure -> List.<TopicOperations.Event>of());
     for (TopicOperations.Event letter : found) {
-      String text = new String(letter.payload().array(), UTF_8);
+      String text = letter.payload().toUtf8();
       if (letters.containsKey(letter.sequence())) {
         continue;
       }

@@ -1,6 +1,5 @@
 package io.kringle.workloads.pubsub;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.kringle.MissedMessages;
 import io.kringle.common.Bytes;
@@ -106,7 +105,7 @@ final class SubscriptionChecker implements Subscriber {
 
   void confirmed(Subscription begun) {
     subscription = Optional.of(begun);
-    confirmedAt = checker.now();
+    confirmedAt = context.now();
     first = begun.next();
     if (place.covered < 0) {
       place.covered = first - 1;
@@ -147,10 +146,10 @@ final class SubscriptionChecker implements Subscriber {
   public void received(Event event) {
     long number = event.sequence();
     if (over || !isConfirmed()) {
-      checker.violation("message %d reached %s after it unsubscribed".formatted(number, this));
+      context.fail("message %d reached %s after it unsubscribed".formatted(number, this));
       return;
     }
-    checker.delivered(place.topic, number, text(event), confirmedAt);
+    checker.delivered(place.topic, number, event.payload().toUtf8(), confirmedAt);
     if (!heard.add(number)) {
       checker.duplicated(number, toString());
     } else if (number < next) {
@@ -176,7 +175,7 @@ final class SubscriptionChecker implements Subscriber {
   public void missed(MissedMessages missed) {
     boolean isRepeated = place.durable && heard.isEmpty() && missed.from() < next;
     if (missed.from() != next && !isRepeated) {
-      checker.violation(
+      context.fail(
           "the subscriber %s expects message %d next, but received a notice of a gap that starts at message %d"
               .formatted(this, next, missed.from()));
     }
@@ -191,7 +190,7 @@ final class SubscriptionChecker implements Subscriber {
   public void ended(Failure reason) {
     over = true;
     if (!place.durable) {
-      checker.violation(this + " was ended: " + reason);
+      context.fail(this + " was ended: " + reason);
     }
   }
 
@@ -207,12 +206,8 @@ final class SubscriptionChecker implements Subscriber {
   }
 
   private void accept(Event event, Consumer<Result<Bytes>> decide) {
-    checker.handled(text(event));
+    checker.handled(event.payload().toUtf8());
     decide.accept(Result.ok(event.payload()));
-  }
-
-  private static String text(Event event) {
-    return new String(event.payload().array(), UTF_8);
   }
 
   void check() {

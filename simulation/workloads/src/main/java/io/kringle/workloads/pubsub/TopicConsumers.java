@@ -31,7 +31,6 @@ final class TopicConsumers {
   private final boolean isPoisoned;
   private final List<TopicsSubscriber> subscribers = new ArrayList<>();
   private final List<ConsumerGroupChecker> groups = new ArrayList<>();
-  private final List<WorkloadConsumer> members = new ArrayList<>();
 
   TopicConsumers(
       RunContext context,
@@ -68,7 +67,7 @@ final class TopicConsumers {
       }
     }
     if (isPoisoned) {
-      readLetters();
+      context.every(POLL_INTERVAL, this::readLetters);
     }
   }
 
@@ -78,7 +77,6 @@ final class TopicConsumers {
       StackNode reader = awake.get(0).runningNode();
       groups.forEach(group -> group.readLetters(reader.layer(TopicsLayer.class).topics()));
     }
-    context.after(POLL_INTERVAL, this::readLetters);
   }
 
   private TopicsSubscriber subscriber(int number) {
@@ -99,15 +97,8 @@ final class TopicConsumers {
   private void beginGroup(ConsumerGroupChecker group) {
     groups.add(group);
     for (int i = 0; i < MEMBERS; i++) {
-      WorkloadConsumer member = new WorkloadConsumer(context, ring, checker, group);
-      members.add(member);
-      member.begin();
+      new WorkloadConsumer(context, ring, checker, group).begin();
     }
-  }
-
-  void settle() {
-    subscribers.forEach(TopicsSubscriber::settle);
-    members.forEach(WorkloadConsumer::settle);
   }
 
   /** Adds one subscriber per topic that reads from the oldest retained message. */
@@ -122,7 +113,6 @@ final class TopicConsumers {
               checker,
               place(topic, false),
               SubscribeOptions.DEFAULT.from(new Start.Oldest()));
-      reader.settle();
       reader.begin();
       subscribers.add(reader);
       readers.add(reader);

@@ -23,10 +23,13 @@ import java.util.Set;
  * subscriber that moves from node to node, a consumer group with a member on every node, and a
  * reader of the whole topic at the end.
  */
-final class TopicsActivity implements Activity {
+public final class TopicsActivity implements Activity {
   private static final String TOPIC = "events";
   private static final SubscribeOptions FROM_OLDEST =
       SubscribeOptions.DEFAULT.from(new Start.Oldest());
+
+  public static final Provider PROVIDER =
+      new Provider(TopicsChecker.PUBLISHED, TopicsActivity::new);
 
   private final LifecycleContext context;
   private final TopicsChecker checker;
@@ -38,7 +41,7 @@ final class TopicsActivity implements Activity {
 
   private TopicsActivity(LifecycleContext context) {
     this.context = context;
-    checker = new TopicsChecker(context::now, context.measured());
+    checker = new TopicsChecker(context);
     durable = new Reader("the durable subscriber", FROM_OLDEST.durable("archive"));
     auditor = new Reader("a reader of the whole topic", FROM_OLDEST);
     ofGroup = new Acknowledged(context, "messages have not reached the consumer group");
@@ -63,7 +66,7 @@ final class TopicsActivity implements Activity {
     if (groupMembers.add(node)) {
       TopicHandler member =
           message -> {
-            checker.handed(TOPIC, message.sequence(), message.text());
+            checker.seen(TOPIC, message.sequence(), message.text());
             ofGroup.confirm(message.text());
           };
       context.onOutcome(
@@ -89,8 +92,8 @@ final class TopicsActivity implements Activity {
   }
 
   @Override
-  public Optional<String> violation() {
-    return checker.violation();
+  public void check() {
+    checker.checkOutcomes();
   }
 
   /** A subscriber that subscribes again, on any node, when its subscription has ended. */
@@ -132,7 +135,7 @@ final class TopicsActivity implements Activity {
 
     @Override
     public void received(TopicMessage message) {
-      checker.handed(TOPIC, message.sequence(), message.text());
+      checker.seen(TOPIC, message.sequence(), message.text());
       if (message.sequence() <= last) {
         checker.reordered(message.sequence(), name);
       } else if (last > 0) {
@@ -150,14 +153,6 @@ final class TopicsActivity implements Activity {
     @Override
     public void ended(KringleException reason) {
       hasEnded = true;
-    }
-  }
-
-  /** Adds topics to {@code kringle sim lifecycle}. */
-  public static final class Provider extends Activity.Provider {
-    /** Called by {@link java.util.ServiceLoader}. */
-    public Provider() {
-      super(TopicsChecker.PUBLISHED, TopicsActivity::new);
     }
   }
 }

@@ -1,16 +1,14 @@
 package io.kringle.workloads.pubsub;
 
-import io.kringle.sim.workload.Figure;
-import io.kringle.sim.workload.Measurements;
+import io.kringle.sim.Figure;
+import io.kringle.sim.RunContext;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.function.LongSupplier;
 
 /**
  * Records the publishes, deliveries and anycasts of a simulation, and checks the guarantees of
@@ -80,8 +78,7 @@ final class TopicsChecker {
           MAX_DEPTH,
           MAX_FAN_OUT);
 
-  private final LongSupplier now;
-  private final Measurements measured;
+  private final RunContext context;
   private final Map<String, TreeMap<Long, String>> topics = new HashMap<>();
   private final Map<String, Long> numbers = new HashMap<>();
   private final List<Publication> publications = new ArrayList<>();
@@ -94,11 +91,8 @@ final class TopicsChecker {
   private final List<Offered> offers = new ArrayList<>();
   private final Map<String, Offered> offersByText = new HashMap<>();
 
-  private Optional<String> violation = Optional.empty();
-
-  TopicsChecker(LongSupplier now, Measurements measured) {
-    this.now = now;
-    this.measured = measured;
+  TopicsChecker(RunContext context) {
+    this.context = context;
   }
 
   record Publication(String topic, String text, long at) {}
@@ -108,13 +102,9 @@ final class TopicsChecker {
     return text.endsWith("7");
   }
 
-  long now() {
-    return now.getAsLong();
-  }
-
   Publication publish(String topic) {
     Publication publication =
-        new Publication(topic, "message %d".formatted(publications.size()), now());
+        new Publication(topic, "message %d".formatted(publications.size()), context.now());
     publications.add(publication);
     byText.put(publication.text(), publication);
     mayBePublished.put(publication.text(), 0);
@@ -130,7 +120,7 @@ final class TopicsChecker {
   }
 
   void acknowledged(Publication publication, long number) {
-    measured.add(PUBLISHED, isAcknowledged.add(publication.text()) ? 1 : 0);
+    context.measured().add(PUBLISHED, isAcknowledged.add(publication.text()) ? 1 : 0);
     seen(publication.topic(), number, publication.text());
   }
 
@@ -145,56 +135,58 @@ final class TopicsChecker {
     return known.isEmpty() ? 0 : known.lastKey();
   }
 
-  private void seen(String topic, long number, String text) {
+  /** Checks a message that anybody has seen with this sequence number. */
+  void seen(String topic, long number, String text) {
     String before = topics.computeIfAbsent(topic, any -> new TreeMap<>()).put(number, text);
     if (before != null && !before.equals(text)) {
-      measured.add(DUPLICATED, 1);
-      violation(
+      context.count(DUPLICATED);
+      context.fail(
           "topic %s assigned two different messages, '%s' and '%s', the same sequence number %d"
               .formatted(topic, before, text, number));
     }
     Long other = numbers.put(text, number);
     if (other != null && other != number) {
-      measured.add(DUPLICATED, 1);
-      violation(
+      context.count(DUPLICATED);
+      context.fail(
           "topic %s stored the message '%s' twice, with the sequence numbers %d and %d"
               .formatted(topic, text, other, number));
     }
     if (!byText.containsKey(text)) {
-      violation("topic %s has the message '%s', which was never published".formatted(topic, text));
+      context.fail(
+          "topic %s has the message '%s', which was never published".formatted(topic, text));
     }
   }
 
   void delivered(String topic, long number, String text, long confirmedAt) {
-    measured.add(DELIVERED, 1);
+    context.count(DELIVERED);
     seen(topic, number, text);
     Publication publication = byText.get(text);
     if (publication != null && publication.at() >= confirmedAt) {
-      measured.latency(DELIVERY, now() - publication.at());
+      context.measured().latency(DELIVERY, context.now() - publication.at());
     }
   }
 
   void lost(long count, String subscriber) {
     if (count > 0) {
-      measured.add(LOST, count);
-      violation(count + " messages were never delivered to " + subscriber);
+      context.measured().add(LOST, count);
+      context.fail(count + " messages were never delivered to " + subscriber);
     }
   }
 
   void duplicated(long number, String subscriber) {
-    measured.add(DUPLICATED, 1);
-    violation("message " + number + " was delivered twice to " + subscriber);
+    context.count(DUPLICATED);
+    context.fail("message " + number + " was delivered twice to " + subscriber);
   }
 
   void reordered(long number, String subscriber) {
-    measured.add(REORDERED, 1);
-    violation("message " + number + " was delivered out of order to " + subscriber);
+    context.count(REORDERED);
+    context.fail("message " + number + " was delivered out of order to " + subscriber);
   }
 
   void beyond(long count, String topic) {
     if (count > 0) {
-      measured.add(BEYOND_RETENTION, count);
-      violation("%s exceeds its retention limit by %d messages".formatted(topic, count));
+      context.measured().add(BEYOND_RETENTION, count);
+      context.fail("%s exceeds its retention limit by %d messages".formatted(topic, count));
     }
   }
 
@@ -213,21 +205,17 @@ final class TopicsChecker {
         subscriber + ", which missed messages published after its subscription was confirmed");
   }
 
-  void handed(String topic, long number, String text) {
-    seen(topic, number, text);
-  }
-
   void acknowledgedByMember(boolean again) {
-    measured.add(HANDLED, 1);
-    measured.add(HANDLED_AGAIN, again ? 1 : 0);
+    context.count(HANDLED);
+    context.measured().add(HANDLED_AGAIN, again ? 1 : 0);
   }
 
   /** Records a dead letter, and returns its number in the original topic. */
   long deadLettered(String text, String group) {
-    measured.add(DEAD_LETTERS, 1);
+    context.count(DEAD_LETTERS);
     Long number = numbers.get(text);
     if (number == null || !isPoison(text)) {
-      violation(
+      context.fail(
           "consumer group %s moved the message '%s' to its dead-letter topic, although the simulation did not make that message fail"
               .formatted(group, text));
     }
@@ -265,7 +253,7 @@ final class TopicsChecker {
   Offered offer(int acceptors, boolean idempotent) {
     Offered offered = new Offered("offer %d".formatted(offers.size()), acceptors, idempotent);
     offers.add(offered);
-    measured.add(ANYCASTS, 1);
+    context.count(ANYCASTS);
     offersByText.put(offered.text, offered);
     return offered;
   }
@@ -273,49 +261,48 @@ final class TopicsChecker {
   void handled(String text) {
     Offered offered = offersByText.get(text);
     if (offered == null) {
-      violation("a subscriber received the anycast '" + text + "', which was never sent");
+      context.fail("a subscriber received the anycast '" + text + "', which was never sent");
     } else {
       offered.handled++;
-      measured.add(
-          HANDLED_TWICE, !offered.idempotent && offered.handled == offered.acceptors + 1 ? 1 : 0);
+      context
+          .measured()
+          .add(
+              HANDLED_TWICE,
+              !offered.idempotent && offered.handled == offered.acceptors + 1 ? 1 : 0);
     }
   }
 
   /** Records the response to an anycast. {@code isUnhandled} means that it definitely failed. */
   void anycastCompleted(Offered offered, boolean isUnhandled, boolean wasRefused) {
     if (offered.answered) {
-      violation(
+      context.fail(
           "the sender of the anycast '" + offered.text + "' got two responses instead of one");
     }
     offered.answered = true;
     offered.isUnhandled = isUnhandled;
-    measured.add(NO_ACCEPTOR, wasRefused ? 1 : 0);
+    context.measured().add(NO_ACCEPTOR, wasRefused ? 1 : 0);
   }
 
-  void violation(String what) {
-    violation = violation.or(() -> Optional.of(what));
-  }
-
-  Optional<String> violation() {
+  /** Checks the anycasts and the publishes against the responses that their senders got. */
+  void checkOutcomes() {
     for (Offered each : offers) {
       if (!each.idempotent && each.handled > each.acceptors) {
-        violation(
+        context.fail(
             "the anycast '%s' was handled %d times, more often than its sender allowed"
                 .formatted(each.text, each.handled));
       }
       if (!each.idempotent && each.isUnhandled && each.handled > 0) {
-        violation(
+        context.fail(
             "the anycast '%s' was handled, although its sender was told that no subscriber had handled it"
                 .formatted(each.text));
       }
     }
     for (Publication each : publications) {
       if (mayBePublished.getOrDefault(each.text(), 0) == 0 && numbers.containsKey(each.text())) {
-        violation(
+        context.fail(
             "the message '%s' was published, although its publisher was told that it had not been"
                 .formatted(each.text()));
       }
     }
-    return violation;
   }
 }

@@ -47,8 +47,6 @@ final class TopicsPublisher {
   /** Whether bursts are frequent, and go to several topics. */
   private final boolean isDense;
 
-  private boolean stopped;
-
   TopicsPublisher(
       RunContext context,
       SimulatedCluster<StackNode> ring,
@@ -62,37 +60,22 @@ final class TopicsPublisher {
     this.checker = checker;
   }
 
-  /** Starts sending, with the given mean interval. */
+  /** Sends with the given mean interval until the faults end. */
   void begin(Duration mean) {
-    context.after(
-        context.random().about(mean),
-        () -> {
-          if (!stopped) {
-            turn();
-            begin(mean);
-          }
-        });
+    ring.repeatUntilFaultsEnd(mean, () -> ring.anyCaller().ifPresent(this::turn));
   }
 
-  void stop() {
-    stopped = true;
-  }
-
-  private void turn() {
-    List<SimulatedProcess<StackNode>> awake = ring.callers();
-    if (!awake.isEmpty()) {
-      SimulatedProcess<StackNode> at = context.random().pick(awake);
-      String topic = context.random().pick(topics);
-      if (context.random().chance(OFFERS)) {
-        offer(at, topic);
-      } else {
-        int count =
-            context.random().chance(isDense ? DENSE_BURSTS : BURSTS)
-                ? context.random().between(2, MAX_IN_BURST)
-                : 1;
-        for (int i = 0; i < count; i++) {
-          publish(at, isDense ? context.random().pick(topics) : topic);
-        }
+  private void turn(SimulatedProcess<StackNode> at) {
+    String topic = context.random().pick(topics);
+    if (context.random().chance(OFFERS)) {
+      offer(at, topic);
+    } else {
+      int count =
+          context.random().chance(isDense ? DENSE_BURSTS : BURSTS)
+              ? context.random().between(2, MAX_IN_BURST)
+              : 1;
+      for (int i = 0; i < count; i++) {
+        publish(at, isDense ? context.random().pick(topics) : topic);
       }
     }
   }
@@ -115,9 +98,8 @@ final class TopicsPublisher {
   }
 
   private void again(Publication publication) {
-    List<SimulatedProcess<StackNode>> awake = ring.callers();
-    if (!awake.isEmpty() && !stopped) {
-      publish(context.random().pick(awake), publication);
+    if (!ring.haveFaultsEnded()) {
+      ring.anyCaller().ifPresent(at -> publish(at, publication));
     }
   }
 
@@ -182,7 +164,7 @@ final class TopicsPublisher {
 
     void come() {
       if (here) {
-        checker.violation("the publisher of '" + what + "' got two responses instead of one");
+        context.fail("the publisher of '" + what + "' got two responses instead of one");
       }
       here = true;
     }

@@ -1,27 +1,22 @@
 package io.kringle.workloads.pubsub;
 
 import io.kringle.Retention;
-import io.kringle.codec.KryoCodec;
 import io.kringle.common.Result;
-import io.kringle.node.Schemas;
 import io.kringle.pubsub.TopicsConfig;
 import io.kringle.pubsub.TopicsStats;
 import io.kringle.pubsub.runtime.TopicsLayer;
-import io.kringle.ring.Codec;
 import io.kringle.ring.Id;
 import io.kringle.sim.RunContext;
-import io.kringle.sim.SeededRandom;
 import io.kringle.sim.SimulatedCluster;
 import io.kringle.sim.SimulatedProcess;
 import io.kringle.sim.faults.FaultKind;
 import io.kringle.sim.stack.StackHarness;
 import io.kringle.sim.stack.StackNode;
 import io.kringle.sim.stack.StackNodeFactory;
-import io.kringle.sim.workload.Measurements;
 import io.kringle.sim.workload.RunConfig;
 import io.kringle.sim.workload.RunResult;
+import io.kringle.sim.workload.Workload;
 import io.kringle.sim.workload.WorkloadOption;
-import io.kringle.testkit.Simulation;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
@@ -43,7 +38,7 @@ import java.util.stream.IntStream;
  *   <li>A new subscriber receives exactly the messages that the retention limit keeps.
  * </ol>
  */
-final class TopicsRun {
+public final class TopicsRun {
   static final WorkloadOption SUBSCRIBERS =
       new WorkloadOption("--subscribers", "The number of subscribers", 1, 1_000, 8);
   static final WorkloadOption TOPICS =
@@ -55,6 +50,24 @@ final class TopicsRun {
   static final WorkloadOption MESSAGES =
       new WorkloadOption(
           "--messages", "The approximate number of publishes and anycasts per run", 1, 5_000, 200);
+
+  public static final Workload WORKLOAD =
+      new Workload(
+          "topics",
+          "Publish and anycast messages on a few topics under random faults. Check that"
+              + " subscribers receive each message once and in order, that durable subscribers and"
+              + " groups catch up, that a message that always fails is dead-lettered once, that an"
+              + " anycast is handled by no more subscribers than its sender allowed, and that"
+              + " retention limits hold.",
+          List.of(
+              WorkloadOption.NODES,
+              WorkloadOption.CLIENT_NODES,
+              WorkloadOption.SECONDS,
+              SUBSCRIBERS,
+              TOPICS,
+              MESSAGES),
+          TopicsChecker.FIGURES,
+          config -> new TopicsRun(config).run());
 
   static final Duration MAX_HEALING = Duration.ofMinutes(2);
 
@@ -68,8 +81,6 @@ final class TopicsRun {
   private final RunConfig config;
   private final TopicsSettings settings;
   private final RunContext context;
-  private final Simulation simulation;
-  private final SeededRandom random;
   private final StackHarness harness;
   private final SimulatedCluster<StackNode> ring;
   private final TopicsChecker checker;
@@ -77,20 +88,17 @@ final class TopicsRun {
   private final TopicConsumers audience;
   private final TopicsPublisher publisher;
   private final BroadcastChecker broadcasts;
-  private final Measurements measured = new Measurements();
 
   TopicsRun(RunConfig config) {
     this.config = config;
-    Codec codec = new KryoCodec(Schemas.all());
-    context = config.newContext(codec);
-    simulation = context.simulation();
-    random = context.random();
-    settings = TopicsSettings.draw(random);
-    checker = new TopicsChecker(simulation::now, measured);
-    broadcasts = new BroadcastChecker(context, checker);
+    context = config.newContext();
+    settings = TopicsSettings.draw(context.random());
+    checker = new TopicsChecker(context);
+    broadcasts = new BroadcastChecker(context);
     StackNodeFactory stack =
-        new StackNodeFactory(codec, settings.stack(), config.filter(), broadcasts::listenAt);
-    harness = new StackHarness(context, stack, config.nodes(), POLL_INTERVAL);
+        new StackNodeFactory(context.codec(), settings.stack(), config.filter());
+    stack.onAssembled(broadcasts::listenAt);
+    harness = new StackHarness(config, context, stack, POLL_INTERVAL);
     ring = harness.ring();
     boolean isDense = config.seed() % DENSE_EVERY == 0;
     topics = names(config.get(TOPICS), isDense);
@@ -115,15 +123,15 @@ final class TopicsRun {
   }
 
   RunResult run() {
-    return RunResult.of(context, harness.check(this::execute), measured);
+    return harness.run(this::execute);
   }
 
   private Optional<String> execute() {
     context.log(settings.toString());
     Optional<String> unhealed =
         harness
-            .grow(config.nodes())
-            .or(() -> harness.addClients(config.clientNodes()))
+            .grow()
+            .or(harness::addClients)
             .or(this::limit)
             .or(this::publishUnderFaults)
             .or(this::readAll)
@@ -131,7 +139,8 @@ final class TopicsRun {
             .or(() -> broadcasts.reachAll(ring));
     audience.check();
     broadcasts.check();
-    return checker.violation().or(() -> unhealed);
+    checker.checkOutcomes();
+    return unhealed;
   }
 
   private Optional<String> limit() {
@@ -158,18 +167,15 @@ final class TopicsRun {
   }
 
   private boolean isSoon(BooleanSupplier what) {
-    return simulation.runUntil(what, LAST_ANSWERS);
+    return context.simulation().runUntil(what, LAST_ANSWERS);
   }
 
   private Optional<String> publishUnderFaults() {
     audience.begin(config.get(SUBSCRIBERS));
     broadcasts.begin(ring);
     publisher.begin(config.duration().dividedBy(config.get(MESSAGES)));
-    poll();
-    harness.injectFaults(config.faults(), config.duration());
-    publisher.stop();
-    broadcasts.stop();
-    audience.settle();
+    context.every(POLL_INTERVAL, this::poll);
+    harness.injectFaults();
     Optional<String> torn = harness.within(MAX_HEALING, harness::unhealed);
     return torn.or(
             () ->
@@ -184,32 +190,33 @@ final class TopicsRun {
   private void poll() {
     for (SimulatedProcess<StackNode> process : ring.up()) {
       TopicsStats stats = process.runningNode().layer(TopicsLayer.class).topics().stats();
-      measured.max(TopicsChecker.MAX_DEPTH, stats.depth());
-      measured.max(TopicsChecker.MAX_FAN_OUT, stats.maxChildren());
+      context.measured().max(TopicsChecker.MAX_DEPTH, stats.depth());
+      context.measured().max(TopicsChecker.MAX_FAN_OUT, stats.maxChildren());
     }
-    long maxChildren = measured.count(TopicsChecker.MAX_FAN_OUT);
+    long maxChildren = context.measured().count(TopicsChecker.MAX_FAN_OUT);
     if (maxChildren > settings.stack().features().get(TopicsConfig.class).fanOut()) {
-      checker.violation(
+      context.fail(
           "a node forwards a topic's messages to "
               + maxChildren
               + " nodes, which exceeds the configured fan-out");
     }
-    simulation.at(POLL_INTERVAL, this::poll);
   }
 
   /** Publishes one more message per topic, so that subscribers can detect a final gap. */
   private Optional<String> publishFinalMessages() {
     for (String topic : topics) {
-      long before = measured.count(TopicsChecker.PUBLISHED);
-      for (int i = 0; i < LAST_TRIES && measured.count(TopicsChecker.PUBLISHED) == before; i++) {
+      long before = context.measured().count(TopicsChecker.PUBLISHED);
+      for (int i = 0;
+          i < LAST_TRIES && context.measured().count(TopicsChecker.PUBLISHED) == before;
+          i++) {
         if (!isSoon(() -> !ring.awake().isEmpty())) {
           return Optional.of(
               "no simulated node was running and unpaused when the final checks began");
         }
-        publisher.publish(random.pick(ring.awake()), topic);
+        publisher.publish(context.random().pick(ring.awake()), topic);
         isSoon(() -> !publisher.isAwaiting());
       }
-      if (measured.count(TopicsChecker.PUBLISHED) == before) {
+      if (context.measured().count(TopicsChecker.PUBLISHED) == before) {
         return Optional.of(
             "after the faults had ended, no message could be published on topic " + topic);
       }

@@ -14,8 +14,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Simulates a subscriber that resubscribes after a crash or a failure, and sometimes unsubscribes.
- * A durable subscriber also moves between nodes.
+ * Simulates a subscriber that resubscribes after a crash or a failure, and sometimes unsubscribes
+ * until the faults end. A durable subscriber also moves between nodes.
  */
 final class TopicsSubscriber {
   private static final Duration MIN_POLL_INTERVAL = Duration.ofMillis(50);
@@ -32,7 +32,6 @@ final class TopicsSubscriber {
   private final boolean slow;
   private final List<SubscriptionChecker> spans = new ArrayList<>();
   private Optional<SubscriptionChecker> present = Optional.empty();
-  private boolean settled;
 
   TopicsSubscriber(
       int number,
@@ -55,16 +54,13 @@ final class TopicsSubscriber {
     context.after(context.random().between(MIN_POLL_INTERVAL, MAX_POLL_INTERVAL), this::begin);
   }
 
-  /** Stops unsubscribing and moving voluntarily. */
-  void settle() {
-    settled = true;
-  }
-
   private void poll() {
     Optional<SubscriptionChecker> alive = present.filter(SubscriptionChecker::isAlive);
     if (alive.isEmpty()) {
       home().ifPresent(this::subscribe);
-    } else if (!settled && alive.get().isConfirmed() && context.random().chance(LEAVES)) {
+    } else if (!ring.haveFaultsEnded()
+        && alive.get().isConfirmed()
+        && context.random().chance(LEAVES)) {
       leave(alive.get());
     }
   }
@@ -82,10 +78,9 @@ final class TopicsSubscriber {
   }
 
   private Optional<SimulatedProcess<StackNode>> home() {
-    List<SimulatedProcess<StackNode>> awake = ring.callers();
     return place.isDurable()
-        ? Optional.of(awake).filter(all -> !all.isEmpty()).map(context.random()::pick)
-        : Optional.of(fixedHome()).filter(awake::contains);
+        ? ring.anyCaller()
+        : Optional.of(fixedHome()).filter(ring.callers()::contains);
   }
 
   /** Half of the subscribers run on a client node, if there are any. */

@@ -1,6 +1,5 @@
 package io.kringle.workloads.pubsub;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.kringle.GroupOptions;
 import io.kringle.SubscribeOptions.Start;
@@ -21,7 +20,8 @@ import java.util.function.Consumer;
 
 /**
  * Simulates a member of a consumer group that rejoins at a random node after it crashes or leaves.
- * It acknowledges immediately, later or never, and rejects some messages.
+ * It acknowledges immediately, later or never, and rejects some messages. Once the faults have
+ * ended, it neither leaves nor drops acknowledgements.
  */
 final class WorkloadConsumer {
   private static final Duration MIN_POLL_INTERVAL = Duration.ofMillis(50);
@@ -46,7 +46,6 @@ final class WorkloadConsumer {
   private final ConsumerGroupChecker group;
   private final GroupOptions options;
   private Optional<Session> present = Optional.empty();
-  private boolean settled;
 
   WorkloadConsumer(
       RunContext context,
@@ -73,21 +72,14 @@ final class WorkloadConsumer {
     context.after(context.random().between(MIN_POLL_INTERVAL, MAX_POLL_INTERVAL), this::begin);
   }
 
-  /** Stops leaving the group and dropping acknowledgements. */
-  void settle() {
-    settled = true;
-  }
-
   private void poll() {
-    List<SimulatedProcess<StackNode>> awake = ring.callers();
     if (present.filter(Session::isAlive).isPresent()) {
-      if (!settled && context.random().chance(LEAVES)) {
+      if (!ring.haveFaultsEnded() && context.random().chance(LEAVES)) {
         present.get().leave();
       }
-    } else if (!awake.isEmpty()) {
-      Session stay = new Session(context.random().pick(awake));
-      present = Optional.of(stay);
-      stay.begin();
+    } else {
+      present = ring.anyCaller().map(Session::new);
+      present.ifPresent(Session::begin);
     }
   }
 
@@ -116,7 +108,7 @@ final class WorkloadConsumer {
     private void joined(Result<Membership> done) {
       if (done instanceof Result.Ok<Membership> ok) {
         membership = Optional.of(ok.value());
-        group.confirmed();
+        group.confirmed(context.now());
       } else {
         over = true;
       }
@@ -130,12 +122,12 @@ final class WorkloadConsumer {
     @Override
     public void deliver(Event event, Consumer<Boolean> handled) {
       if (over || membership.isEmpty()) {
-        checker.violation(
+        context.fail(
             "message %d was delivered to a consumer that is not currently a member of group %s"
                 .formatted(event.sequence(), group));
       }
-      String text = new String(event.payload().array(), UTF_8);
-      checker.handed(event.topic(), event.sequence(), text);
+      String text = event.payload().toUtf8();
+      checker.seen(event.topic(), event.sequence(), text);
       SeededRandom random = context.random();
       if (group.cannotHandle(text)) {
         handled.accept(false);
@@ -143,7 +135,7 @@ final class WorkloadConsumer {
         handled.accept(false);
       } else if (random.chance(WORKS)) {
         context.after(random.between(MIN_WORK, MAX_WORK), () -> acknowledge(event, handled));
-      } else if (settled || !random.chance(FORGETS)) {
+      } else if (ring.haveFaultsEnded() || !random.chance(FORGETS)) {
         acknowledge(event, handled);
       }
     }

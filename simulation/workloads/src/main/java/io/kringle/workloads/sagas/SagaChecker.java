@@ -5,8 +5,8 @@ import io.kringle.SagaStatus;
 import io.kringle.SagaStatus.StepState;
 import io.kringle.common.Bytes;
 import io.kringle.sagas.protocol.ActionInput;
-import io.kringle.sim.workload.Figure;
-import io.kringle.sim.workload.Measurements;
+import io.kringle.sim.Figure;
+import io.kringle.sim.RunContext;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -41,9 +41,8 @@ final class SagaChecker {
 
   static final int MAX_ATTEMPTS = 3;
 
-  private final Measurements measured;
+  private final RunContext context;
   private final Map<String, History> sagas = new LinkedHashMap<>();
-  private Optional<String> violation = Optional.empty();
 
   /** The externally observed history of one saga. */
   private static final class History {
@@ -66,17 +65,13 @@ final class SagaChecker {
     }
   }
 
-  SagaChecker(Measurements measured) {
-    this.measured = measured;
-  }
-
-  Optional<String> violation() {
-    return violation;
+  SagaChecker(RunContext context) {
+    this.context = context;
   }
 
   private void require(boolean holds, String id, String otherwise) {
-    if (!holds && violation.isEmpty()) {
-      violation = Optional.of("saga " + id + ": " + otherwise);
+    if (!holds) {
+      context.fail("saga " + id + ": " + otherwise);
     }
   }
 
@@ -124,7 +119,7 @@ final class SagaChecker {
   boolean apply(String id, String step) {
     History saga = of(id);
     if (saga.undone.contains(step)) {
-      measured.add(LATE, 1);
+      context.count(LATE);
       return false;
     }
     saga.applied.add(step);
@@ -160,9 +155,13 @@ final class SagaChecker {
     }
     saga.isChecked = true;
     SagaState state = found.get().state();
-    measured.add(
-        state == SagaState.COMPLETED ? COMPLETED : state == SagaState.STUCK ? STUCK : COMPENSATED,
-        1);
+    context
+        .measured()
+        .add(
+            state == SagaState.COMPLETED
+                ? COMPLETED
+                : state == SagaState.STUCK ? STUCK : COMPENSATED,
+            1);
     for (SagaStatus.Step step : found.get().steps()) {
       String name = step.name();
       boolean isSkipped = step.state() == StepState.SKIPPED && saga.maySkip;

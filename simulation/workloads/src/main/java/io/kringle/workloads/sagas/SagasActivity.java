@@ -9,11 +9,11 @@ import io.kringle.SagaState;
 import io.kringle.SagaStatus;
 import io.kringle.common.Bytes;
 import io.kringle.sagas.protocol.ActionInput;
+import io.kringle.sim.Figure;
 import io.kringle.sim.lifecycle.Acknowledged;
 import io.kringle.sim.lifecycle.Activity;
 import io.kringle.sim.lifecycle.Application;
 import io.kringle.sim.lifecycle.LifecycleContext;
-import io.kringle.sim.workload.Figure;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -25,11 +25,13 @@ import java.util.Set;
  * Runs sagas in a lifecycle simulation. Their second step asks for a later retry, so that some are
  * always unfinished, and the last step of some fails. Every acknowledged saga must end.
  */
-final class SagasActivity implements Activity {
+public final class SagasActivity implements Activity {
   private static final Figure FIGURE = Figure.total("sagas", "acknowledged sagas");
   private static final String NAME = "trip";
   private static final int WORKERS = 2;
   private static final Duration RETRY_DELAY = Duration.ofSeconds(10);
+
+  public static final Provider PROVIDER = new Provider(FIGURE, SagasActivity::new);
 
   private final LifecycleContext context;
   private final SagaChecker checker;
@@ -45,7 +47,7 @@ final class SagasActivity implements Activity {
 
   private SagasActivity(LifecycleContext context) {
     this.context = context;
-    checker = new SagaChecker(context.measured());
+    checker = new SagaChecker(context);
     sagas = new Acknowledged(context, "sagas have not ended");
   }
 
@@ -110,7 +112,7 @@ final class SagasActivity implements Activity {
           isNew -> {
             checker.started(id, isNew);
             sagas.add(id);
-            context.measured().add(FIGURE, 1);
+            context.count(FIGURE);
           });
     }
   }
@@ -134,19 +136,6 @@ final class SagasActivity implements Activity {
     }
     if (status.filter(it -> !it.state().isActive()).isPresent()) {
       sagas.confirm(id);
-    }
-  }
-
-  @Override
-  public Optional<String> violation() {
-    return checker.violation();
-  }
-
-  /** Adds sagas to {@code kringle sim lifecycle}. */
-  public static final class Provider extends Activity.Provider {
-    /** Called by {@link java.util.ServiceLoader}. */
-    public Provider() {
-      super(FIGURE, SagasActivity::new);
     }
   }
 }

@@ -1,15 +1,13 @@
 package io.kringle.workloads.sagas;
 
+import static io.kringle.sim.Results.ifOk;
+
 import io.kringle.KringleSaga;
 import io.kringle.RetryPolicy;
 import io.kringle.SagaState;
 import io.kringle.SagaStatus;
 import io.kringle.TaskOptions;
-import io.kringle.codec.KryoCodec;
 import io.kringle.common.Bytes;
-import io.kringle.common.Result;
-import io.kringle.node.Schemas;
-import io.kringle.ring.Codec;
 import io.kringle.sagas.messages.PlannedStep;
 import io.kringle.sagas.messages.SagaMessage;
 import io.kringle.sagas.messages.SagaQueues;
@@ -24,12 +22,13 @@ import io.kringle.sim.stack.StackHarness;
 import io.kringle.sim.stack.StackNode;
 import io.kringle.sim.stack.StackNodeFactory;
 import io.kringle.sim.stack.StackSettings;
-import io.kringle.sim.workload.Measurements;
 import io.kringle.sim.workload.RunConfig;
 import io.kringle.sim.workload.RunResult;
+import io.kringle.sim.workload.Workload;
 import io.kringle.sim.workload.WorkloadOption;
 import io.kringle.tasks.TaskPerformer;
-import io.kringle.testkit.Simulation;
+import io.kringle.tasks.TaskPerformer.Run;
+import io.kringle.testkit.history.Operation.Outcome;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
@@ -43,9 +42,19 @@ import java.util.function.Consumer;
  * and an operator retries or skips some stuck sagas. After healing, every saga must reach an end
  * that {@link SagaChecker} accepts.
  */
-final class SagasRun {
+public final class SagasRun {
   static final WorkloadOption SAGAS =
       new WorkloadOption("--sagas", "The approximate number of sagas per run", 1, 2_000, 60);
+
+  public static final Workload WORKLOAD =
+      new Workload(
+          "sagas",
+          "Run sagas whose steps fail and time out under random faults. Check that each ends with"
+              + " all effects, with none, or listed as stuck, and that compensations run in"
+              + " reverse order.",
+          List.of(WorkloadOption.NODES, WorkloadOption.SECONDS, SAGAS),
+          SagaChecker.FIGURES,
+          config -> new SagasRun(config).run());
 
   private static final String NAME = "trip";
   private static final Duration MAX_HEALING = Duration.ofMinutes(3);
@@ -78,48 +87,41 @@ final class SagasRun {
 
   private final RunConfig config;
   private final RunContext context;
-  private final Simulation simulation;
   private final SeededRandom random;
   private final StackHarness harness;
   private final SimulatedCluster<StackNode> ring;
-  private final Measurements measured = new Measurements();
-  private final SagaChecker checker = new SagaChecker(measured);
+  private final SagaChecker checker;
   private final Set<StackNode> working = new HashSet<>();
   private int started;
-  private boolean isQuiet;
 
   SagasRun(RunConfig config) {
     this.config = config;
-    Codec codec = new KryoCodec(Schemas.all());
-    context = config.newContext(codec);
-    simulation = context.simulation();
+    context = config.newContext();
+    checker = new SagaChecker(context);
     random = context.random();
     StackNodeFactory stack =
-        new StackNodeFactory(
-            codec, StackSettings.draw(random).stack(), config.filter(), node -> {});
-    harness = new StackHarness(context, stack, config.nodes(), POLL_INTERVAL);
+        new StackNodeFactory(context.codec(), StackSettings.draw(random).stack(), config.filter());
+    harness = new StackHarness(config, context, stack, POLL_INTERVAL);
     ring = harness.ring();
   }
 
   RunResult run() {
-    return RunResult.of(context, harness.check(this::execute), measured);
+    return harness.run(this::execute);
   }
 
   private Optional<String> execute() {
-    Optional<String> unhealed =
-        harness
-            .grow(config.nodes())
-            .or(this::workUnderFaults)
-            .or(() -> harness.within(MAX_HEALING, this::unfinished));
-    return checker.violation().or(() -> unhealed);
+    return harness
+        .grow()
+        .or(this::workUnderFaults)
+        .or(() -> harness.within(MAX_HEALING, this::unfinished));
   }
 
   private Optional<String> workUnderFaults() {
-    define();
-    repeat(config.duration().dividedBy(config.get(SAGAS)), this::start);
-    repeat(OPERATOR_INTERVAL, this::operate);
-    harness.injectFaults(config.faults(), config.duration());
-    isQuiet = true;
+    context.every(POLL_INTERVAL, this::define);
+    ring.repeatUntilFaultsEnd(
+        config.duration().dividedBy(config.get(SAGAS)), () -> atAnyNode(this::start));
+    ring.repeatUntilFaultsEnd(OPERATOR_INTERVAL, () -> atAnyNode(this::operate));
+    harness.injectFaults();
     // The operator's last requests must end first, or a stuck saga could still move on.
     return harness.within(MAX_HEALING, harness::unhealed).or(() -> harness.unsettled(MAX_HEALING));
   }
@@ -128,21 +130,6 @@ final class SagasRun {
     if (!ring.awake().isEmpty()) {
       call.accept(ring.anyAwakeNode().layer(Sagas.class).client());
     }
-  }
-
-  private void repeat(Duration mean, Consumer<SagaClient> call) {
-    simulation.at(
-        random.about(mean),
-        () -> {
-          if (!isQuiet) {
-            atAnyNode(call);
-            repeat(mean, call);
-          }
-        });
-  }
-
-  private static <T> Consumer<Result<T>> ifOk(Consumer<T> next) {
-    return result -> result.<Void>proceed(failure -> {}, next);
   }
 
   /** Defines the saga on each new node instance. */
@@ -166,7 +153,6 @@ final class SagasRun {
         }
       }
     }
-    simulation.at(POLL_INTERVAL, this::define);
   }
 
   private void start(SagaClient client) {
@@ -202,7 +188,7 @@ final class SagasRun {
             checker.skipping(saga.id());
           }
           client.resolve(
-              NAME, saga.id(), skips, ifOk(isKnown -> measured.add(SagaChecker.RESOLVED, 1)));
+              NAME, saga.id(), skips, ifOk(isKnown -> context.count(SagaChecker.RESOLVED)));
         });
   }
 

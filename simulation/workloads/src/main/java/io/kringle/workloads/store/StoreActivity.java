@@ -3,11 +3,11 @@ package io.kringle.workloads.store;
 import io.kringle.KringleException;
 import io.kringle.KringleStore;
 import io.kringle.StoreEntry;
+import io.kringle.sim.Figure;
 import io.kringle.sim.lifecycle.Acknowledged;
 import io.kringle.sim.lifecycle.Activity;
 import io.kringle.sim.lifecycle.Application;
 import io.kringle.sim.lifecycle.LifecycleContext;
-import io.kringle.sim.workload.Figure;
 import io.kringle.testkit.history.Operation;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -21,13 +21,15 @@ import java.util.Set;
  * checks a few registers for linearizability, and checks that the versions of one key only rise,
  * even across a restore.
  */
-final class StoreActivity implements Activity {
+public final class StoreActivity implements Activity {
   private static final Figure FIGURE = Figure.total("records", "acknowledged records");
   private static final String KEPT = "kept/";
   private static final String STAMP = "stamp";
   private static final int REGISTERS = 3;
   private static final int MISTAKES = 5;
   private static final Duration TIME_TO_LIVE = Duration.ofSeconds(2);
+
+  public static final Provider PROVIDER = new Provider(FIGURE, StoreActivity::new);
 
   private final LifecycleContext context;
   private final Acknowledged records;
@@ -67,7 +69,7 @@ final class StoreActivity implements Activity {
         store.put(key, key),
         written -> {
           records.add(key);
-          context.measured().add(FIGURE, 1);
+          context.count(FIGURE);
         });
   }
 
@@ -183,14 +185,6 @@ final class StoreActivity implements Activity {
     } else {
       context.fail(
           "the acknowledged record '%s' is %s".formatted(entry.key(), entry.text().orElse("lost")));
-    }
-  }
-
-  /** Adds the store to {@code kringle sim lifecycle}. */
-  public static final class Provider extends Activity.Provider {
-    /** Called by {@link java.util.ServiceLoader}. */
-    public Provider() {
-      super(FIGURE, StoreActivity::new);
     }
   }
 }

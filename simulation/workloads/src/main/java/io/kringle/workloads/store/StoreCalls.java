@@ -1,6 +1,5 @@
 package io.kringle.workloads.store;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.kringle.Update;
 import io.kringle.WriteCondition;
@@ -112,11 +111,7 @@ final class StoreCalls {
   }
 
   private static Read seen(KeyValues.Entry entry) {
-    return new Read(entry.version(), entry.value().map(StoreCalls::text));
-  }
-
-  static String text(Bytes value) {
-    return new String(value.array(), UTF_8);
+    return new Read(entry.version(), entry.value().map(Bytes::toUtf8));
   }
 
   Request put(SimulatedProcess<StackNode> at, String key, Condition condition) {
@@ -134,7 +129,7 @@ final class StoreCalls {
 
   private Request write(
       SimulatedProcess<StackNode> at, String key, Write write, Optional<Duration> timeToLive) {
-    Optional<Bytes> value = write.value().map(StoreCalls::bytes);
+    Optional<Bytes> value = write.value().map(Bytes::utf8);
     return send(
         at,
         write,
@@ -187,10 +182,6 @@ final class StoreCalls {
       notes.add(new Observation(key, new Expire(label), new Unknown(), min));
     }
     return notes;
-  }
-
-  private static Bytes bytes(String value) {
-    return Bytes.of(value.getBytes(UTF_8));
   }
 
   private static WriteCondition wire(Condition condition) {
@@ -277,7 +268,7 @@ final class StoreCalls {
         return Update.none();
       }
       latest = Optional.of(new Write(Optional.of(value), new IfVersion(current.version())));
-      return Update.set(bytes(value)).withoutExpiry();
+      return Update.set(Bytes.utf8(value)).withoutExpiry();
     }
 
     private void complete(Request request, Result<KeyValues.Updated> result) {

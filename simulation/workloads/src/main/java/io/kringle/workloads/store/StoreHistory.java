@@ -1,9 +1,9 @@
 package io.kringle.workloads.store;
 
+import io.kringle.sim.Figure;
+import io.kringle.sim.RunContext;
 import io.kringle.sim.SimulatedProcess;
 import io.kringle.sim.stack.StackNode;
-import io.kringle.sim.workload.Figure;
-import io.kringle.sim.workload.Measurements;
 import io.kringle.testkit.history.Operation;
 import io.kringle.testkit.history.Operation.Call;
 import io.kringle.testkit.history.Operation.Outcome;
@@ -11,9 +11,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Optional;
 import java.util.Set;
-import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 
 /**
@@ -54,15 +52,12 @@ final class StoreHistory {
           LATE_SHARE,
           Figure.MESSAGES);
 
-  private final LongSupplier now;
-  private final Measurements measured;
+  private final RunContext context;
   private final List<Operation> operations = new ArrayList<>();
   private final Set<Request> open = new LinkedHashSet<>();
-  private Optional<String> violation = Optional.empty();
 
-  StoreHistory(LongSupplier now, Measurements measured) {
-    this.now = now;
-    this.measured = measured;
+  StoreHistory(RunContext context) {
+    this.context = context;
   }
 
   enum Answer {
@@ -93,7 +88,7 @@ final class StoreHistory {
     private final SimulatedProcess<StackNode> at;
     private final StackNode node;
     private final List<Observation> ifUnanswered;
-    private final long asked = now.getAsLong();
+    private final long asked = context.now();
     private boolean wasWithinReach = true;
     private boolean isOpen = true;
 
@@ -115,7 +110,7 @@ final class StoreHistory {
     /** Records the response. A second response is a violation. */
     void complete(Answer answer, List<Observation> what) {
       if (!isOpen && !isOrphaned()) {
-        violation("client " + client + " got a second response to a single operation: " + what);
+        context.fail("client " + client + " got a second response to a single operation: " + what);
       }
       if (isOpen) {
         end(answer, what);
@@ -125,22 +120,24 @@ final class StoreHistory {
     private void end(Answer answer, List<Observation> what) {
       isOpen = false;
       open.remove(this);
-      long ended = now.getAsLong();
+      long ended = context.now();
       what.forEach(each -> operations.add(each.operation(client, asked, ended)));
-      measured.add(OPERATIONS, 1);
-      measured.add(
-          switch (answer) {
-            case OK -> OK;
-            case CONFLICT -> CONFLICT;
-            case UNAVAILABLE -> UNAVAILABLE;
-            case UNKNOWN -> UNKNOWN;
-          },
-          1);
+      context.count(OPERATIONS);
+      context
+          .measured()
+          .add(
+              switch (answer) {
+                case OK -> OK;
+                case CONFLICT -> CONFLICT;
+                case UNAVAILABLE -> UNAVAILABLE;
+                case UNKNOWN -> UNKNOWN;
+              },
+              1);
       if (wasWithinReach && !isOrphaned()) {
         boolean inTime = ended - asked <= SOON.toNanos();
         boolean served = answer == Answer.OK || answer == Answer.CONFLICT;
-        measured.add(WITHIN_REACH, 1);
-        measured.add(LATE, inTime && served ? 0 : 1);
+        context.count(WITHIN_REACH);
+        context.measured().add(LATE, inTime && served ? 0 : 1);
       }
     }
 
@@ -164,7 +161,7 @@ final class StoreHistory {
     for (Request request : List.copyOf(open)) {
       if (request.isOrphaned()) {
         request.end(Answer.UNKNOWN, request.ifUnanswered);
-      } else if (request.wasWithinReach && now.getAsLong() - request.asked <= SOON.toNanos()) {
+      } else if (request.wasWithinReach && context.now() - request.asked <= SOON.toNanos()) {
         request.wasWithinReach = isWithinReach.test(request.at);
       }
     }
@@ -175,16 +172,13 @@ final class StoreHistory {
     List.copyOf(open).forEach(request -> request.end(Answer.UNKNOWN, request.ifUnanswered));
   }
 
+  /** Fails the run because of an impossible response. */
   void violation(String what) {
-    violation = violation.or(() -> Optional.of(what));
+    context.fail(what);
   }
 
   boolean isAllAnswered() {
     return open.isEmpty();
-  }
-
-  Optional<String> violation() {
-    return violation;
   }
 
   List<Operation> operations() {

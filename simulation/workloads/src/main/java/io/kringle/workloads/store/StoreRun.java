@@ -1,8 +1,5 @@
 package io.kringle.workloads.store;
 
-import io.kringle.codec.KryoCodec;
-import io.kringle.node.Schemas;
-import io.kringle.ring.Codec;
 import io.kringle.sim.RunContext;
 import io.kringle.sim.SeededRandom;
 import io.kringle.sim.SimulatedCluster;
@@ -10,9 +7,9 @@ import io.kringle.sim.stack.StackHarness;
 import io.kringle.sim.stack.StackNode;
 import io.kringle.sim.stack.StackNodeFactory;
 import io.kringle.sim.stack.StackSettings;
-import io.kringle.sim.workload.Measurements;
 import io.kringle.sim.workload.RunConfig;
 import io.kringle.sim.workload.RunResult;
+import io.kringle.sim.workload.Workload;
 import io.kringle.sim.workload.WorkloadOption;
 import io.kringle.testkit.Simulation;
 import io.kringle.testkit.history.Operation;
@@ -40,7 +37,7 @@ import java.util.stream.Stream;
  *   <li>In every seventh run a client has watched all records, and must know their final state.
  * </ol>
  */
-final class StoreRun {
+public final class StoreRun {
   static final WorkloadOption CLIENTS =
       new WorkloadOption("--clients", "The number of concurrent clients", 1, 100, 5);
   static final WorkloadOption KEYS =
@@ -52,6 +49,23 @@ final class StoreRun {
           0,
           100,
           2);
+
+  public static final Workload WORKLOAD =
+      new Workload(
+          "store",
+          "Run clients that read, write and increment a few keys under random faults. Check that"
+              + " no acknowledged write is lost, that all replicas are equal, and that the history"
+              + " is linearizable.",
+          List.of(
+              WorkloadOption.NODES,
+              WorkloadOption.CLIENT_NODES,
+              WorkloadOption.SECONDS,
+              CLIENTS,
+              KEYS,
+              COUNTING_CLIENTS),
+          StoreHistory.FIGURES,
+          true,
+          config -> new StoreRun(config).run());
 
   static final Duration MAX_HEALING = Duration.ofMinutes(2);
 
@@ -82,23 +96,21 @@ final class StoreRun {
   private final List<String> plainKeys;
   private final List<String> keys;
   private final Optional<StoreWatcher> watcher;
-  private final Measurements measured = new Measurements();
 
   StoreRun(RunConfig config) {
     this.config = config;
-    Codec codec = new KryoCodec(Schemas.all());
-    context = config.newContext(codec);
+    context = config.newContext();
     simulation = context.simulation();
     random = context.random();
     settings = StackSettings.draw(random);
     StackNodeFactory stack =
-        new StackNodeFactory(codec, settings.stack(), config.filter(), node -> {});
+        new StackNodeFactory(context.codec(), settings.stack(), config.filter());
     if (config.seed() % ZONED_INTERVAL == ZONED_INTERVAL - 1) {
       stack.setZones(random.between(2, 4));
     }
-    harness = new StackHarness(context, stack, config.nodes(), POLL_INTERVAL);
+    harness = new StackHarness(config, context, stack, POLL_INTERVAL);
     ring = harness.ring();
-    history = new StoreHistory(simulation::now, measured);
+    history = new StoreHistory(context);
     plainKeys = IntStream.range(0, config.get(KEYS)).mapToObj(number -> "key " + number).toList();
     List<String> counter =
         config.get(COUNTING_CLIENTS) == 0 ? List.of() : List.of(StoreClient.COUNTER);
@@ -108,21 +120,21 @@ final class StoreRun {
   }
 
   RunResult run() {
-    return RunResult.of(context, harness.check(this::execute), measured)
-        .withHistory(history.operations());
+    return harness.run(this::execute).withHistory(history.operations());
   }
 
   private Optional<String> execute() {
     context.log(settings.toString());
     Optional<String> unhealed =
         harness
-            .grow(config.nodes())
-            .or(() -> harness.addClients(config.clientNodes()))
+            .grow()
+            .or(harness::addClients)
             .or(this::writeFixedKeys)
             .or(this::serveUnderFaults)
             .or(this::readAll)
             .or(() -> harness.within(MAX_HEALING, this::checkWatcher));
-    return check().or(() -> unhealed);
+    history.close();
+    return StoreChecker.contradiction(history.operations()).or(() -> unhealed);
   }
 
   private Optional<String> writeFixedKeys() {
@@ -144,8 +156,8 @@ final class StoreRun {
     }
     clients.forEach(StoreClient::begin);
     watcher.ifPresent(StoreWatcher::begin);
-    poll();
-    harness.injectFaults(config.faults(), config.duration());
+    context.every(POLL_INTERVAL, this::poll);
+    harness.injectFaults();
 
     Optional<String> torn = harness.within(MAX_HEALING, ring::disagreement);
     simulation.run(CALM);
@@ -169,7 +181,6 @@ final class StoreRun {
     if (!history.isAllAnswered()) {
       history.poll(harness.areWithinReach());
     }
-    simulation.at(POLL_INTERVAL, this::poll);
   }
 
   /** Reads every key as a new client, and then scans all keys. */
@@ -204,19 +215,19 @@ final class StoreRun {
 
   /** Retries a request a few times until it succeeds. */
   private boolean isAnswered(Supplier<Request> ask) {
-    long before = measured.count(StoreHistory.OK);
-    for (int i = 0; i < READ_TRIES && measured.count(StoreHistory.OK) == before; i++) {
+    long before = context.measured().count(StoreHistory.OK);
+    for (int i = 0; i < READ_TRIES && context.measured().count(StoreHistory.OK) == before; i++) {
       Request request = ask.get();
       simulation.runUntil(() -> !request.isOpen(), LAST_ANSWERS);
     }
-    return measured.count(StoreHistory.OK) > before;
+    return context.measured().count(StoreHistory.OK) > before;
   }
 
   private Optional<String> checkFinalRead(String key) {
     Read last = lastRead(key);
     // The counter may have expired whatever its last write was; linearizability covers it.
     if (!key.equals(StoreClient.COUNTER) && StoreChecker.isLost(operationsOf(key), last)) {
-      measured.add(StoreHistory.LOST_WRITES, 1);
+      context.count(StoreHistory.LOST_WRITES);
       return Optional.of(
           "an acknowledged write of %s is lost: the final read is %s".formatted(key, last));
     }
@@ -247,10 +258,5 @@ final class StoreRun {
 
   private static boolean isLimited(Read read) {
     return read.value().filter(StoreCalls::isLimited).isPresent();
-  }
-
-  private Optional<String> check() {
-    history.close();
-    return history.violation().or(() -> StoreChecker.contradiction(history.operations()));
   }
 }

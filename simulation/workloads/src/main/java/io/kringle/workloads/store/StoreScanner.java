@@ -119,7 +119,7 @@ final class StoreScanner {
     next = page.next().map(key -> new KeyScan(scan.prefix(), key, scan.limit(), scan.keysOnly()));
     List<Observation> observed = new ArrayList<>();
     for (KeyScan.Listed each : page.records()) {
-      Read read = new Read(each.version(), Optional.of(StoreCalls.text(each.value())));
+      Read read = new Read(each.version(), Optional.of(each.value().toUtf8()));
       observed.add(
           scan.keysOnly() ? present(each.key()) : new Observation(each.key(), new Get(), read));
     }

@@ -1,5 +1,6 @@
 package io.kringle.workloads.store;
 
+import io.kringle.common.Bytes;
 import io.kringle.common.Result;
 import io.kringle.replication.Watch;
 import io.kringle.replication.WatchEvent;
@@ -35,11 +36,13 @@ final class StoreWatcher {
   }
 
   void begin() {
-    List<SimulatedProcess<StackNode>> awake = ring.callers();
-    if (instance.filter(Session::duration).isEmpty() && !awake.isEmpty()) {
-      instance = Optional.of(new Session(context.random().pick(awake)));
-    }
-    context.after(POLL_INTERVAL, this::begin);
+    context.every(
+        POLL_INTERVAL,
+        () -> {
+          if (instance.filter(Session::isAlive).isEmpty()) {
+            instance = ring.anyCaller().map(Session::new).or(() -> instance);
+          }
+        });
   }
 
   /** Describes how the watched state of a key differs from its final read, if it does. */
@@ -50,17 +53,16 @@ final class StoreWatcher {
             .filter(WatchEvent.Changed::isPresent);
     boolean isRight =
         observed
-            .map(each -> each.version() == read.version() && read.value().equals(text(each)))
+            .map(
+                each ->
+                    each.version() == read.version()
+                        && read.value().equals(each.value().map(Bytes::toUtf8)))
             .orElse(read.value().isEmpty());
     return isRight
         ? Optional.empty()
         : Optional.of(
             "the last change that a watch of key %s reported was %s, but the final read returned %s"
                 .formatted(key, observed, read));
-  }
-
-  private static Optional<String> text(WatchEvent.Changed observed) {
-    return observed.value().map(StoreCalls::text);
   }
 
   /** The watch at one node instance. */
@@ -79,7 +81,7 @@ final class StoreWatcher {
       }
     }
 
-    boolean duration() {
+    boolean isAlive() {
       return process.runs(node);
     }
 

@@ -3,11 +3,11 @@ package io.kringle.workloads.tasks;
 import io.kringle.CallOptions;
 import io.kringle.KringleFuture;
 import io.kringle.KringleService;
+import io.kringle.sim.Figure;
 import io.kringle.sim.lifecycle.Acknowledged;
 import io.kringle.sim.lifecycle.Activity;
 import io.kringle.sim.lifecycle.Application;
 import io.kringle.sim.lifecycle.LifecycleContext;
-import io.kringle.sim.workload.Figure;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
@@ -17,11 +17,13 @@ import java.util.Optional;
  * Calls a deduplicated service in a lifecycle simulation. Each response is unique, and a repeated
  * request must get the response that its first caller got.
  */
-final class CallsActivity implements Activity {
+public final class CallsActivity implements Activity {
   private static final Figure FIGURE = Figure.total("calls", "deduplicated calls with a response");
   private static final Duration WINDOW = Duration.ofDays(1);
   private static final CallOptions OPTIONS = CallOptions.timeout(Duration.ofSeconds(5));
   private static final int KEYS = 64;
+
+  public static final Provider PROVIDER = new Provider(FIGURE, CallsActivity::new);
 
   private final LifecycleContext context;
   private final Acknowledged requests;
@@ -54,7 +56,7 @@ final class CallsActivity implements Activity {
           response -> {
             responses.put(request, response);
             requests.add(request);
-            context.measured().add(FIGURE, 1);
+            context.count(FIGURE);
           });
     }
   }
@@ -84,14 +86,6 @@ final class CallsActivity implements Activity {
       context.fail(
           "the deduplicated '%s' was handled twice: it got '%s', and then '%s'"
               .formatted(request, responses.get(request), response));
-    }
-  }
-
-  /** Adds service calls to {@code kringle sim lifecycle}. */
-  public static final class Provider extends Activity.Provider {
-    /** Called by {@link java.util.ServiceLoader}. */
-    public Provider() {
-      super(FIGURE, CallsActivity::new);
     }
   }
 }

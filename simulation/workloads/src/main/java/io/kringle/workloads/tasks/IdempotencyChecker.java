@@ -1,10 +1,12 @@
 package io.kringle.workloads.tasks;
 
+import static io.kringle.sim.Results.ifOk;
+
 import io.kringle.calls.messages.ServiceResponse;
 import io.kringle.calls.protocol.IdempotencyStore;
 import io.kringle.common.Bytes;
 import io.kringle.common.Result;
-import io.kringle.sim.SeededRandom;
+import io.kringle.sim.RunContext;
 import io.kringle.sim.stack.StackNode;
 import io.kringle.tasks.TaskPerformer.Run;
 import java.time.Duration;
@@ -23,20 +25,18 @@ final class IdempotencyChecker {
   /** The mean number of copies of a request. */
   private static final int TIMES = 3;
 
-  private final SeededRandom random;
-  private final TaskChecker checker;
+  private final RunContext context;
   private final Map<String, Integer> handled = new HashMap<>();
   private final Map<String, ServiceResponse> answers = new HashMap<>();
   private int calls;
 
-  IdempotencyChecker(SeededRandom random, TaskChecker checker) {
-    this.random = random;
-    this.checker = checker;
+  IdempotencyChecker(RunContext context) {
+    this.context = context;
   }
 
   /** Sends the next request, or a late copy of an earlier one. */
   void call(StackNode node) {
-    int number = Math.max(0, ++calls / TIMES - random.between(0, TIMES));
+    int number = Math.max(0, ++calls / TIMES - context.random().between(0, TIMES));
     call(node, "key " + number % KEYS, "call " + number, "call " + number);
   }
 
@@ -56,17 +56,17 @@ final class IdempotencyChecker {
             name,
             MEMORY,
             given -> handle(node, request, given),
-            result -> result.map(answer -> answered(request, answer)));
+            ifOk(answer -> answered(request, answer)));
   }
 
   private void handle(StackNode node, String request, Consumer<Result<ServiceResponse>> given) {
     int times = handled.merge(request, 1, Integer::sum);
     if (times > 1) {
-      checker.violation(
+      context.fail(
           request + " was handled " + times + " times, although the service deduplicates requests");
     }
     node.after(
-        random.between(SOONEST, MAX_DURATION),
+        context.random().between(SOONEST, MAX_DURATION),
         () ->
             given.accept(
                 Result.ok(
@@ -78,16 +78,15 @@ final class IdempotencyChecker {
     return request.hashCode() % 5 == 0 ? "sold-out" : "";
   }
 
-  private boolean answered(String request, ServiceResponse answer) {
+  private void answered(String request, ServiceResponse answer) {
     ServiceResponse before = answers.putIfAbsent(request, answer);
     if (before != null && !before.equals(answer)) {
-      checker.violation(
+      context.fail(
           request
               + " got two different responses, although the service deduplicates requests: "
               + before
               + " and "
               + answer);
     }
-    return before == null;
   }
 }

@@ -1,11 +1,12 @@
 package io.kringle.workloads.tasks;
 
+import static io.kringle.sim.Results.ifOk;
+
 import io.kringle.Schedule;
 import io.kringle.ScheduleStatus;
 import io.kringle.TaskOptions;
 import io.kringle.TaskStatus;
 import io.kringle.common.Bytes;
-import io.kringle.common.Result;
 import io.kringle.sim.stack.StackNode;
 import io.kringle.tasks.TaskPerformer.Run;
 import io.kringle.tasks.protocol.RingSchedules;
@@ -69,7 +70,7 @@ final class ScheduleChecker {
               schedule,
               Bytes.utf8(BODY_PREFIX + name),
               TaskOptions.DEFAULT,
-              result -> result.map(status -> defined.add(status.name())));
+              ifOk(status -> defined.add(status.name())));
     }
   }
 
@@ -96,31 +97,25 @@ final class ScheduleChecker {
   /** Polls the frequent schedule, and returns a violation if it has stalled. */
   Optional<String> stopped(StackNode node) {
     RingSchedules schedules = node.layer(Tasks.class).schedules(queue);
-    schedules.find(OFTEN, result -> statusReceived(node, result));
+    schedules.find(OFTEN, ifOk(found -> found.ifPresent(status -> statusReceived(node, status))));
     boolean goesOn = defined.contains(OFTEN) && simulation.now() - lastAdded < MAX_PAUSE.toNanos();
     return goesOn
         ? Optional.empty()
         : Optional.of("a schedule has stalled: it has added no task for a period of " + MAX_PAUSE);
   }
 
-  private void statusReceived(StackNode node, Result<Optional<ScheduleStatus>> result) {
-    Optional<ScheduleStatus> status =
-        result.fold(found -> found, failure -> Optional.<ScheduleStatus>empty());
-    if (status.isPresent() && !status.get().last().equals(last)) {
-      last = status.get().last();
+  private void statusReceived(StackNode node, ScheduleStatus status) {
+    if (!status.last().equals(last)) {
+      last = status.last();
       lastAdded = simulation.now();
       node.layer(Tasks.class)
-          .find(
-              queue,
-              status.get().lastTask().orElseThrow(),
-              (Result<Optional<TaskStatus>> found) -> found.map(task -> known(status.get(), task)));
+          .find(queue, status.lastTask().orElseThrow(), ifOk(task -> checkKnown(status, task)));
     }
   }
 
-  private boolean known(ScheduleStatus schedule, Optional<TaskStatus> task) {
+  private void checkKnown(ScheduleStatus schedule, Optional<TaskStatus> task) {
     if (task.isEmpty()) {
       checker.violation("the queue has no record of the last task of " + schedule);
     }
-    return task.isPresent();
   }
 }

@@ -4,8 +4,8 @@ import io.kringle.EnqueuedTask;
 import io.kringle.TaskOptions;
 import io.kringle.TaskState;
 import io.kringle.TaskStatus;
-import io.kringle.sim.workload.Figure;
-import io.kringle.sim.workload.Measurements;
+import io.kringle.sim.Figure;
+import io.kringle.sim.RunContext;
 import io.kringle.tasks.TaskPerformer.Outcome;
 import io.kringle.tasks.TaskPerformer.Run;
 import io.kringle.testkit.Simulation;
@@ -19,7 +19,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
-import java.util.function.LongSupplier;
 
 /** Records a simulated queue's tasks and their runs, and checks the queue's guarantees. */
 final class TaskChecker {
@@ -37,19 +36,16 @@ final class TaskChecker {
 
   final RetryChecker retries = new RetryChecker();
 
-  private final LongSupplier now;
-  private final Measurements measured;
+  private final RunContext context;
   private final Map<String, Added> added = new LinkedHashMap<>();
   private final Map<String, List<Attempt>> attempts = new HashMap<>();
   private final Set<String> keysDone = new HashSet<>();
 
-  private Optional<String> violation = Optional.empty();
   private final Set<Long> running = new HashSet<>();
   private int maxConcurrency;
 
-  TaskChecker(LongSupplier now, Measurements measured) {
-    this.now = now;
-    this.measured = measured;
+  TaskChecker(RunContext context) {
+    this.context = context;
   }
 
   /** A submitted task. Its body is unique. */
@@ -104,16 +100,16 @@ final class TaskChecker {
   }
 
   Added add(TaskOptions options) {
-    Added task = new Added("task " + added.size(), options, now.getAsLong());
+    Added task = new Added("task " + added.size(), options, context.now());
     added.put(task.body, task);
     return task;
   }
 
   void acknowledged(Added task, EnqueuedTask as) {
-    measured.add(ADDED, 1);
+    context.count(ADDED);
     task.id = Optional.of(as.id());
     task.isOther = !as.isNew();
-    task.acknowledgedAt = now.getAsLong();
+    task.acknowledgedAt = context.now();
   }
 
   /** Expects only the tasks in a backup that began at this time. Their attempts may be repeated. */
@@ -124,19 +120,16 @@ final class TaskChecker {
     attempts.values().forEach(ofTask -> ofTask.forEach(attempt -> attempt.isBeforeRestore = true));
   }
 
+  /** Fails the run, for the checkers of single aspects of a queue. */
   void violation(String what) {
-    violation = violation.or(() -> Optional.of(what));
-  }
-
-  Optional<String> violation() {
-    return violation;
+    context.fail(what);
   }
 
   /**
    * Records the start of an attempt. {@code isAtWork} is false once it is revoked or its node died.
    */
   Attempt begin(Run run, BooleanSupplier isAtWork) {
-    measured.add(ATTEMPTS, 1);
+    context.count(ATTEMPTS);
     running.add(run.token());
     maxConcurrency = Math.max(maxConcurrency, running.size());
     Added task = added.get(run.body().toUtf8());
@@ -144,16 +137,17 @@ final class TaskChecker {
       throw new IllegalStateException("a task ran that was never enqueued: " + run);
     }
     if (!task.ranAs.orElse(run.id()).equals(run.id())) {
-      violation(task.body + " was added twice, as " + task.ranAs.orElse("") + " and " + run.id());
+      context.fail(
+          task.body + " was added twice, as " + task.ranAs.orElse("") + " and " + run.id());
     }
     task.ranAs = Optional.of(run.id());
-    long waited = (long) ((now.getAsLong() - task.at) * FASTEST_CLOCK);
+    long waited = (long) ((context.now() - task.at) * FASTEST_CLOCK);
     if (waited < task.options.delay().toNanos()) {
-      violation("task %s started %d ms too early".formatted(task.body, early(task, waited)));
+      context.fail("task %s started %d ms too early".formatted(task.body, early(task, waited)));
     }
-    retries.violation(run, task.options.retryPolicy(), now.getAsLong()).ifPresent(this::violation);
+    retries.violation(run, task.options.retryPolicy(), context.now()).ifPresent(context::fail);
     if (run.attempt() > task.options.maxAttempts()) {
-      violation(run + " exceeds the maximum number of attempts");
+      context.fail(run + " exceeds the maximum number of attempts");
     }
     List<Attempt> before = attempts.computeIfAbsent(run.id(), none -> new ArrayList<>());
     // A paused node may start an attempt long after a later attempt has replaced it.
@@ -161,10 +155,10 @@ final class TaskChecker {
       checkLane(task);
     }
     if (before.stream().anyMatch(each -> each.counts() && each.run.attempt() == run.attempt())) {
-      violation(run + " repeats the number of an earlier attempt");
+      context.fail(run + " repeats the number of an earlier attempt");
     }
     if (before.stream().anyMatch(each -> each.outcome.isEmpty() && each.isAtWork.getAsBoolean())) {
-      measured.add(OVERLAPPING, 1);
+      context.count(OVERLAPPING);
     }
     Attempt attempt = new Attempt(run, isAtWork);
     before.add(attempt);
@@ -180,15 +174,15 @@ final class TaskChecker {
           .filter(other -> other.at > task.acknowledgedAt)
           .findFirst()
           .map(other -> "task " + other.body + " overtook " + task.body + " in their FIFO lane")
-          .ifPresent(this::violation);
+          .ifPresent(context::fail);
     }
   }
 
   /** Checks that a task does not start before its time of day. Requires correct clocks. */
   void checkTime(Run run) {
-    long now = Simulation.BEGIN.toEpochMilli() + Duration.ofNanos(this.now.getAsLong()).toMillis();
+    long now = Simulation.BEGIN.toEpochMilli() + Duration.ofNanos(context.now()).toMillis();
     if (run.time() > now) {
-      violation("%s started %d ms before it was due".formatted(run, run.time() - now));
+      context.fail("%s started %d ms before it was due".formatted(run, run.time() - now));
     }
   }
 
@@ -199,7 +193,7 @@ final class TaskChecker {
   void end(Attempt attempt, Outcome outcome) {
     attempt.outcome = Optional.of(outcome);
     if (outcome instanceof Outcome.Failed failed) {
-      retries.failed(attempt.run, failed, now.getAsLong());
+      retries.failed(attempt.run, failed, context.now());
     }
     over(attempt.run);
   }
@@ -208,7 +202,7 @@ final class TaskChecker {
   void interruptedDespiteHeartbeats(Run run) {
     Added task = added.get(run.body().toUtf8());
     if (task != null && !task.mayBeCancelled) {
-      violation(run + " was interrupted without any fault, although it was sending heartbeats");
+      context.fail(run + " was interrupted without any fault, although it was sending heartbeats");
     }
   }
 
@@ -235,9 +229,9 @@ final class TaskChecker {
     }
     task.said = status.map(TaskChecker::describe).orElse("no status");
     if (status.isEmpty()) {
-      measured.add(LOST, 1);
+      context.count(LOST);
       task.hasOutcome = true;
-      violation(task.body + " was acknowledged, but the queue has no record of it");
+      context.fail(task.body + " was acknowledged, but the queue has no record of it");
     } else if (status.get().state() != TaskState.WAITING
         && status.get().state() != TaskState.RUNNING) {
       task.hasOutcome = true;
@@ -256,7 +250,7 @@ final class TaskChecker {
       return;
     }
     if (status.state() == TaskState.CANCELLED ? !task.mayBeCancelled : task.isCancelled) {
-      violation(
+      context.fail(
           "the final state of task %s contradicts the responses to the requests to cancel it: %s"
               .formatted(task.body, task.said));
     } else if (status.state() == TaskState.EXPIRED) {
@@ -270,8 +264,8 @@ final class TaskChecker {
     boolean hasBegun =
         attempts.getOrDefault(status.id(), List.of()).stream().anyMatch(Attempt::counts);
     if (hasBegun || task.options.expireAfter().isEmpty()) {
-      measured.add(LOST, 1);
-      violation(
+      context.count(LOST);
+      context.fail(
           task.body
               + " was dropped as expired, but only a task that has an expiry and never started may"
               + " expire");
@@ -285,18 +279,18 @@ final class TaskChecker {
             .filter(each -> each.run.attempt() == status.attempt())
             .anyMatch(each -> each.outcome.filter(Outcome.Done.class::isInstance).isPresent());
     if (isDone && !hasSucceeded) {
-      measured.add(LOST, 1);
-      violation(
+      context.count(LOST);
+      context.fail(
           "%s is done, but its last attempt did not succeed: %s".formatted(task.body, task.said));
     }
     if (!isDone
         && status.attempt() != task.options.maxAttempts()
         && !retries.hasFailedFinally(status.id(), status.attempt())) {
-      violation("%s was dead-lettered with attempts left: %s".formatted(task.body, task.said));
+      context.fail("%s was dead-lettered with attempts left: %s".formatted(task.body, task.said));
     }
     if (isDone && !task.options.unique().map(keysDone::add).orElse(true)) {
-      violation("two tasks with the same unique key both completed; the second is " + task.body);
+      context.fail("two tasks with the same unique key both completed; the second is " + task.body);
     }
-    measured.add(isDone ? DONE : DEAD, 1);
+    context.count(isDone ? DONE : DEAD);
   }
 }

@@ -4,10 +4,10 @@ import io.kringle.KringleQueue;
 import io.kringle.TaskContext;
 import io.kringle.TaskOptions;
 import io.kringle.common.Bytes;
+import io.kringle.sim.Figure;
 import io.kringle.sim.lifecycle.Activity;
 import io.kringle.sim.lifecycle.Application;
 import io.kringle.sim.lifecycle.LifecycleContext;
-import io.kringle.sim.workload.Figure;
 import io.kringle.tasks.TaskPerformer.Outcome;
 import io.kringle.tasks.TaskPerformer.Run;
 import java.time.Duration;
@@ -22,13 +22,15 @@ import java.util.concurrent.CompletionStage;
  * Uses two queues in a lifecycle simulation. Every node works on one of them. The other gets its
  * worker only at the end, so that its tasks wait through all procedures.
  */
-final class TasksActivity implements Activity {
+public final class TasksActivity implements Activity {
   private static final Figure FIGURE = Figure.total("tasks", "acknowledged tasks");
   private static final String BUSY = "busy";
   private static final String PARKED = "parked";
   private static final int CONCURRENCY = 16;
   private static final Duration MIN_WORK = Duration.ofMillis(1);
   private static final Duration MAX_WORK = Duration.ofSeconds(3);
+
+  public static final Provider PROVIDER = new Provider(FIGURE, TasksActivity::new);
 
   private final LifecycleContext context;
   private final TaskChecker checker;
@@ -38,7 +40,7 @@ final class TasksActivity implements Activity {
 
   private TasksActivity(LifecycleContext context) {
     this.context = context;
-    checker = new TaskChecker(context::now, context.measured());
+    checker = new TaskChecker(context);
   }
 
   private static KringleQueue<String> queue(Application node, String name) {
@@ -89,7 +91,7 @@ final class TasksActivity implements Activity {
         queueOf(node, task).enqueue(task.body, task.options),
         enqueued -> {
           checker.acknowledged(task, enqueued);
-          context.measured().add(FIGURE, 1);
+          context.count(FIGURE);
         });
   }
 
@@ -119,18 +121,5 @@ final class TasksActivity implements Activity {
             task ->
                 "%d acknowledged tasks have no outcome, such as '%s' %s"
                     .formatted(open.size(), task.body, task.said));
-  }
-
-  @Override
-  public Optional<String> violation() {
-    return checker.violation();
-  }
-
-  /** Adds tasks to {@code kringle sim lifecycle}. */
-  public static final class Provider extends Activity.Provider {
-    /** Called by {@link java.util.ServiceLoader}. */
-    public Provider() {
-      super(FIGURE, TasksActivity::new);
-    }
   }
 }

@@ -1,13 +1,11 @@
 package io.kringle.workloads.tasks;
 
-import io.kringle.EnqueuedTask;
+import static io.kringle.sim.Results.ifOk;
+
 import io.kringle.QueueLimits;
 import io.kringle.TaskOptions;
-import io.kringle.TaskStatus;
-import io.kringle.codec.KryoCodec;
 import io.kringle.common.Bytes;
 import io.kringle.common.Result;
-import io.kringle.node.Schemas;
 import io.kringle.ring.Codec;
 import io.kringle.sim.RunContext;
 import io.kringle.sim.SeededRandom;
@@ -18,9 +16,9 @@ import io.kringle.sim.stack.StackHarness;
 import io.kringle.sim.stack.StackNode;
 import io.kringle.sim.stack.StackNodeFactory;
 import io.kringle.sim.stack.StackSettings;
-import io.kringle.sim.workload.Measurements;
 import io.kringle.sim.workload.RunConfig;
 import io.kringle.sim.workload.RunResult;
+import io.kringle.sim.workload.Workload;
 import io.kringle.sim.workload.WorkloadOption;
 import io.kringle.tasks.TaskPerformer;
 import io.kringle.tasks.TaskPerformer.Outcome;
@@ -51,10 +49,21 @@ import java.util.function.Consumer;
  *       half of them.
  * </ol>
  */
-final class TasksRun {
+public final class TasksRun {
   /** The maximum is below the number of outcomes that a queue keeps, so that all can be checked. */
   static final WorkloadOption TASKS =
       new WorkloadOption("--tasks", "The approximate number of tasks per run", 1, 2_000, 200);
+
+  public static final Workload WORKLOAD =
+      new Workload(
+          "services",
+          "Enqueue and run tasks under random faults, then overload a ring with calls. Check that"
+              + " each acknowledged task has one outcome, that no task starts too early or too"
+              + " often or is enqueued twice, that retry policies and heartbeats are obeyed, and"
+              + " that no node exceeds its capacity.",
+          List.of(WorkloadOption.NODES, WorkloadOption.CLIENT_NODES, WorkloadOption.SECONDS, TASKS),
+          TaskChecker.FIGURES,
+          TasksRun::runWithAdmission);
 
   private static final String QUEUE = "mail";
   private static final Duration MAX_HEALING = Duration.ofMinutes(3);
@@ -104,24 +113,22 @@ final class TasksRun {
   private final SeededRandom random;
   private final StackHarness harness;
   private final SimulatedCluster<StackNode> ring;
-  private final Measurements measured = new Measurements();
   private final TaskChecker checker;
   private final ScheduleChecker schedules;
   private final IdempotencyChecker calls;
   private final Set<StackNode> working = new HashSet<>();
   private final Set<Long> revoked = new HashSet<>();
   private int partitions = 1;
-  private boolean isQuiet;
   private boolean isLimited;
   private QueueLimits limits = QueueLimits.NONE;
 
   TasksRun(RunConfig config) {
     this.config = config;
-    Codec codec = new KryoCodec(Schemas.all());
-    context = config.newContext(codec);
+    context = config.newContext();
+    Codec codec = context.codec();
     simulation = context.simulation();
     random = context.random();
-    checker = new TaskChecker(simulation::now, measured);
+    checker = new TaskChecker(context);
     WorldFilter watched =
         config
             .filter()
@@ -134,38 +141,42 @@ final class TasksRun {
                         codec,
                         checker));
     StackNodeFactory stack =
-        new StackNodeFactory(codec, StackSettings.draw(random).stack(), watched, node -> {});
-    harness = new StackHarness(context, stack, config.nodes(), POLL_INTERVAL);
+        new StackNodeFactory(codec, StackSettings.draw(random).stack(), watched);
+    harness = new StackHarness(config, context, stack, POLL_INTERVAL);
     ring = harness.ring();
     schedules = new ScheduleChecker(simulation, checker, QUEUE);
-    calls = new IdempotencyChecker(random, checker);
+    calls = new IdempotencyChecker(context);
+  }
+
+  private static RunResult runWithAdmission(RunConfig config) {
+    AdmissionRun admission =
+        new AdmissionRun(config.seed(), config.faults(), AdmissionRun.CAPACITY);
+    return new TasksRun(config).run().and(admission::violation);
   }
 
   RunResult run() {
-    return RunResult.of(context, harness.check(this::execute), measured);
+    return harness.run(this::execute);
   }
 
   private Optional<String> execute() {
     Optional<String> unhealed =
         harness
-            .grow(config.nodes())
-            .or(() -> harness.addClients(config.clientNodes()))
+            .grow()
+            .or(harness::addClients)
             .or(this::createQueue)
             .or(this::setRetryPolicy)
             .or(this::workUnderFaults)
             .or(() -> harness.within(MAX_HEALING, this::unfinished))
             .or(() -> random.chance(IS_FLOODED) ? flood() : Optional.empty())
             .or(() -> random.chance(HAS_BACKLOG) ? backlog() : Optional.empty());
-    if (config.faults().isEmpty() && measured.count(TaskChecker.OVERLAPPING) > 0) {
-      checker.violation(
-          "two attempts of one task ran at the same time, although no fault was injected");
+    if (config.faults().isEmpty() && context.measured().count(TaskChecker.OVERLAPPING) > 0) {
+      context.fail("two attempts of one task ran at the same time, although no fault was injected");
     }
     int max = limits.running().map(each -> each * partitions).orElse(Integer.MAX_VALUE);
     if (config.faults().isEmpty() && checker.maxConcurrency() > max) {
-      checker.violation(
-          checker.maxConcurrency() + " tasks ran concurrently, but the limit is " + max);
+      context.fail(checker.maxConcurrency() + " tasks ran concurrently, but the limit is " + max);
     }
-    return checker.violation().or(() -> unhealed);
+    return unhealed;
   }
 
   private Tasks anyQueues() {
@@ -213,13 +224,12 @@ final class TasksRun {
     if (random.chance(HAS_LIMIT)) {
       limits = QueueLimits.NONE.withMaxRunning(random.between(LOWEST_LIMIT, HIGHEST_LIMIT));
     }
-    startWorkers();
+    context.every(POLL_INTERVAL, this::startWorkers);
     if (!config.faults().isEmpty() && random.chance(CLOCKS_ARE_SET)) {
-      setClocks();
+      context.every(CLOCK_INTERVAL, this::setClocks);
     }
-    add(config.duration().dividedBy(config.get(TASKS)));
-    harness.injectFaults(config.faults(), config.duration());
-    isQuiet = true;
+    ring.repeatUntilFaultsEnd(config.duration().dividedBy(config.get(TASKS)), this::addAndCall);
+    harness.injectFaults();
     return harness.within(MAX_HEALING, harness::unhealed);
   }
 
@@ -237,57 +247,44 @@ final class TasksRun {
             .work(QUEUE, random.between(1, MAX_CONCURRENCY), new Worker(process, node));
       }
     }
-    List<SimulatedProcess<StackNode>> awake = ring.awake();
-    if (!awake.isEmpty()) {
+    if (!ring.awake().isEmpty()) {
       schedules.define(ring.anyAwakeNode());
       limit(ring.anyAwakeNode());
     }
-    simulation.at(POLL_INTERVAL, this::startWorkers);
   }
 
   /** Sets the limits, until all leaders have acknowledged them. */
   private void limit(StackNode node) {
     if (!isLimited && !limits.equals(QueueLimits.NONE)) {
-      node.layer(Tasks.class)
-          .limit(QUEUE, limits, (Result<Boolean> result) -> result.map(this::limited));
+      node.layer(Tasks.class).limit(QUEUE, limits, ifOk(this::limited));
     }
   }
 
   /** Restarts the concurrency count once the attempts from before the limit have ended. */
-  private boolean limited(boolean isDone) {
+  private void limited(boolean isDone) {
     isLimited = isDone;
     simulation.at(MAX_LONG_RUN.plus(MAX_RUN), checker::resetMaxConcurrency);
-    return isDone;
   }
 
-  /**
-   * Periodically sets the time of day of random nodes, and corrects all clocks after the faults.
-   */
+  /** Sets the time of day of random nodes, and corrects all clocks after the faults. */
   private void setClocks() {
     schedules.clockSet();
     for (SimulatedProcess<StackNode> process : ring.active()) {
-      if (isQuiet || random.chance(IS_SET)) {
+      if (ring.haveFaultsEnded() || random.chance(IS_SET)) {
         Duration off = random.between(SOONEST, FARTHEST);
         Duration ahead = random.chance(0.5) ? off : off.negated();
-        simulation.setTimeOfDay(process.self().id(), isQuiet ? Duration.ZERO : ahead);
+        simulation.setTimeOfDay(
+            process.self().id(), ring.haveFaultsEnded() ? Duration.ZERO : ahead);
       }
     }
-    simulation.at(CLOCK_INTERVAL, this::setClocks);
   }
 
-  private void add(Duration mean) {
-    simulation.at(
-        random.about(mean),
-        () -> {
-          if (!isQuiet) {
-            List<SimulatedProcess<StackNode>> awake = ring.awake();
-            if (!awake.isEmpty()) {
-              addAt(ring.anyAwakeNode());
-              calls.call(random.pick(awake).runningNode());
-            }
-            add(mean);
-          }
-        });
+  private void addAndCall() {
+    List<SimulatedProcess<StackNode>> awake = ring.awake();
+    if (!awake.isEmpty()) {
+      addAt(ring.anyAwakeNode());
+      calls.call(random.pick(awake).runningNode());
+    }
   }
 
   private void addAt(StackNode node) {
@@ -297,15 +294,13 @@ final class TasksRun {
             QUEUE,
             Bytes.utf8(task.body),
             task.options,
-            (Result<EnqueuedTask> result) ->
-                result.map(
-                    enqueued -> {
-                      checker.acknowledged(task, enqueued);
-                      if (enqueued.isNew() && random.chance(IS_CANCELLED)) {
-                        simulation.at(random.between(SOONEST, MAX_RUN), () -> cancel(task));
-                      }
-                      return enqueued;
-                    }));
+            ifOk(
+                enqueued -> {
+                  checker.acknowledged(task, enqueued);
+                  if (enqueued.isNew() && random.chance(IS_CANCELLED)) {
+                    simulation.at(random.between(SOONEST, MAX_RUN), () -> cancel(task));
+                  }
+                }));
   }
 
   /**
@@ -313,8 +308,9 @@ final class TasksRun {
    * notified, and those checks would count it.
    */
   private void cancel(TaskChecker.Added task) {
-    List<SimulatedProcess<StackNode>> awake = ring.awake();
-    if (!awake.isEmpty() && task.options.lane().isEmpty() && limits.equals(QueueLimits.NONE)) {
+    if (!ring.awake().isEmpty()
+        && task.options.lane().isEmpty()
+        && limits.equals(QueueLimits.NONE)) {
       task.mayBeCancelled = true;
       anyQueues()
           .cancel(
@@ -356,14 +352,7 @@ final class TasksRun {
       if (!awake.isEmpty()) {
         anyQueues()
             .find(
-                QUEUE,
-                task.id.orElseThrow(),
-                (Result<Optional<TaskStatus>> result) ->
-                    result.map(
-                        status -> {
-                          checker.statusReceived(task, status);
-                          return status;
-                        }));
+                QUEUE, task.id.orElseThrow(), ifOk(status -> checker.statusReceived(task, status)));
       }
     }
     List<TaskChecker.Added> open = checker.open();
@@ -418,7 +407,7 @@ final class TasksRun {
         beating.add(run.token());
         heartbeat(run);
       }
-      boolean isForgotten = !isQuiet && random.chance(IS_FORGOTTEN);
+      boolean isForgotten = !ring.haveFaultsEnded() && random.chance(IS_FORGOTTEN);
       simulation.at(
           random.between(SOONEST, isLong ? MAX_LONG_RUN : MAX_RUN),
           () -> {
@@ -444,10 +433,10 @@ final class TasksRun {
     }
 
     private Outcome outcome() {
-      if (!isQuiet && random.chance(IS_RETURNED)) {
+      if (!ring.haveFaultsEnded() && random.chance(IS_RETURNED)) {
         return new Outcome.Returned();
       }
-      return !isQuiet && random.chance(FAILS)
+      return !ring.haveFaultsEnded() && random.chance(FAILS)
           ? RetryChecker.drawFailure(random)
           : new Outcome.Done(Optional.empty());
     }

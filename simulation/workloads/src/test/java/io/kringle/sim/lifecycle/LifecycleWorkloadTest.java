@@ -2,12 +2,14 @@ package io.kringle.sim.lifecycle;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.kringle.sim.Figure;
 import io.kringle.sim.faults.FaultKind;
-import io.kringle.sim.workload.Figure;
 import io.kringle.sim.workload.RunConfig;
 import io.kringle.sim.workload.RunResult;
 import io.kringle.sim.workload.SeedRuns;
+import io.kringle.sim.workload.Workload;
 import io.kringle.testkit.TestSize;
+import io.kringle.workloads.Workloads;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Tag;
@@ -15,7 +17,7 @@ import org.junit.jupiter.api.Test;
 
 /** The documented procedures lose nothing, and the simulation would notice if they did. */
 final class LifecycleWorkloadTest {
-  private final LifecycleWorkload workload = new LifecycleWorkload();
+  private final Workload workload = LifecycleRun.workload(Workloads.ACTIVITIES);
 
   private static RunConfig only(Procedure procedure) {
     return RunConfig.of(List.of(Procedure.values()).indexOf(procedure), FaultKind.parse("all"))
@@ -27,7 +29,7 @@ final class LifecycleWorkloadTest {
     RunResult result = workload.run(only(Procedure.UPDATE_WITH_EXTRA_NODE));
 
     assertThat(result.violation()).isEmpty();
-    assertThat(Activity.Provider.all())
+    assertThat(Workloads.ACTIVITIES)
         .allSatisfy(each -> assertThat(result.measurements().count(each.figure())).isPositive());
   }
 
@@ -55,7 +57,7 @@ final class LifecycleWorkloadTest {
   @Test
   void detectsLossOfUnreplicatedData() {
     Activity.Provider careless =
-        new Activity.Provider(Figure.total("files", "files"), context -> new SingleCopy()) {};
+        new Activity.Provider(Figure.total("files", "files"), SingleCopy::new);
 
     RunResult result = new LifecycleRun(only(Procedure.REPLACE_DISKS), List.of(careless)).run();
 
@@ -66,7 +68,12 @@ final class LifecycleWorkloadTest {
 
   /** Keeps a file on the first node only. */
   private static final class SingleCopy implements Activity {
+    private final LifecycleContext context;
     private Optional<Volume> place = Optional.empty();
+
+    SingleCopy(LifecycleContext context) {
+      this.context = context;
+    }
 
     @Override
     public void install(Application node) {
@@ -85,8 +92,8 @@ final class LifecycleWorkloadTest {
     }
 
     @Override
-    public Optional<String> violation() {
-      return place.filter(volume -> !volume.exists()).map(gone -> "the file is lost");
+    public void check() {
+      place.filter(volume -> !volume.exists()).ifPresent(gone -> context.fail("the file is lost"));
     }
   }
 }

@@ -2,13 +2,15 @@ package io.kringle.workloads.blobs;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.kringle.sim.Measurements;
 import io.kringle.sim.faults.FaultKind;
-import io.kringle.sim.workload.Measurements;
 import io.kringle.sim.workload.RunConfig;
 import io.kringle.sim.workload.RunResult;
 import io.kringle.sim.workload.SeedRuns;
+import io.kringle.sim.workload.Workload;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 final class BlobsWorkloadTest {
@@ -19,7 +21,7 @@ final class BlobsWorkloadTest {
           .with(BlobsWorkload.SIZE, 5_000_000)
           .with(BlobsWorkload.RATE, 5_000_000);
 
-  private final BlobsWorkload workload = new BlobsWorkload();
+  private final Workload workload = BlobsWorkload.WORKLOAD;
 
   @Test
   void allHonestSurvivorsFinishInAboutTheTimeOfOneCopy() {

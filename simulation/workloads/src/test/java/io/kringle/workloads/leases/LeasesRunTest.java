@@ -17,7 +17,7 @@ class LeasesRunTest {
   private static final Set<FaultKind> ALL = EnumSet.allOf(FaultKind.class);
 
   private static SeedRuns run(Set<FaultKind> faults, int seeds) {
-    return SeedRuns.run(new LeasesWorkload()::run, RunConfig.of(1, faults), seeds, 2, run -> {});
+    return SeedRuns.run(LeasesRun.WORKLOAD::run, RunConfig.of(1, faults), seeds, 2, run -> {});
   }
 
   @Test

@@ -10,9 +10,9 @@ import io.kringle.ring.Codec;
 import io.kringle.ring.Message;
 import io.kringle.ring.Peer;
 import io.kringle.routing.messages.RoutingMessage.Hop;
+import io.kringle.sim.Measurements;
 import io.kringle.sim.WorldFilter;
 import io.kringle.sim.faults.FaultKind;
-import io.kringle.sim.workload.Measurements;
 import io.kringle.sim.workload.RunConfig;
 import io.kringle.sim.workload.RunResult;
 import io.kringle.sim.workload.SeedRuns;
@@ -47,7 +47,7 @@ class TopicsRunTest {
   void survivingSubscriberGetsEachMessageOnceInOrder() {
     int seeds = TestSize.of(8, 20);
     SeedRuns report =
-        SeedRuns.run(new TopicsWorkload()::run, RunConfig.of(1, ALL), seeds, 2, result -> {});
+        SeedRuns.run(TopicsRun.WORKLOAD::run, RunConfig.of(1, ALL), seeds, 2, result -> {});
     assertThat(report.violations()).isEmpty();
     Measurements counts = report.measurements();
     assertThat(counts.count(TopicsChecker.PUBLISHED)).isGreaterThan(50L * seeds);
@@ -138,14 +138,14 @@ class TopicsRunTest {
     RunResult one = run(5);
     RunResult same = run(5);
     assertThat(same.traceHash()).isEqualTo(one.traceHash()).isNotEqualTo(run(6).traceHash());
-    assertThat(new TopicsWorkload().figures())
+    assertThat(TopicsRun.WORKLOAD.figures())
         .allMatch(figure -> figure.of(same.measurements()) == figure.of(one.measurements()));
   }
 
   @Test
   void deliveryLatencyIsLowWithoutFaults() {
     SeedRuns report =
-        SeedRuns.run(new TopicsWorkload()::run, RunConfig.of(1, Set.of()), 2, 2, result -> {});
+        SeedRuns.run(TopicsRun.WORKLOAD::run, RunConfig.of(1, Set.of()), 2, 2, result -> {});
     assertThat(report.violations()).isEmpty();
     assertThat(TopicsChecker.DELIVERY_P99.of(report.measurements())).isLessThan(1_500);
     assertThat(report.measurements().count(TopicsChecker.HANDLED)).isPositive();

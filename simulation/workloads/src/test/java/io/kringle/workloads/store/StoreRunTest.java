@@ -11,9 +11,9 @@ import io.kringle.ring.Codec;
 import io.kringle.ring.Message;
 import io.kringle.ring.Peer;
 import io.kringle.routing.messages.RoutingMessage.Reply;
+import io.kringle.sim.Measurements;
 import io.kringle.sim.WorldFilter;
 import io.kringle.sim.faults.FaultKind;
-import io.kringle.sim.workload.Measurements;
 import io.kringle.sim.workload.RunConfig;
 import io.kringle.sim.workload.RunResult;
 import io.kringle.sim.workload.SeedRuns;
@@ -48,7 +48,7 @@ class StoreRunTest {
   void storeGuaranteesHoldUnderAllFaults() {
     int seeds = TestSize.of(6, 20);
     SeedRuns report =
-        SeedRuns.run(new StoreWorkload()::run, RunConfig.of(1, ALL), seeds, 2, result -> {});
+        SeedRuns.run(StoreRun.WORKLOAD::run, RunConfig.of(1, ALL), seeds, 2, result -> {});
     assertThat(report.violations()).isEmpty();
     assertThat(report.measurements().count(StoreHistory.LOST_WRITES)).isZero();
     Measurements counts = report.measurements();
@@ -145,7 +145,7 @@ class StoreRunTest {
   @Test
   void withoutFaultsEveryOperationCompletesInTime() {
     Measurements counts =
-        SeedRuns.run(new StoreWorkload()::run, RunConfig.of(1, Set.of()), 2, 2, result -> {})
+        SeedRuns.run(StoreRun.WORKLOAD::run, RunConfig.of(1, Set.of()), 2, 2, result -> {})
             .measurements();
     assertThat(counts.count(StoreHistory.OK) + counts.count(StoreHistory.CONFLICT))
         .isEqualTo(counts.count(StoreHistory.OPERATIONS));

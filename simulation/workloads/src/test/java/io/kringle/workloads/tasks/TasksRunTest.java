@@ -2,8 +2,8 @@ package io.kringle.workloads.tasks;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.kringle.sim.Measurements;
 import io.kringle.sim.faults.FaultKind;
-import io.kringle.sim.workload.Measurements;
 import io.kringle.sim.workload.RunConfig;
 import io.kringle.sim.workload.RunResult;
 import io.kringle.sim.workload.SeedRuns;
@@ -27,7 +27,7 @@ class TasksRunTest {
   void anAcknowledgedTaskGetsOneOutcome() {
     int seeds = TestSize.of(6, 14);
     SeedRuns report =
-        SeedRuns.run(new ServicesWorkload()::run, RunConfig.of(1, ALL), seeds, 2, result -> {});
+        SeedRuns.run(TasksRun.WORKLOAD::run, RunConfig.of(1, ALL), seeds, 2, result -> {});
     assertThat(report.violations()).isEmpty();
     Measurements counts = report.measurements();
     assertThat(counts.count(TaskChecker.ADDED)).isGreaterThan(108L * seeds);
@@ -41,7 +41,7 @@ class TasksRunTest {
     RunResult one = run(5);
     RunResult same = run(5);
     assertThat(same.traceHash()).isEqualTo(one.traceHash()).isNotEqualTo(run(6).traceHash());
-    assertThat(new ServicesWorkload().figures())
+    assertThat(TasksRun.WORKLOAD.figures())
         .allMatch(figure -> figure.of(same.measurements()) == figure.of(one.measurements()));
   }
 
@@ -51,8 +51,7 @@ class TasksRunTest {
   void withoutFaultsNoAttemptOverlaps() {
     int seeds = TestSize.of(2, 5);
     SeedRuns report =
-        SeedRuns.run(
-            new ServicesWorkload()::run, RunConfig.of(1, Set.of()), seeds, 2, result -> {});
+        SeedRuns.run(TasksRun.WORKLOAD::run, RunConfig.of(1, Set.of()), seeds, 2, result -> {});
     assertThat(report.violations()).isEmpty();
     assertThat(report.measurements().count(TaskChecker.OVERLAPPING)).isZero();
     assertThat(report.measurements().count(TaskChecker.DONE)).isGreaterThan(100L * seeds);

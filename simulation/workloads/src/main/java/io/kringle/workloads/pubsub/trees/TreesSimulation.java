@@ -20,7 +20,7 @@ import io.kringle.sim.LargeRing;
 import io.kringle.sim.Report;
 import io.kringle.sim.WorldFilter;
 import io.kringle.sim.stack.StackNode;
-import io.kringle.storage.SimulatedDisk;
+import io.kringle.storage.memory.SimulatedDisk;
 import io.kringle.testkit.Simulation;
 import java.io.IOException;
 import java.time.Duration;

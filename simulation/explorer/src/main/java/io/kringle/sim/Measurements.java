@@ -1,4 +1,4 @@
-package io.kringle.sim.workload;
+package io.kringle.sim;
 
 import java.util.HashMap;
 import java.util.Map;
@@ -60,7 +60,8 @@ public final class Measurements {
     return maxima.getOrDefault(key, Peak.NONE).value();
   }
 
-  void merge(long seed, Measurements run) {
+  /** Adds the measurements of one seed. */
+  public void merge(long seed, Measurements run) {
     run.totals.forEach((key, count) -> totals.merge(key, count, Long::sum));
     run.maxima.forEach((key, peak) -> maxima.merge(key, new Peak(peak.value(), seed), Peak::max));
     run.latencies.forEach((series, values) -> histogram(series).add(values));

@@ -1,4 +1,4 @@
-package io.kringle.sim.workload;
+package io.kringle.sim;
 
 import java.util.function.Function;
 
@@ -16,7 +16,7 @@ public record Figure(String key, String description, Function<Measurements, Numb
   /** The number of failed seeds. Every report has it. */
   public static final Figure VIOLATIONS = total("violations", "seeds that failed");
 
-  /** The number of messages. {@link RunResult#of} measures it for every workload. */
+  /** The number of messages. Every workload measures it. */
   public static final Figure MESSAGES = total("messages", "messages sent between nodes");
 
   /** Returns a figure that sums the values given to {@link Measurements#add}. */
