@@ -74,6 +74,11 @@ public class RunContext {
     measured.add(figure, 1);
   }
 
+  /** Adds to a {@linkplain Figure#total total}. */
+  public void count(Figure figure, long count) {
+    measured.add(figure, count);
+  }
+
   /** Returns the true time in nanoseconds. */
   public long now() {
     return simulation.now();

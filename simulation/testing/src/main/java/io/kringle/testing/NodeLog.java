@@ -5,7 +5,6 @@ import io.kringle.ring.Endpoint;
 import io.kringle.ring.Event;
 import io.kringle.ring.Inbound;
 import io.kringle.ring.Message;
-import io.kringle.ring.OtherRing;
 import io.kringle.ring.Peer;
 import io.kringle.ring.World;
 import io.kringle.testkit.ForwardingWorld;
@@ -113,23 +112,6 @@ final class NodeLog {
     public void contactFailed(Endpoint endpoint, String reason) {
       add("--", endpoint, reason);
       stack.contactFailed(endpoint, reason);
-    }
-
-    @Override
-    public void contactRefused(Endpoint endpoint, String reason) {
-      add("--", endpoint, reason);
-      stack.contactRefused(endpoint, reason);
-    }
-
-    @Override
-    public void otherRing(Endpoint endpoint, OtherRing ring, String reason) {
-      add("--", endpoint, reason);
-      stack.otherRing(endpoint, ring, reason);
-    }
-
-    @Override
-    public void connectionRejected(String remote, String reason) {
-      stack.connectionRejected(remote, reason);
     }
   }
 }

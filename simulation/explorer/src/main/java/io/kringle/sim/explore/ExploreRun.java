@@ -117,7 +117,7 @@ public final class ExploreRun {
   RunResult run() {
     context.log("the ring starts with " + nodes + " nodes");
     context.check(() -> grow().or(this::injectFaults).or(this::agree).or(this::lookUp));
-    context.measured().add(VIRTUAL_MILLIS, Duration.ofNanos(simulation.now()).toMillis());
+    context.count(VIRTUAL_MILLIS, Duration.ofNanos(simulation.now()).toMillis());
     if (context.violation().isEmpty()) {
       context.measured().latency(AGREEMENT, agreement.toNanos());
     }

@@ -29,7 +29,7 @@ public record RunResult(
   /** Returns the result of a finished run that has no history. */
   public static RunResult of(RunContext context) {
     Simulation simulation = context.simulation();
-    context.measured().add(Figure.MESSAGES, simulation.messages());
+    context.count(Figure.MESSAGES, simulation.messages());
     return new RunResult(
         simulation.seed(),
         context.violation(),

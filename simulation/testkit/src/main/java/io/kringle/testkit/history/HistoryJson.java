@@ -95,7 +95,8 @@ final class HistoryJson {
 
   private static ObjectNode result(Outcome outcome) {
     ObjectNode json =
-        JSON.createObjectNode().put("kind", outcome.kind().name().toLowerCase(Locale.ROOT));
+        JSON.createObjectNode()
+            .put("kind", outcome.getClass().getSimpleName().toLowerCase(Locale.ROOT));
     if (outcome instanceof Read read) {
       json.put("version", read.version()).put("value", read.value().orElse(null));
     } else if (outcome instanceof Written written) {

@@ -2,7 +2,6 @@ package io.kringle.testkit.history;
 
 import io.kringle.testkit.history.Operation.GetStale;
 import io.kringle.testkit.history.Operation.Incremented;
-import io.kringle.testkit.history.Operation.Kind;
 import io.kringle.testkit.history.Operation.Outcome;
 import io.kringle.testkit.history.Operation.Read;
 import io.kringle.testkit.history.Operation.Written;
@@ -130,7 +129,7 @@ public final class Linearizability {
       this.key = key;
       operations =
           all.stream()
-              .filter(operation -> operation.outcome().kind() != Kind.FAILED)
+              .filter(operation -> !(operation.outcome() instanceof Operation.Failed))
               .sorted(Comparator.comparingLong(Operation::invoked))
               .toList();
       open = (int) operations.stream().filter(Search::isKnown).count();
@@ -148,7 +147,7 @@ public final class Linearizability {
     }
 
     private static boolean isKnown(Operation operation) {
-      return operation.outcome().kind() != Kind.UNKNOWN;
+      return !(operation.outcome() instanceof Operation.Unknown);
     }
 
     /** Returns the highest version that the register may have before an operation. */

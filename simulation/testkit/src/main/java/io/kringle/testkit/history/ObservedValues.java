@@ -3,7 +3,6 @@ package io.kringle.testkit.history;
 import io.kringle.testkit.history.Operation.GetStale;
 import io.kringle.testkit.history.Operation.Increment;
 import io.kringle.testkit.history.Operation.Incremented;
-import io.kringle.testkit.history.Operation.Kind;
 import io.kringle.testkit.history.Operation.Read;
 import io.kringle.testkit.history.Operation.Write;
 import io.kringle.testkit.history.Operation.Written;
@@ -76,7 +75,7 @@ public final class ObservedValues {
       }
       if (operation.call() instanceof Write write && write.value().isPresent()) {
         Wanted value = new Wanted(operation.key(), write.value().get());
-        if (isRefused(operation.outcome().kind())) {
+        if (isRefused(operation.outcome())) {
           refused.add(value);
         } else {
           wanted.merge(value, operation.invoked(), Math::min);
@@ -99,8 +98,8 @@ public final class ObservedValues {
                         : ""));
   }
 
-  private static boolean isRefused(Kind outcome) {
-    return outcome == Kind.FAILED || outcome == Kind.CONFLICT;
+  private static boolean isRefused(Operation.Outcome outcome) {
+    return outcome instanceof Operation.Failed || outcome instanceof Operation.Conflict;
   }
 
   private static boolean isWanted(Operation operation, Read read, Map<Wanted, Long> wanted) {

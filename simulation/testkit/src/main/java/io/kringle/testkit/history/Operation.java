@@ -23,20 +23,25 @@ public record Operation(
       throw new IllegalArgumentException(
           "the operation returned at " + returned + ", before it was invoked at " + invoked);
     }
-    boolean fits =
-        switch (outcome.kind()) {
-          case READ -> call instanceof Get || call instanceof GetStale;
-          case NOTHING -> call instanceof Get;
-          case WRITTEN -> call instanceof Write || call instanceof SetExpiry;
-          case INCREMENTED -> call instanceof Increment;
-          case CONFLICT ->
-              call instanceof Write || call instanceof SetExpiry || call instanceof Increment;
-          case FAILED -> !(call instanceof Expire);
-          case UNKNOWN -> true;
-        };
-    if (!fits) {
+    if (!fits(call, outcome)) {
       throw new IllegalArgumentException(outcome + " is not a valid response to " + call);
     }
+  }
+
+  private static boolean fits(Call call, Outcome outcome) {
+    if (outcome instanceof Unknown || outcome instanceof Failed) {
+      return outcome instanceof Unknown || !(call instanceof Expire);
+    }
+    if (call instanceof Get) {
+      return outcome instanceof Read || outcome instanceof Nothing;
+    }
+    if (call instanceof Increment) {
+      return outcome instanceof Incremented || outcome instanceof Conflict;
+    }
+    if (call instanceof Write || call instanceof SetExpiry) {
+      return outcome instanceof Written || outcome instanceof Conflict;
+    }
+    return call instanceof GetStale && outcome instanceof Read;
   }
 
   /** The kinds of requests. */
@@ -87,81 +92,26 @@ public record Operation(
   public record IfVersion(long version) implements Condition {}
 
   /** The response to a request. */
-  public sealed interface Outcome {
-    Kind kind();
-  }
-
-  /** The kinds of outcomes. */
-  public enum Kind {
-    /** See {@link Read}. */
-    READ,
-    /** See {@link Nothing}. */
-    NOTHING,
-    /** See {@link Written}. */
-    WRITTEN,
-    /** See {@link Incremented}. */
-    INCREMENTED,
-    /** See {@link Conflict}. */
-    CONFLICT,
-    /** See {@link Failed}. */
-    FAILED,
-    /** See {@link Unknown}. */
-    UNKNOWN
-  }
+  public sealed interface Outcome {}
 
   /** The current version and value. The version is 0 if the key was never written. */
-  public record Read(long version, Optional<String> value) implements Outcome {
-    @Override
-    public Kind kind() {
-      return Kind.READ;
-    }
-  }
+  public record Read(long version, Optional<String> value) implements Outcome {}
 
   /** The key has no value, and its version was not reported. */
-  public record Nothing() implements Outcome {
-    @Override
-    public Kind kind() {
-      return Kind.NOTHING;
-    }
-  }
+  public record Nothing() implements Outcome {}
 
   /** The write took effect, and created this version. */
-  public record Written(long version) implements Outcome {
-    @Override
-    public Kind kind() {
-      return Kind.WRITTEN;
-    }
-  }
+  public record Written(long version) implements Outcome {}
 
   /** The increment took effect, and created this version with this value. */
-  public record Incremented(long version, long value) implements Outcome {
-    @Override
-    public Kind kind() {
-      return Kind.INCREMENTED;
-    }
-  }
+  public record Incremented(long version, long value) implements Outcome {}
 
   /** The condition did not hold, and nothing was written. */
-  public record Conflict() implements Outcome {
-    @Override
-    public Kind kind() {
-      return Kind.CONFLICT;
-    }
-  }
+  public record Conflict() implements Outcome {}
 
   /** The request had no effect, and never will. */
-  public record Failed() implements Outcome {
-    @Override
-    public Kind kind() {
-      return Kind.FAILED;
-    }
-  }
+  public record Failed() implements Outcome {}
 
   /** The request may take effect at any time after it was sent, or never. */
-  public record Unknown() implements Outcome {
-    @Override
-    public Kind kind() {
-      return Kind.UNKNOWN;
-    }
-  }
+  public record Unknown() implements Outcome {}
 }

@@ -1,7 +1,7 @@
 package io.kringle.workloads.leases;
 
 import io.kringle.leases.messages.LeaseMessage;
-import  io.kringle.leases.protocol.LeaseSpec;
+import io.kringle.leases.protocol.LeaseSpec;
 import io.kringle.leases.protocol.LeasesLayer;
 import io.kringle.sim.RunContext;
 import io.kringle.sim.SeededRandom;
@@ -89,7 +89,10 @@ final class LeaseContender {
             : random.between(Duration.ofMillis(100), Duration.ofSeconds(15));
     boolean isRevoked = random.chance(0.1);
     if (isRevoked) {
-      layer.call(spec.name(), new LeaseMessage.Revoke(spec.name(), belief.token()), result -> context.count(LeaseChecker.REVOKED));
+      layer.call(
+          spec.name(),
+          new LeaseMessage.Revoke(spec.name(), belief.token()),
+          result -> context.count(LeaseChecker.REVOKED));
     }
     node.after(time, () -> finish(belief, isRevoked));
   }

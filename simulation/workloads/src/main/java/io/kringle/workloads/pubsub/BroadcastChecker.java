@@ -1,6 +1,5 @@
 package io.kringle.workloads.pubsub;
 
-
 import io.kringle.BroadcastReach;
 import io.kringle.common.Bytes;
 import io.kringle.common.Result;

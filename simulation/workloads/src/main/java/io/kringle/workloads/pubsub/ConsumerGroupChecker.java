@@ -1,6 +1,5 @@
 package io.kringle.workloads.pubsub;
 
-
 import io.kringle.common.Result;
 import io.kringle.pubsub.GroupName;
 import io.kringle.pubsub.TopicOperations;

@@ -120,7 +120,7 @@ final class TopicsChecker {
   }
 
   void acknowledged(Publication publication, long number) {
-    context.measured().add(PUBLISHED, isAcknowledged.add(publication.text()) ? 1 : 0);
+    context.count(PUBLISHED, isAcknowledged.add(publication.text()) ? 1 : 0);
     seen(publication.topic(), number, publication.text());
   }
 
@@ -168,7 +168,7 @@ final class TopicsChecker {
 
   void lost(long count, String subscriber) {
     if (count > 0) {
-      context.measured().add(LOST, count);
+      context.count(LOST, count);
       context.fail(count + " messages were never delivered to " + subscriber);
     }
   }
@@ -185,7 +185,7 @@ final class TopicsChecker {
 
   void beyond(long count, String topic) {
     if (count > 0) {
-      context.measured().add(BEYOND_RETENTION, count);
+      context.count(BEYOND_RETENTION, count);
       context.fail("%s exceeds its retention limit by %d messages".formatted(topic, count));
     }
   }
@@ -207,7 +207,7 @@ final class TopicsChecker {
 
   void acknowledgedByMember(boolean again) {
     context.count(HANDLED);
-    context.measured().add(HANDLED_AGAIN, again ? 1 : 0);
+    context.count(HANDLED_AGAIN, again ? 1 : 0);
   }
 
   /** Records a dead letter, and returns its number in the original topic. */
@@ -264,11 +264,8 @@ final class TopicsChecker {
       context.fail("a subscriber received the anycast '" + text + "', which was never sent");
     } else {
       offered.handled++;
-      context
-          .measured()
-          .add(
-              HANDLED_TWICE,
-              !offered.idempotent && offered.handled == offered.acceptors + 1 ? 1 : 0);
+      context.count(
+          HANDLED_TWICE, !offered.idempotent && offered.handled == offered.acceptors + 1 ? 1 : 0);
     }
   }
 
@@ -280,7 +277,7 @@ final class TopicsChecker {
     }
     offered.answered = true;
     offered.isUnhandled = isUnhandled;
-    context.measured().add(NO_ACCEPTOR, wasRefused ? 1 : 0);
+    context.count(NO_ACCEPTOR, wasRefused ? 1 : 0);
   }
 
   /** Checks the anycasts and the publishes against the responses that their senders got. */

@@ -205,10 +205,8 @@ public final class TopicsRun {
   /** Publishes one more message per topic, so that subscribers can detect a final gap. */
   private Optional<String> publishFinalMessages() {
     for (String topic : topics) {
-      long before = context.measured().count(TopicsChecker.PUBLISHED);
-      for (int i = 0;
-          i < LAST_TRIES && context.measured().count(TopicsChecker.PUBLISHED) == before;
-          i++) {
+      long before = published();
+      for (int i = 0; i < LAST_TRIES && published() == before; i++) {
         if (!isSoon(() -> !ring.awake().isEmpty())) {
           return Optional.of(
               "no simulated node was running and unpaused when the final checks began");
@@ -216,12 +214,16 @@ public final class TopicsRun {
         publisher.publish(context.random().pick(ring.awake()), topic);
         isSoon(() -> !publisher.isAwaiting());
       }
-      if (context.measured().count(TopicsChecker.PUBLISHED) == before) {
+      if (published() == before) {
         return Optional.of(
             "after the faults had ended, no message could be published on topic " + topic);
       }
     }
     return Optional.empty();
+  }
+
+  private long published() {
+    return context.measured().count(TopicsChecker.PUBLISHED);
   }
 
   private Optional<String> readAll() {

@@ -1,6 +1,5 @@
 package io.kringle.workloads.pubsub;
 
-
 import io.kringle.GroupOptions;
 import io.kringle.SubscribeOptions.Start;
 import io.kringle.common.Result;

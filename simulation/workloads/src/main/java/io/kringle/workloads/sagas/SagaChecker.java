@@ -155,13 +155,9 @@ final class SagaChecker {
     }
     saga.isChecked = true;
     SagaState state = found.get().state();
-    context
-        .measured()
-        .add(
-            state == SagaState.COMPLETED
-                ? COMPLETED
-                : state == SagaState.STUCK ? STUCK : COMPENSATED,
-            1);
+    context.count(
+        state == SagaState.COMPLETED ? COMPLETED : state == SagaState.STUCK ? STUCK : COMPENSATED,
+        1);
     for (SagaStatus.Step step : found.get().steps()) {
       String name = step.name();
       boolean isSkipped = step.state() == StepState.SKIPPED && saga.maySkip;

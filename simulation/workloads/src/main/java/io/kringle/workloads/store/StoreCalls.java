@@ -1,6 +1,5 @@
 package io.kringle.workloads.store;
 
-
 import io.kringle.Update;
 import io.kringle.WriteCondition;
 import io.kringle.common.Bytes;

@@ -123,21 +123,19 @@ final class StoreHistory {
       long ended = context.now();
       what.forEach(each -> operations.add(each.operation(client, asked, ended)));
       context.count(OPERATIONS);
-      context
-          .measured()
-          .add(
-              switch (answer) {
-                case OK -> OK;
-                case CONFLICT -> CONFLICT;
-                case UNAVAILABLE -> UNAVAILABLE;
-                case UNKNOWN -> UNKNOWN;
-              },
-              1);
+      context.count(
+          switch (answer) {
+            case OK -> OK;
+            case CONFLICT -> CONFLICT;
+            case UNAVAILABLE -> UNAVAILABLE;
+            case UNKNOWN -> UNKNOWN;
+          },
+          1);
       if (wasWithinReach && !isOrphaned()) {
         boolean inTime = ended - asked <= SOON.toNanos();
         boolean served = answer == Answer.OK || answer == Answer.CONFLICT;
         context.count(WITHIN_REACH);
-        context.measured().add(LATE, inTime && served ? 0 : 1);
+        context.count(LATE, inTime && served ? 0 : 1);
       }
     }
 

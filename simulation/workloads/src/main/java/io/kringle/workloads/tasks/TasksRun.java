@@ -20,19 +20,12 @@ import io.kringle.sim.workload.RunConfig;
 import io.kringle.sim.workload.RunResult;
 import io.kringle.sim.workload.Workload;
 import io.kringle.sim.workload.WorkloadOption;
-import io.kringle.tasks.TaskPerformer;
-import io.kringle.tasks.TaskPerformer.Outcome;
-import io.kringle.tasks.TaskPerformer.Run;
 import io.kringle.tasks.protocol.Tasks;
 import io.kringle.testkit.Simulation;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.function.Consumer;
 
 /**
@@ -69,17 +62,9 @@ public final class TasksRun {
   private static final Duration MAX_HEALING = Duration.ofMinutes(3);
   private static final Duration POLL_INTERVAL = Duration.ofMillis(500);
   private static final Duration SOONEST = Duration.ofMillis(1);
-  private static final Duration MAX_RUN = Duration.ofMillis(800);
   private static final Duration MAX_DELAY = Duration.ofSeconds(5);
-
-  /** Tasks with this timeout run for longer, and send heartbeats. */
-  private static final Duration SHORT_TIMEOUT = Duration.ofMillis(500);
-
-  private static final Duration HEARTBEAT_INTERVAL = Duration.ofMillis(200);
-  private static final Duration MAX_LONG_RUN = Duration.ofSeconds(3);
   private static final double IS_LONG = 0.08;
   private static final double HAS_POLICY = 0.4;
-  private static final int MAX_CONCURRENCY = 6;
   private static final int MAX_ATTEMPTS = 5;
   private static final int TENANTS = 3;
   private static final int PRIORITIES = 4;
@@ -98,9 +83,6 @@ public final class TasksRun {
   private static final double HAS_LIMIT = 0.3;
   private static final int LOWEST_LIMIT = 2;
   private static final int HIGHEST_LIMIT = 8;
-  private static final double FAILS = 0.2;
-  private static final double IS_RETURNED = 0.05;
-  private static final double IS_FORGOTTEN = 0.02;
   private static final double IS_NEWER = 0.3;
   private static final double IS_FLOODED = 0.25;
   private static final double HAS_BACKLOG = 0.5;
@@ -116,8 +98,7 @@ public final class TasksRun {
   private final TaskChecker checker;
   private final ScheduleChecker schedules;
   private final IdempotencyChecker calls;
-  private final Set<StackNode> working = new HashSet<>();
-  private final Set<Long> revoked = new HashSet<>();
+  private final TaskWorkers workers;
   private int partitions = 1;
   private boolean isLimited;
   private QueueLimits limits = QueueLimits.NONE;
@@ -146,6 +127,7 @@ public final class TasksRun {
     ring = harness.ring();
     schedules = new ScheduleChecker(simulation, checker, QUEUE);
     calls = new IdempotencyChecker(context);
+    workers = new TaskWorkers(context, ring, checker, schedules, calls, config.faults().isEmpty());
   }
 
   private static RunResult runWithAdmission(RunConfig config) {
@@ -238,15 +220,7 @@ public final class TasksRun {
   }
 
   private void startWorkers() {
-    List<SimulatedProcess<StackNode>> hosts = new ArrayList<>(ring.active());
-    ring.clients().stream().filter(SimulatedProcess::isActive).forEach(hosts::add);
-    for (SimulatedProcess<StackNode> process : hosts) {
-      StackNode node = process.runningNode();
-      if (working.add(node)) {
-        node.layer(Tasks.class)
-            .work(QUEUE, random.between(1, MAX_CONCURRENCY), new Worker(process, node));
-      }
-    }
+    workers.startMissing(QUEUE);
     if (!ring.awake().isEmpty()) {
       schedules.define(ring.anyAwakeNode());
       limit(ring.anyAwakeNode());
@@ -263,7 +237,7 @@ public final class TasksRun {
   /** Restarts the concurrency count once the attempts from before the limit have ended. */
   private void limited(boolean isDone) {
     isLimited = isDone;
-    simulation.at(MAX_LONG_RUN.plus(MAX_RUN), checker::resetMaxConcurrency);
+    simulation.at(TaskWorkers.MAX_LONG_RUN.plus(TaskWorkers.MAX_RUN), checker::resetMaxConcurrency);
   }
 
   /** Sets the time of day of random nodes, and corrects all clocks after the faults. */
@@ -298,7 +272,7 @@ public final class TasksRun {
                 enqueued -> {
                   checker.acknowledged(task, enqueued);
                   if (enqueued.isNew() && random.chance(IS_CANCELLED)) {
-                    simulation.at(random.between(SOONEST, MAX_RUN), () -> cancel(task));
+                    simulation.at(random.between(SOONEST, TaskWorkers.MAX_RUN), () -> cancel(task));
                   }
                 }));
   }
@@ -324,7 +298,7 @@ public final class TasksRun {
     TaskOptions options =
         TaskOptions.DEFAULT
             .maxAttempts(random.between(2, MAX_ATTEMPTS))
-            .timeout(random.chance(IS_LONG) ? SHORT_TIMEOUT : Duration.ofSeconds(10))
+            .timeout(random.chance(IS_LONG) ? TaskWorkers.SHORT_TIMEOUT : Duration.ofSeconds(10))
             .priority(random.between(0, PRIORITIES - 1))
             .tenant("tenant " + random.between(1, TENANTS));
     if (random.chance(IS_UNIQUE)) {
@@ -364,91 +338,5 @@ public final class TasksRun {
                 + open.get(0).id.orElseThrow()
                 + ": "
                 + open.get(0).said);
-  }
-
-  /** Runs tasks on one node instance. */
-  private final class Worker implements TaskPerformer {
-    private final SimulatedProcess<StackNode> process;
-    private final StackNode instance;
-
-    /** By token, the time of the latest heartbeat. */
-    private final Map<Long, Long> heartbeats = new HashMap<>();
-
-    private final Set<Long> beating = new HashSet<>();
-
-    Worker(SimulatedProcess<StackNode> process, StackNode instance) {
-      this.process = process;
-      this.instance = instance;
-    }
-
-    private boolean isAlive() {
-      return process.runs(instance);
-    }
-
-    @Override
-    public void perform(Run run, Consumer<Outcome> done) {
-      if (ScheduleChecker.isOfSchedule(run)) {
-        schedules.begin(run);
-        simulation.at(
-            SOONEST,
-            () ->
-                instance.after(
-                    Duration.ZERO, () -> done.accept(new Outcome.Done(Optional.empty()))));
-        return;
-      }
-      TaskChecker.Attempt attempt =
-          checker.begin(run, () -> isAlive() && !revoked.contains(run.token()));
-      calls.affect(instance, run);
-      if (schedules.areClocksRight()) {
-        checker.checkTime(run);
-      }
-      boolean isLong = run.timeout().equals(SHORT_TIMEOUT);
-      if (isLong) {
-        beating.add(run.token());
-        heartbeat(run);
-      }
-      boolean isForgotten = !ring.haveFaultsEnded() && random.chance(IS_FORGOTTEN);
-      simulation.at(
-          random.between(SOONEST, isLong ? MAX_LONG_RUN : MAX_RUN),
-          () -> {
-            beating.remove(run.token());
-            if (isAlive() && !isForgotten) {
-              checker.end(attempt, outcome());
-              instance.after(Duration.ZERO, () -> done.accept(attempt.outcome.orElseThrow()));
-            }
-          });
-    }
-
-    private void heartbeat(Run run) {
-      if (beating.contains(run.token())) {
-        heartbeats.put(run.token(), simulation.now());
-        instance.after(HEARTBEAT_INTERVAL, () -> heartbeat(run));
-      }
-    }
-
-    @Override
-    public Optional<Duration> sinceHeartbeat(Run run) {
-      return Optional.ofNullable(heartbeats.get(run.token()))
-          .map(last -> Duration.ofNanos(simulation.now() - last));
-    }
-
-    private Outcome outcome() {
-      if (!ring.haveFaultsEnded() && random.chance(IS_RETURNED)) {
-        return new Outcome.Returned();
-      }
-      return !ring.haveFaultsEnded() && random.chance(FAILS)
-          ? RetryChecker.drawFailure(random)
-          : new Outcome.Done(Optional.empty());
-    }
-
-    @Override
-    public void revoked(Run run) {
-      if (beating.remove(run.token()) && config.faults().isEmpty()) {
-        checker.interruptedDespiteHeartbeats(run);
-      }
-      checker.retries.discard(run.token());
-      revoked.add(run.token());
-      checker.over(run);
-    }
   }
 }

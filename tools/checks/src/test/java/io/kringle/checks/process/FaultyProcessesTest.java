@@ -5,17 +5,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.kringle.testkit.Await;
 import io.kringle.testkit.JvmNode;
 import io.kringle.testkit.history.Operation;
-import io.kringle.testkit.history.Operation.Kind;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.Stream;
+import java.util.stream.Collectors;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -63,7 +61,7 @@ class FaultyProcessesTest {
       List<Operation> history = recorded();
       history.addAll(HistoryClients.readAll(LAST_READER, ring.bases(), KEYS));
 
-      Map<Kind, Integer> count = count(history);
+      Map<String, Long> count = count(history);
       System.out.printf(
           "seed %d: %d s, %d kills, %d pauses, %d operations %s%n",
           seed, SECONDS, faults.kills(), faults.pauses(), history.size(), count);
@@ -71,8 +69,8 @@ class FaultyProcessesTest {
       assertThat(ring.hasBrokenDown()).isFalse();
       assertThat(faults.kills()).isPositive();
       assertThat(faults.pauses()).isPositive();
-      assertThat(count.get(Kind.READ)).isGreaterThan(SECONDS * MIN_SERVED);
-      assertThat(count.get(Kind.WRITTEN)).isGreaterThan(SECONDS * MIN_SERVED);
+      assertThat(count.get("Read")).isGreaterThan(SECONDS * MIN_SERVED);
+      assertThat(count.get("Written")).isGreaterThan(SECONDS * MIN_SERVED);
     }
   }
 
@@ -112,10 +110,11 @@ class FaultyProcessesTest {
     return operations;
   }
 
-  private static Map<Kind, Integer> count(List<Operation> history) {
-    Map<Kind, Integer> count = new EnumMap<>(Kind.class);
-    Stream.of(Kind.values()).forEach(kind -> count.put(kind, 0));
-    history.forEach(operation -> count.merge(operation.outcome().kind(), 1, Integer::sum));
-    return count;
+  private static Map<String, Long> count(List<Operation> history) {
+    return history.stream()
+        .collect(
+            Collectors.groupingBy(
+                operation -> operation.outcome().getClass().getSimpleName(),
+                Collectors.counting()));
   }
 }

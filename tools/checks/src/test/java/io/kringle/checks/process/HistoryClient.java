@@ -8,7 +8,6 @@ import io.kringle.testkit.history.Operation.Condition;
 import io.kringle.testkit.history.Operation.Get;
 import io.kringle.testkit.history.Operation.IfAbsent;
 import io.kringle.testkit.history.Operation.IfVersion;
-import io.kringle.testkit.history.Operation.Kind;
 import io.kringle.testkit.history.Operation.Read;
 import io.kringle.testkit.history.Operation.Write;
 import io.kringle.testkit.history.Operation.Written;
@@ -96,7 +95,8 @@ final class HistoryClient {
   }
 
   private static boolean isAnswered(Operation done) {
-    return done.outcome().kind() != Kind.FAILED && done.outcome().kind() != Kind.UNKNOWN;
+    return !(done.outcome() instanceof Operation.Failed
+        || done.outcome() instanceof Operation.Unknown);
   }
 
   private Call call(String key) {

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kringle.testkit.history.Operation;
 import io.kringle.testkit.history.Operation.Get;
-import io.kringle.testkit.history.Operation.Kind;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -68,7 +67,7 @@ final class HistoryClients {
         reads.add(HttpOperation.ask(number, node, HistoryClient.key(i), new Get()));
       }
     }
-    assertThat(reads).allMatch(read -> read.outcome().kind() == Kind.READ);
+    assertThat(reads).allMatch(read -> read.outcome() instanceof Operation.Read);
     return reads;
   }
 }
