@@ -141,6 +141,11 @@ final class AccessCheck {
         .require(
             new Permit() {
               @Override
+              public String tokenId() {
+                return caller.id();
+              }
+
+              @Override
               public CompletionStage<Boolean> isValid() {
                 return authenticator.orElseThrow().isStillValid(caller);
               }

@@ -78,6 +78,7 @@ final class Exchange {
         .handle(head, body, thread, from)
         .whenComplete(
             (produced, never) -> {
+              memory.chargeTo(body.permit().tokenId());
               // Decided here, because responses could pile up on their way to the connection.
               Response response =
                   memory.hold(List.of(produced.body())) ? produced : tooMuchUnread(handler);

@@ -4,6 +4,9 @@ import java.util.concurrent.CompletionStage;
 
 /** The right of a request to continue, which the server checks for as long as the request lasts. */
 public interface Permit {
+  /** Returns the id of the token that has the right. */
+  String tokenId();
+
   /** Returns whether the request may continue; fails if that cannot be determined. */
   CompletionStage<Boolean> isValid();
 

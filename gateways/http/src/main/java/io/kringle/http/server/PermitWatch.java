@@ -33,6 +33,11 @@ final class PermitWatch {
     }
   }
 
+  /** Returns the id of the permit's token; empty without a permit. */
+  String tokenId() {
+    return permit.map(Permit::tokenId).orElse("");
+  }
+
   /** Starts a check if one is due. Returns the result of each check once, and otherwise valid. */
   Status poll(long now) {
     if (permit.isPresent() && check.isEmpty() && now - checkedAt >= INTERVAL.toNanos()) {

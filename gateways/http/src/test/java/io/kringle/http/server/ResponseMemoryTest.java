@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
 import java.net.Socket;
+import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -54,5 +55,29 @@ class ResponseMemoryTest {
     memory.open().hold(List.of(new byte[MEBIBYTE / 2]));
     assertThat(slow.isStalled(LATER, 1)).isTrue();
     assertThat(slow.isStalled(LATER, ResponseMemory.MIN_PROGRESS)).isFalse();
+  }
+
+  @Test
+  void oneTokenCannotTakeAllOfTheMemory() {
+    List<ResponseMemory.Account> first = fill("first");
+    assertThat(first).hasSize(24);
+    assertThat(fill("second")).hasSize(6);
+    assertThat(fill("")).as("without a token").hasSize(2);
+
+    first.forEach(ResponseMemory.Account::close);
+    assertThat(fill("first")).hasSize(18);
+  }
+
+  /** Holds responses of a 32nd of the memory each, until one is refused. */
+  private List<ResponseMemory.Account> fill(String token) {
+    List<ResponseMemory.Account> accounts = new ArrayList<>();
+    while (true) {
+      ResponseMemory.Account next = memory.open();
+      next.chargeTo(token);
+      if (!next.hold(List.of(new byte[MEBIBYTE / 32]))) {
+        return accounts;
+      }
+      accounts.add(next);
+    }
   }
 }
