@@ -23,8 +23,9 @@ import java.util.function.Predicate;
 /**
  * Distributes the calls of a service, or the tasks of a queue, among HTTP clients. Each item goes
  * to the {@link Worker} with the most free slots, or waits until one has a slot. The node bounds
- * the number of waiting items. A worker is notified if an item ends before it has replied.
- * Thread-safe.
+ * the number of waiting items. They start in order until one times out, and then newest first until
+ * none waits, because the oldest have too little time left (adaptive LIFO: Maurer 2015, "Fail at
+ * scale"). A worker is notified if an item ends before it has replied. Thread-safe.
  */
 public final class WorkDispatcher {
   /** The workers that accept new items. Guarded by this, like the fields below. */
@@ -32,6 +33,7 @@ public final class WorkDispatcher {
 
   private final Deque<Item> waiting = new ArrayDeque<>();
   private long last;
+  private boolean isOverloaded;
 
   /** Returns the queue capacity of a worker: per slot, an item and the end of the previous one. */
   static int maxEvents(int concurrency) {
@@ -122,6 +124,8 @@ public final class WorkDispatcher {
 
   private void expire(Item item) {
     synchronized (this) {
+      // Also if the item has started, perhaps with too little time left.
+      isOverloaded = true;
       if (!waiting.remove(item)) {
         return;
       }
@@ -182,6 +186,7 @@ public final class WorkDispatcher {
 
   private synchronized Optional<Runnable> next() {
     waiting.removeIf(item -> item.result().isDone());
+    isOverloaded &= !waiting.isEmpty();
     Optional<Worker> free =
         workers.stream()
             .filter(worker -> worker.freeSlots() > 0)
@@ -189,7 +194,7 @@ public final class WorkDispatcher {
     if (waiting.isEmpty() || free.isEmpty()) {
       return Optional.empty();
     }
-    Item item = waiting.remove();
+    Item item = isOverloaded ? waiting.removeLast() : waiting.removeFirst();
     Worker to = free.get();
     item.result().isDispatched = true;
     to.unanswered.put(item.number(), item.result());

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.kringle.UnfinishedException;
 import io.kringle.http.stream.EventQueue;
 import io.kringle.http.stream.QueuedEvent;
+import io.kringle.testkit.Await;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -81,5 +82,26 @@ final class WorkDispatcherTest {
     assertThat(client.complete(1, new byte[0])).isTrue();
     assertThat(begun).isCompleted();
     assertThat(events.isOver()).isTrue();
+  }
+
+  @Test
+  void newestRequestStartsFirstFromATimeoutUntilNoneWaits() {
+    List<CompletableFuture<byte[]>> results = new ArrayList<>(List.of(ask(), ask(), ask()));
+    CompletableFuture<byte[]> late =
+        work.submit(number -> QueuedEvent.of(new byte[0]), Duration.ZERO, Duration.ofHours(1));
+    Await.await().until(late::isDone);
+
+    assertThat(List.of(finish(1), finish(3))).containsExactly("request 1", "request 3");
+    results.addAll(List.of(ask(), ask()));
+    assertThat(List.of(finish(2), finish(5), finish(6)))
+        .containsExactly("request 2", "request 5", "request 6");
+    assertThat(results).allMatch(CompletableFuture::isDone);
+  }
+
+  /** Reads what the client has received, and replies to a request. */
+  private String finish(long number) {
+    String received = String.join("", read());
+    client.complete(number, new byte[0]);
+    return received;
   }
 }

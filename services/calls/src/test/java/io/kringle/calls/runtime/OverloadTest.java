@@ -157,6 +157,25 @@ class OverloadTest {
   }
 
   @Test
+  void aHandlerThatDropsExpiredRequestsFromItsQueueKeepsItsThroughput() {
+    PriorityQueue<Long> workersFreeAt = new PriorityQueue<>(List.of(0L, 0L, 0L, 0L));
+    slow(server)
+        .handleAsync(
+            (number, call) -> {
+              long now = ring.now().toNanos();
+              long wait = Math.max(0, workersFreeAt.element() - now);
+              if (wait >= call.timeLeft().toNanos()) {
+                return after(call.timeLeft().plusMillis(10), number);
+              }
+              workersFreeAt.remove();
+              workersFreeAt.add(now + wait + SECOND.toNanos());
+              return after(SECOND.plusNanos(wait), number);
+            });
+
+    assertThat(overload(40, 12, TIMEOUT)).isGreaterThanOrEqualTo(0.9 * 4);
+  }
+
+  @Test
   void aServiceRegainsItsConcurrencyAfterAnOutage() {
     Duration outageEnd = ring.now().plusSeconds(20);
     block(slow(server), () -> SECOND.multipliedBy(ring.now().compareTo(outageEnd) < 0 ? 10 : 1));

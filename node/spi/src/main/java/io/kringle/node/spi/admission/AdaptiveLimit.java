@@ -64,7 +64,12 @@ final class AdaptiveLimit {
       fastest = took;
     }
     double target = Math.max(1, Math.max(TARGET * allowed, TOLERANCE * fastest));
-    cost += (Math.max(1, took) / target / concurrency - cost) / (cost == 0 ? 1 : WEIGHT);
+    // One request may always run, so a cost above 1 would only delay the recovery.
+    double change = Math.min(1, Math.max(1, took) / target / concurrency) - cost;
+    // A late request may have been dropped at its deadline, so its duration is only a lower bound.
+    if (!isLate || change > 0) {
+      cost += change / (cost == 0 ? 1 : WEIGHT);
+    }
     late += ((isLate ? 1 : 0) - late) / WEIGHT;
     if (!isLate) {
       limit = Math.max(limit, 1 / cost);
