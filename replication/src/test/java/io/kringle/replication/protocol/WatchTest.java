@@ -12,9 +12,12 @@ import io.kringle.replication.WatchEvent;
 import io.kringle.replication.WatchListener;
 import io.kringle.replication.WatchTarget;
 import io.kringle.replication.internal.group.RaftGroup;
+import io.kringle.replication.internal.leading.WatchHub;
 import io.kringle.replication.internal.operations.WatchClient;
+import io.kringle.replication.messages.WatchMessage;
 import io.kringle.ring.Id;
 import io.kringle.ring.Peer;
+import io.kringle.routing.AskOptions;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -349,5 +352,35 @@ final class WatchTest {
 
   private static Failure.Kind kind(Result<Watch> result) {
     return result.fold(ok -> Failure.Kind.CLOSED, Failure::kind);
+  }
+
+  @Test
+  void oneNodeCannotTakeAllWatchSlotsOfALeader() {
+    grow(3);
+    RaftGroup leader = leaderOf("k");
+    List<Cluster.Node> others = new ArrayList<>(cluster.live());
+    others.remove(nodeOf(leader.replica.node.self()));
+
+    assertThat(heldOf(300, others.get(0), leader)).isEqualTo(128);
+    assertThat(heldOf(300, others.get(1), leader)).isEqualTo(64);
+    cluster.run(WatchHub.HOLD);
+    assertThat(heldOf(300, others.get(1), leader)).isEqualTo(128);
+  }
+
+  /** Sends long polls for a prefix, and returns how many of them the leader holds. */
+  private int heldOf(int polls, Cluster.Node sender, RaftGroup leader) {
+    Id id = Id.ofKey("k");
+    WatchMessage.WatchRequest poll =
+        new WatchMessage.WatchRequest(
+            id, id, "p", false, false, leader.replica.known(), 0, true, "");
+    AskOptions once = new AskOptions(Cluster.TIMEOUT, Cluster.TIMEOUT);
+    List<Object> replies = new ArrayList<>();
+    for (int i = 0; i < polls; i++) {
+      sender.later(
+          Duration.ZERO,
+          () -> sender.routing.ask(leader.replica.node.self(), poll, once, replies::add));
+    }
+    cluster.run(Duration.ofMillis(500));
+    return polls - replies.size();
   }
 }

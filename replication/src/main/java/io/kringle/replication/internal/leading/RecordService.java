@@ -250,8 +250,9 @@ public final class RecordService {
     confirm(unlessRestoring(reply -> reader.scan(scan, reply)), done);
   }
 
-  public void watch(WatchMessage.WatchRequest request, Consumer<ClientMessage.Reply> done) {
-    readIndex(unlessRestoring(reply -> watches.handle(request, reply)), done);
+  public void watch(
+      Id sender, WatchMessage.WatchRequest request, Consumer<ClientMessage.Reply> done) {
+    readIndex(unlessRestoring(reply -> watches.handle(sender, request, reply)), done);
   }
 
   /** Lets a backup read the replica at a moment when it has every acknowledged write. */

@@ -6,6 +6,7 @@ import io.kringle.replication.internal.machine.RecordMachine;
 import io.kringle.replication.messages.ClientMessage;
 import io.kringle.replication.messages.WatchMessage;
 import io.kringle.ring.Arc;
+import io.kringle.ring.Id;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -19,7 +20,8 @@ import java.util.function.Consumer;
 /**
  * Answers long polls for changes of watched keys, at the leader. A request without changes is held
  * until a change occurs, or for {@link #HOLD}. The leader keeps no state between two requests of a
- * watch. Beyond the limit for keys or prefixes, a request gets {@code Busy}.
+ * watch. Keys and prefixes have a limit each, of which a sender may hold as much as is still free.
+ * Beyond that, a request gets {@code Busy}.
  *
  * <p>Invariant: each held request is in {@code held}, and in {@code prefixes} or under its key in
  * {@code keys}.
@@ -41,6 +43,8 @@ public final class WatchHub {
   private final Set<Held> prefixes = new LinkedHashSet<>();
   private final Map<String, Set<Held>> keys = new HashMap<>();
 
+  private final Map<Share, Integer> shares = new HashMap<>();
+
   /** Created by the first request. */
   private Optional<RecordChanges> changes = Optional.empty();
 
@@ -50,13 +54,22 @@ public final class WatchHub {
   private Arc range;
   private Timer timer = NONE;
 
+  /** Identifies the requests of one sender for keys, or for prefixes. */
+  private record Share(Id sender, boolean exact) {}
+
   /** A held request, compared by identity. */
   private static final class Held {
+    final Share share;
     final WatchMessage.WatchRequest request;
     final long until;
     final Consumer<ClientMessage.Reply> done;
 
-    Held(WatchMessage.WatchRequest request, long until, Consumer<ClientMessage.Reply> done) {
+    Held(
+        Share share,
+        WatchMessage.WatchRequest request,
+        long until,
+        Consumer<ClientMessage.Reply> done) {
+      this.share = share;
       this.request = request;
       this.until = until;
       this.done = done;
@@ -69,7 +82,7 @@ public final class WatchHub {
   }
 
   /** Handles a request that arrived before leadership was confirmed, so no reply knew more. */
-  void handle(WatchMessage.WatchRequest request, Consumer<ClientMessage.Reply> done) {
+  void handle(Id sender, WatchMessage.WatchRequest request, Consumer<ClientMessage.Reply> done) {
     if (changes.isEmpty()) {
       changes = Optional.of(new RecordChanges(replica));
     }
@@ -79,14 +92,17 @@ public final class WatchHub {
             || !changed.changes().isEmpty()
             || changed.reset()
             || !changed.all();
+    Share share = new Share(sender, request.exact());
+    int free =
+        request.exact()
+            ? MAX_KEYS - (held.size() - prefixes.size())
+            : MAX_PREFIXES - prefixes.size();
     if (isNews || !request.hold()) {
       done.accept(reply);
-    } else if (request.exact()
-        ? held.size() - prefixes.size() >= MAX_KEYS
-        : prefixes.size() >= MAX_PREFIXES) {
+    } else if (shares.getOrDefault(share, 0) >= free) {
       done.accept(new ClientMessage.Busy());
     } else {
-      hold(request, done);
+      hold(share, request, done);
     }
   }
 
@@ -100,9 +116,11 @@ public final class WatchHub {
         .orElse(ClientMessage.NotLeader.UNKNOWN);
   }
 
-  private void hold(WatchMessage.WatchRequest request, Consumer<ClientMessage.Reply> done) {
-    Held waiting = new Held(request, replica.node.world.now() + HOLD.toNanos(), done);
+  private void hold(
+      Share share, WatchMessage.WatchRequest request, Consumer<ClientMessage.Reply> done) {
+    Held waiting = new Held(share, request, replica.node.world.now() + HOLD.toNanos(), done);
     held.add(waiting);
+    shares.merge(share, 1, Integer::sum);
     if (request.exact()) {
       keys.computeIfAbsent(request.text(), key -> new LinkedHashSet<>()).add(waiting);
     } else {
@@ -161,6 +179,7 @@ public final class WatchHub {
 
   private void drop(Held waiting) {
     held.remove(waiting);
+    shares.computeIfPresent(waiting.share, (same, count) -> count == 1 ? null : count - 1);
     prefixes.remove(waiting);
     keys.computeIfPresent(
         waiting.request.text(),

@@ -50,7 +50,9 @@ public final class OperationServer {
     this.snapshots = new BackupSnapshots(node, groups);
     onLeader(RecordMessage.Read.class, read -> Id.ofKey(read.key()), RecordService::read);
     onLeader(RecordMessage.ScanRequest.class, RecordMessage.ScanRequest::id, RecordService::scan);
-    onLeader(WatchMessage.WatchRequest.class, WatchMessage.WatchRequest::at, RecordService::watch);
+    handlers.put(
+        WatchMessage.WatchRequest.class,
+        (sender, request, reply) -> watch(sender, (WatchMessage.WatchRequest) request, reply));
     onLeader(LedgerMessage.Add.class, LedgerMessage.Add::ledger, RecordService::add);
     onLeader(LedgerMessage.Retain.class, LedgerMessage.Retain::ledger, RecordService::retain);
     onLeader(
@@ -181,6 +183,11 @@ public final class OperationServer {
   private void handle(
       Id sender, CollectionMessage.CollectionRequest request, Consumer<ClientMessage.Reply> reply) {
     leading(request.collection(), reply).ifPresent(here -> here.handle(sender, request, reply));
+  }
+
+  private void watch(
+      Id sender, WatchMessage.WatchRequest request, Consumer<ClientMessage.Reply> reply) {
+    leading(request.at(), reply).ifPresent(here -> here.watch(sender, request, reply));
   }
 
   /** Returns the collections that have failed on this node. */
