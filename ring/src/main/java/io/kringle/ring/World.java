@@ -1,6 +1,11 @@
 package io.kringle.ring;
 
+import io.kringle.common.Failure;
+import io.kringle.common.Result;
 import io.kringle.common.Scheduler;
+import java.time.DateTimeException;
+import java.util.NoSuchElementException;
+import java.util.function.Consumer;
 
 /**
  * A protocol's only access to its environment: time, randomness, timers and the network. A real
@@ -46,6 +51,32 @@ public interface World extends Scheduler {
    */
   default void contain(String where, RuntimeException fault) {
     throw fault;
+  }
+
+  /**
+   * Protects the node from a response that a feature's callback cannot process. The exception is
+   * {@linkplain #contain contained}, and the callback runs again with {@code OUTCOME_UNKNOWN}, so
+   * that its operation ends as after a lost response. Only the exceptions that bad values cause are
+   * contained: a violated invariant or a failure of the storage still restarts the node.
+   */
+  default <T> Consumer<Result<T>> guard(Consumer<Result<T>> callback) {
+    return result -> {
+      try {
+        callback.accept(result);
+      } catch (IllegalArgumentException
+          | IndexOutOfBoundsException
+          | NoSuchElementException
+          | ArithmeticException
+          | DateTimeException
+          | ClassCastException
+          | MalformedMessageException fault) {
+        contain("the callback for a response", fault);
+        if (result.isOk()) {
+          callback.accept(
+              Result.failed(Failure.Kind.OUTCOME_UNKNOWN, "the response is invalid: " + fault));
+        }
+      }
+    };
   }
 
   /** Returns the maximum size of the node's heap. A simulated node has the default heap. */

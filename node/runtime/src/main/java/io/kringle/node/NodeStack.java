@@ -38,6 +38,7 @@ import io.kringle.ring.membership.Membership;
 import io.kringle.ring.membership.RememberedPeers;
 import io.kringle.ring.membership.Ring;
 import io.kringle.ring.membership.RingMessage;
+import io.kringle.routing.GuardedRouting;
 import io.kringle.routing.Router;
 import io.kringle.routing.RouterConfig;
 import io.kringle.routing.Routing;
@@ -118,7 +119,7 @@ public final class NodeStack implements ProtocolStack {
     Ledgers ledgers = replication.ledgers();
     LayerContext context =
         new LayerContext(
-            world, codec, ring, router, records(), ledgers, services, config.features(), nat);
+            world, codec, ring, routing(), records(), ledgers, services, config.features(), nat);
     layers = Features.all().stream().map(feature -> feature.layer(context)).toList();
     Duration stopWithin = config.replication().stop().within();
     departure = new Departure(world, ring, replication, layers, stopWithin, members()::enter);
@@ -366,7 +367,7 @@ public final class NodeStack implements ProtocolStack {
 
   @Override
   public Routing routing() {
-    return router;
+    return new GuardedRouting(world, router);
   }
 
   @Override

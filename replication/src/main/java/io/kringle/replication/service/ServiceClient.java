@@ -141,8 +141,9 @@ public final class ServiceClient {
       Duration timeout,
       String late,
       Consumer<Result<R>> done) {
+    Failure timedOut = Failure.of(Failure.Kind.TIMEOUT, late);
     Callbacks.Timed<R> caller =
-        Callbacks.within(host.world(), timeout, Failure.of(Failure.Kind.TIMEOUT, late), done);
+        Callbacks.within(host.world(), timeout, timedOut, host.world().guard(done));
     Call<R> call = new Call<>(collection, poll);
     call.isWanted = caller::isWaiting;
     call.repeat(TIMEOUT, Rejections::mayPass, caller);
@@ -213,7 +214,7 @@ public final class ServiceClient {
     Consumer<Result<R>> releasing(Consumer<Result<R>> done) {
       return result -> {
         id.ifPresent(used -> sessions.release(collection, request, used));
-        done.accept(result);
+        host.world().guard(done).accept(result);
       };
     }
 

@@ -2,6 +2,7 @@ package io.kringle.replication.protocol;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.sun.management.ThreadMXBean;
 import io.kringle.Retention;
 import io.kringle.WriteCondition;
 import io.kringle.common.Bytes;
@@ -12,6 +13,7 @@ import io.kringle.replication.Records;
 import io.kringle.replication.ReplicationConfig;
 import io.kringle.replication.Write;
 import io.kringle.ring.Id;
+import java.lang.management.ManagementFactory;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -21,6 +23,8 @@ import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * No caller is called back before its call has returned, although a node that leads, and has a
@@ -87,5 +91,36 @@ class LaterCallbackTest {
               }
             });
     assertThat(tooEarly).isEmpty();
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"read", "readStale", "readAll", "scan", "page"})
+  void largeResultsDoNotPileUpBeforeTheirCallbacks(String name) {
+    Cluster cluster = new Cluster(1);
+    cluster.grow(1);
+    Cluster.Node node = cluster.node(0);
+    String large = "x".repeat(800_000);
+    Ledgers ledgers = node.replication.ledgers();
+    node.put("a", large);
+    node.<Ledgers.Appended>call(done -> ledgers.append(LEDGER, Bytes.utf8(large), TIMEOUT, done));
+    node.get("a");
+    Call call = calls(node.replication.records(), ledgers).get(name);
+    ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
+    List<Boolean> successes = new ArrayList<>();
+
+    Result<Long> allocated =
+        node.call(
+            done -> {
+              long before = threads.getCurrentThreadAllocatedBytes();
+              for (int i = 0; i < 200; i++) {
+                call.make(result -> successes.add(result.isOk()));
+              }
+              done.accept(Result.ok(threads.getCurrentThreadAllocatedBytes() - before));
+            });
+    cluster.run(Duration.ofMillis(1));
+
+    assertThat(allocated.<Long>fold(bytes -> bytes, failure -> Long.MAX_VALUE))
+        .isLessThan(64 << 20);
+    assertThat(successes).hasSize(200).containsOnly(true);
   }
 }

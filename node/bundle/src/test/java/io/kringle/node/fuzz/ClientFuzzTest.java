@@ -77,6 +77,17 @@ class ClientFuzzTest {
     assertThat(failures).isEmpty();
   }
 
+  @Test
+  void forgedResponsesCrashNoNode() {
+    FuzzedRing ring = new FuzzedRing(new SplittableRandom(Long.getLong("fuzz.seed", 1)));
+    ring.startVictim();
+    ring.containFaults();
+    ring.lie();
+    for (int round = 1; round <= ROUNDS; round++) {
+      ring.attack(0);
+    }
+  }
+
   private static FuzzedRing restoreForgery(SplittableRandom random) {
     for (int i = 0; i < MAX_RESTORES; i++) {
       FuzzedRing ring = new FuzzedRing(random);

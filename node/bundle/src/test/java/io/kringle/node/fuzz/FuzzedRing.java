@@ -14,6 +14,7 @@ import io.kringle.ring.Id;
 import io.kringle.ring.Message;
 import io.kringle.ring.Peer;
 import io.kringle.routing.messages.RoutingMessage.Hop;
+import io.kringle.routing.messages.RoutingMessage.Reply;
 import io.kringle.testing.SimulatedRing;
 import io.kringle.testkit.SimulatedNode;
 import io.kringle.testkit.Simulation;
@@ -57,12 +58,11 @@ final class FuzzedRing {
   private final List<Peer> hostile = new ArrayList<>();
   private final List<HostileClient> attackers = new ArrayList<>();
   private boolean isLearning;
+  private boolean isLying;
 
   FuzzedRing(RandomGenerator random) {
     this.random = random;
-    simulation =
-        new Simulation(
-            random.nextLong(), message -> Corpus.CODEC.decode(Corpus.CODEC.encode(message)));
+    simulation = new Simulation(random.nextLong(), this::transmit);
     ring =
         SimulatedRing.builder()
             .nodes(MEMBERS)
@@ -75,6 +75,20 @@ final class FuzzedRing {
     simulation.watch(this::observe);
     connect("requests");
     connect("hops");
+  }
+
+  private Message transmit(Message message) {
+    if (isLying && message instanceof Reply reply && random.nextInt(4) == 0) {
+      Optional<Message> truth = Corpus.decode(reply.body().array());
+      byte[] lie = forger().message(truth.orElseThrow().getClass(), truth);
+      return new Reply(reply.request(), reply.acked(), Bytes.of(lie));
+    }
+    return Corpus.CODEC.decode(Corpus.CODEC.encode(message));
+  }
+
+  /** Forges a quarter of the responses of all nodes from now on. */
+  void lie() {
+    isLying = true;
   }
 
   private void connect(String name) {

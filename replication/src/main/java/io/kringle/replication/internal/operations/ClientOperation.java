@@ -344,7 +344,7 @@ final class ClientOperation extends Deadline {
     client.inFlight.cancel(this);
     backOff.cancel();
     if (isBeginning) {
-      client.later(done, result);
+      client.later(done, result, OperationClient.bytes(result));
     } else {
       done.accept(result);
     }

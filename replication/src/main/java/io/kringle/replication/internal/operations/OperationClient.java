@@ -1,13 +1,16 @@
 package io.kringle.replication.internal.operations;
 
+import io.kringle.common.Bytes;
 import io.kringle.common.Deadlines;
 import io.kringle.common.DeferredCalls;
 import io.kringle.common.Failure;
 import io.kringle.common.Result;
+import io.kringle.replication.KeyScan;
 import io.kringle.replication.internal.ReplicationContext;
 import io.kringle.replication.internal.leading.WatchHub;
 import io.kringle.replication.messages.ClientMessage;
 import io.kringle.replication.messages.CollectionMessage;
+import io.kringle.replication.messages.LedgerMessage;
 import io.kringle.replication.messages.RecordMessage;
 import io.kringle.replication.messages.WatchMessage;
 import io.kringle.ring.Id;
@@ -28,6 +31,7 @@ import java.util.function.Function;
  */
 public final class OperationClient {
   private static final int MAX_OPERATIONS = 65_536;
+  private static final long MAX_ANSWER_BYTES = 8 << 20;
   private static final Duration ATTEMPT_TIMEOUT = Duration.ofSeconds(1);
 
   /** For requests that the leader may hold. */
@@ -42,6 +46,9 @@ public final class OperationClient {
   final Deadlines inFlight;
 
   private final DeferredCalls answers;
+
+  /** The size of the values in {@link #answers}. */
+  private long answerBytes;
 
   /** The number of unanswered requests in batches. */
   private int batched;
@@ -82,12 +89,38 @@ public final class OperationClient {
     }
     ClientOperation operation = begin(id, request, deadline, done);
     operation.isAbandoned = isAbandoned;
-    operation.begin();
+    if (request instanceof ClientMessage.Mutation) {
+      operation.begin();
+    } else {
+      whenRoom(operation::begin);
+    }
   }
 
   /** Replies in a later step, so that no callback runs before its call has returned. */
   <T> void later(Consumer<Result<T>> done, Result<T> answer) {
     answers.add(() -> done.accept(answer));
+  }
+
+  /** Replies in a later step, and counts the size of the reply's values until then. */
+  <T> void later(Consumer<Result<T>> done, Result<T> answer, long bytes) {
+    answerBytes += bytes;
+    answers.add(
+        () -> {
+          answerBytes -= bytes;
+          done.accept(answer);
+        });
+  }
+
+  /**
+   * Starts a read, now or once the results of earlier ones have reached their callers. A local
+   * replica answers at once, so the reads of a single step could fill the heap.
+   */
+  void whenRoom(Runnable read) {
+    if (answerBytes < MAX_ANSWER_BYTES) {
+      read.run();
+    } else {
+      answers.add(() -> whenRoom(read));
+    }
   }
 
   /** Executes only reads or only writes; {@code done} runs once, by about the timeout. */
@@ -109,15 +142,35 @@ public final class OperationClient {
       return;
     }
     batched += count;
-    new BatchOperation(
+    BatchOperation batch =
+        new BatchOperation(
             this,
             requests,
             node.deadline(timeout),
             results -> {
               batched -= count;
-              later(done, Result.ok(results));
-            })
-        .begin();
+              later(
+                  done,
+                  Result.ok(results),
+                  results.stream().mapToLong(OperationClient::bytes).sum());
+            });
+    if (requests.get(0) instanceof ClientMessage.Mutation) {
+      batch.begin();
+    } else {
+      whenRoom(batch::begin);
+    }
+  }
+
+  /** Returns the approximate size of the values in a result. */
+  static long bytes(Result<ClientMessage.Reply> result) {
+    ClientMessage.Reply reply =
+        result instanceof Result.Ok<ClientMessage.Reply> ok ? ok.value() : null;
+    if (reply instanceof RecordMessage.KeyPage page) {
+      return page.records().stream().mapToLong(KeyScan.Listed::bytes).sum();
+    } else if (reply instanceof LedgerMessage.LedgerPage page) {
+      return page.payloads().stream().mapToLong(Bytes::size).sum();
+    }
+    return reply instanceof RecordMessage.ReadReply found ? found.bytes() : 0;
   }
 
   /**
@@ -144,7 +197,11 @@ public final class OperationClient {
       Class<R> type,
       Function<R, T> value,
       Consumer<Result<T>> done) {
-    execute(id, request, timeout, result -> done.accept(result.then(r -> as(type, value, r))));
+    execute(
+        id,
+        request,
+        timeout,
+        node.world.guard(result -> done.accept(result.then(r -> as(type, value, r)))));
   }
 
   private ClientOperation begin(

@@ -1,5 +1,6 @@
 package io.kringle.replication.internal.operations;
 
+import io.kringle.common.Bytes;
 import io.kringle.common.Failure;
 import io.kringle.common.Result;
 import io.kringle.replication.Versioned;
@@ -49,7 +50,7 @@ final class StaleReads {
       return;
     }
     inFlight++;
-    new Read(key, node.deadline(timeout), done).begin();
+    client.whenRoom(new Read(key, node.deadline(timeout), done)::begin);
   }
 
   /** One read, which is always either waiting for one reply or backing off. */
@@ -72,7 +73,10 @@ final class StaleReads {
       server
           .readStale(request.key())
           .ifPresentOrElse(
-              found -> client.later(this::finish, Result.ok(found)), this::sendToOwner);
+              found ->
+                  client.later(
+                      this::finish, Result.ok(found), found.value().map(Bytes::size).orElse(0)),
+              this::sendToOwner);
     }
 
     private AskOptions attemptOptions() {
