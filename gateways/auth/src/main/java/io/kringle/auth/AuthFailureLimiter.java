@@ -1,10 +1,9 @@
 package io.kringle.auth;
 
+import io.kringle.common.BoundedMap;
 import io.kringle.common.io.ClientNetwork;
 import java.net.InetAddress;
 import java.time.Duration;
-import java.util.LinkedHashMap;
-import java.util.Map;
 import java.util.Optional;
 import java.util.function.LongSupplier;
 
@@ -24,15 +23,7 @@ final class AuthFailureLimiter {
   private final LongSupplier nanos;
 
   /** Guarded by this. */
-  private final Map<ClientNetwork, Window> windows =
-      new LinkedHashMap<>() {
-        private static final long serialVersionUID = 1L;
-
-        @Override
-        protected boolean removeEldestEntry(Map.Entry<ClientNetwork, Window> eldest) {
-          return size() > MAX_ADDRESSES;
-        }
-      };
+  private final BoundedMap<ClientNetwork, Window> windows = new BoundedMap<>(MAX_ADDRESSES);
 
   private record Window(long begin, int count) {}
 
@@ -42,7 +33,8 @@ final class AuthFailureLimiter {
 
   /** Returns how long an address must wait; empty if it is not throttled. */
   synchronized Optional<Duration> retryAfter(InetAddress from) {
-    return Optional.ofNullable(windows.get(ClientNetwork.of(from)))
+    return windows
+        .find(ClientNetwork.of(from))
         .filter(window -> window.count() >= MAX_FAILURES)
         .map(window -> WINDOW.minusNanos(nanos.getAsLong() - window.begin()))
         .filter(left -> !left.isNegative() && !left.isZero());
@@ -53,8 +45,7 @@ final class AuthFailureLimiter {
     ClientNetwork network = ClientNetwork.of(from);
     Window window = windows.get(network);
     if (window == null || now - window.begin() >= WINDOW.toNanos()) {
-      windows.remove(network);
-      windows.put(network, new Window(now, 1));
+      windows.putNewest(network, new Window(now, 1));
     } else {
       windows.put(network, new Window(window.begin(), window.count() + 1));
     }

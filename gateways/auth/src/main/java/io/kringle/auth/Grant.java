@@ -58,8 +58,8 @@ public record Grant(
   }
 
   public Optional<String> keyDenial(Role role, String key) {
-    return ReservedKeys.contain(key)
-        ? Optional.of("keys that begin with " + ReservedKeys.PREFIX + " are reserved")
+    return key.startsWith(Names.INTERNAL)
+        ? Optional.of("keys that begin with " + Names.INTERNAL + " are reserved")
         : denial(role).or(() -> prefixDenial("keys", keys, key));
   }
 

@@ -2,8 +2,8 @@ package io.kringle.auth;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
+import io.kringle.common.Sha256;
 import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.security.SecureRandom;
 import java.util.Base64;
 import java.util.HexFormat;
@@ -57,13 +57,8 @@ final class Token {
   }
 
   private static String hash(String text) {
-    try {
-      byte[] digest = MessageDigest.getInstance("SHA-256").digest(text.getBytes(US_ASCII));
-      return Base64.getUrlEncoder().withoutPadding().encodeToString(digest);
-    } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException(
-          "SHA-256 is unavailable, although every JDK must provide it", e);
-    }
+    byte[] digest = Sha256.newDigest().digest(text.getBytes(US_ASCII));
+    return Base64.getUrlEncoder().withoutPadding().encodeToString(digest);
   }
 
   String id() {

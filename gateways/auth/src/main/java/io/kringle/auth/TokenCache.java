@@ -1,8 +1,7 @@
 package io.kringle.auth;
 
+import io.kringle.common.BoundedMap;
 import java.time.Duration;
-import java.util.LinkedHashMap;
-import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -23,15 +22,7 @@ final class TokenCache {
   private final LongSupplier nanos;
 
   /** The latest lookup per id, in LRU order. Guarded by this. */
-  private final Map<String, Lookup> latest =
-      new LinkedHashMap<>(16, 0.75f, true) {
-        private static final long serialVersionUID = 1L;
-
-        @Override
-        protected boolean removeEldestEntry(Map.Entry<String, Lookup> eldest) {
-          return size() > MAX_SIZE;
-        }
-      };
+  private final BoundedMap<String, Lookup> latest = BoundedMap.lru(MAX_SIZE);
 
   /** {@code before} is the result of the previous lookup, until this one succeeds. */
   private record Lookup(
@@ -73,8 +64,7 @@ final class TokenCache {
 
   /** Returns the last known result, regardless of its age. */
   synchronized Optional<IssuedToken> last(String id) {
-    Lookup lookup = latest.get(id);
-    return lookup == null ? Optional.empty() : lookup.last();
+    return latest.find(id).flatMap(Lookup::last);
   }
 
   synchronized void invalidate(String id) {

@@ -1,6 +1,7 @@
 package io.kringle.auth;
 
 import io.kringle.KringleStore;
+import io.kringle.Names;
 import io.kringle.StoreEntry;
 import io.kringle.WriteCondition;
 import io.kringle.spi.FrontendContext;
@@ -18,7 +19,7 @@ import java.util.regex.Matcher;
  * it is replicated and expires like any other record. Thread-safe.
  */
 public final class Tokens {
-  private static final String KEY_PREFIX = ReservedKeys.PREFIX + "tokens/";
+  private static final String KEY_PREFIX = Names.INTERNAL + "tokens/";
   private static final int PAGE_SIZE = 100;
 
   private final KringleStore store;

@@ -28,17 +28,8 @@ import java.util.concurrent.Executor;
 final class HttpGateway implements RequestHandler {
 
   /** The standard methods (RFC 9110, section 9.3, and RFC 5789). */
-  private static final Set<HttpMethod> METHODS =
-      Set.of(
-          HttpMethod.GET,
-          HttpMethod.HEAD,
-          HttpMethod.PUT,
-          HttpMethod.POST,
-          HttpMethod.DELETE,
-          HttpMethod.PATCH,
-          HttpMethod.OPTIONS,
-          HttpMethod.CONNECT,
-          HttpMethod.TRACE);
+  private static final Set<String> METHODS =
+      Set.of("GET", "HEAD", "PUT", "POST", "DELETE", "PATCH", "OPTIONS", "CONNECT", "TRACE");
 
   private static final Set<String> PROBES = Set.of("/livez", "/readyz");
 
@@ -76,7 +67,7 @@ final class HttpGateway implements RequestHandler {
 
   private CompletionStage<Response> route(
       HttpRequest head, RequestBody body, Executor thread, InetAddress from) {
-    if (!METHODS.contains(head.method())) {
+    if (!METHODS.contains(head.method().name())) {
       throw new ProblemException(501, "unknown HTTP method: " + head.method());
     }
     browsers.check(head);

@@ -102,11 +102,8 @@ final class PathTree {
   /** Describes the segments that may follow {@code prefix}, in place of {@code actual}. */
   private String expected(String prefix, String actual) {
     if (variable != null) {
-      return "expected "
-          + variable.segment.replace(PathTemplate.REST, "}")
-          + " after "
-          + prefix
-          + "/";
+      String name = variable.segment.replace(PathTemplate.REST, "}");
+      return "expected " + name + " after " + prefix + "/";
     }
     if (literals.isEmpty()) {
       return "the URL path must end after " + prefix;

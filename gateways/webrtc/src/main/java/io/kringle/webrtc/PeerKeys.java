@@ -2,11 +2,11 @@ package io.kringle.webrtc;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.kringle.common.Sha256;
 import java.math.BigInteger;
 import java.nio.ByteBuffer;
 import java.security.GeneralSecurityException;
 import java.security.KeyFactory;
-import java.security.MessageDigest;
 import java.security.Signature;
 import java.security.interfaces.ECPublicKey;
 import java.security.spec.X509EncodedKeySpec;
@@ -45,8 +45,7 @@ final class PeerKeys {
       return isScalar(signature, 0, key)
               && isScalar(signature, SCALAR_BYTES, key)
               && verifier.verify(signature)
-          ? Optional.of(
-              HexFormat.of().formatHex(MessageDigest.getInstance("SHA-256").digest(point)))
+          ? Optional.of(HexFormat.of().formatHex(Sha256.newDigest().digest(point)))
           : Optional.empty();
     } catch (GeneralSecurityException | IllegalArgumentException malformed) {
       return Optional.empty();

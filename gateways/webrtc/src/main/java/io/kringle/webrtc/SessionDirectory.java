@@ -3,10 +3,10 @@ package io.kringle.webrtc;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.kringle.KringleStore;
+import io.kringle.Names;
 import io.kringle.StoreEntry;
 import io.kringle.WriteCondition;
 import io.kringle.WriteResult;
-import io.kringle.auth.ReservedKeys;
 import io.kringle.http.model.HttpJson;
 import io.kringle.http.route.ProblemException;
 import java.io.IOException;
@@ -23,7 +23,7 @@ record SessionDirectory(KringleStore store) {
   /** The time to live of a session's record. */
   static final Duration LIFETIME = Duration.ofMinutes(1);
 
-  private static final String PREFIX = ReservedKeys.PREFIX + "webrtc/";
+  private static final String PREFIX = Names.INTERNAL + "webrtc/";
 
   CompletionStage<Optional<SessionAddress>> find(String peer) {
     return store.get(PREFIX + peer).thenApply(SessionDirectory::address);

@@ -1,8 +1,8 @@
 package io.kringle.webrtc;
 
+import io.kringle.common.BoundedMap;
 import io.kringle.http.stream.EventQueue;
 import io.kringle.http.stream.QueuedEvent;
-import java.util.LinkedHashMap;
 import java.util.Map;
 
 /** Passes signals to the event stream of a browser, in the order of each sender. Thread-safe. */
@@ -22,7 +22,7 @@ final class SignalInbox {
   private final EventQueue events;
 
   /** The last sequence numbers of the most recent senders. Guarded by this. */
-  private final Map<String, Long> sequences = new LinkedHashMap<>(16, 0.75f, true);
+  private final Map<String, Long> sequences = BoundedMap.lru(MAX_SENDERS);
 
   SignalInbox(EventQueue events) {
     this.events = events;
@@ -33,9 +33,7 @@ final class SignalInbox {
       return Receipt.LATE;
     }
     sequences.put(sender, sequence);
-    if (sequences.size() > MAX_SENDERS) {
-      sequences.remove(sequences.keySet().iterator().next());
-    }
+
     return events.offer(QueuedEvent.of(QueuedEvent.json("signal", signal)))
         ? Receipt.QUEUED
         : Receipt.FULL;

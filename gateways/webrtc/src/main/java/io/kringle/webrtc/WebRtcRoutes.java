@@ -26,6 +26,7 @@ import java.io.UncheckedIOException;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.regex.Pattern;
@@ -108,13 +109,10 @@ public final class WebRtcRoutes implements RouteProvider {
   }
 
   private static Signalling admit(Request request) {
-    request
-        .caller()
-        .nameDenial(PUBLISH, NAME)
-        .ifPresent(
-            reason -> {
-              throw new ProblemException(403, reason);
-            });
+    Optional<String> denial = request.caller().nameDenial(PUBLISH, NAME);
+    if (denial.isPresent()) {
+      throw new ProblemException(403, denial.get());
+    }
     requireEnabled(request);
     return Signalling.of(request.context().frontend());
   }

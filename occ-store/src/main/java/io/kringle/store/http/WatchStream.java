@@ -2,8 +2,8 @@ package io.kringle.store.http;
 
 import static io.kringle.http.route.ProblemException.badRequest;
 
+import io.kringle.Names;
 import io.kringle.StoreChange;
-import io.kringle.auth.ReservedKeys;
 import io.kringle.http.model.JsonBytes;
 import io.kringle.http.route.ProblemException;
 import io.kringle.http.route.Request;
@@ -100,7 +100,7 @@ final class WatchStream {
         text.writeBytes(
             QueuedEvent.json(
                 change instanceof StoreChange.Reset ? "reset" : "current", new StoreJson.Marker()));
-      } else if (!ReservedKeys.contain(entry.key())) {
+      } else if (!entry.key().startsWith(Names.INTERNAL)) {
         StoreJson.Entry json =
             new StoreJson.Entry(
                 entry.key(),

@@ -1,6 +1,7 @@
 package io.kringle.grpc.mesh;
 
 import io.kringle.auth.Grant;
+import io.kringle.common.BoundedMap;
 import io.kringle.common.KeyedRateLimiter;
 import io.kringle.grpc.Flood;
 import io.kringle.grpc.GrpcSettings;
@@ -8,7 +9,6 @@ import io.kringle.grpc.Ipv4Range;
 import java.time.Duration;
 import java.util.EnumMap;
 import java.util.LinkedHashMap;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -37,7 +37,7 @@ public final class Mesh {
   private final Map<String, MeshNeighbour> neighbours = new LinkedHashMap<>();
 
   /** The keys of the latest {@code max-uids} floods, oldest first. */
-  private final Set<String> seen = new LinkedHashSet<>();
+  private final Set<String> seen;
 
   /** By the caller's host. */
   private final KeyedRateLimiter<String> rates;
@@ -46,13 +46,10 @@ public final class Mesh {
     this.self = self;
     this.settings = settings;
     this.world = world;
+    seen = BoundedMap.newSet(settings.maxUids());
     rates = new KeyedRateLimiter<>(settings.maxRate(), settings.maxRate());
     bridge = new TopicBridge(world, settings.maxQueueBytes());
-    scan =
-        new RangeScan(
-            world,
-            settings.scan().map(Ipv4Range::scanTargets).orElse(List.of()),
-            GrpcSettings.SCAN_RATE);
+    scan = new RangeScan(world, settings.scan().map(Ipv4Range::scanTargets).orElse(List.of()));
   }
 
   /** Adds the seeds and the neighbours of the previous run; the next tick dials them. */
@@ -159,7 +156,7 @@ public final class Mesh {
       outcome = MeshCounter.DUPLICATE;
     } else if (bridge.offer(item)) {
       outcome = MeshCounter.ACCEPTED;
-      remember(item.key());
+      seen.add(item.key());
       forward(item);
     } else {
       outcome = MeshCounter.REFUSED;
@@ -182,7 +179,7 @@ public final class Mesh {
       bridge.published(item.key());
       boolean isStale =
           item.flood().hasExpired(world.now()) || isOld && item.flood().ttl().isEmpty();
-      if (remember(item.key()) && !isStale) {
+      if (seen.add(item.key()) && !isStale) {
         forward(withSource(item));
       }
     }
@@ -196,14 +193,6 @@ public final class Mesh {
     }
     return new KeyedFlood(
         item.key(), new Flood(self.name().toString(), flood.uid(), flood.message(), flood.ttl()));
-  }
-
-  private boolean remember(String key) {
-    boolean isNew = seen.add(key);
-    if (seen.size() > settings.maxUids()) {
-      seen.remove(seen.iterator().next());
-    }
-    return isNew;
   }
 
   private void forward(KeyedFlood item) {

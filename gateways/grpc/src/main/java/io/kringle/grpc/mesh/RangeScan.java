@@ -1,5 +1,6 @@
 package io.kringle.grpc.mesh;
 
+import io.kringle.grpc.GrpcSettings;
 import io.kringle.grpc.mesh.MeshWorld.Reply;
 import io.kringle.ring.Endpoint;
 import java.time.Duration;
@@ -20,15 +21,13 @@ final class RangeScan {
 
   private final MeshWorld world;
   private final List<Endpoint> targets;
-  private final long intervalNanos;
   private final Queue<ScanCall> calls = new ArrayDeque<>();
   private long dueNanos;
   private long repeatNanos;
 
-  RangeScan(MeshWorld world, List<Endpoint> targets, int perSecond) {
+  RangeScan(MeshWorld world, List<Endpoint> targets) {
     this.world = world;
     this.targets = targets;
-    intervalNanos = Duration.ofSeconds(1).dividedBy(perSecond).toNanos();
     dueNanos = world.nanos();
     repeatNanos = dueNanos;
     enqueueAll();
@@ -53,7 +52,7 @@ final class RangeScan {
     }
     ScanCall call = calls.remove();
     MeshAddress target = call.target();
-    dueNanos = world.nanos() + intervalNanos;
+    dueNanos = world.nanos() + Duration.ofSeconds(1).toNanos() / GrpcSettings.SCAN_RATE;
     repeatNanos = world.nanos() + PAUSE.toNanos();
     if (!isKnown.test(target)) {
       world.connect(

@@ -24,6 +24,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.Set;
@@ -225,9 +226,7 @@ final class GrpcWorld implements MeshWorld {
   }
 
   void close() {
-    channels.values().forEach(ManagedChannel::shutdownNow);
-    channels.clear();
-    floodChannels.values().forEach(ManagedChannel::shutdownNow);
-    floodChannels.clear();
+    List.copyOf(channels.keySet()).forEach(this::disconnect);
+    List.copyOf(floodChannels.keySet()).forEach(this::disconnect);
   }
 }

@@ -3,17 +3,17 @@ package io.kringle.http.route;
 import static io.kringle.http.route.ProblemException.badRequest;
 
 import io.kringle.http.model.Utf8;
-import java.io.ByteArrayOutputStream;
+import java.net.URLDecoder;
+import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
+import java.util.regex.Pattern;
 
 /**
  * Percent-encodes names in paths and queries (RFC 3986, section 2.1), so that no client or proxy
  * alters them. Names are UTF-8; decoding rejects anything else with 400.
  */
 public final class PercentEncoding {
-  private static final String UNRESERVED =
-      "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789-._~";
-  private static final int HEX = 16;
+  private static final Pattern MALFORMED = Pattern.compile("%(?!\\p{XDigit}{2})");
   private static final int ASCII = 0x7f;
 
   private PercentEncoding() {}
@@ -29,15 +29,11 @@ public final class PercentEncoding {
     if (name.equals(".") || name.equals("..")) {
       return name.replace(".", "%2E");
     }
-    StringBuilder encoded = new StringBuilder();
-    for (byte octet : name.getBytes(StandardCharsets.UTF_8)) {
-      if (UNRESERVED.indexOf(octet) >= 0) {
-        encoded.append((char) octet);
-      } else {
-        encoded.append("%%%02X".formatted(octet));
-      }
-    }
-    return encoded.toString();
+    // The encoding of HTML forms differs from that of RFC 3986 in these three characters.
+    return URLEncoder.encode(name, StandardCharsets.UTF_8)
+        .replace("+", "%20")
+        .replace("*", "%2A")
+        .replace("%7E", "~");
   }
 
   static String decodePath(String text) {
@@ -56,31 +52,15 @@ public final class PercentEncoding {
     if (text.indexOf('%') < 0 && !(isQuery && text.indexOf('+') >= 0)) {
       return text;
     }
-    ByteArrayOutputStream octets = new ByteArrayOutputStream(text.length());
-    for (int at = 0; at < text.length(); at++) {
-      char next = text.charAt(at);
-      if (next == '%') {
-        octets.write(octet(text, at));
-        at += 2;
-      } else if (next == '+' && isQuery) {
-        octets.write(' ');
-      } else {
-        octets.writeBytes(String.valueOf(next).getBytes(StandardCharsets.UTF_8));
-      }
-    }
-    return Utf8.decode(octets.toByteArray())
-        .orElseThrow(
-            () -> badRequest((isQuery ? "the query" : "the path") + " is not UTF-8: " + text));
-  }
-
-  private static int octet(String text, int at) {
-    boolean isWhole = at + 2 < text.length();
-    int high = isWhole ? Character.digit(text.charAt(at + 1), HEX) : -1;
-    int low = isWhole ? Character.digit(text.charAt(at + 2), HEX) : -1;
-    if (high < 0 || low < 0) {
+    if (MALFORMED.matcher(text).find()) {
       throw badRequest(
           "% must be followed by two hexadecimal digits; write %25 for a percent sign");
     }
-    return high * HEX + low;
+    // ISO 8859-1 keeps each octet, whereas the JDK would replace malformed UTF-8.
+    String octets =
+        URLDecoder.decode(isQuery ? text : text.replace("+", "%2B"), StandardCharsets.ISO_8859_1);
+    return Utf8.decode(octets.getBytes(StandardCharsets.ISO_8859_1))
+        .orElseThrow(
+            () -> badRequest((isQuery ? "the query" : "the path") + " is not UTF-8: " + text));
   }
 }

@@ -39,15 +39,9 @@ public record Request(
   /** Decodes an unauthenticated request; rejects a malformed path or query with 400. */
   public static Request of(
       RouteContext context, HttpRequest http, RequestBody body, Executor thread, InetAddress from) {
-    return new Request(
-        context,
-        http,
-        body,
-        thread,
-        from,
-        RequestPath.parse(http.uri()),
-        Parameters.parse(http.uri()),
-        Grant.NOTHING);
+    RequestPath path = RequestPath.parse(http.uri());
+    Parameters query = Parameters.parse(http.uri());
+    return new Request(context, http, body, thread, from, path, query, Grant.NOTHING);
   }
 
   public Request withCaller(Grant grant) {

@@ -11,6 +11,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletionStage;
+import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.stream.Stream;
 
@@ -71,17 +72,14 @@ public final class RouteBuilder {
    * @param alternatives other roles that also grant access
    */
   public RouteBuilder scope(Scope scope, Role... alternatives) {
-    return permission(
-        new Permission(
-            Stream.concat(permission.roles().stream(), Stream.of(alternatives)).toList(), scope));
+    Stream.of(alternatives).forEach(this::or);
+    return permission(new Permission(permission.roles(), scope));
   }
 
   /** Admits a further role. The handler must check which role a request needs. */
   public RouteBuilder or(Role alternative) {
-    permission =
-        new Permission(
-            Stream.concat(permission.roles().stream(), Stream.of(alternative)).toList(),
-            permission.scope());
+    List<Role> roles = Stream.concat(permission.roles().stream(), Stream.of(alternative)).toList();
+    permission = new Permission(roles, permission.scope());
     return this;
   }
 
@@ -186,27 +184,17 @@ public final class RouteBuilder {
     return this;
   }
 
-  /** Handles a path without variables. */
-  public interface Handler0 {
-    CompletionStage<Response> handle(Request request);
-  }
-
-  /** Handles a path with one variable. */
-  public interface Handler1 {
-    CompletionStage<Response> handle(Request request, String first);
-  }
-
   /** Handles a path with two variables. */
   public interface Handler2 {
     CompletionStage<Response> handle(Request request, String first, String second);
   }
 
-  public Route to(Handler0 handler) {
-    return build(0, handler::handle);
+  public Route to(Function<Request, CompletionStage<Response>> handler) {
+    return build(0, handler);
   }
 
-  public Route to(Handler1 handler) {
-    return build(1, request -> handler.handle(request, path.variable(0, request.path())));
+  public Route to(BiFunction<Request, String, CompletionStage<Response>> handler) {
+    return build(1, request -> handler.apply(request, path.variable(0, request.path())));
   }
 
   public Route to(Handler2 handler) {

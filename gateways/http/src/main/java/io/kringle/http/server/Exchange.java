@@ -4,6 +4,7 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelOutboundBuffer;
+import io.netty.handler.codec.DateFormatter;
 import io.netty.handler.codec.http.DefaultFullHttpResponse;
 import io.netty.handler.codec.http.DefaultHttpResponse;
 import io.netty.handler.codec.http.EmptyHttpHeaders;
@@ -16,6 +17,8 @@ import io.netty.handler.codec.http.HttpUtil;
 import io.netty.handler.codec.http.HttpVersion;
 import io.netty.util.concurrent.Future;
 import java.net.InetAddress;
+import java.time.Instant;
+import java.util.Date;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Executor;
@@ -128,7 +131,8 @@ final class Exchange {
   }
 
   private void send(Response response) {
-    HttpHeaders headers = response.headers().set("Date", HttpDate.now());
+    HttpHeaders headers =
+        response.headers().set("Date", DateFormatter.format(Date.from(Instant.now())));
     isLast |= !body.isOver() || headers.containsValue("Connection", "close", true);
     if (isLast) {
       headers.set("Connection", "close");

@@ -3,7 +3,6 @@ package io.kringle.http.server;
 import io.netty.handler.codec.http.DefaultHttpHeaders;
 import io.netty.handler.codec.http.HttpHeaders;
 import java.util.Optional;
-import java.util.function.UnaryOperator;
 
 /**
  * An HTTP response. A handler creates it, the gateway adds headers, and the connection sends it.
@@ -52,16 +51,6 @@ public final class Response {
   public Response header(String name, String value) {
     headers.add(name, value);
     return this;
-  }
-
-  /** Returns a response whose stream is decorated, or this if it has no stream. */
-  public Response streamed(UnaryOperator<ResponseStream> change) {
-    if (stream.isEmpty()) {
-      return this;
-    }
-    Response changed = new Response(status, body, stream.map(change));
-    changed.headers.add(headers);
-    return changed;
   }
 
   public Optional<String> header(String name) {
