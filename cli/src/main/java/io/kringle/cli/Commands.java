@@ -1,62 +1,119 @@
 package io.kringle.cli;
 
-import io.kringle.cli.backup.BackupCommands;
+import io.kringle.cli.backup.BackupCommand;
+import io.kringle.cli.backup.RestoreCommand;
 import io.kringle.cli.blobs.BlobCommand;
 import io.kringle.cli.calls.CallCommands;
 import io.kringle.cli.demo.DemoCommand;
-import io.kringle.cli.leases.LeaseCommands;
+import io.kringle.cli.leases.LeaseCommand;
+import io.kringle.cli.leases.PoolCommand;
+import io.kringle.cli.leases.SingletonCommand;
+import io.kringle.cli.node.ArcCommand;
+import io.kringle.cli.node.CollectionCommand;
+import io.kringle.cli.node.NodeCommand;
 import io.kringle.cli.node.NodeCommands;
+import io.kringle.cli.node.RebalanceCommand;
+import io.kringle.cli.node.StatusCommand;
 import io.kringle.cli.peers.PeersCommand;
 import io.kringle.cli.sagas.SagaCommand;
-import io.kringle.cli.security.SecurityCommands;
+import io.kringle.cli.security.NodeKeyCommand;
+import io.kringle.cli.security.RingKeyCommand;
+import io.kringle.cli.security.TokenCommand;
 import io.kringle.cli.sim.SimCommand;
+import io.kringle.cli.store.LoadCommand;
+import io.kringle.cli.store.ScanCommand;
 import io.kringle.cli.store.StoreCommands;
-import io.kringle.cli.tasks.TaskCommands;
+import io.kringle.cli.store.WatchCommand;
+import io.kringle.cli.tasks.QueueCommand;
+import io.kringle.cli.tasks.ScheduleCommand;
+import io.kringle.cli.tasks.TaskCommand;
+import io.kringle.cli.topics.SubscribeCommand;
+import io.kringle.cli.topics.TopicCommand;
 import io.kringle.cli.topics.TopicCommands;
+import java.lang.reflect.Method;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** Lists the top-level commands. A feature adds the list of its package to {@link #ALL}. */
+/** Lists the top-level commands. Each is a class or, if it has no state, a static method. */
 final class Commands {
   /** The commands, in the order of the help. */
-  static final List<Class<?>> ALL =
-      Stream.of(
-              List.of(DemoCommand.class),
-              NodeCommands.ALL,
-              BackupCommands.ALL,
-              SecurityCommands.ALL,
-              StoreCommands.ALL,
-              TopicCommands.ALL,
-              CallCommands.ALL,
-              TaskCommands.ALL,
-              List.of(SagaCommand.class),
-              LeaseCommands.ALL,
-              List.of(BlobCommand.class, PeersCommand.class),
-              List.of(SimCommand.class, HelpCommand.class, CompletionCommand.class))
-          .<Class<?>>flatMap(List::stream)
-          .toList();
+  static final List<Object> ALL =
+      List.of(
+          DemoCommand.class,
+          NodeCommand.class,
+          method(NodeCommands.class, "leave"),
+          RebalanceCommand.class,
+          StatusCommand.class,
+          method(NodeCommands.class, "ring"),
+          method(NodeCommands.class, "locate"),
+          ArcCommand.class,
+          CollectionCommand.class,
+          BackupCommand.class,
+          RestoreCommand.class,
+          NodeKeyCommand.class,
+          RingKeyCommand.class,
+          TokenCommand.class,
+          method(StoreCommands.class, "get"),
+          method(StoreCommands.class, "put"),
+          method(StoreCommands.class, "delete"),
+          method(StoreCommands.class, "increment"),
+          method(StoreCommands.class, "expiry"),
+          method(StoreCommands.class, "fence"),
+          ScanCommand.class,
+          method(StoreCommands.class, "count"),
+          LoadCommand.class,
+          WatchCommand.class,
+          method(TopicCommands.class, "publish"),
+          SubscribeCommand.class,
+          TopicCommand.class,
+          method(TopicCommands.class, "anycast"),
+          method(TopicCommands.class, "broadcast"),
+          method(TopicCommands.class, "flood"),
+          method(CallCommands.class, "call"),
+          method(CallCommands.class, "serve"),
+          TaskCommand.class,
+          QueueCommand.class,
+          ScheduleCommand.class,
+          SagaCommand.class,
+          LeaseCommand.class,
+          PoolCommand.class,
+          SingletonCommand.class,
+          BlobCommand.class,
+          PeersCommand.class,
+          SimCommand.class,
+          HelpCommand.class,
+          CompletionCommand.class);
 
   /** These commands describe all others. */
-  private static final List<Class<?>> NEED_ALL =
-      List.of(HelpCommand.class, CompletionCommand.class);
+  private static final List<Object> NEED_ALL = List.of(HelpCommand.class, CompletionCommand.class);
 
   private Commands() {}
+
+  private static Method method(Class<?> owner, String name) {
+    return Stream.of(owner.getDeclaredMethods())
+        .filter(method -> method.getName().equals(name))
+        .findFirst()
+        .orElseThrow();
+  }
 
   /**
    * Returns the commands that must be registered for these arguments: usually just one, because
    * registering all with picocli takes longer than most commands run.
    *
-   * <p>A command is found by the name of its class.
+   * <p>A command is found by the name of its class or method.
    */
-  static List<Class<?>> neededBy(String... arguments) {
-    if (arguments.length > 0) {
-      String name = arguments[0].replace("-", "") + "Command";
-      for (Class<?> command : ALL) {
-        if (command.getSimpleName().equalsIgnoreCase(name) && !NEED_ALL.contains(command)) {
-          return List.of(command);
-        }
+  static List<Object> neededBy(String... arguments) {
+    for (Object command : ALL) {
+      if (arguments.length > 0 && isNamed(command, arguments[0]) && !NEED_ALL.contains(command)) {
+        return List.of(command);
       }
     }
     return ALL;
+  }
+
+  private static boolean isNamed(Object command, String name) {
+    return command instanceof Method method
+        ? method.getName().equalsIgnoreCase(name)
+        : ((Class<?>) command).getSimpleName().equalsIgnoreCase(name.replace("-", "") + "Command");
   }
 }

@@ -94,7 +94,7 @@ public final class Main {
     return line(out, err, Commands.ALL);
   }
 
-  private static CommandLine line(PrintWriter out, PrintWriter err, List<Class<?>> commands) {
+  private static CommandLine line(PrintWriter out, PrintWriter err, List<Object> commands) {
     CommandLine kringle = new CommandLine(new Main());
     commands.forEach(kringle::addSubcommand);
     if (commands.contains(SimCommand.class)) {

@@ -55,11 +55,8 @@ final class Utf8Arguments {
         isUtf8 ? !decoded.contains("\uFFFD") : decoded.chars().allMatch(c -> c < 0x80 && c != '?');
     if (!isUnambiguous) {
       throw CommandFailure.usage(
-          "argument "
-              + number
-              + " cannot be decoded reliably in this locale: "
-              + TerminalEscapes.text(decoded)
-              + "; use a UTF-8 locale");
+          "argument %s cannot be decoded reliably in this locale: %s; use a UTF-8 locale"
+              .formatted(number, TerminalEscapes.text(decoded)));
     }
     return decoded;
   }

@@ -6,6 +6,7 @@ import io.kringle.cli.support.Exit;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
+import java.lang.reflect.Method;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -37,9 +38,10 @@ class MainTest {
         .forEach(
             (name, command) -> {
               boolean tellsOfOthers = List.of("help", "completion").contains(name);
+              Object declaration = command.getCommandSpec().userObject();
               assertThat(Commands.neededBy(name, "ring"))
                   .hasSize(tellsOfOthers ? Commands.ALL.size() : 1)
-                  .contains(command.getCommandSpec().userObject().getClass());
+                  .contains(declaration instanceof Method ? declaration : declaration.getClass());
             });
     assertThat(Commands.neededBy()).isEqualTo(Commands.ALL);
     assertThat(Commands.neededBy("--help")).isEqualTo(Commands.ALL);

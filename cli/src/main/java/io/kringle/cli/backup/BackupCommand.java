@@ -28,7 +28,7 @@ import picocli.CommandLine.Parameters;
           + " copied at different times. The backup file appears only when it is complete, and"
           + " only its owner can read it. The command exits 1 if any data could not be copied."
     })
-final class BackupCommand implements Callable<Integer> {
+public final class BackupCommand implements Callable<Integer> {
   @Mixin private final ClientOptions node = new ClientOptions();
   @Mixin private final RateOption rate = new RateOption();
 

@@ -1,5 +1,6 @@
 package io.kringle.cli.backup;
 
+import io.kringle.common.Sha256;
 import io.kringle.spi.BackupService;
 import java.io.DataInputStream;
 import java.io.EOFException;
@@ -9,7 +10,6 @@ import java.io.OutputStream;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.Arrays;
 import java.util.zip.CRC32C;
 
@@ -64,18 +64,10 @@ final class BackupFormat {
     return frame.putInt((int) checksum.getValue()).array();
   }
 
-  private static MessageDigest sha256() {
-    try {
-      return MessageDigest.getInstance("SHA-256");
-    } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException("every JDK has SHA-256", e);
-    }
-  }
-
   /** Writes frames to a stream. */
   static final class FrameWriter {
     private final OutputStream out;
-    private final MessageDigest digest = sha256();
+    private final MessageDigest digest = Sha256.newDigest();
     private long size;
 
     FrameWriter(OutputStream out) {
@@ -109,7 +101,7 @@ final class BackupFormat {
   /** Reads frames from a stream. */
   static final class FrameReader {
     private final DataInputStream in;
-    private final MessageDigest digest = sha256();
+    private final MessageDigest digest = Sha256.newDigest();
     private long size;
 
     FrameReader(InputStream in) {

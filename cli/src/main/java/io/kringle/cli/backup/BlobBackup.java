@@ -28,10 +28,6 @@ final class BlobBackup {
   private final boolean allowsPartial;
   private long copied;
 
-  BlobBackup(NodeClient node) {
-    this(node, false);
-  }
-
   /** With {@code allowsPartial}, a blob that cannot be read is named in the file and skipped. */
   BlobBackup(NodeClient node, boolean allowsPartial) {
     this.allowsPartial = allowsPartial;
@@ -168,7 +164,7 @@ final class BlobBackup {
   }
 
   /** Prints a note about the content of all blobs to standard error, if the ring has any. */
-  void warnOfAll(String predicate) throws IOException {
+  void warnOfAll(String predicate) {
     LongSummaryStatistics lengths = new LongSummaryStatistics();
     try {
       ring.forEach(blob -> lengths.accept(blob.length()));

@@ -35,10 +35,6 @@ final class HttpBackupEndpoint implements BackupEndpoint {
   /** Until the node has responded once, a wrong address is likelier than a restart. */
   private volatile boolean hasResponded;
 
-  HttpBackupEndpoint(NodeClient node) {
-    this(node, false, Optional.empty());
-  }
-
   /** Creates an endpoint that reads only what is available, or a replica that was set aside. */
   HttpBackupEndpoint(NodeClient node, boolean isPartial, Optional<String> setAside) {
     this.node = node;
@@ -49,9 +45,7 @@ final class HttpBackupEndpoint implements BackupEndpoint {
   @Override
   public BackupService.Page read(Optional<String> cursor) {
     NodeRequest request =
-        node.post(AdminPaths.BACKUP)
-            .param("partial", Optional.of("true").filter(any -> isPartial))
-            .param("setAside", setAside);
+        node.post(AdminPaths.BACKUP).flag("partial", isPartial).param("setAside", setAside);
     return send(
             request.body(cursor.orElse("")).timeout(PAGE_TIMEOUT),
             failure -> isPartial ? failure : PartialReads.withHint(failure))

@@ -32,7 +32,7 @@ import picocli.CommandLine.Parameters;
       "The whole file is verified before anything is written. The ring is closed to clients until"
           + " the restore is finished; after an interruption, repeat the same command."
     })
-final class RestoreCommand implements Callable<Integer> {
+public final class RestoreCommand implements Callable<Integer> {
   static final int DEFAULT_EPOCHS = 16;
   private static final int MAX_EPOCHS = 1_024;
 
@@ -81,8 +81,8 @@ final class RestoreCommand implements Callable<Integer> {
     Arc ids = range.map(RestoreCommand::parse).orElse(Arc.CIRCLE);
     LongConsumer pacer = rate.pacer();
     NodeClient client = node.client();
-    BackupEndpoint ring = new HttpBackupEndpoint(client);
-    BlobBackup blobs = new BlobBackup(client);
+    BackupEndpoint ring = new HttpBackupEndpoint(client, false, Optional.empty());
+    BlobBackup blobs = new BlobBackup(client, false);
     VerifiedBackup backup = BackupCommand.verify(file);
     BackupSummary summary = backup.summary();
     Progress progress = Progress.of("bytes restored", summary.bytes());
@@ -121,8 +121,7 @@ final class RestoreCommand implements Callable<Integer> {
     return new Arc(Id.ofHex(range.substring(0, dots)), Id.ofHex(range.substring(dots + 2)));
   }
 
-  private void report(BackupSummary summary, boolean wrotePages, BlobBackup blobs)
-      throws IOException {
+  private void report(BackupSummary summary, boolean wrotePages, BlobBackup blobs) {
     if (wrotePages) {
       node.print(summary, "restored " + summary.text());
       if (summary.blobs() == 0) {

@@ -1,16 +1,15 @@
 package io.kringle.cli.backup;
 
+import io.kringle.cli.client.BoundedOperations;
 import io.kringle.cli.support.CommandFailure;
 import io.kringle.ring.Arc;
 import io.kringle.spi.RestorePlan;
 import java.io.IOException;
 import java.io.InputStream;
-import java.util.ArrayDeque;
-import java.util.Deque;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongConsumer;
 
 /** Writes a verified backup to a ring, with at most {@value #MAX_IN_FLIGHT} pages in flight. */
@@ -42,8 +41,7 @@ final class RestoreRun {
    *
    * @return false if an earlier run has already written all pages
    */
-  boolean restore(InputStream in) throws IOException {
-    VerifiedBackup.SecondPass file = backup.reread(in, progress);
+  boolean restore(InputStream file) throws IOException {
     boolean needsPages = ring.begin(plan);
     try {
       if (needsPages) {
@@ -61,41 +59,26 @@ final class RestoreRun {
 
   /** Passes on the blobs, which only an open ring can store. */
   void restoreBlobs(InputStream file, VerifiedBackup.BlobConsumer blobs) throws IOException {
-    backup.reread(file, progress).forEachBlob(blobs);
+    backup.forEachBlob(file, progress, blobs);
   }
 
   /** Writes the records with a prefix in a range to a ring in use, and returns their number. */
   long merge(InputStream file, String prefix, Arc range) throws IOException {
-    return writePages(backup.reread(file, progress), Optional.of(prefix), range);
+    return writePages(file, Optional.of(prefix), range);
   }
 
-  private long writePages(VerifiedBackup.SecondPass file, Optional<String> prefix, Arc range)
-      throws IOException {
-    Window window = new Window();
-    file.forEachPage(
+  private long writePages(InputStream file, Optional<String> prefix, Arc range) throws IOException {
+    BoundedOperations writes = new BoundedOperations(MAX_IN_FLIGHT);
+    AtomicLong merged = new AtomicLong();
+    backup.forEachPage(
+        file,
+        progress,
         page -> {
           byte[] selected = range.isCircle() ? page : backup.select(page, range);
-          window.shrinkTo(MAX_IN_FLIGHT - 1);
-          window.writes.add(
-              CompletableFuture.supplyAsync(() -> ring.write(plan, prefix, selected), writers));
+          Runnable write = () -> merged.addAndGet(ring.write(plan, prefix, selected));
+          writes.submit(() -> CompletableFuture.runAsync(write, writers));
         });
-    window.shrinkTo(0);
-    return window.merged;
-  }
-
-  /** The writes in flight, oldest first. */
-  private static final class Window {
-    final Deque<CompletableFuture<Integer>> writes = new ArrayDeque<>();
-    long merged;
-
-    void shrinkTo(int size) {
-      try {
-        while (writes.size() > size) {
-          merged += writes.remove().join();
-        }
-      } catch (CompletionException failure) {
-        throw CommandFailure.unwrap(failure);
-      }
-    }
+    writes.await();
+    return merged.get();
   }
 }

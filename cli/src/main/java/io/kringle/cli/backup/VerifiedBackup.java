@@ -100,80 +100,63 @@ final class VerifiedBackup {
     size = reader.size();
   }
 
-  /** Starts to read the file again; {@code progress} counts all pages before the blobs. */
-  SecondPass reread(InputStream in, LongConsumer progress) {
-    return new SecondPass(new BackupFormat.FrameReader(in), progress);
-  }
-
   /** Receives a blob, whose content it need not read. */
   interface BlobConsumer {
     void accept(BlobFrames.Header blob, InputStream content) throws IOException;
   }
 
   /**
-   * Reads either the pages of a verified file or its blobs. The methods throw a {@link
-   * CommandFailure} if the file has changed since it was verified.
+   * Reads the file again, and passes on the pages of the finished sections.
+   *
+   * @throws CommandFailure if the file has changed since it was verified
    */
-  final class SecondPass {
-    private final BackupFormat.FrameReader reader;
-    private final LongConsumer progress;
-
-    private SecondPass(BackupFormat.FrameReader reader, LongConsumer progress) {
-      this.reader = reader;
-      this.progress = progress;
-    }
-
-    /** Passes on the pages of the finished sections. */
-    void forEachPage(Consumer<byte[]> action) throws IOException {
-      long done = 0;
-      BackupFormat.Frame frame = nextUnchanged(reader);
-      for (int sections = 0; frame.type() != BackupFormat.END; frame = nextUnchanged(reader)) {
-        sections += frame.type() == BackupFormat.SECTION ? 1 : 0;
-        if (frame.type() == BackupFormat.PAGE && finished.get(sections)) {
-          action.accept(frame.payload());
-          done += frame.payload().length;
-          progress.accept(done);
-        }
-      }
-      requireSameEnd(frame);
-    }
-
-    /** Passes on the blobs that have all their content. */
-    void forEachBlob(BlobConsumer action) throws IOException {
-      if (wholeBlobs.isEmpty()) {
-        return;
-      }
-      long done = size - blobBytes;
-      BackupFormat.Frame frame = nextUnchanged(reader);
-      try {
-        for (int blobs = 0; frame.type() != BackupFormat.END; frame = reader.next()) {
-          if (frame.type() == BackupFormat.BLOB && wholeBlobs.get(++blobs)) {
-            BlobFrames.Header blob = BlobFrames.Header.decode(frame);
-            long shift = done - reader.size();
-            var content =
-                new BlobFrames.ContentStream(reader, blob, at -> progress.accept(at + shift));
-            action.accept(blob, content);
-            content.finish();
-            done = reader.size() + shift;
-          }
-        }
-      } catch (IllegalArgumentException fault) {
-        throw changed();
-      }
-      requireSameEnd(frame);
-    }
-
-    private void requireSameEnd(BackupFormat.Frame end) {
-      if (!Arrays.equals(end.payload(), digest)) {
-        throw changed();
+  void forEachPage(InputStream in, LongConsumer progress, Consumer<byte[]> action)
+      throws IOException {
+    BackupFormat.FrameReader reader = new BackupFormat.FrameReader(in);
+    long done = 0;
+    BackupFormat.Frame frame = nextUnchanged(reader);
+    for (int sections = 0; frame.type() != BackupFormat.END; frame = nextUnchanged(reader)) {
+      sections += frame.type() == BackupFormat.SECTION ? 1 : 0;
+      if (frame.type() == BackupFormat.PAGE && finished.get(sections)) {
+        action.accept(frame.payload());
+        done += frame.payload().length;
+        progress.accept(done);
       }
     }
   }
 
-  private static BackupFormat.Frame nextUnchanged(BackupFormat.FrameReader reader)
-      throws IOException {
+  /** Like {@link #forEachPage}, for the whole blobs; {@code progress} counts all pages first. */
+  void forEachBlob(InputStream in, LongConsumer progress, BlobConsumer action) throws IOException {
+    if (wholeBlobs.isEmpty()) {
+      return;
+    }
+    BackupFormat.FrameReader reader = new BackupFormat.FrameReader(in);
+    long done = size - blobBytes;
+    BackupFormat.Frame frame = nextUnchanged(reader);
     try {
-      return reader.next();
+      for (int blobs = 0; frame.type() != BackupFormat.END; frame = nextUnchanged(reader)) {
+        if (frame.type() == BackupFormat.BLOB && wholeBlobs.get(++blobs)) {
+          BlobFrames.Header blob = BlobFrames.Header.decode(frame);
+          long shift = done - reader.size();
+          var content =
+              new BlobFrames.ContentStream(reader, blob, at -> progress.accept(at + shift));
+          action.accept(blob, content);
+          content.finish();
+          done = reader.size() + shift;
+        }
+      }
+    } catch (IllegalArgumentException fault) {
+      throw changed();
+    }
+  }
+
+  private BackupFormat.Frame nextUnchanged(BackupFormat.FrameReader reader) throws IOException {
+    try {
+      BackupFormat.Frame frame = reader.next();
+      if (frame.type() == BackupFormat.END && !Arrays.equals(frame.payload(), digest)) {
+        throw changed();
+      }
+      return frame;
     } catch (IllegalArgumentException fault) {
       throw changed();
     }

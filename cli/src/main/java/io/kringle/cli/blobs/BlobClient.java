@@ -80,19 +80,9 @@ public final class BlobClient {
   }
 
   /** Passes on the descriptions of all blobs. */
-  public void forEach(InfoConsumer action) throws IOException {
+  public void forEach(Consumer<BlobJson.Info> action) {
     new Pager<>(() -> node.get(BlobPaths.BLOBS), BlobJson.Page.class, BlobJson.Page::next)
-        .forEach(
-            page -> {
-              for (BlobJson.Info blob : page.blobs()) {
-                action.accept(blob);
-              }
-            });
-  }
-
-  /** Receives the description of a blob. */
-  public interface InfoConsumer {
-    void accept(BlobJson.Info blob) throws IOException;
+        .forEach(page -> page.blobs().forEach(action));
   }
 
   /** Counts the bytes, and keeps a failure of the source distinct from one of the connection. */

@@ -7,6 +7,7 @@ import io.kringle.cli.client.ClientOptions;
 import io.kringle.cli.support.ArgumentChecks;
 import io.kringle.cli.support.CommandFailure;
 import io.kringle.cli.support.OutputPath;
+import io.kringle.cli.support.Progress;
 import io.kringle.cli.support.ProgressInputStream;
 import io.kringle.cli.support.TerminalEscapes;
 import io.kringle.cli.support.TextTable;
@@ -67,7 +68,7 @@ public final class BlobCommand {
         content = unchanged;
         length = unchanged.size();
       }
-      try (TransferBar bar = new TransferBar("bytes sent", length)) {
+      try (Progress bar = Progress.onTerminal("bytes sent", length)) {
         blob = blobs.put(content, length, name, copies, bar);
       }
     }
@@ -113,7 +114,7 @@ public final class BlobCommand {
   private static Downloaded copy(BlobClient blobs, String blob, OutputStream out)
       throws IOException {
     try (BlobDownload in = blobs.open(blob);
-        TransferBar bar = new TransferBar("bytes received", in.length())) {
+        Progress bar = Progress.onTerminal("bytes received", in.length())) {
       byte[] buffer = new byte[64 << 10];
       long copied = 0;
       for (int count = in.read(buffer); count >= 0; count = in.read(buffer)) {
@@ -126,7 +127,7 @@ public final class BlobCommand {
   }
 
   @Command(description = "List the blobs with their size, copies and names.")
-  void list(@Mixin ClientOptions node) throws IOException {
+  void list(@Mixin ClientOptions node) {
     new BlobClient(node.client()).forEach(blob -> node.print(blob, format(blob)));
   }
 

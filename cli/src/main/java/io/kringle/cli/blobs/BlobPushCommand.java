@@ -5,6 +5,7 @@ import io.kringle.cli.client.ClientOptions;
 import io.kringle.cli.support.CommandFailure;
 import io.kringle.cli.support.Exit;
 import io.kringle.cli.support.Plural;
+import io.kringle.cli.support.Progress;
 import io.kringle.cli.support.Terminal;
 import io.kringle.cli.support.TerminalEscapes;
 import java.util.ArrayList;
@@ -69,7 +70,7 @@ final class BlobPushCommand implements Runnable {
 
   /** Shows the average progress of the nodes that are still downloading. */
   private void showProgress(BlobClient blobs, CompletableFuture<BlobJson.Pushed> push) {
-    try (TransferBar bar = new TransferBar("bytes per node", blobs.status(blob).blob().length())) {
+    try (Progress bar = Progress.onTerminal("bytes per node", blobs.status(blob).blob().length())) {
       boolean isDone = false;
       while (!isDone) {
         isDone = push.thenApply(any -> true).completeOnTimeout(false, 1, TimeUnit.SECONDS).join();

@@ -67,7 +67,8 @@ public final class ClientOptions {
             .map(text -> parse(text.strip()))
             .toList();
     boolean usesTls = nodes.stream().anyMatch(node -> node.getScheme().equals("https"));
-    SSLContext tls = usesTls ? TrustedIssuers.context(issuers) : new NoTlsContext();
+    Optional<SSLContext> tls =
+        usesTls ? Optional.of(TrustedIssuers.context(issuers)) : Optional.empty();
     return new NodeClient(nodes, tls, TokenResolver.find(token, tokenFile));
   }
 

@@ -21,23 +21,20 @@ final class IdleTimeoutStream extends FilterInputStream {
 
   @Override
   public int read(byte[] bytes, int offset, int length) throws IOException {
-    CompletableFuture<Boolean> received = new CompletableFuture<>();
-    var unused =
-        received
-            .orTimeout(timeout.toMillis(), TimeUnit.MILLISECONDS)
-            .whenComplete((in, timedOut) -> closeIf(timedOut != null));
+    CompletableFuture<Void> idle =
+        new CompletableFuture<Void>()
+            .completeOnTimeout(null, timeout.toMillis(), TimeUnit.MILLISECONDS);
+    var unused = idle.thenRun(this::closeQuietly);
     try {
       return super.read(bytes, offset, length);
     } finally {
-      received.complete(true);
+      idle.cancel(false);
     }
   }
 
-  private void closeIf(boolean isIdle) {
+  private void closeQuietly() {
     try {
-      if (isIdle) {
-        close();
-      }
+      close();
     } catch (IOException broken) {
       // The reader sees the failure too.
     }

@@ -6,8 +6,11 @@ import java.net.URI;
 import java.net.http.HttpClient;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicReference;
 import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLParameters;
 
 /**
  * An HTTP client for one or more nodes of a ring. A request moves on to the next node only if it
@@ -19,50 +22,78 @@ import javax.net.ssl.SSLContext;
 public final class NodeClient {
   private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(5);
 
-  private final NodeAddresses addresses;
+  private final List<URI> nodes;
+  private final AtomicReference<URI> selected;
   private final HttpClient http;
   private final Optional<String> token;
 
   /** Creates a client for plain HTTP without a token. */
   public NodeClient(URI base) {
-    this(List.of(base), new NoTlsContext(), Optional.empty());
+    this(List.of(base), Optional.empty(), Optional.empty());
   }
 
-  NodeClient(List<URI> nodes, SSLContext tls, Optional<String> token) {
-    this(
-        nodes,
-        HttpClient.newBuilder()
-            .version(HttpClient.Version.HTTP_1_1)
-            .sslContext(tls)
-            .connectTimeout(CONNECT_TIMEOUT)
-            .build(),
-        token);
+  NodeClient(List<URI> nodes, Optional<SSLContext> tls, Optional<String> token) {
+    this(nodes, httpClient(tls), token);
   }
 
   private NodeClient(List<URI> nodes, HttpClient http, Optional<String> token) {
-    this.addresses = new NodeAddresses(nodes);
+    this.nodes = nodes.stream().distinct().toList();
+    this.selected = new AtomicReference<>(nodes.get(0));
     this.http = http;
     this.token = token;
   }
 
+  private static HttpClient httpClient(Optional<SSLContext> tls) {
+    HttpClient.Builder http =
+        HttpClient.newBuilder()
+            .version(HttpClient.Version.HTTP_1_1)
+            .connectTimeout(CONNECT_TIMEOUT);
+    if (tls.isPresent()) {
+      return http.sslContext(tls.get()).build();
+    }
+    // Plain HTTP never uses these stubs. Without them the JDK would load all trusted certificates,
+    // which takes a third of the time of a short command.
+    SSLContext none = new SSLContext(null, null, "none") {};
+    return http.sslContext(none).sslParameters(new SSLParameters()).build();
+  }
+
   /** Returns the address of the selected node. */
   public URI base() {
-    return addresses.selected();
+    return Objects.requireNonNull(selected.get());
   }
 
   /** Returns the number of nodes. */
   public int size() {
-    return addresses.all().size();
+    return nodes.size();
+  }
+
+  List<URI> nodes() {
+    return nodes;
+  }
+
+  HttpClient http() {
+    return http;
   }
 
   /** Returns a client that never leaves the node that is selected now. */
   public NodeClient pinned() {
-    return new NodeClient(List.of(base()), http, token);
+    return pinnedTo(base());
+  }
+
+  NodeClient pinnedTo(URI node) {
+    return new NodeClient(List.of(node), http, token);
   }
 
   /** Selects the next node, for a caller that may safely repeat its request. */
   public void advance() {
-    addresses.skip(base());
+    skip(base());
+  }
+
+  /** Returns the node after another one, and selects it unless the selection has moved on. */
+  URI skip(URI failed) {
+    URI next = nodes.get((nodes.indexOf(failed) + 1) % nodes.size());
+    selected.compareAndSet(failed, next);
+    return next;
   }
 
   public NodeRequest get(String path, String... values) {
@@ -89,7 +120,7 @@ public final class NodeClient {
       ArgumentChecks.notEmpty(path.substring(start + 1, end).split("[.:]", 2)[0], value);
       path.replace(start, end + 1, PercentEncoding.encode(value));
     }
-    return new NodeRequest(http, addresses, method, path.toString())
+    return new NodeRequest(this, method, path.toString())
         .header("Authorization", token.map(text -> "Bearer " + text));
   }
 }

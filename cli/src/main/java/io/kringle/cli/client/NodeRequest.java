@@ -10,7 +10,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.net.ConnectException;
 import java.net.URI;
-import java.net.http.HttpClient;
+import java.net.http.HttpConnectTimeoutException;
 import java.net.http.HttpHeaders;
 import java.net.http.HttpRequest;
 import java.net.http.HttpRequest.BodyPublishers;
@@ -19,7 +19,6 @@ import java.net.http.HttpResponse.BodyHandlers;
 import java.net.http.HttpTimeoutException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
-import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.StringJoiner;
@@ -27,6 +26,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.stream.Stream;
 import javax.net.ssl.SSLException;
 
 /**
@@ -42,8 +42,7 @@ public final class NodeRequest {
   /** A node sends no heartbeats while it waits for the next piece of a blob. */
   private static final Duration DOWNLOAD_IDLE_TIMEOUT = Duration.ofMinutes(5);
 
-  private final HttpClient http;
-  private final NodeAddresses addresses;
+  private final NodeClient client;
   private final String method;
   private final String path;
   private final StringJoiner query = new StringJoiner("&", "?", "").setEmptyValue("");
@@ -54,10 +53,9 @@ public final class NodeRequest {
   /** The node of the latest attempt. */
   private volatile URI base;
 
-  NodeRequest(HttpClient http, NodeAddresses addresses, String method, String path) {
-    this.http = http;
-    this.addresses = addresses;
-    this.base = addresses.selected();
+  NodeRequest(NodeClient client, String method, String path) {
+    this.client = client;
+    this.base = client.base();
     this.method = method;
     this.path = path;
   }
@@ -158,7 +156,13 @@ public final class NodeRequest {
 
   /** Sends the request and returns the response, whatever its status. */
   public NodeResponse exchange() {
-    return responseOf(exchangeAsync());
+    try {
+      return exchangeAsync().get();
+    } catch (ExecutionException e) {
+      throw unreachable(e.getCause() == null ? e : e.getCause());
+    } catch (InterruptedException e) {
+      throw CommandFailure.interrupted();
+    }
   }
 
   /** Like {@link #exchange}, but does not block. */
@@ -167,42 +171,31 @@ public final class NodeRequest {
   }
 
   private <T> CompletableFuture<HttpResponse<T>> sendAsync(HttpResponse.BodyHandler<T> handler) {
-    return sendAsync(handler, addresses.selected(), addresses.all().size());
+    return sendAsync(handler, client.base(), client.size());
   }
 
   private <T> CompletableFuture<HttpResponse<T>> sendAsync(
       HttpResponse.BodyHandler<T> handler, URI node, int attempts) {
     base = node;
-    CompletableFuture<HttpResponse<T>> response = http.sendAsync(build(), handler);
+    CompletableFuture<HttpResponse<T>> response = client.http().sendAsync(build(), handler);
     return attempts == 1
         ? response
         : response.exceptionallyCompose(
             failure ->
-                NodeAddresses.isUnsent(failure)
-                    ? sendAsync(handler, addresses.skip(node), attempts - 1)
+                isUnsent(failure)
+                    ? sendAsync(handler, client.skip(node), attempts - 1)
                     : CompletableFuture.failedFuture(failure));
-  }
-
-  /** Waits for the result of {@link #exchangeAsync}, and fails like {@link #exchange}. */
-  public NodeResponse responseOf(CompletableFuture<NodeResponse> pending) {
-    try {
-      return pending.get();
-    } catch (ExecutionException e) {
-      throw unreachable(e.getCause() == null ? e : e.getCause());
-    } catch (InterruptedException e) {
-      throw CommandFailure.interrupted();
-    }
   }
 
   /** Like {@link #send}, but waits as long as the node is alive. */
   public NodeResponse transfer() {
-    return awaitWhileAlive(noTimeout().exchangeAsync(), TIMEOUT).requireSuccess();
+    return awaitTransfer(noTimeout().exchangeAsync()).requireSuccess();
   }
 
   /** Like {@link #transfer}, but streams the body of the response, which the caller must close. */
   public Download download() throws IOException {
     HttpResponse<InputStream> response =
-        awaitWhileAlive(noTimeout().sendAsync(BodyHandlers.ofInputStream()), TIMEOUT);
+        awaitTransfer(noTimeout().sendAsync(BodyHandlers.ofInputStream()));
     InputStream content = new IdleTimeoutStream(response.body(), DOWNLOAD_IDLE_TIMEOUT);
     if (response.statusCode() / 100 != 2) {
       try (content) {
@@ -215,16 +208,23 @@ public final class NodeRequest {
   /** A successful response whose body is still arriving. */
   public record Download(HttpHeaders headers, InputStream content) {}
 
+  /** Like {@link #exchange}, but fails early if the node does not respond to a periodic probe. */
+  public NodeResponse exchangeWhileAlive(Duration interval) {
+    return awaitWhileAlive(exchangeAsync(), interval, TIMEOUT);
+  }
+
+  private <T> T awaitTransfer(CompletableFuture<T> pending) {
+    return awaitWhileAlive(pending, TIMEOUT, TIMEOUT.multipliedBy(4));
+  }
+
   /** Probes the node at each interval, because a node that hangs keeps its connections open. */
-  <T> T awaitWhileAlive(CompletableFuture<T> pending, Duration interval) {
+  <T> T awaitWhileAlive(CompletableFuture<T> pending, Duration interval, Duration probeTimeout) {
     try {
       while (true) {
         try {
           return pending.get(interval.toNanos(), TimeUnit.NANOSECONDS);
         } catch (TimeoutException stillRunning) {
-          new NodeRequest(http, new NodeAddresses(List.of(base)), "GET", AdminPaths.LIVENESS)
-              .timeout(interval.multipliedBy(4))
-              .exchange();
+          client.pinnedTo(base).get(AdminPaths.LIVENESS).timeout(probeTimeout).exchange();
         }
       }
     } catch (ExecutionException e) {
@@ -232,6 +232,7 @@ public final class NodeRequest {
     } catch (InterruptedException e) {
       throw CommandFailure.interrupted();
     } finally {
+      // Closes the connection of an unanswered request, which withdraws it.
       pending.cancel(true);
     }
   }
@@ -251,7 +252,7 @@ public final class NodeRequest {
     var pending = noTimeout().sendAsync(BodyHandlers.ofInputStream());
     try {
       HttpResponse<InputStream> response =
-          pending.get(openTimeout.toMillis() * addresses.all().size(), TimeUnit.MILLISECONDS);
+          pending.get(openTimeout.toMillis() * client.size(), TimeUnit.MILLISECONDS);
       if (response.statusCode() != 200) {
         throw rejected(response);
       }
@@ -277,6 +278,14 @@ public final class NodeRequest {
     }
   }
 
+  /** Returns whether no connection was established, so that the request had no effect. */
+  private static boolean isUnsent(Throwable failure) {
+    return Stream.of(failure, failure.getCause())
+        .anyMatch(
+            each ->
+                each instanceof ConnectException || each instanceof HttpConnectTimeoutException);
+  }
+
   private HttpRequest build() {
     timeout.ifPresent(builder::timeout);
     return builder.uri(base.resolve(path + query)).method(method, body).build();
@@ -288,9 +297,9 @@ public final class NodeRequest {
         return ofTheBody;
       }
     }
-    if (addresses.all().size() > 1 && NodeAddresses.isUnsent(cause)) {
+    if (client.size() > 1 && isUnsent(cause)) {
       return new CommandFailure(
-          Exit.UNAVAILABLE, "none of the nodes " + addresses.all() + " can be reached");
+          Exit.UNAVAILABLE, "none of the nodes " + client.nodes() + " can be reached");
     }
     return new CommandFailure(
         Exit.UNAVAILABLE,

@@ -22,11 +22,8 @@ final class TrustedIssuers {
     try {
       return file.isPresent() ? trusting(file.get()) : SSLContext.getDefault();
     } catch (IOException | GeneralSecurityException unusable) {
-      throw CommandFailure.usage(
-          "cannot read certificates from "
-              + file.map(Path::toString).orElse("the JDK")
-              + ": "
-              + unusable);
+      String source = file.map(Path::toString).orElse("the JDK");
+      throw CommandFailure.usage("cannot read certificates from " + source + ": " + unusable);
     }
   }
 

@@ -1,6 +1,7 @@
 package io.kringle.cli.demo;
 
 import io.kringle.NodeInfo;
+import io.kringle.cli.client.BoundedOperations;
 import io.kringle.cli.client.NodeClient;
 import io.kringle.cli.load.BulkLoader;
 import io.kringle.cli.load.LoadBatch;
@@ -42,7 +43,6 @@ final class Demo {
 
   private final DemoRing ring;
   private final PrintStream out;
-  private final boolean terminal = Terminal.isOut();
   private final long start = System.nanoTime();
 
   Demo(DemoRing ring, PrintStream out) {
@@ -85,8 +85,7 @@ final class Demo {
         "the demo loads the names of Unicode characters as sample data, but this JDK has only "
             + records.size()
             + " names; use a complete JDK");
-    Progress progress =
-        new Progress("loaded", done -> (double) done / records.size(), out, terminal);
+    Progress progress = progress("loaded", records.size());
     LoadCounts counts = new LoadCounts();
     BulkLoader loader = new BulkLoader(ring.clients(), LoadBatch.Target.RECORDS, counts, progress);
     for (int i = 0; i < records.size(); i++) {
@@ -96,11 +95,11 @@ final class Demo {
     progress.finish();
     DemoFailure.unless(
         counts.stored() == records.size() && counts.refused() == 0,
-        counts.refused() + " of " + records.size() + " records were refused: " + loader.refusals());
+        counts.refused() + " of " + records.size() + " records were refused: " + counts.refusals());
     return records;
   }
 
-  private void lookUp(List<UnicodeRecords.Row> records) throws InterruptedException {
+  private void lookUp(List<UnicodeRecords.Row> records) {
     step("Lookups are routed from any node to the owner of the key");
     Map<Integer, Integer> byHops = new ConcurrentSkipListMap<>();
     List<NodeClient> nodes = ring.clients();
@@ -121,7 +120,7 @@ final class Demo {
         (hops, count) -> print("  %d hop%s  %,5d lookups", hops, hops == 1 ? " " : "s", count));
   }
 
-  private void count() throws InterruptedException {
+  private void count() {
     int expected = NODES * UPDATES_PER_NODE;
     step("Five nodes update one record " + UPDATES_PER_NODE + " times each, concurrently");
     DemoCounter counter = new DemoCounter("counter");
@@ -187,17 +186,19 @@ final class Demo {
     return ring.nameOf(location.leader().map(NodeInfo.Member::id).orElse(""));
   }
 
-  private void readBack(List<UnicodeRecords.Row> records) throws InterruptedException {
+  private void readBack(List<UnicodeRecords.Row> records) {
     step("Every record is read back and compared");
-    Progress progress =
-        new Progress("compared", done -> (double) done / records.size(), out, terminal);
+    Progress progress = progress("compared", records.size());
     compare(records, ring.clients(), progress);
     progress.finish();
   }
 
+  private Progress progress(String label, int total) {
+    return new Progress(label, done -> (double) done / total, out, Terminal.isOut());
+  }
+
   /** Reads a sample of the records through one node. */
-  private void readThrough(String name, List<UnicodeRecords.Row> records)
-      throws InterruptedException {
+  private void readThrough(String name, List<UnicodeRecords.Row> records) {
     List<UnicodeRecords.Row> some =
         IntStream.range(0, records.size()).filter(i -> i % 20 == 0).mapToObj(records::get).toList();
     compare(some, List.of(ring.client(name)), done -> {});
@@ -205,8 +206,7 @@ final class Demo {
   }
 
   private static void compare(
-      List<UnicodeRecords.Row> records, List<NodeClient> nodes, LongConsumer progress)
-      throws InterruptedException {
+      List<UnicodeRecords.Row> records, List<NodeClient> nodes, LongConsumer progress) {
     BoundedOperations reads = new BoundedOperations(CONCURRENT_BATCHES);
     AtomicLong compared = new AtomicLong();
     for (int i = 0; i < records.size(); i += BATCH_SIZE) {

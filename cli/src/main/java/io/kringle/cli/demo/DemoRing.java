@@ -20,8 +20,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
+import java.util.concurrent.Executor;
 import java.util.stream.Stream;
 
 /** Manages the node processes of the demo and their temporary directory. Closing is idempotent. */
@@ -47,17 +46,13 @@ final class DemoRing implements AutoCloseable {
   void start(List<String> names) {
     startOne(names.get(0), "");
     String seed = process(names.get(0)).listen();
-    ExecutorService starters = Executors.newFixedThreadPool(names.size());
-    try {
-      CompletableFuture.allOf(
-              names.stream()
-                  .skip(1)
-                  .map(name -> CompletableFuture.runAsync(() -> startOne(name, seed), starters))
-                  .toArray(CompletableFuture[]::new))
-          .join();
-    } finally {
-      starters.shutdown();
-    }
+    Executor threads = task -> new Thread(task).start();
+    CompletableFuture.allOf(
+            names.stream()
+                .skip(1)
+                .map(name -> CompletableFuture.runAsync(() -> startOne(name, seed), threads))
+                .toArray(CompletableFuture[]::new))
+        .join();
   }
 
   /** Starts a node, or restarts it with its existing data. */

@@ -1,5 +1,6 @@
 package io.kringle.cli.demo;
 
+import io.kringle.cli.client.BoundedOperations;
 import io.kringle.cli.client.EventStreamReader;
 import io.kringle.cli.client.NodeClient;
 import io.kringle.pubsub.http.TopicPaths;

@@ -19,7 +19,7 @@ import picocli.CommandLine.Parameters;
     name = "lease",
     description = "Run a command under a lease; list and revoke leases.",
     subcommands = LeaseRunCommand.class)
-final class LeaseCommand {
+public final class LeaseCommand {
   static String describe(LeaseJson.Held lease) {
     Duration age = Duration.ofMillis(lease.ageMillis());
     return "held by %s, token %s, age %s:%02d:%02d, ttl %s%s%s"

@@ -7,12 +7,11 @@ import io.kringle.cli.client.NodeResponse;
 import io.kringle.cli.process.NanoDeadlines;
 import io.kringle.cli.support.CommandFailure;
 import io.kringle.cli.support.Exit;
-import io.kringle.http.model.AdminPaths;
 import io.kringle.http.model.ProblemJson;
 import io.kringle.leases.http.LeaseJson;
+import io.kringle.testkit.Pause;
 import java.time.Duration;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
 /** Waits for a lease on behalf of the CLI, and repeats the HTTP request if the node fails. */
@@ -56,24 +55,15 @@ final class LeaseWaiter {
           System.err.println("kringle: retrying: " + failure.getMessage());
         }
         nodes.advance();
-        NanoDeadlines.pause(RETRY_DELAY);
+        Pause.of(RETRY_DELAY);
       }
     }
   }
 
   /** Returns empty if the lease does not become free in time. */
-  private Optional<LeaseJson.Granted> attempt(Duration wait) throws InterruptedException {
+  private Optional<LeaseJson.Granted> attempt(Duration wait) {
     NodeRequest acquire = request.apply(nodes.pinned()).param("wait", wait).waitLonger(wait);
-    CompletableFuture<NodeResponse> pending = acquire.exchangeAsync();
-    try {
-      while (!NanoDeadlines.await(pending, System.nanoTime() + PROBE_INTERVAL.toNanos())) {
-        nodes.pinned().get(AdminPaths.LIVENESS).exchange();
-      }
-    } finally {
-      // Closes the connection of an unanswered request, which withdraws it.
-      pending.cancel(true);
-    }
-    NodeResponse response = acquire.responseOf(pending);
+    NodeResponse response = acquire.exchangeWhileAlive(PROBE_INTERVAL);
     if (response.status() == 502 || response.status() == 504) {
       throw new CommandFailure(Exit.UNAVAILABLE, response.problem());
     }

@@ -17,7 +17,7 @@ import picocli.CommandLine.Parameters;
     name = "pool",
     description =
         "Manage resource pools: sets of named resources, each leased to one client at a time.")
-final class PoolCommand {
+public final class PoolCommand {
   static final class ResourceNames {
     @Parameters(index = "0", paramLabel = "POOL", description = "The pool.")
     String pool = "";

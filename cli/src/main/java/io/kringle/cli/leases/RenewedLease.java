@@ -6,6 +6,7 @@ import io.kringle.cli.client.NodeResponse;
 import io.kringle.cli.process.NanoDeadlines;
 import io.kringle.leases.http.LeaseJson;
 import io.kringle.leases.http.LeasePaths;
+import io.kringle.testkit.Pause;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -92,7 +93,7 @@ final class RenewedLease {
           NanoDeadlines.await(rejection, sentAt + interval);
         } else {
           nodes.advance();
-          NanoDeadlines.pause(RETRY_DELAY);
+          Pause.of(RETRY_DELAY);
         }
       }
     } catch (InterruptedException released) {

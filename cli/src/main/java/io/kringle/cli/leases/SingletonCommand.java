@@ -17,7 +17,7 @@ import picocli.CommandLine.Parameters;
  * instances.
  */
 @Command(name = "singleton", description = "List the instances of singletons.")
-final class SingletonCommand {
+public final class SingletonCommand {
   private static String format(LeaseJson.Slot slot) {
     String empty = "no instance, " + Plural.of(slot.candidates(), "node") + " ready";
     return "%s #%s: %s"

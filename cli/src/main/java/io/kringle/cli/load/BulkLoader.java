@@ -2,18 +2,15 @@ package io.kringle.cli.load;
 
 import io.kringle.cli.client.NodeClient;
 import io.kringle.cli.support.CommandFailure;
-import io.kringle.cli.support.TerminalEscapes;
 import io.kringle.common.Bytes;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.HashSet;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
@@ -27,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  * <p>A batch is sent as soon as a slot is free, with all waiting rows. Batches therefore grow with
  * the load on the nodes, and no row waits for more input.
  */
-public final class BulkLoader implements LoadBatch.Listener {
+public final class BulkLoader {
   private static final int MAX_BATCHES_IN_FLIGHT = 6;
 
   private static final int MAX_ROWS = 500;
@@ -38,7 +35,6 @@ public final class BulkLoader implements LoadBatch.Listener {
   private static final int MAX_BYTES = 1 << 20;
 
   private static final Duration INITIAL_BACKOFF = Duration.ofMillis(100);
-  private static final int MAX_REFUSALS = 1_000;
 
   private final List<NodeClient> nodes;
   private final LoadBatch.Target target;
@@ -46,7 +42,6 @@ public final class BulkLoader implements LoadBatch.Listener {
   private final LongConsumer progress;
   private final Duration initialBackoff;
   private final AtomicInteger nextNode = new AtomicInteger();
-  private final ConcurrentLinkedQueue<Refusal> refusals = new ConcurrentLinkedQueue<>();
 
   /** Holds at most one batch of rows, in input order; {@link #put} blocks when it is full. */
   private final ArrayDeque<LoadBatch.Row> waiting = new ArrayDeque<>();
@@ -113,7 +108,7 @@ public final class BulkLoader implements LoadBatch.Listener {
       List<LoadBatch.Row> batch = rows;
       NodeClient node = nodes.get(Math.floorMod(nextNode.getAndIncrement(), nodes.size()));
       var unused =
-          new LoadBatch(node, target, initialBackoff, this)
+          new LoadBatch(node, target, initialBackoff, counts, progress)
               .send(batch, 1)
               .whenComplete((done, failure) -> completed(batch, failure));
     }
@@ -153,42 +148,9 @@ public final class BulkLoader implements LoadBatch.Listener {
     sendBatches();
   }
 
-  @Override
-  public void stored(LoadBatch.Row row, boolean isNew) {
-    counts.created.addAndGet(isNew ? 1 : 0);
-    progress.accept(counts.stored.incrementAndGet());
-  }
-
-  @Override
-  public void retried() {
-    counts.retried.incrementAndGet();
-  }
-
-  @Override
-  public void refused(LoadBatch.Row row, String reason) {
-    // The keys of an ordered target are generated, and mean nothing to the user.
-    recordRefusal(
-        row.line(),
-        target.isOrdered() ? reason : "key '" + TerminalEscapes.text(row.key()) + "': " + reason);
-  }
-
+  /** Counts a row that cannot be read. */
   public void refuse(long line, String reason) {
     counts.read.incrementAndGet();
-    recordRefusal(line, reason);
+    counts.refuse(line, reason);
   }
-
-  private void recordRefusal(long line, String reason) {
-    counts.refused.incrementAndGet();
-    if (refusals.size() < MAX_REFUSALS) {
-      refusals.add(new Refusal(line, reason));
-    }
-  }
-
-  /** Returns the first {@value #MAX_REFUSALS} refused rows, sorted by line. */
-  public List<Refusal> refusals() {
-    return refusals.stream().sorted(Comparator.comparingLong(Refusal::line)).toList();
-  }
-
-  /** A row that was not stored. */
-  record Refusal(long line, String reason) {}
 }

@@ -5,6 +5,7 @@ import io.kringle.cli.client.NodeRequest;
 import io.kringle.cli.client.NodeResponse;
 import io.kringle.cli.support.CommandFailure;
 import io.kringle.cli.support.Exit;
+import io.kringle.cli.support.TerminalEscapes;
 import io.kringle.common.Bytes;
 import io.kringle.http.model.JsonBytes;
 import io.kringle.store.http.StoreJson;
@@ -18,6 +19,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongConsumer;
 
 /**
  * Sends one batch of rows to a node. Rows that fail temporarily or get no response are retried,
@@ -32,24 +34,20 @@ public final class LoadBatch {
   private final NodeClient node;
   private final Target target;
   private final Duration initialBackoff;
-  private final Listener listener;
+  private final LoadCounts counts;
+  private final LongConsumer progress;
 
-  LoadBatch(NodeClient node, Target target, Duration initialBackoff, Listener listener) {
+  LoadBatch(
+      NodeClient node,
+      Target target,
+      Duration initialBackoff,
+      LoadCounts counts,
+      LongConsumer progress) {
     this.node = node;
     this.target = target;
     this.initialBackoff = initialBackoff;
-    this.listener = listener;
-  }
-
-  /** Receives the result of each row. */
-  interface Listener {
-    /** {@code isNew} is the verdict of the last attempt, so it may be false after a retry. */
-    void stored(Row row, boolean isNew);
-
-    void refused(Row row, String reason);
-
-    /** Called when a row is retried for the first time. */
-    void retried();
+    this.counts = counts;
+    this.progress = progress;
   }
 
   /** The destination of a load. */
@@ -116,15 +114,13 @@ public final class LoadBatch {
         .exchangeAsync()
         .handle(
             (response, failure) ->
-                failure == null
-                    ? report(rows, response)
-                    : new Retry(
-                        rows,
-                        "the node at "
-                            + node.base()
-                            + " cannot be reached: "
-                            + failure.getMessage()))
+                failure == null ? report(rows, response) : unreachable(rows, failure))
         .thenCompose(retry -> retry(retry, attempt));
+  }
+
+  private Retry unreachable(List<Row> rows, Throwable failure) {
+    return new Retry(
+        rows, "the node at " + node.base() + " cannot be reached: " + failure.getMessage());
   }
 
   private Retry report(List<Row> rows, NodeResponse response) {
@@ -142,9 +138,13 @@ public final class LoadBatch {
         failed.add(rows.get(i));
         reason = reason.isEmpty() ? detail : reason;
       } else if (status == 200 || status == 201) {
-        listener.stored(rows.get(i), status == 201);
+        // After a retry, a row that the first attempt has created does not count as new.
+        counts.created.addAndGet(status == 201 ? 1 : 0);
+        progress.accept(counts.stored.incrementAndGet());
       } else {
-        listener.refused(rows.get(i), detail);
+        // The keys of an ordered target are generated, and mean nothing to the user.
+        String key = "key '" + TerminalEscapes.text(rows.get(i).key()) + "': ";
+        counts.refuse(rows.get(i).line(), target.isOrdered() ? detail : key + detail);
       }
     }
     return new Retry(failed, reason);
@@ -157,16 +157,11 @@ public final class LoadBatch {
     if (attempt == MAX_ATTEMPTS) {
       throw new CommandFailure(
           Exit.UNAVAILABLE,
-          "line "
-              + retry.rows().get(0).line()
-              + ": "
-              + retry.reason()
-              + "; tried "
-              + MAX_ATTEMPTS
-              + " times");
+          "line %s: %s; tried %s times"
+              .formatted(retry.rows().get(0).line(), retry.reason(), MAX_ATTEMPTS));
     }
     if (attempt == 1) {
-      retry.rows().forEach(row -> listener.retried());
+      counts.retried.addAndGet(retry.rows().size());
     }
     // Exponential back-off with up to 50 % jitter.
     long base = Math.min(MAX_BACKOFF.toMillis(), initialBackoff.toMillis() << (attempt - 1));

@@ -51,14 +51,14 @@ public final class LoadRun {
         Progress.onStandardError("loaded", stored -> source.fraction() * counts.fraction());
     BulkLoader loader = new BulkLoader(List.of(client), target, counts, progress);
     long start = System.nanoTime();
-    Thread hook = new Thread(() -> summarize(loader, progress, start));
+    Thread hook = new Thread(() -> summarize(progress, start));
     Runtime.getRuntime().addShutdownHook(hook);
     try {
       feeder.feed(loader);
       loader.finish();
     } finally {
       if (removeHook(hook) && wantsSummary.getAsBoolean()) {
-        summarize(loader, progress, start);
+        summarize(progress, start);
       }
     }
     return counts.refused() == 0 ? Exit.DONE : Exit.FAILED;
@@ -73,13 +73,13 @@ public final class LoadRun {
     }
   }
 
-  private void summarize(BulkLoader loader, Progress progress, long start) {
+  private void summarize(Progress progress, long start) {
     progress.finish();
     double seconds = (System.nanoTime() - start) / 1e9;
-    for (BulkLoader.Refusal refusal : loader.refusals()) {
+    for (LoadCounts.Refusal refusal : counts.refusals()) {
       System.err.println("  line " + refusal.line() + ": " + refusal.reason());
     }
-    long unlisted = counts.refused() - loader.refusals().size();
+    long unlisted = counts.refused() - counts.refusals().size();
     if (unlisted > 0) {
       System.err.println("  and " + unlisted + " more");
     }

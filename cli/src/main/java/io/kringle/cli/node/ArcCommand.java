@@ -14,7 +14,7 @@ import picocli.CommandLine.Parameters;
     name = "arc",
     description = "List the arcs of the ring, or recover an arc.",
     subcommands = ArcRecoverCommand.class)
-final class ArcCommand implements Runnable {
+public final class ArcCommand implements Runnable {
   @Mixin private final ClientOptions options = new ClientOptions();
 
   @Override
@@ -49,7 +49,7 @@ final class ArcCommand implements Runnable {
           String number) {
     ArgumentChecks.matches(
         "[0-9A-Fa-f]{1,16}", "NUMBER", "a hexadecimal number from 'status'", number);
-    node.singleClient().delete(AdminPaths.SET_ASIDE, number).exchange().requireSuccess();
+    node.singleClient().delete(AdminPaths.SET_ASIDE, number).send();
     node.print(Map.of("discarded", number), "discarded");
   }
 }

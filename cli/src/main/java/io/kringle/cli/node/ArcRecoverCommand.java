@@ -71,10 +71,14 @@ final class ArcRecoverCommand implements Callable<Integer> {
             .json(new RingJson.RecoveryRequest(acceptDataLoss, acceptIncomplete))
             .read(RingJson.Recovery.class);
     node.print(recovery, format(recovery));
-    if (recovery.recovered()) {
+    return exitCode(recovery.recovered(), recovery.obstacles());
+  }
+
+  private static int exitCode(boolean isRecovered, List<String> obstacles) {
+    if (isRecovered) {
       return Exit.DONE;
     }
-    return recovery.obstacles().isEmpty() ? Exit.USAGE : Exit.FAILED;
+    return obstacles.isEmpty() ? Exit.USAGE : Exit.FAILED;
   }
 
   private int recoverGap() {
@@ -97,10 +101,7 @@ final class ArcRecoverCommand implements Callable<Integer> {
             .timeout(Duration.ofMinutes(1))
             .read(RingJson.RecoveredGap.class);
     node.print(gap, format(gap));
-    if (gap.recovered()) {
-      return Exit.DONE;
-    }
-    return gap.obstacles().isEmpty() ? Exit.USAGE : Exit.FAILED;
+    return exitCode(gap.recovered(), gap.obstacles());
   }
 
   private static String padded(String prefix) {
@@ -108,16 +109,11 @@ final class ArcRecoverCommand implements Callable<Integer> {
   }
 
   private static String format(RingJson.RecoveredGap gap) {
-    StringBuilder text =
-        new StringBuilder(
-            LineWrapper.lines("gap      ", INDENT, "  ", List.of(gap.from(), "to " + gap.to())));
+    List<String> range = List.of(gap.from(), "to " + gap.to());
+    StringBuilder text = new StringBuilder(LineWrapper.lines("gap      ", INDENT, "  ", range));
     for (RingJson.Absent member : gap.absent()) {
-      text.append(
-          LineWrapper.lines(
-              "absent   ",
-              INDENT + 2,
-              "  ",
-              List.of(member.name(), member.endpoint(), member.state())));
+      List<String> fields = List.of(member.name(), member.endpoint(), member.state());
+      text.append(LineWrapper.lines("absent   ", INDENT + 2, "  ", fields));
     }
     if (gap.recovered()) {
       text.append("recovered: the range is empty and usable. To bring its records back:\n")

@@ -11,7 +11,7 @@ import picocli.CommandLine.Parameters;
 
 /** Groups the commands for suspended collections. */
 @Command(name = "collection", description = "Delete a collection that is suspended after a fault.")
-final class CollectionCommand {
+public final class CollectionCommand {
   @Command(
       description = {
         "Delete a suspended collection, such as a partition of a queue, with all its data.",
@@ -22,11 +22,7 @@ final class CollectionCommand {
       @Parameters(paramLabel = "ID", description = "The id that 'kringle status' shows.")
           String id) {
     ArgumentChecks.matches("[0-9a-f]{40}", "ID", "40 hexadecimal digits from 'status'", id);
-    node.singleClient()
-        .delete(AdminPaths.COLLECTION, id)
-        .timeout(Duration.ofMinutes(1))
-        .exchange()
-        .requireSuccess();
+    node.singleClient().delete(AdminPaths.COLLECTION, id).timeout(Duration.ofMinutes(1)).send();
     node.print(Map.of("deleted", id), "deleted");
   }
 }

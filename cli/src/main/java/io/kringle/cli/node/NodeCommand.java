@@ -21,7 +21,7 @@ import picocli.CommandLine.Option;
           + " ring. Without --seeds and without existing data, it starts a new ring.",
       "Ctrl-C or SIGTERM shuts the node down gracefully."
     })
-final class NodeCommand implements Callable<Integer> {
+public final class NodeCommand implements Callable<Integer> {
   @Option(
       names = "--listen",
       paramLabel = "HOST:PORT",

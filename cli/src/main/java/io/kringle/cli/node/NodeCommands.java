@@ -1,20 +1,153 @@
 package io.kringle.cli.node;
 
+import io.kringle.LeaveProgress;
+import io.kringle.cli.client.ClientOptions;
+import io.kringle.cli.client.NodeClient;
+import io.kringle.cli.support.CommandFailure;
+import io.kringle.cli.support.Exit;
+import io.kringle.cli.support.LineWrapper;
+import io.kringle.cli.support.Progress;
+import io.kringle.cli.support.TerminalEscapes;
+import io.kringle.http.model.AdminPaths;
+import io.kringle.http.model.RingJson;
+import io.kringle.testkit.Pause;
+import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
 
-/** Lists the top-level commands that run a node and operate its ring. */
+/** Shows the ring and the location of a key, and decommissions a node. */
 public final class NodeCommands {
-  /** The commands, in the order of the help. */
-  public static final List<Class<?>> ALL =
-      List.of(
-          NodeCommand.class,
-          LeaveCommand.class,
-          RebalanceCommand.class,
-          StatusCommand.class,
-          RingCommand.class,
-          LocateCommand.class,
-          ArcCommand.class,
-          CollectionCommand.class);
+  private static final String INDENT = " ".repeat(9);
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(300);
 
   private NodeCommands() {}
+
+  @Command(
+      description =
+          "Show all nodes with their names, tags and the key ranges that they own, and all arcs"
+              + " (replicated key ranges) with the nodes that store them.")
+  static void ring(@Mixin ClientOptions node) {
+    node.print(node.client().get(AdminPaths.NODES), RingJson.Ring.class, RingDiagram::of);
+  }
+
+  @Command(
+      description = "Show the id and arc of a key, its daddy node (the leader) and its replicas.")
+  static void locate(
+      @Mixin ClientOptions node,
+      @Parameters(paramLabel = "KEY", description = "The key.") String key) {
+    node.print(
+        node.client().get(AdminPaths.LOCATE, key), RingJson.Location.class, NodeCommands::format);
+  }
+
+  static String format(RingJson.Location location) {
+    RingJson.Range arc = location.arc();
+    Optional<List<String>> leader =
+        location.leader().map(peer -> List.of(peer.id(), peer.endpoint()));
+    StringBuilder text = new StringBuilder();
+    text.append(row("key      ", List.of(TerminalEscapes.text(location.key()))));
+    text.append(row("id       ", List.of(location.id())));
+    text.append(row("arc      ", List.of(arc.number().orElse(""), arc.from(), "to " + arc.to())));
+    text.append(row("term     ", List.of(String.valueOf(location.term()))));
+    text.append(row("daddy    ", leader.orElse(List.of("unknown"))));
+    String label = "members  ";
+    for (RingJson.Member member : location.members()) {
+      text.append(row(label, fields(member)));
+      label = INDENT;
+    }
+    for (RingJson.Member learner : location.learners()) {
+      List<String> fields = fields(learner);
+      fields.add("catching up");
+      text.append(row(label, fields));
+    }
+    String health = ArcFormatter.health(location.health(), location.problems());
+    return text + LineWrapper.words("health   ", INDENT.length(), health).stripTrailing();
+  }
+
+  private static String row(String label, List<String> fields) {
+    return LineWrapper.lines(label, INDENT.length(), "  ", fields);
+  }
+
+  private static List<String> fields(RingJson.Member member) {
+    List<String> fields = new ArrayList<>(List.of(member.id(), member.endpoint()));
+    if (member.lag().orElse(0) > 0) {
+      fields.add(member.lag().getAsLong() + " entries behind");
+    }
+    return fields;
+  }
+
+  @Command(
+      description = {
+        "Remove a node from its ring permanently.",
+        "Other nodes copy the node's data and take over its arcs (key ranges), and then its process"
+            + " exits. To stop a node temporarily, use Ctrl-C or SIGTERM instead.",
+        "Exits 1 if too few replicas would remain. Interrupting this command does not stop the node"
+            + " from leaving; use --cancel for that."
+      })
+  static int leave(
+      @Mixin ClientOptions node,
+      @Option(
+              names = "--force",
+              description =
+                  "Leave even if too few nodes would remain to hold all replicas of the data."
+                      + " The node still stays if it has the last copy of anything.")
+          boolean force,
+      @Option(
+              names = "--timeout",
+              paramLabel = "TIME",
+              defaultValue = "10m",
+              description = "Time after which the node gives up leaving. Default: 10m.")
+          Duration timeout,
+      @Option(
+              names = "--cancel",
+              description =
+                  "Cancel an earlier 'leave' that is still in progress, so that the node stays in"
+                      + " the ring.")
+          boolean cancel)
+      throws InterruptedException {
+    NodeClient client = node.singleClient();
+    if (cancel) {
+      node.print(
+          client.delete(AdminPaths.LEAVE),
+          LeaveProgress.class,
+          status -> status.state().name().toLowerCase(Locale.ROOT).replace('_', '-'));
+      return Exit.DONE;
+    }
+    var request = new RingJson.LeaveRequest(force, Optional.of(timeout.toMillis() + "ms"));
+    LeaveProgress status = client.post(AdminPaths.LEAVE).json(request).read(LeaveProgress.class);
+    status.obstacles().forEach(obstacle -> System.err.println("kringle: warning: " + obstacle));
+    boolean hasArcs = status.initialArcs() > 0;
+    int total = Math.max(1, status.initialArcs());
+    Progress progress = Progress.of("arcs handed over", total);
+    while (status.state() == LeaveProgress.State.DRAINING) {
+      progress.accept(total - status.arcs());
+      Pause.of(POLL_INTERVAL);
+      status = client.get(AdminPaths.LEAVE).read(LeaveProgress.class);
+    }
+    if (hasArcs) {
+      progress.finish();
+    }
+    if (status.state() != LeaveProgress.State.LEFT) {
+      throw CommandFailure.failed("the node did not leave: " + status.detail());
+    }
+    awaitShutdown(client);
+    node.print(status, "left");
+    return Exit.DONE;
+  }
+
+  private static void awaitShutdown(NodeClient client) throws InterruptedException {
+    try {
+      while (true) {
+        client.get(AdminPaths.LEAVE).send();
+        Pause.of(POLL_INTERVAL);
+      }
+    } catch (CommandFailure stopped) {
+      // The node no longer responds.
+    }
+  }
 }

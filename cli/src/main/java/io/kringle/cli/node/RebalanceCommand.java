@@ -36,7 +36,7 @@ import picocli.CommandLine.Option;
           + " id. If this command is interrupted, the current move continues; run it again for the"
           + " others."
     })
-final class RebalanceCommand implements Callable<Integer> {
+public final class RebalanceCommand implements Callable<Integer> {
   private static final Duration POLL_INTERVAL = Duration.ofMillis(500);
 
   @Mixin private final ClientOptions node = new ClientOptions();

@@ -32,11 +32,8 @@ public final class RingDiagram {
 
   /** Returns the diagram, wrapped at 80 columns. */
   public static String of(RingJson.Ring ring) {
-    List<Node> nodes =
-        ring.nodes().stream()
-            .map(RingDiagram::node)
-            .sorted(Comparator.comparing(Node::id))
-            .toList();
+    List<RingJson.Node> nodes =
+        ring.nodes().stream().sorted(Comparator.comparing(node -> Id.ofHex(node.id()))).toList();
     StringBuilder text = new StringBuilder();
     boolean drawn = nodes.size() <= MAX_DRAWN_NODES;
     if (drawn) {
@@ -53,29 +50,16 @@ public final class RingDiagram {
     return text.toString();
   }
 
-  private static Node node(RingJson.Node node) {
-    Arc arc = new Arc(Id.ofHex(node.arc().from()), Id.ofHex(node.arc().to()));
-    return new Node(
-        Id.ofHex(node.id()),
-        node.endpoint(),
-        arc,
-        profile(node.name(), node.state(), node.version(), node.zone(), node.tags()));
+  private static Arc arc(RingJson.Node node) {
+    return new Arc(Id.ofHex(node.arc().from()), Id.ofHex(node.arc().to()));
   }
 
-  private static String lines(String symbol, Node node) {
-    String owns =
-        String.format(
-            Locale.ROOT,
-            "owns %s to %s, %.1f %%",
-            node.arc().from().brief(),
-            node.arc().to().brief(),
-            100 * fraction(node.arc()));
-    return LineWrapper.lines(
-            "  " + symbol + "  ",
-            INDENT,
-            "  ",
-            List.of(node.id().toString(), node.endpoint(), owns))
-        + node.profile();
+  private static String lines(String symbol, RingJson.Node node) {
+    String range = arc(node).from().brief() + " to " + arc(node).to().brief();
+    String owns = String.format(Locale.ROOT, "owns %s, %.1f %%", range, 100 * share(node));
+    List<String> fields = List.of(node.id(), node.endpoint(), owns);
+    return LineWrapper.lines("  " + symbol + "  ", INDENT, "  ", fields)
+        + profile(node.name(), node.state(), node.version(), node.zone(), node.tags());
   }
 
   private static String lines(RingJson.Absent node) {
@@ -93,7 +77,7 @@ public final class RingDiagram {
 
   /** Returns the fraction of all ids that a node owns. */
   static double share(RingJson.Node node) {
-    return fraction(node(node).arc());
+    return fraction(arc(node));
   }
 
   /** Returns the fraction of all ids in an arc. */
@@ -111,7 +95,7 @@ public final class RingDiagram {
     return high / CIRCLE;
   }
 
-  private static String circle(List<Node> nodes) {
+  private static String circle(List<RingJson.Node> nodes) {
     char[][] canvas = new char[ROWS][COLUMNS];
     for (char[] row : canvas) {
       Arrays.fill(row, ' ');
@@ -122,7 +106,7 @@ public final class RingDiagram {
       plot(canvas, turn, Character.toLowerCase(owner(nodes, id)));
     }
     for (int i = 0; i < nodes.size(); i++) {
-      plot(canvas, turn(nodes.get(i).id()), letter(i));
+      plot(canvas, turn(Id.ofHex(nodes.get(i).id())), letter(i));
     }
     StringBuilder text = new StringBuilder();
     for (char[] row : canvas) {
@@ -131,9 +115,9 @@ public final class RingDiagram {
     return text.toString();
   }
 
-  private static char owner(List<Node> nodes, Id id) {
+  private static char owner(List<RingJson.Node> nodes, Id id) {
     for (int i = 0; i < nodes.size(); i++) {
-      if (nodes.get(i).arc().contains(id)) {
+      if (arc(nodes.get(i)).contains(id)) {
         return letter(i);
       }
     }
@@ -150,6 +134,4 @@ public final class RingDiagram {
   private static char letter(int index) {
     return (char) ('A' + index);
   }
-
-  private record Node(Id id, String endpoint, Arc arc, String profile) {}
 }

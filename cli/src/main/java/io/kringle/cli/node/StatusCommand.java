@@ -34,7 +34,7 @@ import picocli.CommandLine.Option;
           + " there is a problem or a risk, and with 5 if some keys are unavailable or no node can"
           + " be reached."
     })
-final class StatusCommand implements Callable<Integer> {
+public final class StatusCommand implements Callable<Integer> {
   private static final String NONE = "-";
 
   /** Keeps the text to about one screen; an outage causes a problem for each arc. */

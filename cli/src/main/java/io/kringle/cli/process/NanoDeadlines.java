@@ -1,7 +1,5 @@
 package io.kringle.cli.process;
 
-import java.time.Duration;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
@@ -31,9 +29,5 @@ public final class NanoDeadlines {
     } catch (ExecutionException | TimeoutException noResult) {
       return future.isDone();
     }
-  }
-
-  public static void pause(Duration time) throws InterruptedException {
-    await(new CompletableFuture<>(), System.nanoTime() + time.toNanos());
   }
 }

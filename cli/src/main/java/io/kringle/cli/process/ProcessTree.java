@@ -1,5 +1,6 @@
 package io.kringle.cli.process;
 
+import io.kringle.testkit.Pause;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -64,13 +65,13 @@ public final class ProcessTree {
       find().forEach(ProcessHandle::destroy);
     }
     while (!NanoDeadlines.hasPassed(killAt.getAsLong() - POLL_INTERVAL.toNanos()) && isRunning()) {
-      NanoDeadlines.pause(POLL_INTERVAL);
+      Pause.of(POLL_INTERVAL);
     }
     // Repeats, because a process can start another between the search and the signal.
     long end = System.nanoTime() + KILL_TIMEOUT.toNanos();
     for (var left = find(); !left.isEmpty() && !NanoDeadlines.hasPassed(end); left = find()) {
       left.forEach(ProcessHandle::destroyForcibly);
-      NanoDeadlines.pause(POLL_INTERVAL);
+      Pause.of(POLL_INTERVAL);
     }
   }
 

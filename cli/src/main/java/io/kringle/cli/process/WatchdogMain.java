@@ -52,6 +52,7 @@ final class WatchdogMain {
     }
   }
 
+  @SuppressWarnings("NonAtomicVolatileUpdate") // Justification: only one thread writes killAt.
   private static final class Program {
     private final ProcessTree processes;
     private final CompletableFuture<Boolean> mustStop = new CompletableFuture<>();
@@ -65,15 +66,11 @@ final class WatchdogMain {
     }
 
     void extendTo(long deadline) {
-      if (deadline - killAt > 0) {
-        killAt = deadline;
-      }
+      killAt = NanoDeadlines.later(killAt, deadline);
     }
 
     void stopBy(long deadline) {
-      if (deadline - killAt < 0) {
-        killAt = deadline;
-      }
+      killAt = NanoDeadlines.earlier(killAt, deadline);
       mustStop.complete(true);
     }
 

@@ -143,12 +143,8 @@ public final class SagaCommand {
             .findFirst()
             .orElse("");
     String age = DurationText.of(Duration.ofSeconds(saga.ageMillis() / 1_000));
-    return TerminalEscapes.text(saga.saga() + " " + saga.id())
-        + ": "
-        + state
-        + step
-        + ", age "
-        + age;
+    String name = TerminalEscapes.text(saga.saga() + " " + saga.id());
+    return name + ": " + state + step + ", age " + age;
   }
 
   private static String format(SagaJson.Saga saga) {

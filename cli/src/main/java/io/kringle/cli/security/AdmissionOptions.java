@@ -96,14 +96,7 @@ final class AdmissionOptions {
     Instant now = Instant.now();
     Admitted admitted =
         client || wasClient ? key.admitClient(admission, now) : key.admit(admission, now);
-    file.record(
-        new RingKeyFile.Issued(
-            admitted.serial(),
-            admitted.id().toString(),
-            text,
-            nodeName,
-            admitted.until(),
-            admitted.isClient()));
+    file.record(RingKeyFile.Issued.of(admitted, node));
     return admitted;
   }
 

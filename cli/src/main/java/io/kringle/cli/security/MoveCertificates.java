@@ -3,7 +3,6 @@ package io.kringle.cli.security;
 import io.kringle.cli.support.ArgumentChecks;
 import io.kringle.ring.Id;
 import io.kringle.transport.identity.RingKey;
-import io.kringle.transport.identity.SigningKey;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Collection;
@@ -29,10 +28,7 @@ public final class MoveCertificates {
     RingKey.Admission admission =
         ArgumentChecks.parsed(() -> key.moved(current, target, expires, Instant.now()));
     RingKey.Admitted issued = key.admit(admission, Instant.now());
-    String node = SigningKey.text(admission.node());
-    file.record(
-        new RingKeyFile.Issued(
-            issued.serial(), target.toString(), node, issued.name(), issued.until(), false));
+    file.record(RingKeyFile.Issued.of(issued, admission.node()));
     return issued.pem();
   }
 

@@ -14,7 +14,7 @@ import picocli.CommandLine.Option;
       "Print the public key of a node, for 'ring-key admit'.",
       "Creates a key pair if the data directory has none. The private key stays in node.key."
     })
-final class NodeKeyCommand implements Runnable {
+public final class NodeKeyCommand implements Runnable {
   @Option(
       names = "--data",
       required = true,

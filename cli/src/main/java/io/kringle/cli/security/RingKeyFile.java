@@ -6,6 +6,7 @@ import io.kringle.node.files.SecretFile;
 import io.kringle.ring.Id;
 import io.kringle.transport.identity.Revocation;
 import io.kringle.transport.identity.RingKey;
+import io.kringle.transport.identity.RingKey.Admitted;
 import io.kringle.transport.identity.SigningKey;
 import java.io.IOException;
 import java.math.BigInteger;
@@ -14,6 +15,7 @@ import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.security.PublicKey;
 import java.time.Instant;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -40,6 +42,16 @@ final class RingKeyFile {
   /** An issued certificate; {@code node} is the node's public key and {@code until} the expiry. */
   record Issued(
       BigInteger serial, String id, String node, String name, Instant until, boolean isClient) {
+    static Issued of(Admitted admitted, PublicKey node) {
+      return new Issued(
+          admitted.serial(),
+          admitted.id().toString(),
+          SigningKey.text(node),
+          admitted.name(),
+          admitted.until(),
+          admitted.isClient());
+    }
+
     private static Issued parse(String line) {
       String[] parts = line.split(TAB, -1);
       return new Issued(
@@ -168,14 +180,10 @@ final class RingKeyFile {
   }
 
   private static CommandFailure failure(String action, Path path, Exception reason) {
-    return CommandFailure.failed(
+    String detail =
         reason instanceof FileAlreadyExistsException
-            ? action + path + ": the file already exists, and nodes may depend on it"
-            : action
-                + path
-                + ": "
-                + reason.getClass().getSimpleName()
-                + ": "
-                + reason.getMessage());
+            ? "the file already exists, and nodes may depend on it"
+            : reason.getClass().getSimpleName() + ": " + reason.getMessage();
+    return CommandFailure.failed(action + path + ": " + detail);
   }
 }

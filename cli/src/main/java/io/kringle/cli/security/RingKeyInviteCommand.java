@@ -81,11 +81,8 @@ final class RingKeyInviteCommand implements Runnable {
 
   private String admit(RingKey key, PublicKey node, Optional<String> name) {
     Admitted admitted = options.admit(file, key, node, name, Optional.empty());
-    System.err.println(
-        "admitted "
-            + admitted.name()
-            + (admitted.isClient() ? " as client " : " as node ")
-            + admitted.id());
+    String role = admitted.isClient() ? "client" : "node";
+    System.err.println("admitted " + admitted.name() + " as " + role + " " + admitted.id());
     return admitted.pem();
   }
 }

@@ -8,73 +8,63 @@ import io.kringle.http.model.AdminPaths;
 import io.kringle.http.model.TokenJson;
 import java.util.List;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** Creates, lists and revokes access tokens for the HTTP API. */
-@Command(
-    name = "token",
-    description = "Create, list and revoke access tokens for the HTTP API.",
-    subcommands = TokenCommand.Create.class)
-final class TokenCommand {
+@Command(name = "token", description = "Create, list and revoke access tokens for the HTTP API.")
+public final class TokenCommand {
+
   @Command(
-      name = "create",
       description = {
         "Create a token and print it. The token is not stored and cannot be shown again.",
         "An access token created with only --keys cannot access topics, and one with only"
             + " --topics cannot access the store."
       })
-  static final class Create implements Runnable {
-    @Mixin private final ClientOptions node = new ClientOptions();
+  void create(
+      @Mixin ClientOptions node,
+      @Parameters(paramLabel = "NAME", description = "The name of the token in logs and lists.")
+          String name,
+      @Option(
+              names = "--role",
+              paramLabel = "ROLE",
+              split = ",",
+              required = true,
+              description = "Roles to grant: read, write, publish, work, monitor, admin.")
+          List<String> roles,
+      @Option(
+              names = "--keys",
+              paramLabel = "PREFIX[,PREFIX...]",
+              description = "Restrict the token to keys with these prefixes.")
+          @Nullable List<String> keys,
+      @Option(
+              names = "--topics",
+              paramLabel = "PREFIX[,PREFIX...]",
+              description =
+                  "Restrict the token to topics, queues and services with these prefixes.")
+          @Nullable List<String> topics,
+      @Option(
+              names = "--expires",
+              paramLabel = "TIME",
+              description =
+                  "Lifetime of the new token, such as 90d. The default and maximum is the remaining"
+                      + " lifetime of the access token used for this command.")
+          Optional<String> lifetime) {
+    var creation = new TokenJson.Creation(name, roles, split(keys), split(topics), lifetime);
+    node.print(
+        node.client().post(AdminPaths.TOKENS).json(creation),
+        TokenJson.Description.class,
+        created -> created.token().orElseThrow());
+  }
 
-    @Parameters(paramLabel = "NAME", description = "The name of the token in logs and lists.")
-    private String name = "";
-
-    @Option(
-        names = "--role",
-        paramLabel = "ROLE",
-        split = ",",
-        required = true,
-        description = "Roles to grant: read, write, publish, work, monitor, admin.")
-    private List<String> roles = List.of();
-
-    @Option(
-        names = "--keys",
-        paramLabel = "PREFIX[,PREFIX...]",
-        description = "Restrict the token to keys with these prefixes.")
-    private List<String> keys = List.of();
-
-    @Option(
-        names = "--topics",
-        paramLabel = "PREFIX[,PREFIX...]",
-        description = "Restrict the token to topics, queues and services with these prefixes.")
-    private List<String> topics = List.of();
-
-    @Option(
-        names = "--expires",
-        paramLabel = "TIME",
-        description =
-            "Lifetime of the new token, such as 90d. The default and maximum is the remaining"
-                + " lifetime of the access token used for this command.")
-    private Optional<String> lifetime = Optional.empty();
-
-    @Override
-    public void run() {
-      var creation = new TokenJson.Creation(name, roles, split(keys), split(topics), lifetime);
-      node.print(
-          node.client().post(AdminPaths.TOKENS).json(creation),
-          TokenJson.Description.class,
-          created -> created.token().orElseThrow());
-    }
-
-    /** Keeps empty prefixes, which picocli's split would drop, so that the node rejects them. */
-    private static Optional<List<String>> split(List<String> arguments) {
-      return arguments.isEmpty()
-          ? Optional.empty()
-          : Optional.of(List.of(String.join(",", arguments).split(",", -1)));
-    }
+  /** Keeps empty prefixes, which picocli's split would drop, so that the node rejects them. */
+  private static Optional<List<String>> split(@Nullable List<String> arguments) {
+    return arguments == null
+        ? Optional.empty()
+        : Optional.of(List.of(String.join(",", arguments).split(",", -1)));
   }
 
   @Command(description = "List the tokens with their roles and prefixes, but not their secrets.")

@@ -28,7 +28,7 @@ import picocli.CommandLine.Parameters;
       "An interrupted load prints how many rows it stored. It cannot be resumed: a new run starts"
           + " at the first row."
     })
-final class LoadCommand implements Callable<Integer> {
+public final class LoadCommand implements Callable<Integer> {
 
   @Mixin private final ClientOptions node = new ClientOptions();
   @Mixin private final FenceOption fence = new FenceOption();

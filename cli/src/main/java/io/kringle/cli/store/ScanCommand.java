@@ -29,7 +29,7 @@ import picocli.CommandLine.Option;
           + " for example \\u001b for other control characters. With --json, each line is a"
           + " whole record, which 'kringle load' can import."
     })
-final class ScanCommand implements Runnable {
+public final class ScanCommand implements Runnable {
   private static final int PAGE_SIZE = 500;
 
   @Mixin private final ClientOptions node = new ClientOptions();

@@ -30,7 +30,7 @@ import picocli.CommandLine.Parameters;
           + " value or 'deleted'. A line 'reset' means that the watch starts over, as after a lost"
           + " connection: forget all earlier lines. All current values follow."
     })
-final class WatchCommand implements Callable<Integer> {
+public final class WatchCommand implements Callable<Integer> {
   @Mixin private final ClientOptions node = new ClientOptions();
 
   @Parameters(paramLabel = "KEY", arity = "0..1", description = "The key.")

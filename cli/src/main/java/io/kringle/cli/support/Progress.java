@@ -1,6 +1,8 @@
 package io.kringle.cli.support;
 
+import java.io.OutputStream;
 import java.io.PrintStream;
+import java.nio.charset.StandardCharsets;
 import java.util.Locale;
 import java.util.function.LongConsumer;
 import java.util.function.LongToDoubleFunction;
@@ -8,7 +10,7 @@ import java.util.function.LongToDoubleFunction;
 /**
  * Shows progress: as a redrawn bar on a terminal, and as occasional lines elsewhere. Thread-safe.
  */
-public final class Progress implements LongConsumer {
+public final class Progress implements LongConsumer, AutoCloseable {
   private static final int BAR_WIDTH = 30;
   private static final long TERMINAL_INTERVAL_NANOS = 100_000_000L;
   private static final long PLAIN_INTERVAL_NANOS = 2_000_000_000L;
@@ -43,6 +45,15 @@ public final class Progress implements LongConsumer {
     return onStandardError(label, done -> Double.NaN);
   }
 
+  /** Returns a display that is silent except on a terminal; a total of zero is unknown. */
+  public static Progress onTerminal(String label, long total) {
+    PrintStream out =
+        Terminal.isErr()
+            ? System.err
+            : new PrintStream(OutputStream.nullOutputStream(), false, StandardCharsets.UTF_8);
+    return new Progress(label, done -> total == 0 ? Double.NaN : (double) done / total, out, true);
+  }
+
   public static Progress onStandardError(String label, LongToDoubleFunction fraction) {
     return new Progress(label, fraction, System.err, Terminal.isErr());
   }
@@ -64,6 +75,12 @@ public final class Progress implements LongConsumer {
 
   public synchronized void finish() {
     draw(System.nanoTime(), "\n");
+  }
+
+  /** Finishes the line, so that a result or an error starts on a new one. */
+  @Override
+  public void close() {
+    finish();
   }
 
   private void draw(long time, String end) {

@@ -5,11 +5,12 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.concurrent.atomic.AtomicLong;
 
 /** Reads a file or standard input, and tracks the fraction that has been read. */
 public final class ProgressInputStream extends FilterInputStream {
   private final long size;
-  private volatile long read;
+  private final AtomicLong read = new AtomicLong();
 
   private ProgressInputStream(InputStream in, long size) {
     super(in);
@@ -35,25 +36,20 @@ public final class ProgressInputStream extends FilterInputStream {
 
   /** Returns the fraction that has been read, from 0 to 1, or NaN if the size is unknown. */
   public double fraction() {
-    return size == 0 ? Double.NaN : (double) read / size;
+    return size == 0 ? Double.NaN : (double) read.get() / size;
   }
 
   @Override
   public int read() throws IOException {
     int next = super.read();
-    count(next < 0 ? 0 : 1);
+    read.addAndGet(next < 0 ? 0 : 1);
     return next;
   }
 
   @Override
   public int read(byte[] bytes, int offset, int length) throws IOException {
     int count = super.read(bytes, offset, length);
-    count(Math.max(0, count));
+    read.addAndGet(Math.max(0, count));
     return count;
-  }
-
-  @SuppressWarnings("NonAtomicVolatileUpdate") // Justification: only the reading thread writes it.
-  private void count(int bytes) {
-    read += bytes;
   }
 }

@@ -5,17 +5,13 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermission;
-import java.util.List;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Set;
 
 /** Reads files that contain secrets and must be accessible to their owner only. */
 public final class SecretFileReader {
-  private static final List<PosixFilePermission> FORBIDDEN =
-      List.of(
-          PosixFilePermission.GROUP_READ,
-          PosixFilePermission.GROUP_WRITE,
-          PosixFilePermission.OTHERS_READ,
-          PosixFilePermission.OTHERS_WRITE);
+  private static final Set<PosixFilePermission> FORBIDDEN =
+      PosixFilePermissions.fromString("---rw-rw-");
 
   private SecretFileReader() {}
 
@@ -28,12 +24,8 @@ public final class SecretFileReader {
         Set<PosixFilePermission> allowed = Files.getPosixFilePermissions(file);
         if (FORBIDDEN.stream().anyMatch(allowed::contains)) {
           throw CommandFailure.usage(
-              "other users can read or change "
-                  + content
-                  + " in "
-                  + file
-                  + ": restrict access with chmod 600 "
-                  + file);
+              "other users can read or change %s in %s: restrict access with chmod 600 %2$s"
+                  .formatted(content, file));
         }
       }
       return Files.readString(file, StandardCharsets.ISO_8859_1).strip();

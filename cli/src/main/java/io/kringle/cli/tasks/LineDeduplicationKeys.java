@@ -1,10 +1,10 @@
 package io.kringle.cli.tasks;
 
 import io.kringle.cli.support.CommandFailure;
+import io.kringle.common.Sha256;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.HexFormat;
 
 /**
@@ -23,7 +23,7 @@ final class LineDeduplicationKeys {
   private static final int KEY_BYTES = 16;
 
   private final byte[] name;
-  private final MessageDigest sha256;
+  private final MessageDigest sha256 = Sha256.newDigest();
   private long[] hashes = new long[1024];
 
   /** Zero marks a free slot. */
@@ -33,12 +33,6 @@ final class LineDeduplicationKeys {
 
   LineDeduplicationKeys(String name) {
     this.name = (name.length() + ":" + name).getBytes(StandardCharsets.UTF_8);
-    try {
-      this.sha256 = MessageDigest.getInstance("SHA-256");
-    } catch (NoSuchAlgorithmException impossible) {
-      throw new AssertionError(
-          "SHA-256 is unavailable, although every JDK must provide it", impossible);
-    }
   }
 
   /**

@@ -20,7 +20,7 @@ import picocli.CommandLine.Option;
     name = "queue",
     description = "List and manage task queues.",
     subcommands = QueueCommand.Limit.class)
-final class QueueCommand {
+public final class QueueCommand {
   @Command(description = "List the queues, with the reason why their tasks are waiting.")
   void list(@Mixin ClientOptions node) {
     TaskJson.QueueList list = node.client().get(TaskPaths.QUEUES).read(TaskJson.QueueList.class);

@@ -1,16 +1,23 @@
 package io.kringle.cli.tasks;
 
+import io.kringle.EnqueuedTask;
+import io.kringle.KringleQueue;
 import io.kringle.TaskState;
 import io.kringle.cli.client.ClientOptions;
+import io.kringle.cli.client.NodeClient;
 import io.kringle.cli.client.NodeRequest;
+import io.kringle.cli.client.Pager;
+import io.kringle.cli.support.ArgumentChecks;
 import io.kringle.cli.support.CommandFailure;
 import io.kringle.cli.support.Exit;
+import io.kringle.cli.support.Payloads;
 import io.kringle.cli.support.Plural;
 import io.kringle.cli.support.Terminal;
 import io.kringle.cli.support.TerminalEscapes;
 import io.kringle.http.model.JsonBytes;
 import io.kringle.tasks.http.TaskJson;
 import io.kringle.tasks.http.TaskPaths;
+import java.util.Locale;
 import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -22,12 +29,12 @@ import picocli.CommandLine.Parameters;
     name = "task",
     description = "Add, inspect, cancel and run tasks.",
     subcommands = {
-      TaskAddCommand.class,
+      TaskCommand.Add.class,
       TaskLoadCommand.class,
-      TaskListCommand.class,
+      TaskCommand.Listing.class,
       TaskWorkCommand.class
     })
-final class TaskCommand {
+public final class TaskCommand {
   /** Selects one dead task, or all dead tasks of a queue. */
   static final class DeadTasks {
     @Parameters(index = "0", paramLabel = "QUEUE", description = "The queue.")
@@ -65,7 +72,7 @@ final class TaskCommand {
   }
 
   private static String format(TaskJson.Task task) {
-    return TaskListCommand.summary(task)
+    return Listing.summary(task)
         + field("reason", task.reason())
         + field("body", task.body().orElse(""))
         + field("result", task.result().orElse(""))
@@ -79,8 +86,7 @@ final class TaskCommand {
   private static byte[] body(TaskJson.Task task) {
     // For a completed task, base64 holds the result.
     Optional<String> base64 = task.state() == TaskState.DONE ? Optional.empty() : task.base64();
-    String missing =
-        "the task is " + TaskListCommand.state(task) + ", so its body is no longer stored";
+    String missing = "the task is " + Listing.state(task) + ", so its body is no longer stored";
     return new JsonBytes(task.body(), base64)
         .bytes()
         .orElseThrow(() -> new CommandFailure(Exit.NOT_FOUND, missing));
@@ -126,5 +132,85 @@ final class TaskCommand {
         request.noTimeout(),
         TaskJson.Removed.class,
         result -> "removed " + Plural.of(result.removed(), "task"));
+  }
+
+  @Command(name = "add", description = "Add a task to a queue and print its id.")
+  static final class Add implements Runnable {
+    @Mixin private final ClientOptions node = new ClientOptions();
+    @Mixin private final QueueName queue = new QueueName();
+    @Mixin private final TaskOptionsMixin.Enqueue options = new TaskOptionsMixin.Enqueue();
+
+    @Parameters(
+        index = "1",
+        arity = "0..1",
+        paramLabel = "BODY",
+        description = "The body of the task. Default: standard input.")
+    private Optional<String> body = Optional.empty();
+
+    @Option(
+        names = "--unique",
+        paramLabel = "KEY",
+        description =
+            "Unique key of the task: it is not added if the queue already has a task with this"
+                + " key.")
+    private Optional<String> unique = Optional.empty();
+
+    @Override
+    public void run() {
+      NodeRequest request =
+          node.client()
+              .post(TaskPaths.TASKS, queue.name)
+              .param("unique", unique)
+              .body(Payloads.read(body, "task", KringleQueue.MAX_TASK_BYTES));
+      node.print(options.addTo(request), EnqueuedTask.class, EnqueuedTask::id);
+    }
+  }
+
+  @Command(name = "list", description = "List the tasks of a queue, with the reason why they wait.")
+  static final class Listing implements Runnable {
+    private static final int PAGE_SIZE = 100;
+
+    @Mixin private final ClientOptions node = new ClientOptions();
+    @Mixin private final QueueName queue = new QueueName();
+
+    @Option(
+        names = "--state",
+        paramLabel = "open|ended|dead",
+        description =
+            "List tasks that are waiting or running (open), have an outcome (ended), or have no"
+                + " attempts left (dead). Default: open.")
+    private String state = "open";
+
+    @Option(
+        names = "--limit",
+        paramLabel = "N",
+        description = "Maximum number of tasks to list. Default: ${DEFAULT-VALUE}.")
+    private long limit = PAGE_SIZE;
+
+    @Override
+    public void run() {
+      ArgumentChecks.matches("open|ended|dead", "--state", "open, ended or dead", state);
+      ArgumentChecks.atLeast(1, "--limit", limit);
+      NodeClient client = node.client();
+      new Pager<>(
+              () -> client.get(TaskPaths.TASKS, queue.name).param("kind", state),
+              TaskJson.TaskList.class,
+              page -> Pager.afterLast(page.tasks(), PAGE_SIZE, TaskJson.Task::id))
+          .limit(limit, PAGE_SIZE, TaskJson.TaskList::tasks)
+          .forEach(page -> page.tasks().forEach(this::print));
+    }
+
+    private void print(TaskJson.Task task) {
+      String reason = task.reason().isEmpty() ? "" : ": " + TerminalEscapes.text(task.reason());
+      node.print(task, task.id() + " " + summary(task) + reason);
+    }
+
+    static String summary(TaskJson.Task task) {
+      return state(task) + ", attempt " + task.attempt() + " of " + task.maxAttempts();
+    }
+
+    static String state(TaskJson.Task task) {
+      return task.state().name().toLowerCase(Locale.ROOT);
+    }
   }
 }

@@ -28,7 +28,7 @@ import picocli.CommandLine.Parameters;
           + " of missed messages is printed to standard error.",
       "With --durable or --group, a message is acknowledged after it has been printed."
     })
-final class SubscribeCommand implements Callable<Integer> {
+public final class SubscribeCommand implements Callable<Integer> {
   @Mixin private final ClientOptions node = new ClientOptions();
 
   @Parameters(paramLabel = "TOPIC", description = "The topic.")

@@ -1,18 +1,156 @@
 package io.kringle.cli.topics;
 
-import java.util.List;
+import io.kringle.BroadcastReach;
+import io.kringle.PublishResult;
+import io.kringle.cli.client.ClientOptions;
+import io.kringle.cli.client.NodeRequest;
+import io.kringle.cli.client.NodeResponse;
+import io.kringle.cli.support.ArgumentChecks;
+import io.kringle.cli.support.Exit;
+import io.kringle.cli.support.Plural;
+import io.kringle.grpc.http.FloodPaths;
+import io.kringle.pubsub.http.TopicJson;
+import io.kringle.pubsub.http.TopicPaths;
+import java.time.Duration;
+import java.util.Optional;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
 
-/** Lists the top-level commands of publish/subscribe. */
+/** Sends messages to the subscribers of a topic, to all nodes, or to the mesh. */
 public final class TopicCommands {
-  /** The commands, in the order of the help. */
-  public static final List<Class<?>> ALL =
-      List.of(
-          PublishCommand.class,
-          SubscribeCommand.class,
-          TopicCommand.class,
-          AnycastCommand.class,
-          BroadcastCommand.class,
-          FloodCommand.class);
 
   private TopicCommands() {}
+
+  @Command(description = "Publish a message to every subscriber of a topic.")
+  static void publish(
+      @Mixin ClientOptions node,
+      @Parameters(index = "0", paramLabel = "TOPIC", description = "The topic.") String topic,
+      @Parameters(index = "1", paramLabel = "MESSAGE", description = "The message.") String message,
+      @Option(
+              names = "--idempotency-key",
+              paramLabel = "KEY",
+              description =
+                  "An ASCII idempotency key. A later message with the same key is dropped, as long"
+                      + " as the first is still retained and is among the topic's last 1024"
+                      + " messages.")
+          Optional<String> key) {
+    node.print(
+        node.client().post(TopicPaths.TOPIC, topic).idempotencyKey(key).body(message),
+        PublishResult.class,
+        result -> "sequence " + result.sequence() + ", subscribers " + result.subscribers());
+  }
+
+  @Command(
+      description =
+          "Send a message to one subscriber of a topic and print the reply; exit 3 if no subscriber"
+              + " accepts the message.")
+  static int anycast(
+      @Mixin ClientOptions node,
+      @Parameters(index = "0", paramLabel = "TOPIC", description = "The topic.") String topic,
+      @Parameters(index = "1", paramLabel = "MESSAGE", description = "The message.") String message,
+      @Option(
+              names = "--order",
+              paramLabel = "ORDER",
+              defaultValue = "near",
+              description =
+                  "Order in which subscribers are tried: near (nearby and idle ones first), random"
+                      + " or round-robin. Default: near.")
+          String order,
+      @Option(
+              names = "--timeout",
+              paramLabel = "TIME",
+              defaultValue = "5s",
+              description = "Maximum time to search for an accepting subscriber. Default: 5s.")
+          Duration timeout,
+      @Option(
+              names = "--idempotent",
+              description =
+                  "Try another subscriber if the one that accepted the message fails or does not "
+                      + "reply. The message may then be handled twice.")
+          boolean idempotent,
+      @Option(
+              names = "--acceptors",
+              paramLabel = "N",
+              description =
+                  "Deliver the message to the first N subscribers that accept it, and print each"
+                      + " reply; exit 3 if fewer accept.")
+          Optional<Integer> acceptors) {
+    ArgumentChecks.matches(
+        "near|random|round-robin", "--order", "near, random or round-robin", order);
+    acceptors.ifPresent(count -> ArgumentChecks.atLeast(1, "--acceptors", count));
+    NodeResponse response =
+        node.client()
+            .post(TopicPaths.ANYCAST, topic)
+            .param("order", order)
+            .serverTimeout(timeout)
+            .flag("idempotent", idempotent)
+            .param("acceptors", acceptors)
+            .body(message)
+            .send();
+    if (acceptors.isEmpty()) {
+      node.printValue(response.body(), json -> json.put("topic", topic));
+      return Exit.DONE;
+    }
+    TopicJson.Manycast result = response.as(TopicJson.Manycast.class);
+    if (node.json()) {
+      System.out.println(response.text().strip());
+    } else {
+      result
+          .replies()
+          .forEach(reply -> System.out.println(reply.value().or(reply::base64).orElse("")));
+      System.err.printf(
+          "%d of %d accepted, %d refused, %d unknown%n",
+          result.replies().size(), acceptors.get(), result.refused(), result.unknown());
+    }
+    return result.replies().size() == acceptors.get() ? Exit.DONE : Exit.NOT_FOUND;
+  }
+
+  @Command(description = "Send a message to every node, and print how many nodes received it.")
+  static void broadcast(
+      @Mixin ClientOptions node,
+      @Parameters(paramLabel = "MESSAGE", description = "The message.") String message,
+      @Option(
+              names = "--flood",
+              paramLabel = "HOPS",
+              description =
+                  "Broadcast by flooding: each node forwards the message to all nodes that it"
+                      + " knows, for at most this many hops. Flooding works even in a damaged ring,"
+                      + " but does not count the receivers.")
+          Optional<Integer> hops) {
+    hops.ifPresent(max -> ArgumentChecks.atLeast(1, "--flood", max));
+    NodeRequest request =
+        node.client().post(TopicPaths.BROADCAST).param("flood", hops).body(message);
+    if (hops.isPresent()) {
+      node.print(
+          request,
+          TopicJson.Flooded.class,
+          flood -> "sent to " + flood.neighbours() + " neighbours");
+    } else {
+      node.print(
+          request,
+          BroadcastReach.class,
+          reach ->
+              "received by "
+                  + (reach.exact() ? "" : "at least ")
+                  + Plural.of(reach.nodes(), "node"));
+    }
+  }
+
+  @Command(description = "Send a message to every peer of the gRPC mesh.")
+  static void flood(
+      @Mixin ClientOptions node,
+      @Parameters(paramLabel = "MESSAGE", description = "The message, at most 64 KiB.")
+          String message,
+      @Option(
+              names = "--ttl",
+              paramLabel = "DURATION",
+              description = "How long peers accept the message, from 1s to 1d. Default: 30s.")
+          Optional<Duration> timeToLive) {
+    node.print(
+        node.client().post(FloodPaths.FLOOD).param("ttl", timeToLive).body(message),
+        PublishResult.class,
+        result -> "sequence " + result.sequence() + " in the topic flood");
+  }
 }

@@ -163,8 +163,10 @@ final class BackupFormatTest {
     List<String> blobs = new ArrayList<>();
 
     verify(file)
-        .reread(new ByteArrayInputStream(file), bytes -> {})
-        .forEachBlob((blob, in) -> blobs.add(blob.copies() + new String(in.readAllBytes(), UTF_8)));
+        .forEachBlob(
+            new ByteArrayInputStream(file),
+            bytes -> {},
+            (blob, in) -> blobs.add(blob.copies() + new String(in.readAllBytes(), UTF_8)));
 
     assertThat(blobs).containsExactly(2 + BLOB);
   }
@@ -214,11 +216,12 @@ final class BackupFormatTest {
   @Test
   void aFileThatChangesAfterItsVerificationIsRefused() throws IOException {
     VerifiedBackup verified = verify(fileWithBlob(BLOB));
-    var otherRows = verified.reread(new ByteArrayInputStream(sample()), bytes -> {});
-    var otherBlob = verified.reread(new ByteArrayInputStream(fileWithBlob("heights")), bytes -> {});
+    var otherRows = new ByteArrayInputStream(sample());
+    var otherBlob = new ByteArrayInputStream(fileWithBlob("heights"));
 
-    assertThatThrownBy(() -> otherRows.forEachPage(page -> {})).hasMessageContaining("changed");
-    assertThatThrownBy(() -> otherBlob.forEachBlob((blob, in) -> {}))
+    assertThatThrownBy(() -> verified.forEachPage(otherRows, bytes -> {}, page -> {}))
+        .hasMessageContaining("changed");
+    assertThatThrownBy(() -> verified.forEachBlob(otherBlob, bytes -> {}, (blob, in) -> {}))
         .hasMessageContaining("changed");
   }
 

@@ -37,7 +37,7 @@ class SilentNodeTest {
       NodeClient node = new NodeClient(URI.create("http://127.0.0.1:" + silent.getLocalPort()));
       CompletableFuture<String> transfer = new CompletableFuture<>();
 
-      assertThatThrownBy(() -> node.post("/v1/blobs").awaitWhileAlive(transfer, TIMEOUT))
+      assertThatThrownBy(() -> node.post("/v1/blobs").awaitWhileAlive(transfer, TIMEOUT, TIMEOUT))
           .isInstanceOf(CommandFailure.class)
           .hasMessageContaining("did not respond in time");
       assertThat(transfer).isCancelled();

@@ -160,7 +160,7 @@ class BulkLoaderTest {
 
     assertThat(stored).containsEntry("k", "3");
     assertThat(counts.refused()).isEqualTo(1);
-    assertThat(loader.refusals())
+    assertThat(counts.refusals())
         .singleElement()
         .satisfies(it -> assertThat(it.line()).isEqualTo(2));
   }

@@ -154,7 +154,7 @@ class RingDiagramTest {
             "{" + bounds + ", \"records\": 10, \"lastIndex\": 5, \"lastTerm\": 3," + members + "}");
 
     String text =
-        LocateCommand.format(MAPPER.convertValue(place, RingJson.Location.class))
+        NodeCommands.format(MAPPER.convertValue(place, RingJson.Location.class))
             + "\n\n"
             + ArcRecoverCommand.format(MAPPER.convertValue(found, RingJson.Recovery.class))
             + "\n";

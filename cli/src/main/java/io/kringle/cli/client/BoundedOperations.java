@@ -1,7 +1,5 @@
-package io.kringle.cli.demo;
+package io.kringle.cli.client;
 
-import io.kringle.cli.client.NodeRequest;
-import io.kringle.cli.client.NodeResponse;
 import io.kringle.cli.support.CommandFailure;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
@@ -11,25 +9,25 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** Runs asynchronous operations with bounded concurrency. One thread submits them. */
-final class BoundedOperations {
+public final class BoundedOperations {
   private final int limit;
   private final Semaphore slots;
   private final AtomicReference<@Nullable Throwable> firstFailure = new AtomicReference<>();
 
-  BoundedOperations(int limit) {
+  public BoundedOperations(int limit) {
     this.limit = limit;
     this.slots = new Semaphore(limit);
   }
 
   /** Sends a request, and passes its successful response to a handler. */
-  void submit(NodeRequest request, Consumer<NodeResponse> handler) throws InterruptedException {
+  public void submit(NodeRequest request, Consumer<NodeResponse> handler) {
     submit(
         () -> request.exchangeAsync().thenApply(NodeResponse::requireSuccess).thenAccept(handler));
   }
 
   /** Starts an operation once a slot is free; throws the failure of an earlier operation. */
-  void submit(Supplier<? extends CompletableFuture<?>> operation) throws InterruptedException {
-    slots.acquire();
+  public void submit(Supplier<? extends CompletableFuture<?>> operation) {
+    acquire(1);
     rethrow();
     var unused =
         operation
@@ -44,10 +42,18 @@ final class BoundedOperations {
   }
 
   /** Waits for all operations; throws the first failure. */
-  void await() throws InterruptedException {
-    slots.acquire(limit);
+  public void await() {
+    acquire(limit);
     slots.release(limit);
     rethrow();
+  }
+
+  private void acquire(int count) {
+    try {
+      slots.acquire(count);
+    } catch (InterruptedException e) {
+      throw CommandFailure.interrupted();
+    }
   }
 
   private void rethrow() {
