@@ -59,8 +59,7 @@ final class ArrivalLatencies {
 
   private static Batch take(Kringle caller, String id, String name) {
     ByteBuffer all =
-        ByteBuffer.wrap(
-            Stages.await(caller.services().askId(id, TAKE + name, new byte[0], TIMEOUT)));
+        ByteBuffer.wrap(caller.services().askId(id, TAKE + name, new byte[0], TIMEOUT).await());
     return new Batch(all.getLong(), all.asLongBuffer());
   }
 

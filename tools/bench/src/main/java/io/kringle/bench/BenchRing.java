@@ -1,8 +1,8 @@
 package io.kringle.bench;
 
-import io.kringle.Durability;
 import io.kringle.Kringle;
 import io.kringle.KringleBuilder;
+import io.kringle.KringleException;
 import io.kringle.NodeInfo;
 import io.kringle.bench.measure.Load;
 import io.kringle.bench.measure.Measured;
@@ -15,7 +15,6 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -35,8 +34,8 @@ final class BenchRing implements AutoCloseable {
 
   private static final String ZEROS = "0".repeat(38);
 
-  private final NodeRole role;
-  private final Durability durability;
+  private final BenchNode.Role role;
+  private final String durability;
   private final int slots;
   private final String security;
   private final List<String> settings;
@@ -57,15 +56,20 @@ final class BenchRing implements AutoCloseable {
    * @param settings of all nodes, each as {@code name=value}
    */
   BenchRing(
-      NodeRole role, String durability, int nodes, int slots, String security, String... settings)
+      BenchNode.Role role,
+      String durability,
+      int nodes,
+      int slots,
+      String security,
+      String... settings)
       throws IOException {
     this.role = role;
-    this.durability = Durability.valueOf(durability.toUpperCase(Locale.ROOT));
+    this.durability = durability.toLowerCase(Locale.ROOT);
     this.slots = slots;
     this.security = security;
     this.settings = List.of(settings);
     this.directory = Files.createTempDirectory("kringle-bench");
-    this.node = builder(this.durability, directory, 0, slots, security, settings).startAndWait();
+    this.node = builder(settingsOf(0)).startAndWait();
     for (int slot = 1; slot < nodes; slot++) {
       add(slot);
     }
@@ -78,7 +82,7 @@ final class BenchRing implements AutoCloseable {
 
   /** Measures a new, fully replicated ring, and exits with code 1 if a target is missed. */
   static void measure(
-      NodeRole role, String durability, int nodes, int slots, Measurement measurement)
+      BenchNode.Role role, String durability, int nodes, int slots, Measurement measurement)
       throws IOException, InterruptedException {
     boolean holds;
     try (BenchRing ring = new BenchRing(role, durability, nodes, slots, "open")) {
@@ -91,43 +95,37 @@ final class BenchRing implements AutoCloseable {
   }
 
   /** Measures a ring of three nodes. */
-  static void measure(NodeRole role, String durability, Measurement measurement)
+  static void measure(BenchNode.Role role, String durability, Measurement measurement)
       throws IOException, InterruptedException {
     measure(role, durability, COPIES, COPIES, measurement);
   }
 
-  static KringleBuilder builder(
-      Durability durability,
-      Path directory,
-      int slot,
-      int slots,
-      String security,
-      String... settings) {
-    KringleBuilder builder =
-        Kringle.builder()
-            .replicas(COPIES)
-            .durability(durability)
-            .set("security.mode", security)
-            .id(String.format(Locale.ROOT, "%02x", (2 * slot + 1) * 128 / slots) + ZEROS);
+  private List<String> settingsOf(int slot) {
+    List<String> all = new ArrayList<>(settings);
+    all.add("durability=" + durability);
+    all.add("security.mode=" + security);
+    all.add(String.format(Locale.ROOT, "id=%02x", (2 * slot + 1) * 128 / slots) + ZEROS);
+    if (!durability.equals("memory")) {
+      all.add("data=" + directory.resolve("node-" + slot));
+    }
+    return all;
+  }
+
+  static KringleBuilder builder(List<String> settings) {
+    KringleBuilder builder = Kringle.builder().replicas(COPIES);
     for (String setting : settings) {
       String[] parts = setting.split("=", 2);
       builder.set(parts[0], parts[1]);
     }
-    return durability == Durability.MEMORY
-        ? builder
-        : builder.data(directory.resolve("node-" + slot));
+    return builder;
   }
 
   /** Starts another node and waits until it has joined. Its records arrive later. */
   Other add(int slot) throws IOException {
-    List<String> arguments = new ArrayList<>(List.of(durability.name(), directory.toString()));
-    arguments.addAll(List.of(Integer.toString(slot), Integer.toString(slots), node.endpoint()));
-    arguments.addAll(List.of(security, role.name()));
-    arguments.addAll(settings);
-    Other other =
-        new Other(
-            slot,
-            OtherProcess.start("io.kringle.bench.BenchNode", arguments.toArray(String[]::new)));
+    List<String> arguments = new ArrayList<>(List.of(role.name(), node.endpoint()));
+    arguments.addAll(settingsOf(slot));
+    String[] words = arguments.toArray(String[]::new);
+    Other other = new Other(slot, OtherProcess.start("io.kringle.bench.BenchNode", words));
     others.add(other);
     return other;
   }
@@ -170,7 +168,7 @@ final class BenchRing implements AutoCloseable {
   }
 
   NodeInfo.Replica locate(String key) {
-    return Stages.await(node.locate(key)).replica();
+    return node.locate(key).await().replica();
   }
 
   /** Returns the first keys whose replica group meets a condition. */
@@ -208,7 +206,7 @@ final class BenchRing implements AutoCloseable {
     for (int i = 0; i < SAMPLES; i++) {
       try {
         replicas.add(locate("sample-" + i));
-      } catch (CompletionException notNow) {
+      } catch (KringleException notNow) {
         return replicas;
       }
     }

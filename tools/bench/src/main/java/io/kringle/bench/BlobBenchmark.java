@@ -7,9 +7,9 @@ import io.kringle.Kringle;
 import io.kringle.KringleBlobs;
 import io.kringle.bench.measure.Load;
 import io.kringle.bench.measure.Measured;
-import io.kringle.bench.measure.Percentiles;
 import io.kringle.bench.measure.ProcessorTime;
 import io.kringle.bench.measure.ResultLine;
+import io.kringle.bench.measure.Rounds;
 import io.kringle.blobs.messages.Manifest;
 import java.io.IOException;
 import java.io.InputStream;
@@ -74,7 +74,7 @@ final class BlobBenchmark {
 
   private BenchRing ring(int nodes, int rate) throws IOException {
     return new BenchRing(
-        NodeRole.PLAIN,
+        BenchNode.Role.PLAIN,
         options.text("durability"),
         nodes,
         nodes,
@@ -194,19 +194,17 @@ final class BlobBenchmark {
   }
 
   private double timeRatio(List<Round> rounds, int rate) {
-    return Percentiles.median(rounds, Round::seconds) * rate / options.number("mb");
+    return Rounds.median(rounds, Round::seconds) * rate / options.number("mb");
   }
 
   private ResultLine line(String system, List<Round> rounds, int rate) {
     double received = (double) options.number("mb") * options.number("receivers");
-    double seconds = Percentiles.median(rounds, Round::seconds);
+    double seconds = Rounds.median(rounds, Round::seconds);
     ResultLine line =
         new ResultLine()
             .add("system=%s rounds=%d", system, rounds.size())
             .add("seconds=%.2f mb-per-second=%.0f", seconds, received / seconds)
-            .add(
-                "mb-per-core-second=%.0f",
-                received / Percentiles.median(rounds, Round::cpuSeconds));
+            .add("mb-per-core-second=%.0f", received / Rounds.median(rounds, Round::cpuSeconds));
     return rate == 0 ? line : line.add("limit=%d time-ratio=%.2f", rate, timeRatio(rounds, rate));
   }
 

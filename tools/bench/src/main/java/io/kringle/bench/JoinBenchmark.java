@@ -1,6 +1,6 @@
 package io.kringle.bench;
 
-import static io.kringle.bench.measure.Percentiles.median;
+import static io.kringle.bench.measure.Rounds.median;
 
 import io.kringle.NodeInfo;
 import io.kringle.bench.measure.Load;
@@ -44,7 +44,7 @@ public final class JoinBenchmark {
   public static void main(String[] given) throws IOException, InterruptedException {
     BenchOptions options = BenchOptions.parse(given, DEFAULTS);
     BenchRing.measure(
-        NodeRole.PLAIN,
+        BenchNode.Role.PLAIN,
         options.text("durability"),
         NODES,
         NODES + 1,

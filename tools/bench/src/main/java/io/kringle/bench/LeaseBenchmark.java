@@ -4,8 +4,8 @@ import io.kringle.Kringle;
 import io.kringle.KringleFuture;
 import io.kringle.KringleLeases;
 import io.kringle.Lease;
-import io.kringle.bench.measure.Percentiles;
 import io.kringle.bench.measure.ResultLine;
+import io.kringle.bench.measure.Rounds;
 import io.kringle.testkit.Pause;
 import java.io.IOException;
 import java.time.Duration;
@@ -46,7 +46,7 @@ public final class LeaseBenchmark {
   public static void main(String[] given) throws IOException, InterruptedException {
     BenchOptions options = BenchOptions.parse(given, DEFAULTS);
     BenchRing.measure(
-        NodeRole.LEASE_HOLDER,
+        BenchNode.Role.LEASE_HOLDER,
         options.text("durability"),
         ring -> {
           LeaseBenchmark benchmark = new LeaseBenchmark(ring, options);
@@ -95,9 +95,9 @@ public final class LeaseBenchmark {
   private boolean latency() throws IOException {
     sample(phase.multipliedBy(3));
     List<Sample> samples = sample(phase);
-    double put = Percentiles.median(samples, Sample::put);
-    double acquire = Percentiles.median(samples, Sample::acquire);
-    double handOver = Percentiles.median(samples, Sample::handOver);
+    double put = Rounds.median(samples, Sample::put);
+    double acquire = Rounds.median(samples, Sample::acquire);
+    double handOver = Rounds.median(samples, Sample::handOver);
     boolean isAcquireFast = printLatency("acquire", acquire, put, ACQUIRE_TARGET_PUTS);
     return printLatency("hand-over", handOver, put, HAND_OVER_TARGET_PUTS) && isAcquireFast;
   }
@@ -212,8 +212,8 @@ public final class LeaseBenchmark {
     boolean isPrompt =
         new ResultLine()
             .add("what=holder-killed waiters=%d ttl-s=%d", NAMES, TTL.toSeconds())
-            .add("median-ms=%.0f", Percentiles.millis(waits, 50))
-            .add("worst-ms=%.0f", Percentiles.millis(waits, 100))
+            .add("median-ms=%.0f", waits[NAMES / 2] / 1e6)
+            .add("worst-ms=%.0f", waits[NAMES - 1] / 1e6)
             .add("mark-ms=%d", TAKEOVER_TARGET.toMillis())
             .printVerdict(waits[NAMES - 1] <= TAKEOVER_TARGET.toNanos());
     return new ResultLine()

@@ -19,23 +19,20 @@ final class OtherProcess implements AutoCloseable {
   private final BufferedReader output;
   private final String firstLine;
 
-  private OtherProcess(Process process, BufferedReader output, String firstLine) {
-    this.output = output;
+  private OtherProcess(Process process) throws IOException {
     this.process = process;
-    this.firstLine = firstLine;
-  }
-
-  /** Starts {@code main}, and waits for its line. */
-  static OtherProcess start(String main, String... arguments) throws IOException {
-    Process process =
-        Machine.jvm(main, arguments).redirectError(ProcessBuilder.Redirect.INHERIT).start();
-    BufferedReader output =
-        new BufferedReader(new InputStreamReader(process.getInputStream(), StandardCharsets.UTF_8));
+    output = process.inputReader(StandardCharsets.UTF_8);
     String line = output.readLine();
     if (line == null) {
       throw new IOException("a child process exited before it was ready; see its error output");
     }
-    return new OtherProcess(process, output, line);
+    firstLine = line;
+  }
+
+  /** Starts {@code main}, and waits for its line. */
+  static OtherProcess start(String main, String... arguments) throws IOException {
+    return new OtherProcess(
+        Machine.jvm(main, arguments).redirectError(ProcessBuilder.Redirect.INHERIT).start());
   }
 
   /**

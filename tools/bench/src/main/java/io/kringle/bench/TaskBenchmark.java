@@ -6,7 +6,6 @@ import io.kringle.TaskState;
 import io.kringle.bench.measure.Load;
 import io.kringle.bench.measure.Machine;
 import io.kringle.bench.measure.Measured;
-import io.kringle.bench.measure.Percentiles;
 import io.kringle.bench.measure.ProcessorTime;
 import io.kringle.bench.measure.ResultLine;
 import io.kringle.bench.measure.Rounds;
@@ -50,7 +49,7 @@ public final class TaskBenchmark {
     this.ring = ring;
     this.options = options;
     this.durability = durability;
-    this.yardsticks = role(options) == NodeRole.SUBSCRIBING_WORKER;
+    this.yardsticks = role(options) == BenchNode.Role.SUBSCRIBING_WORKER;
     this.queue = ring.node().tasks().queue(QUEUE, byte[].class);
   }
 
@@ -64,10 +63,10 @@ public final class TaskBenchmark {
     }
   }
 
-  private static NodeRole role(BenchOptions options) {
+  private static BenchNode.Role role(BenchOptions options) {
     return Boolean.parseBoolean(options.text("yardsticks"))
-        ? NodeRole.SUBSCRIBING_WORKER
-        : NodeRole.WORKER;
+        ? BenchNode.Role.SUBSCRIBING_WORKER
+        : BenchNode.Role.WORKER;
   }
 
   static void work(Kringle node) {
@@ -108,11 +107,11 @@ public final class TaskBenchmark {
 
   /** The workers run old tasks while new ones are enqueued, so the two rates differ. */
   private void measureBehindBacklog(int inFlight, double rateWithout) throws InterruptedException {
-    Stages.await(queue.pause());
+    queue.pause().await();
     long emptyHeap = Machine.usedHeapMib();
     Load.preload(options.number("waiting"), number -> queue.enqueue(Load.stamped()));
     long addedHeap = Machine.usedHeapMib() - emptyHeap;
-    Stages.await(queue.resume());
+    queue.resume().await();
     takeBegun();
     long begin = System.nanoTime();
     Duration length = options.millis("millis").multipliedBy(options.number("rounds"));
@@ -120,8 +119,7 @@ public final class TaskBenchmark {
     double run = takeBegun() * 1e9 / (System.nanoTime() - begin);
     new ResultLine()
         .add("what=tasks-behind-backlog durability=%s in-flight=%d", durability, inFlight)
-        .add(
-            "still-waiting=%d added-heap-mib=%d", Stages.await(queue.status()).waiting(), addedHeap)
+        .add("still-waiting=%d added-heap-mib=%d", queue.status().await().waiting(), addedHeap)
         .add("run=%.0f enqueued=%.0f", run, enqueued.rate())
         .add("run-ratio=%.2f enqueued-ratio=%.2f", run / rateWithout, enqueued.rate() / rateWithout)
         .print();
@@ -157,7 +155,7 @@ public final class TaskBenchmark {
   }
 
   private boolean isDone(String id) {
-    return Stages.await(queue.find(id)).filter(task -> task.state() == TaskState.DONE).isPresent();
+    return queue.find(id).await().filter(task -> task.state() == TaskState.DONE).isPresent();
   }
 
   private CompletionStage<?> enqueue() {
@@ -185,7 +183,7 @@ public final class TaskBenchmark {
     Measured done = median.done();
     Measured enqueued = median.enqueued();
     double ofPublishing =
-        Percentiles.median(rounds, round -> round.done().rate() / round.published().rate());
+        Rounds.median(rounds, round -> round.done().rate() / round.published().rate());
     new ResultLine()
         .add("what=tasks durability=%s in-flight=%d done=%.0f", durability, inFlight, done.rate())
         .add("published=%.0f put=%.0f", median.published().rate(), median.put().rate())

@@ -1,10 +1,10 @@
 package io.kringle.bench;
 
 import io.kringle.Kringle;
+import io.kringle.KringleFuture;
 import io.kringle.Retention;
 import io.kringle.bench.measure.Load;
 import io.kringle.bench.measure.Measured;
-import io.kringle.bench.measure.Percentiles;
 import io.kringle.bench.measure.ProcessorTime;
 import io.kringle.bench.measure.ResultLine;
 import io.kringle.bench.measure.Rounds;
@@ -56,7 +56,7 @@ public final class TopicBenchmark {
     BenchOptions options = BenchOptions.parse(given, DEFAULTS);
     for (String durability : options.texts("durability")) {
       BenchRing.measure(
-          NodeRole.SUBSCRIBER,
+          BenchNode.Role.SUBSCRIBER,
           durability,
           ring -> new TopicBenchmark(ring, options, durability).measure());
     }
@@ -80,7 +80,7 @@ public final class TopicBenchmark {
     names(count).stream()
         .map(topic -> node.topics().subscribe(topic, message -> arrivals.record(message.payload())))
         .toList()
-        .forEach(Stages::await);
+        .forEach(KringleFuture::await);
   }
 
   /** {@code delivered} covers all subscribers, with latencies from publish to delivery. */
@@ -140,7 +140,7 @@ public final class TopicBenchmark {
         .add(median.published())
         .add("delivered=%.0f delivery-us=%.1f", delivered.rate(), delivered.micros(50))
         .add("delivery-p99-us=%.1f put=%.0f", delivered.micros(99), median.put().rate())
-        .add("ratio=%.2f", Percentiles.median(rounds, Round::ratio))
+        .add("ratio=%.2f", Rounds.median(rounds, Round::ratio))
         .printWithLoad();
   }
 }

@@ -22,6 +22,10 @@ public final class Rounds {
     return results;
   }
 
+  public static <T> double median(List<T> rounds, ToDoubleFunction<T> figure) {
+    return rounds.stream().mapToDouble(figure).sorted().toArray()[rounds.size() / 2];
+  }
+
   /** Sorts the rounds in place by a figure, and returns the middle round. */
   public static <T> T sortForMedian(List<T> rounds, ToDoubleFunction<T> figure) {
     rounds.sort(Comparator.comparingDouble(figure));
