@@ -75,7 +75,7 @@ final class Answer {
   void give(Result<ServiceResponse> result) {
     release();
     if (result instanceof Result.Ok<ServiceResponse> ok) {
-      responder.reply(new CallMessage.ServiceReply(ok.value().payload(), ok.value().errorCode()));
+      responder.reply(ok.value());
     } else if (result instanceof Result.Failed<ServiceResponse> failed) {
       if (refusal != null && failed.failure().kind() == Failure.Kind.OVERLOADED) {
         responder.reply(refusal);

@@ -61,9 +61,6 @@ sealed interface CallMessage extends Message {
   /** Reports that a request was not handled, because it seemed to arrive after its timeout. */
   record Expired() implements CallMessage {}
 
-  /** The response of a service, or the body of its expected error if there is an error code. */
-  record ServiceReply(Bytes payload, String errorCode) implements CallMessage {}
-
   /**
    * Reports that an overloaded node has rejected a request without handling it.
    *

@@ -1,22 +1,18 @@
 package io.kringle.calls.runtime;
 
 import io.kringle.KringleClock;
-import io.kringle.KringleServices;
 import io.kringle.calls.messages.CallWireNumbers;
+import io.kringle.calls.messages.ServiceResponse;
 import io.kringle.calls.protocol.IdempotencyStore;
 import io.kringle.common.settings.SettingsReader;
 import io.kringle.node.spi.Feature;
 import io.kringle.node.spi.FeatureRuntime;
 import io.kringle.node.spi.Layer;
 import io.kringle.node.spi.LayerContext;
-import io.kringle.node.spi.MetricsSnapshot;
 import io.kringle.node.spi.NodeContext;
-import io.kringle.node.spi.ProtocolStack;
 import io.kringle.node.spi.admission.FairShare;
 import io.kringle.ring.Schema;
 import java.util.List;
-import java.util.Map;
-import java.util.concurrent.CompletionStage;
 
 /** Installs service calls in a node. */
 public final class CallsFeature implements Feature {
@@ -29,7 +25,7 @@ public final class CallsFeature implements Feature {
   public void messages(Schema schema) {
     schema
         .addClientRequest(250, CallMessage.ServiceRequest.class)
-        .addCarried(251, CallMessage.ServiceReply.class)
+        .addCarried(251, ServiceResponse.class)
         .addCarried(257, CallMessage.ServiceRefused.class)
         .addCarried(258, CallMessage.Misdirected.class)
         .addCarried(259, CallMessage.ServiceStopping.class)
@@ -61,38 +57,13 @@ public final class CallsFeature implements Feature {
             new HandlerResults(context.meters(), context.payloadTypes()),
             context.isClient());
     ServiceCalls outgoing = new ServiceCalls(clock::nanos, context.meters());
-    return new Api(
-        new LiveServices(
-            context.calls(),
-            dispatcher,
-            context.handlers(),
-            outgoing,
-            new InFlightRequests(),
-            new FairShare(context.calls().limit(), limits.requestBytes()),
-            context.payloadTypes()),
-        dispatcher);
-  }
-
-  private record Api(LiveServices services, ServiceDispatcher dispatcher)
-      implements FeatureRuntime {
-    @Override
-    public Map<Class<?>, Object> apis() {
-      return Map.of(KringleServices.class, services);
-    }
-
-    @Override
-    public void attach(ProtocolStack stack) {
-      dispatcher.attach(stack);
-    }
-
-    @Override
-    public void metrics(ProtocolStack stack, MetricsSnapshot metrics) {
-      metrics.gauge("handlers.requests", dispatcher.waiting());
-    }
-
-    @Override
-    public CompletionStage<Void> drain() {
-      return services.stop();
-    }
+    return new LiveServices(
+        context.calls(),
+        dispatcher,
+        context.handlers(),
+        outgoing,
+        new InFlightRequests(),
+        new FairShare(context.calls().limit(), limits.requestBytes()),
+        context.payloadTypes());
   }
 }

@@ -8,12 +8,16 @@ import io.kringle.Registration;
 import io.kringle.common.Bytes;
 import io.kringle.node.spi.Arguments;
 import io.kringle.node.spi.CallQueue;
+import io.kringle.node.spi.FeatureRuntime;
 import io.kringle.node.spi.Handlers;
+import io.kringle.node.spi.MetricsSnapshot;
+import io.kringle.node.spi.ProtocolStack;
 import io.kringle.node.spi.admission.FairShare;
 import io.kringle.node.spi.json.MalformedEntityException;
 import io.kringle.node.spi.json.PayloadTypes;
 import io.kringle.ring.Id;
 import java.time.Duration;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
@@ -33,7 +37,22 @@ record LiveServices(
     InFlightRequests inFlight,
     FairShare slots,
     PayloadTypes types)
-    implements KringleServices {
+    implements KringleServices, FeatureRuntime {
+
+  @Override
+  public Map<Class<?>, Object> apis() {
+    return Map.of(KringleServices.class, this);
+  }
+
+  @Override
+  public void attach(ProtocolStack stack) {
+    dispatcher.attach(stack);
+  }
+
+  @Override
+  public void metrics(ProtocolStack stack, MetricsSnapshot metrics) {
+    metrics.gauge("handlers.requests", dispatcher.waiting());
+  }
 
   @Override
   public KringleServices onLoop() {
@@ -44,7 +63,8 @@ record LiveServices(
    * Redirects further requests to other nodes. Completes when all earlier incoming and outgoing
    * requests have finished.
    */
-  CompletionStage<Void> stop() {
+  @Override
+  public CompletionStage<Void> drain() {
     return dispatcher.stop().runAfterBoth(inFlight.stop(), () -> {});
   }
 

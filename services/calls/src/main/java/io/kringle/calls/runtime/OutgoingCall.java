@@ -3,6 +3,7 @@ package io.kringle.calls.runtime;
 import io.kringle.KringleException;
 import io.kringle.KringleFuture;
 import io.kringle.ServiceException;
+import io.kringle.calls.messages.ServiceResponse;
 import io.kringle.common.Bytes;
 import io.kringle.common.Failure;
 import io.kringle.common.Result;
@@ -145,7 +146,7 @@ final class OutgoingCall<A> {
   }
 
   private Result<A> read(Message reply) {
-    if (!(reply instanceof CallMessage.ServiceReply given)) {
+    if (!(reply instanceof ServiceResponse given)) {
       return Result.failed(Failure.Kind.INVALID, "unexpected response from a service: " + reply);
     }
     if (!given.errorCode().isEmpty()) {

@@ -69,9 +69,9 @@ public sealed interface QueueItem extends Message {
           name, open, isPaused, limits, layout, sequence, time, ahead, retries, unknown);
     }
 
-    public Metadata at(long now, long aheadOfArc) {
+    public Metadata stamped(long next, long now, long aheadOfArc) {
       return new Metadata(
-          queue, open, isPaused, limits, layout, sequence, now, aheadOfArc, retries, unknown);
+          queue, open, isPaused, limits, layout, next, now, aheadOfArc, retries, unknown);
     }
 
     public Metadata plusOpen(long tasks) {
@@ -112,11 +112,6 @@ public sealed interface QueueItem extends Message {
     public Metadata withRetries(Optional<Retries> policy) {
       return new Metadata(
           queue, open, isPaused, limits, layout, sequence, time, ahead, policy, unknown);
-    }
-
-    public Metadata withSequence(long next) {
-      return new Metadata(
-          queue, open, isPaused, limits, layout, next, time, ahead, retries, unknown);
     }
   }
 

@@ -29,14 +29,7 @@ import java.util.function.Function;
  * <p>Methods are called within steps of the node, with valid names. Each callback runs once, in a
  * later step.
  */
-public final class RingSchedules {
-  private final PartitionClient requests;
-  private final String queue;
-
-  RingSchedules(PartitionClient requests, String queue) {
-    this.requests = requests;
-    this.queue = queue;
-  }
+public record RingSchedules(PartitionClient requests, String queue) {
 
   /** Creates or replaces a schedule; {@code INVALID} if the times are malformed or never occur. */
   public void put(

@@ -12,45 +12,33 @@ import java.util.List;
 import java.util.function.Consumer;
 
 /** Collects one page of a queue's task listing, reading its partitions in order. */
-final class TaskLister {
-  private final PartitionClient requests;
-  private final String queue;
-  private final TaskFilter kind;
-  private final int max;
-  private final Consumer<Result<List<TaskStatus>>> done;
-  private final List<TaskStatus> listed = new ArrayList<>();
-
-  TaskLister(
-      PartitionClient requests,
-      String queue,
-      TaskFilter kind,
-      int max,
-      Consumer<Result<List<TaskStatus>>> done) {
-    this.requests = requests;
-    this.queue = queue;
-    this.kind = kind;
-    this.max = max;
-    this.done = done;
-  }
+record TaskLister(
+    PartitionClient requests,
+    String queue,
+    TaskFilter kind,
+    int max,
+    Consumer<Result<List<TaskStatus>>> done) {
 
   /** Starts in a partition, after a task of it unless the id is empty. */
   void start(int partition, String after) {
     requests.layout(
         queue,
-        result -> result.proceed(done, layout -> list(partition, layout.partitions(), after)));
+        result ->
+            result.proceed(
+                done, layout -> list(partition, layout.partitions(), after, new ArrayList<>())));
   }
 
-  private void list(int partition, int partitions, String after) {
+  private void list(int partition, int partitions, String after, List<TaskStatus> listed) {
     if (partition >= partitions || listed.size() >= max) {
       done.accept(Result.ok(List.copyOf(listed)));
       return;
     }
     Consumer<TaskMessage.TaskPage> next =
         page -> {
-          page.tasks()
-              .forEach(
-                  task -> listed.add(status(Partitions.externalId(partition, task.id()), task)));
-          list(partition + 1, partitions, "");
+          for (TaskMessage.TaskInfo task : page.tasks()) {
+            listed.add(status(Partitions.externalId(partition, task.id()), task));
+          }
+          list(partition + 1, partitions, "", listed);
         };
     TaskMessage.ListTasks request = new TaskMessage.ListTasks(kind, after, max - listed.size());
     requests.request(queue, partition, request, result -> result.proceed(done, next));

@@ -118,7 +118,7 @@ final class BulkJobs {
   private Optional<Failure> begin(long id, BulkAction action, QueueItem.Metadata metadata) {
     long cutoff = action == BulkAction.PURGE ? partition.sequence() : partition.now();
     CollectionView.WriteBatch draft = partition.items.batch();
-    record(draft, partition.job().next(id, action, cutoff));
+    draft.put(PartitionKeys.JOB, partition.job().next(id, action, cutoff));
     Optional<Failure> refused = partition.change(draft, metadata);
     if (refused.isEmpty()) {
       resume();
@@ -184,10 +184,5 @@ final class BulkJobs {
   private Optional<String> stalled() {
     boolean isLate = partition.context.now() - progressedAt > STALL_TIMEOUT.toNanos();
     return refusal.filter(any -> isLate).map(Failure::message);
-  }
-
-  /** Adds the state of a job to a change. */
-  static void record(CollectionView.WriteBatch draft, QueueItem.Job job) {
-    draft.put(PartitionKeys.JOB, job);
   }
 }

@@ -34,7 +34,7 @@ final class DeadTaskJob implements BulkJobs.Batches {
               ? 1
               : 0;
     }
-    BulkJobs.record(batch.draft, job.advanced(count, end == ids.size()));
+    batch.draft.put(PartitionKeys.JOB, job.advanced(count, end == ids.size()));
     Optional<Failure> refusal = batch.propose();
     if (refusal.isEmpty()) {
       position = end;

@@ -63,7 +63,7 @@ final class DeletionJob implements BulkJobs.Batches {
               Failure.Kind.UNAVAILABLE, "a partition of the queue does not respond" + lastFailure));
     }
     CollectionView.WriteBatch draft = partition.items.batch();
-    BulkJobs.record(draft, job.advanced(1, true));
+    draft.put(PartitionKeys.JOB, job.advanced(1, true));
     // The other partitions were fenced when their deletion started.
     return partition.change(draft, partition.metadata().deleted(isFirst ? layout.next(1) : layout));
   }

@@ -1,6 +1,5 @@
 package io.kringle.tasks.protocol.partition;
 
-import io.kringle.common.Failure;
 import io.kringle.common.Result;
 import io.kringle.replication.service.CollectionView.WriteBatch;
 import io.kringle.tasks.messages.TaskItem.OpenTask;
@@ -14,15 +13,7 @@ import java.util.Map;
 import java.util.Optional;
 
 /** Adds new tasks to a queue partition. */
-final class EnqueueHandler {
-
-  private final PartitionState partition;
-  private final TaskCompleter completer;
-
-  EnqueueHandler(PartitionState partition, TaskCompleter completer) {
-    this.partition = partition;
-    this.completer = completer;
-  }
+record EnqueueHandler(PartitionState partition, TaskCompleter completer) {
 
   Result<TaskMessage.EnqueueResponse> add(Enqueue request) {
     // A deletion ends the layout. The producer fails the tasks unless it finds a newer one.
@@ -38,14 +29,14 @@ final class EnqueueHandler {
     Map<String, OpenTask> waiting = new LinkedHashMap<>();
     List<Accepted> accepted =
         request.tasks().stream().map(task -> accept(task, now, draft, waiting)).toList();
-    TaskMessage.EnqueueResponse response = new TaskMessage.Enqueued(accepted);
-    draft.respondWith(response);
-    Optional<Failure> refusal =
-        partition.change(draft, (int) accepted.stream().filter(Accepted::isNew).count());
-    if (refusal.isEmpty()) {
+    long added = accepted.stream().filter(Accepted::isNew).count();
+    Result<TaskMessage.EnqueueResponse> result =
+        partition.change(
+            draft, partition.metadata().plusOpen(added), new TaskMessage.Enqueued(accepted));
+    if (result.isOk()) {
       waiting.forEach(partition.fairQueue::add);
     }
-    return PartitionState.unless(refusal, response);
+    return result;
   }
 
   /** Releases the unique key of an expired task, even if the queue has no workers. */

@@ -18,15 +18,10 @@ import java.util.Optional;
  *
  * <p>A change ends at most one task of a lane: the head, or a follower that is cancelled alone.
  */
-final class Lanes {
+record Lanes(CollectionView items) {
+
   /** The number of hash digits that identify a lane. Colliding lanes would act as one. */
   private static final int NAME = 16;
-
-  private final CollectionView items;
-
-  Lanes(CollectionView items) {
-    this.items = items;
-  }
 
   private static String name(OpenTask task) {
     return Id.ofKey(task.task().lane()).toString().substring(0, NAME);

@@ -31,7 +31,7 @@ public final class PartitionClocks {
 
   /** The time of one partition in one term, in milliseconds. */
   static final class Clock {
-    private final long ahead;
+    final long ahead;
     private QueueItem.Metadata stored;
     private long reached;
 
@@ -46,9 +46,9 @@ public final class PartitionClocks {
       return reached;
     }
 
-    /** Returns the metadata with the current time and offset. */
-    QueueItem.Metadata stamp(QueueItem.Metadata metadata, long arcTime) {
-      return metadata.at(now(arcTime), ahead);
+    /** Returns the metadata with a sequence number, and the current time and offset. */
+    QueueItem.Metadata stamp(QueueItem.Metadata metadata, long sequence, long arcTime) {
+      return metadata.stamped(sequence, now(arcTime), ahead);
     }
 
     QueueItem.Metadata stored() {

@@ -4,13 +4,11 @@ import io.kringle.common.Alarm;
 import io.kringle.common.Failure;
 import io.kringle.common.Result;
 import io.kringle.replication.CollectionKind;
-import io.kringle.replication.service.CollectionView;
 import io.kringle.replication.service.LeaderRequest;
 import io.kringle.replication.service.ReplicatedService;
 import io.kringle.replication.service.ServiceBuilder;
 import io.kringle.replication.service.ServiceContext;
 import io.kringle.replication.service.ServiceState;
-import io.kringle.ring.Message;
 import io.kringle.tasks.BulkAction;
 import io.kringle.tasks.TasksConfig;
 import io.kringle.tasks.messages.QueueItem;
@@ -207,7 +205,8 @@ public final class PartitionLeader implements ServiceState {
       return layout();
     }
     QueueItem.Layout layout = partition.metadata().layout().next(request.partitions());
-    return change(partition.metadata().named(request.queue()).withLayout(layout), layout);
+    QueueItem.Metadata created = partition.metadata().named(request.queue()).withLayout(layout);
+    return partition.change(partition.items.batch(), created, layout);
   }
 
   private Result<QueueItem.Layout> layout() {
@@ -222,13 +221,7 @@ public final class PartitionLeader implements ServiceState {
     QueueItem.Metadata changed = update.apply(partition.metadata());
     return queue().isEmpty() && changed.equals(partition.metadata())
         ? Result.ok(DONE)
-        : change(changed.named(queue), DONE);
-  }
-
-  private <R extends Message> Result<R> change(QueueItem.Metadata metadata, R response) {
-    CollectionView.WriteBatch draft = partition.items.batch();
-    draft.respondWith(response);
-    return PartitionState.unless(partition.change(draft, metadata), response);
+        : partition.change(partition.items.batch(), changed.named(queue), DONE);
   }
 
   public QueueMessage.TaskCounts counts() {

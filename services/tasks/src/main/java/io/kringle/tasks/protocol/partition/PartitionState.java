@@ -4,6 +4,7 @@ import io.kringle.common.Failure;
 import io.kringle.common.Result;
 import io.kringle.replication.service.CollectionView;
 import io.kringle.replication.service.ServiceContext;
+import io.kringle.ring.Message;
 import io.kringle.tasks.BulkAction;
 import io.kringle.tasks.TasksConfig;
 import io.kringle.tasks.messages.QueueItem;
@@ -153,7 +154,7 @@ final class PartitionState implements TenantQueue.Source {
 
   /** Proposes a batch with new metadata. Returns the failure if the leader rejects it. */
   Optional<Failure> change(CollectionView.WriteBatch draft, QueueItem.Metadata changed) {
-    QueueItem.Metadata next = clock.stamp(changed.withSequence(sequence), context.time());
+    QueueItem.Metadata next = clock.stamp(changed, sequence, context.time());
     if (!next.equals(clock.stored())) {
       draft.put(PartitionKeys.METADATA, next);
     }
@@ -163,6 +164,13 @@ final class PartitionState implements TenantQueue.Source {
       clock.store(next);
     }
     return refusal;
+  }
+
+  /** Proposes the batch of a command, and returns its response unless the leader rejects it. */
+  <R extends Message> Result<R> change(
+      CollectionView.WriteBatch draft, QueueItem.Metadata changed, R response) {
+    draft.respondWith(response);
+    return unless(change(draft, changed), response);
   }
 
   /** Records the queue's name, which only requests carry. */
@@ -181,8 +189,7 @@ final class PartitionState implements TenantQueue.Source {
 
   /** Persists that the arc's clock went back, so that the next leader knows. */
   void persistClock() {
-    if (!metadata.queue().isEmpty()
-        && clock.stamp(metadata, context.time()).ahead() != metadata.ahead()) {
+    if (!metadata.queue().isEmpty() && clock.ahead != metadata.ahead()) {
       // If the change is rejected, the next tick retries.
       change(items.batch(), 0);
     }

@@ -41,7 +41,7 @@ final class PurgeJob implements BulkJobs.Batches {
     Batch batch = new Batch();
     boolean isAtEnd = batch.fill();
     boolean isDone = isAtEnd && partition.requeues == requeuesAtStart;
-    BulkJobs.record(batch.draft, job.advanced(batch.removed, isDone));
+    batch.draft.put(PartitionKeys.JOB, job.advanced(batch.removed, isDone));
     Optional<Failure> refusal = partition.change(batch.draft, -batch.removed);
     if (refusal.isPresent()) {
       return refusal;

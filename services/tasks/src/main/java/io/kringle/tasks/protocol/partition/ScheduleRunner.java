@@ -116,9 +116,13 @@ final class ScheduleRunner {
     return times.isByDate() ? partition.wallClock() : partition.now();
   }
 
-  Optional<Long> untilDue() {
+  private Stream<Entry> active() {
     return byName.values().stream()
-        .filter(known -> !known.item().isPaused() && known.item().next() != 0)
+        .filter(known -> !known.item().isPaused() && known.item().next() != 0);
+  }
+
+  Optional<Long> untilDue() {
+    return active()
         .filter(known -> !held.contains(known.item().name()))
         .map(known -> known.item().next() - now(known.times()))
         .min(Long::compare);
@@ -127,11 +131,7 @@ final class ScheduleRunner {
   /** Stops at a rejected change, as each try reads a body. */
   void tick() {
     held.clear();
-    List<Entry> due =
-        byName.values().stream()
-            .filter(known -> !known.item().isPaused() && known.item().next() != 0)
-            .filter(known -> known.item().next() <= now(known.times()))
-            .toList();
+    List<Entry> due = active().filter(known -> known.item().next() <= now(known.times())).toList();
     long byArc = partition.now();
     long byDate = partition.wallClock();
     Comparator<Entry> mostOverdueFirst =
@@ -361,12 +361,11 @@ final class ScheduleRunner {
   }
 
   private <R extends Message> Result<R> change(WriteBatch draft, R response, Runnable accepted) {
-    draft.respondWith(response);
-    Optional<Failure> refusal = partition.change(draft, 0);
-    if (refusal.isEmpty()) {
+    Result<R> result = partition.change(draft, partition.metadata(), response);
+    if (result.isOk()) {
       accepted.run();
     }
-    return PartitionState.unless(refusal, response);
+    return result;
   }
 
   Result<ScheduleMessage.SchedulePage> find(ScheduleMessage.FindSchedule request) {

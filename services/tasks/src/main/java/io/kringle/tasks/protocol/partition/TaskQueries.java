@@ -16,21 +16,10 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /** Reports the status of the tasks in a queue partition, and why they are waiting. */
-final class TaskQueries {
+record TaskQueries(PartitionState partition, TaskDispatcher dispatch, TaskCompleter completer) {
+
   /** Appended to a key, gives a lower bound for the keys after it. */
   private static final String NEXT = "0";
-
-  private final PartitionState partition;
-
-  private final TaskDispatcher dispatch;
-  private final TaskCompleter completer;
-
-  TaskQueries(PartitionState partition, TaskDispatcher dispatch, TaskCompleter completer) {
-    this.partition = partition;
-
-    this.dispatch = dispatch;
-    this.completer = completer;
-  }
 
   QueueMessage.TaskCounts counts() {
     return new QueueMessage.TaskCounts(

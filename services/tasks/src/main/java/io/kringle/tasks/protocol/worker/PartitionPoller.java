@@ -208,7 +208,7 @@ final class PartitionPoller {
   }
 
   private void ended(TaskMessage.Assignment task, TaskPerformer.Outcome outcome, long micros) {
-    work.ended(outcome);
+    work.counts.add(outcome);
     returning += outcome instanceof TaskPerformer.Outcome.Returned ? 1 : 0;
     finished.add(finished(task, outcome, micros));
     running--;

@@ -32,7 +32,7 @@ public final class QueueWorker {
   final ServiceClient client;
   private final int concurrency;
   private final long session;
-  private final AttemptCounts counts;
+  final AttemptCounts counts;
 
   /** By partition. Those from {@link #partitions} on belong to a deleted queue, and only drain. */
   private final List<PartitionPoller> pollers = new ArrayList<>();
@@ -118,10 +118,6 @@ public final class QueueWorker {
     List<Attempt> returned = List.copyOf(waiting);
     waiting.clear();
     returned.forEach(Attempt::giveBack);
-  }
-
-  void ended(TaskPerformer.Outcome outcome) {
-    counts.add(outcome);
   }
 
   /** Frees the slot of an attempt that is over, or will not be made. */
