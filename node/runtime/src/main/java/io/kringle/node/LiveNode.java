@@ -1,5 +1,8 @@
 package io.kringle.node;
 
+import io.kringle.node.metrics.Meters;
+import io.kringle.node.health.HealthCheck;
+
 import io.kringle.ArcRecovery;
 import io.kringle.GapRecovery;
 import io.kringle.Health;

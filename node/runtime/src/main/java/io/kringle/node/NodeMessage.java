@@ -1,5 +1,7 @@
 package io.kringle.node;
 
+import io.kringle.node.health.HealthCheck;
+
 import io.kringle.Health;
 import io.kringle.RingMember;
 import io.kringle.common.Ranges;

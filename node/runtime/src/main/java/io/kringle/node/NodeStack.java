@@ -1,5 +1,8 @@
 package io.kringle.node;
 
+import io.kringle.node.metrics.StackMetrics;
+import io.kringle.node.health.HealthCheck;
+
 import io.kringle.Health;
 import io.kringle.OnStop;
 import io.kringle.RecoveryConsent;
@@ -10,7 +13,7 @@ import io.kringle.node.spi.Layer;
 import io.kringle.node.spi.LayerContext;
 import io.kringle.node.spi.MetricsSnapshot;
 import io.kringle.node.spi.ProtocolStack;
-import io.kringle.node.stop.Departure;
+import io.kringle.node.lifecycle.Departure;
 import io.kringle.replication.ArcStatus;
 import io.kringle.replication.ArcStorage;
 import io.kringle.replication.Backups;

@@ -1,4 +1,4 @@
-package io.kringle.node;
+package io.kringle.node.metrics;
 
 import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.FunctionCounter;

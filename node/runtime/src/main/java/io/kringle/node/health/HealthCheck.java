@@ -1,4 +1,7 @@
-package io.kringle.node;
+package io.kringle.node.health;
+
+import io.kringle.node.SpaceHealth;
+import io.kringle.node.ArcRisks;
 
 import io.kringle.Health;
 import io.kringle.node.spi.HealthReport;

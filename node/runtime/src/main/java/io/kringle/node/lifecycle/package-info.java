@@ -1,5 +1,5 @@
 /** The graceful stop of a member. */
 @NullMarked
-package io.kringle.node.stop;
+package io.kringle.node.lifecycle;
 
 import org.jspecify.annotations.NullMarked;

@@ -1,4 +1,4 @@
-package io.kringle.node;
+package io.kringle.node.metrics;
 
 import io.micrometer.core.instrument.AbstractTimer;
 import io.micrometer.core.instrument.Clock;

@@ -1,4 +1,4 @@
-package io.kringle.node;
+package io.kringle.node.metrics;
 
 import io.kringle.Health;
 import io.kringle.node.spi.MetricsSnapshot;

@@ -1,4 +1,4 @@
-package io.kringle.node.stop;
+package io.kringle.node.lifecycle;
 
 import io.kringle.OnStop;
 import io.kringle.common.Failure;

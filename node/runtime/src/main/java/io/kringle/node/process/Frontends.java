@@ -1,4 +1,4 @@
-package io.kringle.node;
+package io.kringle.node.process;
 
 import io.kringle.Kringle;
 import io.kringle.node.spi.ApiFailures;
